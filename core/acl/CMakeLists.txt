@@ -1,4 +1,4 @@
-# ACL policies: their language, and what they allow. Knows neither tokens nor requests.
+# The ACL policy language and its evaluation. Independent of tokens and requests.
 add_library(core_acl STATIC)
 target_sources(core_acl
   PRIVATE policy.cpp rights.cpp shorthand.cpp

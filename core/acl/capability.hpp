@@ -1,5 +1,4 @@
-// What a policy can allow, by name. A name that is none does not compile where code asks for it, and is found by no
-// text.
+// The capabilities that a policy can grant. An unknown name is a compile error in code, and is not found at run time.
 #pragma once
 
 #include <array>
@@ -10,7 +9,7 @@
 
 namespace core::acl {
 
-/// The names of one kind of rule. "deny" is the first of each.
+/// The capability names for each kind of rule. Each table starts with "deny".
 inline constexpr auto namespace_capabilities = std::to_array<std::string_view>({
     "deny",
     "list-jobs",
@@ -65,14 +64,14 @@ inline constexpr auto variable_capabilities =
     std::to_array<std::string_view>({"deny", "list", "read", "write", "destroy"});
 inline constexpr auto operator_capabilities = std::to_array<std::string_view>(
     {"deny", "snapshot-save", "license-read", "keyring-rotate", "keyring-read", "keyring-delete", "read", "write"});
-/// The last two come of `policy = "..."` alone.
+/// The last two capabilities can only be granted through `policy = "..."`.
 inline constexpr std::size_t written_operator_capabilities = operator_capabilities.size() - 2;
 inline constexpr auto sentinel_capabilities =
     std::to_array<std::string_view>({"deny", "sentinel-read", "sentinel-submit", "sentinel-delete"});
-/// Of rules that have no finer ones: agent, node, quota, plugin.
+/// For rules without fine-grained capabilities: agent, node, quota and plugin.
 inline constexpr auto general_capabilities = std::to_array<std::string_view>({"deny", "list", "read", "write"});
 
-/// One name out of a table above. Made from a text at compile time, by `find` at run time.
+/// A capability from one of the tables above. Construct it from a literal, or use `find` at run time.
 template <const auto& names>
 class Capability {
  public:
@@ -96,7 +95,7 @@ class Capability {
     while (place < names.size() && names[place] != name) ++place;
     return place;
   }
-  // Not constexpr: the compiler says so where a name is none, or is "deny", which nobody may do.
+  // Not constexpr, so that using an unknown name or "deny" is a compile error.
   static void no_such_capability() {}
 
   std::uint8_t place_;
@@ -109,7 +108,8 @@ using VariableCapability = Capability<variable_capabilities>;
 using OperatorCapability = Capability<operator_capabilities>;
 using GeneralCapability = Capability<general_capabilities>;
 
-/// What is allowed at one place: `rights.in_namespace("default").may("read-job")`. Once denied, nothing is.
+/// The capabilities granted on one resource: `rights.in_namespace("default").may("read-job")`. A deny overrides all of
+/// them.
 template <class C>
 class Allowed {
  public:
@@ -121,7 +121,7 @@ class Allowed {
   constexpr void add(C capability) {
     if (bits_ != denied) bits_ = capability.bit() == denied ? denied : bits_ | capability.bit();
   }
-  /// What either of two places allows, whatever one of them denies.
+  /// Returns the union of both sets, ignoring a deny in either.
   constexpr Allowed operator|(Allowed other) const { return Allowed((bits_ | other.bits_) & ~denied); }
 
   friend constexpr bool operator==(Allowed, Allowed) = default;

@@ -1,4 +1,4 @@
-// Blocks to rules. All that is wrong is noted, and the first of it in the file is what the writer hears.
+// Converts HCL blocks to rules. All errors are collected, and the first in the file is reported.
 #include "core/acl/policy.hpp"
 
 #include <fmt/format.h>
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t max_name_bytes = 128;
 
-// As written, without what would fill a screen.
+// Truncates long text for an error message.
 std::string shown(std::string_view text) {
   constexpr std::size_t enough = 64;
   return text.size() <= enough ? std::string(text) : std::string(text.substr(0, enough)) + "...";
@@ -80,7 +80,7 @@ class Reader {
         return std::ranges::find(rule.capabilities, one) != rule.capabilities.end();
       };
       if (has("deny")) rule.capabilities = {"deny"};
-      // Who may read a variable may see that it is there.
+      // "read" implies "list".
       if (has("read") && !has("list")) rule.capabilities.emplace_back("list");
       rules.paths.push_back(std::move(rule));
     }
@@ -122,7 +122,7 @@ class Reader {
     return rule;
   }
 
-  // The blocks of a type that may stand once.
+  // Returns the blocks of `type`, and reports an error if there is more than one.
   std::vector<hcl::Block> once(const hcl::Body& body, std::string_view type) {
     std::vector<hcl::Block> blocks = hcl::find_blocks(body, type, 0, out_);
     if (blocks.size() > 1) error(blocks[1].header, fmt::format("Invalid or duplicate policy keys: {}", type));
@@ -151,7 +151,7 @@ class Reader {
     const std::string* text = hcl::constant_string(*attribute->value);
     if (text && ((text->empty() && !required) || std::ranges::find(known, *text) != known.end())) return *text;
     error(attribute->value->range, fmt::format("Invalid {} policy {}{}", words, shown(attribute->value->range.text()),
-                                               text ? did_you_mean(*text, known) : ": a text in quotes is needed"));
+                                               text ? did_you_mean(*text, known) : ": expected a quoted string"));
     return {};
   }
 
@@ -162,7 +162,7 @@ class Reader {
     if (!attribute) return found;
     const auto* list = std::get_if<hcl::TupleCons>(&attribute->value->node);
     if (!list) {
-      error(attribute->value->range, "Invalid capabilities: a list is needed, as in [\"read\"]");
+      error(attribute->value->range, "Invalid capabilities: expected a list, such as [\"read\"]");
       return found;
     }
     for (const hcl::ExpressionPtr& item : list->items) {
@@ -174,7 +174,7 @@ class Reader {
       const std::vector<std::string> names(known.begin(), known.end());
       error(item->range, fmt::format("Invalid {} capability {}{}{}", words, shown(item->range.text()),
                                      name.empty() ? "" : fmt::format(" for {}", hcl::quote(shown(name))),
-                                     text ? did_you_mean(*text, names) : ": a text in quotes is needed"));
+                                     text ? did_you_mean(*text, names) : ": expected a quoted string"));
     }
     return found;
   }
@@ -183,7 +183,7 @@ class Reader {
     const std::string near = hcl::suggest(text, known);
     if (!near.empty()) return fmt::format(". Did you mean \"{}\"?", near);
     if (known.size() > 8) return {};
-    return fmt::format(": it is one of {}", fmt::join(known, ", "));
+    return fmt::format(": must be one of {}", fmt::join(known, ", "));
   }
 
   static void add(std::vector<std::string>& capabilities, Names more) {
@@ -201,7 +201,7 @@ bool has_rules(const Policy& policy) {
          policy.node || policy.operator_ || policy.sentinel || policy.quota || policy.plugin;
 }
 
-// The first error in the file, for one line.
+// Formats the first error in the file as one line.
 std::string explain(const hcl::Diagnostics& errors) {
   const hcl::Diagnostic& first =
       *std::ranges::min_element(errors, {}, [](const hcl::Diagnostic& one) { return one.start.byte; });
@@ -213,14 +213,13 @@ std::string explain(const hcl::Diagnostics& errors) {
 
 std::expected<Policy, std::string> parse(std::string_view rules) {
   if (rules.size() > max_rules_bytes)
-    return std::unexpected(fmt::format("The rules of a policy may have at most {} bytes, and these have {}",
-                                       max_rules_bytes, rules.size()));
+    return std::unexpected(fmt::format("Policy rules are limited to {} bytes, got {}", max_rules_bytes, rules.size()));
   const hcl::ParseResult parsed = hcl::parse_any("policy", std::string(rules), {hcl::Dialect::hcl1});
   hcl::Diagnostics errors = parsed.diagnostics;
   Policy policy;
   if (errors.empty()) policy = Reader(*parsed.file.body, errors).read();
   if (!errors.empty()) return std::unexpected(explain(errors));
-  if (!rules.empty() && !has_rules(policy)) return std::unexpected("Invalid policy: there is no rule in it");
+  if (!rules.empty() && !has_rules(policy)) return std::unexpected("Invalid policy: it contains no rules");
   policy.raw = rules;
   return policy;
 }

@@ -16,7 +16,7 @@
 namespace core::acl {
 
 struct PathRule {
-  std::string path_spec;  // of variables; `*` stands for any text
+  std::string path_spec;  // variable path; `*` is a wildcard
   std::vector<std::string> capabilities;
 };
 BOOST_DESCRIBE_STRUCT(PathRule, (), (path_spec, capabilities))
@@ -27,15 +27,15 @@ struct PathRules {
 BOOST_DESCRIBE_STRUCT(PathRules, (), (paths))
 
 struct NamespaceRule {
-  std::string name;    // `*` stands for any text
+  std::string name;    // `*` is a wildcard
   std::string policy;  // read, write, scale, deny, or none
-  /// Those that were written, then what `policy` and they stand for.
+  /// The explicit capabilities, followed by the ones that they and `policy` imply.
   std::vector<std::string> capabilities;
   std::optional<PathRules> variables;
 };
 BOOST_DESCRIBE_STRUCT(NamespaceRule, (), (name, policy, capabilities, variables))
 
-/// Of node pools and host volumes.
+/// A rule for node pools or host volumes.
 struct NamedRule {
   std::string name;
   std::string policy;
@@ -43,7 +43,7 @@ struct NamedRule {
 };
 BOOST_DESCRIBE_STRUCT(NamedRule, (), (name, policy, capabilities))
 
-/// Of operators and Sentinel.
+/// An operator or Sentinel rule.
 struct CapabilityRule {
   std::string policy;
   std::vector<std::string> capabilities;
@@ -65,18 +65,18 @@ struct Policy {
   std::optional<CapabilityRule> sentinel;
   std::optional<GeneralRule> quota;
   std::optional<GeneralRule> plugin;
-  std::string raw;                          // the text
-  std::vector<std::string> extra_keys_hcl;  // always empty: Nomad's answer has it
+  std::string raw;                          // the source text
+  std::vector<std::string> extra_keys_hcl;  // always empty; present in Nomad's response
 };
 BOOST_DESCRIBE_STRUCT(Policy, (),
                       (namespaces, node_pools, host_volumes, agent, node, operator_, sentinel, quota, plugin, raw,
                        extra_keys_hcl))
 
-/// Of one policy's text: bounds how many rules there are to look through for each request.
+/// The maximum size of a policy. This bounds the number of rules searched per request.
 inline constexpr std::size_t max_rules_bytes = 512 << 10;
 
-/// Reads a policy. The error is one line for whoever wrote it: "line 3, column 20: Invalid namespace capability ...".
-/// An empty text is a policy that allows nothing.
+/// Parses a policy. Errors are one line: "line 3, column 20: Invalid namespace capability ...". An empty string is a
+/// policy that allows nothing.
 std::expected<Policy, std::string> parse(std::string_view rules);
 
 }  // namespace core::acl

@@ -10,8 +10,8 @@ struct Implied {
   NamespaceCapability also;
 };
 
-// What Nomad's routes accept in the place of the capability that they are for, so that ours ask for one. "submit-job"
-// is older than the finer ones that came out of it.
+// Nomad's routes accept some capabilities in place of others. Expanding them here lets each route check only one.
+// "submit-job" predates the finer capabilities that were split from it.
 constexpr auto implied = std::to_array<Implied>({
     {"submit-job", "parse-job"},
     {"submit-job", "register-job"},
@@ -68,7 +68,7 @@ void add_level(Allowed<GeneralCapability>& allowed, const std::optional<GeneralR
   if (const auto capability = GeneralCapability::find(rule->policy)) allowed.add(*capability);
 }
 
-// Neither a namespace nor a path holds the character between them, so one pattern does for both.
+// The separator cannot occur in a namespace or a path, so one pattern can match both.
 std::string variable_key(std::string_view name_space, std::string_view path) {
   std::string key(name_space);
   key += '\0';
@@ -76,7 +76,7 @@ std::string variable_key(std::string_view name_space, std::string_view path) {
   return key;
 }
 
-// `nomad/jobs`, and below it the paths of the job, the group and the task.
+// A workload's own paths are `nomad/jobs` and the job, group and task paths below it.
 bool is_kept_for(const Workload& workload, std::string_view name_space, std::string_view path) {
   if (name_space != workload.namespace_) return false;
   std::string kept = "nomad/jobs";

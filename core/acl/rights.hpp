@@ -1,11 +1,11 @@
-// What whoever asks may do: the policies of a token, joined.
+// A caller's permissions, merged from the policies of its token.
 //
 //   const Rights rights = Rights::of(policies);
 //   if (!rights.in_namespace(job.namespace_).may("read-job")) ...
 //
-// Each question names a place and gives what is allowed there, a word of 64 bits: who goes through a long list asks
-// once for each namespace. Of a place that several rules fit, the one of that very name counts, else the pattern that
-// leaves the least to its `*`. What one policy denies, no other allows.
+// Each lookup returns the capabilities on one resource as a 64-bit mask, so filtering a long list needs one lookup per
+// namespace. If several rules match, an exact name wins, and otherwise the most specific pattern. A deny in one policy
+// overrides all other policies.
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@
 
 namespace core::acl {
 
-/// The task that asks by its workload identity. Without a policy it may read the variables that are kept for it.
+/// A task that authenticates with its workload identity. It may read its own variables without a policy.
 struct Workload {
   std::string namespace_;
   std::string job_id;
@@ -29,17 +29,17 @@ struct Workload {
 
 class Rights {
  public:
-  /// Of nobody: nothing is allowed.
+  /// Allows nothing.
   Rights() = default;
-  /// Of management tokens, and of everybody where ACLs are off.
+  /// The rights of management tokens, and of all callers when ACLs are disabled.
   static Rights management();
   static Rights of(std::span<const Policy> policies);
 
   bool is_management() const { return management_; }
 
-  /// In the namespace "*": what is allowed in any of them.
+  /// For "*", returns the union over all namespaces.
   Allowed<NamespaceCapability> in_namespace(std::string_view name) const;
-  /// In the node pool "*": what is allowed in any of them.
+  /// For "*", returns the union over all node pools.
   Allowed<NodePoolCapability> in_node_pool(std::string_view name) const;
   Allowed<HostVolumeCapability> on_host_volume(std::string_view name) const;
   Allowed<VariableCapability> on_variable(std::string_view name_space, std::string_view path,

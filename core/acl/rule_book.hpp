@@ -1,4 +1,4 @@
-// Rules by the names and patterns they are for, and which of them counts for a name.
+// Stores rules by name or pattern, and finds the rule that applies to a name.
 #pragma once
 
 #include <algorithm>
@@ -16,30 +16,30 @@ namespace core::acl {
 template <class C>
 class RuleBook {
  public:
-  /// What is allowed at `pattern`, to be added to.
+  /// Returns the capabilities of `pattern` for modification.
   Allowed<C>& at(std::string_view pattern) {
     return (pattern.contains('*') ? patterns_ : names_)[std::string(pattern)];
   }
-  /// The rule of that very name; null when there is none.
+  /// Returns the rule with exactly this name, or null.
   const Allowed<C>* find(std::string_view name) const {
     const auto found = names_.find(name);
     return found == names_.end() ? nullptr : &found->second;
   }
-  /// That rule, or the closest pattern's; nothing allowed when there is none.
+  /// Returns the exact rule or else the closest pattern's rule. Allows nothing if no rule matches.
   Allowed<C> match(std::string_view name) const {
     if (const Allowed<C>* rule = find(name)) return *rule;
     Allowed<C> closest;
-    std::size_t most = 0;  // characters that the pattern names
+    std::size_t most = 0;  // literal characters in the best pattern
     for (const auto& [pattern, allowed] : patterns_) {
       if (!base::matches_glob(pattern, name)) continue;
       const std::size_t named = pattern.size() - static_cast<std::size_t>(std::ranges::count(pattern, '*'));
-      if (named < most) continue;  // of equals the last in order, as in Nomad
+      if (named < most) continue;  // the last pattern wins a tie, as in Nomad
       most = named;
       closest = allowed;
     }
     return closest;
   }
-  /// What any rule allows.
+  /// Returns the union of all rules.
   Allowed<C> any() const {
     Allowed<C> any;
     for (const auto& [name, allowed] : names_) any = any | allowed;

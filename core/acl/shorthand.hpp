@@ -1,4 +1,4 @@
-// What `policy = "read"` and the like stand for, and which capabilities bring others along.
+// Expands shorthands such as `policy = "read"`, and adds implied capabilities.
 #pragma once
 
 #include <span>
@@ -10,14 +10,14 @@ namespace core::acl {
 
 using Names = std::span<const std::string_view>;
 
-/// Empty for what is none, and for a level that means nothing there ("scale" of a node pool).
+/// These return an empty list if the shorthand is unknown or does not apply, such as "scale" for a node pool.
 Names namespace_shorthand(std::string_view policy);
 Names node_pool_shorthand(std::string_view policy);
 Names host_volume_shorthand(std::string_view policy);
 Names operator_shorthand(std::string_view policy);
 Names sentinel_shorthand(std::string_view policy);
 
-/// Adds those of host volumes that others in the list bring along.
+/// Adds the host volume capabilities that the listed ones imply.
 void add_host_volume_capabilities(std::vector<std::string>& capabilities);
 
 }  // namespace core::acl

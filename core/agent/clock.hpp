@@ -1,5 +1,5 @@
-// The agent's own clock. A process that was stopped, or whose machine slept, has not heard others in that time although
-// they were not silent. So when the agent is woken more than a second later than it asked for, that time is left out.
+// The agent's clock, which excludes pauses. A stopped or suspended process receives no messages, but that does not mean
+// its peers have failed. So if the agent wakes more than a second late, the delay is not counted.
 #pragma once
 
 #include <optional>
@@ -11,17 +11,17 @@ namespace core::agent {
 
 class Clock {
  public:
-  static constexpr Duration least_standstill = 1s;  // a busy machine is late too
+  static constexpr Duration least_standstill = 1s;  // shorter delays are normal under load
 
-  /// Turns the shell's `now` into the agent's, and returns how long the process stood still before it. `deadline` is
-  /// when the agent wanted to be woken, by this clock; it is asked only after a long pause.
+  /// Converts `now` from the shell's clock to the agent's, and returns how long the process was paused. `deadline`
+  /// returns the requested wake-up time on this clock, and is called only after a long gap.
   Duration advance(Now& now, base::FunctionRef<Instant()> deadline);
-  /// An instant of this clock on the shell's.
+  /// Converts an instant from this clock to the shell's.
   Instant outside(Instant own) const { return own == Instant::never() ? own : own + stood_still_; }
 
  private:
-  std::optional<Instant> last_;  // of the last event
-  Duration stood_still_{};       // in all: how far this clock is behind
+  std::optional<Instant> last_;  // time of the last event
+  Duration stood_still_{};       // total pause time, by which this clock lags
 };
 
 }  // namespace core::agent

@@ -25,8 +25,8 @@ bool Lifecycle::admits(Turn& turn, const world::Event& event) {
   return false;
 }
 
-// Each half asks at once for all that it reads, and the disk answers in order. So neither has written anything when the
-// other is told that its files cannot be read.
+// The server and client issue all their reads immediately, and the disk responds in order. So if one cannot read its
+// files, the other has not written anything yet.
 void Lifecycle::start(Turn& turn) {
   state_ = Running{};
   if (client_) client_.feed(turn, world::Woken{});
@@ -35,8 +35,7 @@ void Lifecycle::start(Turn& turn) {
 }
 
 void Lifecycle::stood_still(Turn& turn, Duration time) {
-  turn.log(world::LogLevel::warn, "agent",
-           "this process stood still: nothing that it waited for is taken for late because of it",
+  turn.log(world::LogLevel::warn, "agent", "the process was paused; timeouts were extended",
            {{"for", describe::duration_text(time)}});
   if (server_) server_.feed(turn, server::Stalled{time});
 }
@@ -64,7 +63,7 @@ void Lifecycle::on(Turn& turn, const world::Signalled& event) {
 bool Lifecycle::work(Turn& turn) {
   if (client_.has_failed()) {
     std::string failure = client_.take_failure();
-    turn.log(world::LogLevel::error, "client", "the client stops", {{"error", failure}});
+    turn.log(world::LogLevel::error, "client", "stopping the client after a fatal error", {{"error", failure}});
     on(turn, ExitWanted{1, std::move(failure)});
     return true;
   }
@@ -79,7 +78,7 @@ void Lifecycle::client_left(Turn& turn) {
   on(turn, ExitWanted{0, "left"});
 }
 
-// The first reason counts.
+// Only the first exit reason is kept.
 void Lifecycle::on(Turn& turn, const ExitWanted& event) {
   check(!is<Fresh>(), "an agent exits only after it has started");
   if (!is_up()) return;

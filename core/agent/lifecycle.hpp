@@ -1,9 +1,9 @@
-// The life of the process, from its first event to world::Exited.
+// The lifecycle of the process, from its first event to world::Exited.
 //
 //   Fresh -> Running -> [EndingTasks | Leaving] -> [Deregistering] -> Ended
 //
-// A signal or ExitWanted moves it on. While it is Deregistering, no other part is told or woken: the agent only waits
-// for Consul to drop its services. After Ended nothing happens at all.
+// A signal or ExitWanted advances the state. In Deregistering, no other part gets events or wake-ups: the agent only
+// waits for Consul to remove its services. After Ended, all events are ignored.
 #pragma once
 
 #include <variant>
@@ -22,16 +22,16 @@ class Lifecycle {
   /// Whether the other parts take events and have deadlines.
   bool is_up() const { return !is<Fresh>() && !is<Deregistering>() && !is<Ended>(); }
   bool is_stopping() const { return !is<Fresh>() && !is<Running>(); }
-  /// Call it first with each event. False: the agent is ending, and the event concerns nobody else.
+  /// Call this first for each event. Returns false if the agent is exiting and other parts must not get the event.
   bool admits(Turn& turn, const world::Event& event);
-  /// The process stood still for so long before this event (clock.hpp).
+  /// Reports that the process was paused for `time` before this event (clock.hpp).
   void stood_still(Turn& turn, Duration time);
 
   void on(Turn& turn, const world::Signalled& event);
   void on(Turn& turn, const ExitWanted& event);
-  /// Takes up that the client has failed or left.
+  /// Handles a client that has failed or left.
   bool work(Turn& turn);
-  /// Also the agent's deadline while it is not up.
+  /// While is_up() is false, this is the deadline of the whole agent.
   Instant deadline() const;
 
  private:

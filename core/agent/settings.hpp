@@ -1,5 +1,5 @@
-// The reload of the configuration, which the shell reads, and the settings that it replaces. Config itself never
-// changes. Parts that keep a reloadable setting themselves have their own on(world::Reloaded).
+// Handles configuration reloads and holds the reloaded settings. The shell reads the files, and Config itself never
+// changes. Parts that hold a reloadable setting have their own on(world::Reloaded).
 #pragma once
 
 #include <optional>
@@ -29,7 +29,7 @@ class Settings {
   ServerHalf& server_;
   ClientHalf& client_;
   Replies& replies_;
-  // As the files said at the last reload; nothing before the first.
+  // The values from the last reload. Unset before the first reload.
   std::optional<boost::json::value> shown_;
   std::optional<server::SchedulerWorkers> schedulers_;
 };

@@ -1,7 +1,7 @@
-// What all parts of the agent share: the turn in which they act, and the ways from one part to those after it.
+// Types shared by all parts of the agent: Turn, the notices and the Dispatcher.
 //
-// A part holds references only to parts before it in the list (agent.cpp). It reaches later ones through the
-// Dispatcher, without knowing who they are: it announces a Notice, or has a request routed again.
+// A part holds references only to earlier parts in the list (agent.cpp). It reaches later parts through the Dispatcher,
+// by announcing a Notice or routing a request again.
 #pragma once
 
 #include <cstdint>
@@ -17,24 +17,25 @@
 
 namespace core::agent {
 
-/// The first event has come, and the server and the client have asked for what is on their disks.
+/// The first event has arrived, and the server and client have started reading their state from disk.
 struct Started {};
-/// A signal has asked the agent to leave, or to end its tasks. It goes on until that is done.
+/// A signal requested that the agent leave or stop its tasks. The agent keeps running until that is done.
 struct Stopping {};
-/// The agent is to exit with this code.
+/// Requests that the agent exit with this code.
 struct ExitWanted {
   std::int32_t code = 0;
   std::string reason;
 };
-/// The last effects before the process ends.
+/// The last chance to emit effects before the process exits.
 struct Exiting {};
-/// One caller has hung up, or a connection was lost with all who called over it. What waits for them is dropped.
+/// A caller disconnected, or a connection with all its callers was lost. Parts drop their pending work for these
+/// callers.
 struct CallersLeft {
   std::optional<Caller> one{};
   ConnectionId connection{};
   bool includes(const Caller& caller) const { return one ? caller == *one : caller.connection == connection; }
 };
-/// A message of a caller whose answer is being streamed. An empty one acknowledges a part of that answer.
+/// A message from the caller of a streaming request. An empty message acknowledges one part of the response.
 struct CallerSent {
   Caller caller;
   std::string message;
@@ -43,11 +44,11 @@ struct CallerSent {
 struct RowsChanged {
   const std::vector<state::Touched>& rows;
 };
-/// The server knows of a leader, and it is not the one that it knew last.
+/// The server has learned of a new leader.
 struct LeaderChanged {};
 /// The client has tried all servers that it knows.
 struct NoServerAnswers {};
-/// The client has read its node's ID from the disk, or has become another node.
+/// The client has loaded its node ID from disk, or the ID has changed.
 struct NodeIdChanged {
   std::string node_id;
 };
@@ -61,8 +62,8 @@ struct NoticeKinds
                          NoServerAnswers, NodeIdChanged, CallTimedOut, world::SessionOutput, world::SessionEnded> {};
 using Notice = base::Variant<NoticeKinds>;
 
-/// An outcome of the API (api::Outcome) with its request. Exactly one part has an `on` for each kind, and may move from
-/// both. From then on that part owes the caller an answer.
+/// An api::Outcome with its request. Exactly one part handles each kind. That part may move from both, and must reply
+/// to the caller.
 template <class Outcome>
 struct Routed {
   ApiRequest& request;
@@ -71,18 +72,18 @@ struct Routed {
 
 struct Turn;
 
-/// The list of parts, as a part sees it. All of these act at once, before they return.
+/// The interface through which a part reaches the others. All methods are synchronous.
 class Dispatcher {
  public:
-  /// Tells each part that has an `on` for it, in the order of the list.
+  /// Delivers the notice, in list order, to each part that handles it.
   virtual void notify(Turn& turn, const Notice& notice) = 0;
-  /// Asks the API about a request, for the first time or after a wait, and has the outcome carried out.
+  /// Routes a request through the API, initially or after a wait, and dispatches the outcome.
   virtual void route(Turn& turn, ApiRequest request, bool timed_out) = 0;
-  /// Hands an outcome to the part that takes its kind.
+  /// Passes an outcome to the part that handles its kind.
   virtual void carry_out(Turn& turn, ApiRequest& request, api::Outcome outcome) = 0;
-  /// What the API may read. It is valid during this turn.
+  /// Returns the API's view of the agent, valid during this turn.
   virtual std::unique_ptr<api::View> view(Turn& turn) = 0;
-  /// Of each part that has an `add_metrics`.
+  /// Collects metrics from each part that has `add_metrics`.
   virtual std::vector<base::Metric> metrics(Now now) = 0;
 
  protected:
@@ -92,12 +93,12 @@ class Dispatcher {
   ~Dispatcher() = default;
 };
 
-/// The handling of one event. No part keeps it: a continuation gets the turn in which its answer came.
+/// The context for handling one event. Do not store it: a continuation receives the turn in which its response arrived.
 struct Turn {
-  Now now;  // by the agent's own clock (clock.hpp)
+  Now now;  // on the agent's clock (clock.hpp)
   world::Effects& out;
   Dispatcher& dispatcher;
-  std::uint64_t steps = 0;  // that requests have cost on the event loop
+  std::uint64_t steps = 0;  // the cost of requests handled on the event loop
 
   void notify(const Notice& notice) { dispatcher.notify(*this, notice); }
   void route(ApiRequest request, bool timed_out = false) { dispatcher.route(*this, std::move(request), timed_out); }
@@ -112,7 +113,7 @@ struct Turn {
 
 using Calls = parts::Calls<Turn>;
 
-/// The CallKind of an answer that the table never makes up: whoever carries the call out always ends it.
+/// The CallKind for calls that the table never times out, because their executor always completes them.
 template <class Answer>
 struct EndedByCallee {
   static Answer timed_out(parts::Ticket, const std::string&) {

@@ -5,7 +5,7 @@
 namespace core::agent {
 namespace {
 
-// Without user, password, path and query, which may be secrets.
+// Strips the user, password, path and query, which may contain secrets.
 std::string host_in_url(std::string_view url) {
   if (const auto scheme = url.find("://"); scheme != std::string_view::npos) url.remove_prefix(scheme + 3);
   url = url.substr(0, url.find_first_of("/?#"));
@@ -17,7 +17,7 @@ std::string task_text(const world::TaskKey& key) { return "task " + key.task + "
 
 }  // namespace
 
-// Raft's hot path: the text is short enough for a string's own buffer.
+// This is on Raft's hot path, so the text must fit the small-string buffer.
 Awaits<world::DiskBatchDone> awaits(const world::DiskBatch&) { return {"a write to disk"}; }
 Awaits<world::DirectoryRead> awaits(const world::ReadDirectory& effect) {
   return {"a read of the directory " + effect.path};
@@ -63,6 +63,6 @@ Awaits<world::NetworkNamespaceRemoved> awaits(const world::RemoveNetworkNamespac
   return {"the removal of the network namespace of allocation " + effect.alloc_id};
 }
 Awaits<world::TasksFound> awaits(const world::FindTasks&) { return {"the list of tasks that run on the host"}; }
-Awaits<world::TasksFound> awaits(const world::KillFoundTasks&) { return {"the end of unrecorded tasks"}; }
+Awaits<world::TasksFound> awaits(const world::KillFoundTasks&) { return {"unrecorded tasks to exit"}; }
 
 }  // namespace core::agent

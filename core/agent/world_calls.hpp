@@ -1,9 +1,10 @@
-// Effects that the world answers under their token: a row for each, with its answer and what operators read while it is
-// open. ask() makes such a call for a part; TokenMap does it for the server, the client and Consul.
+// Lists each effect that gets a response, with the response type and a description shown to operators while it is
+// pending. Parts make these calls with ask(); the server, the client and Consul use TokenMap.
 //
 //   ask(turn, calls_, world::ReloadConfig{}, 1min, [this](Turn& later, const world::ReloadEnded& ended) { ... });
 //
-// The texts are shown to whoever has agent:read, so they name no secret: no arguments, no URL beyond its host.
+// The descriptions are visible with agent:read, so they must not contain secrets: no arguments, and only the host of a
+// URL.
 #pragma once
 
 #include <string>
@@ -50,11 +51,12 @@ Awaits<world::NetworkNamespaceRemoved> awaits(const world::RemoveNetworkNamespac
 Awaits<world::TasksFound> awaits(const world::FindTasks& effect);
 Awaits<world::TasksFound> awaits(const world::KillFoundTasks& effect);
 
-/// For an answer that the host reads from the kernel or from a local file.
+/// The timeout for reads from the kernel or a local file.
 inline constexpr Duration host_timeout = 1min;
 inline constexpr Duration no_limit = Duration::max();
 
-/// Sends the effect with a ticket as its token. `then(Turn&, Answer&)` hears the answer, or an error after `limit`.
+/// Sends the effect with a ticket as its token. `then(Turn&, Answer&)` receives the response, or an error after
+/// `limit`.
 template <class Effect, class Then>
 parts::Ticket ask(Turn& turn, Calls::Owner& owner, Effect effect, Duration limit, Then then) {
   auto awaited = awaits(effect);

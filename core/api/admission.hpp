@@ -1,5 +1,5 @@
-// A request in two steps. admit() runs on the event loop, and its work does not depend on the body or on the size of
-// the state: it finds the route, says who has to answer, and checks the caller's right. Then the route's handler runs:
+// Requests are served in two steps. admit() runs on the event loop, at a cost independent of the body and the state
+// size: it finds the route, decides which agent must respond, and authorizes the caller. Then the route's handler runs:
 //
 //     auto admitted = admit(view, request, now, asked);
 //     if (!admitted) ...;                  // admitted.error() is the outcome
@@ -22,7 +22,7 @@ namespace core::api {
 
 struct Route;
 
-/// A request that this agent answers, from a caller who may ask.
+/// An authorized request that this agent will serve.
 struct Admitted {
   const Route* route = nullptr;
   Query query;
@@ -36,39 +36,39 @@ struct Admitted {
 
 std::expected<Admitted, Outcome> admit(const View& view, const Request& request, Now now, Instant first_asked);
 
-/// The same for blocking queries that get the same answer from the same state: they differ in `index` and `wait` alone,
-/// and their callers have the same policies. Empty for any other request.
+/// Returns a key shared by blocking queries that get the same response: they differ only in `index` and `wait`, and
+/// their callers have the same policies. Returns an empty string for other requests.
 std::string answer_key(const Request& request, const Admitted& admitted);
 
-/// When a request is served.
+/// The timing of a request.
 struct Occasion {
   Now now;
   Instant first_asked;
   bool timed_out = false;
 };
 
-/// Runs the handler, and checks what it wants to write against the limits of rows. If the budget runs out, the outcome
-/// is a refusal that names the limit. `shared_answer`: see Call.
+/// Runs the handler and checks its write against the row size limits. If the budget runs out, the outcome is an error
+/// that names the limit. For `shared_answer`, see Call.
 Outcome serve(const View& view, const Request& request, const Admitted& admitted, Occasion occasion, Rng& rng,
               base::Budget& budget, std::optional<Answer>* shared_answer = nullptr);
 
-/// serve() on any thread, over a copy of the view that never changes: for one request, or for several with one
-/// answer_key(). Of those each gets its own outcome, but the answer is made once.
+/// Runs serve() on any thread against an immutable copy of the view, for one request or for several with the same
+/// answer_key(). Each request gets its own outcome, but the response is built once.
 class Computation final : public world::Work {
  public:
-  /// `limit` is for each request.
+  /// `limit` applies per request.
   Computation(const View& view, Request request, Admitted admitted, Occasion occasion, Rng rng, base::Cost limit);
-  /// Before run().
+  /// Adds a request. Call before run().
   void add(Request request, Admitted admitted, Occasion occasion);
 
   void run() override;
   std::uint64_t steps() const override;
-  /// Ends run() early. The outcomes then mean nothing.
+  /// Stops run() early, which invalidates the outcomes.
   void cancel();
 
-  // After run(), by the order in which the requests were given.
+  // Call these after run(). `which` counts the requests in the order they were added.
   const base::Budget& budget(std::size_t which) const { return served_[which].budget; }
-  /// Nothing: it was not served, because those before it have cost too much. The first always is.
+  /// Returns nullopt if the request was skipped because earlier ones cost too much. The first is always served.
   std::optional<Outcome> take_outcome(std::size_t which) { return std::move(served_[which].outcome); }
   Request take_request(std::size_t which) { return std::move(served_[which].request); }
 

@@ -40,7 +40,7 @@ Answer bad_json(std::string_view body, std::size_t at, const std::string& why) {
 }
 
 Answer wrong_member(std::string_view name, std::string_view wanted) {
-  return failure(400, fmt::format("{}: wanted {}", name, wanted));
+  return failure(400, fmt::format("{}: expected {}", name, wanted));
 }
 
 }  // namespace
@@ -198,7 +198,7 @@ std::expected<std::optional<std::uint64_t>, Answer> enforced_by_query(const Call
   const auto index = call.query.number("cas", 0);
   if (index && !call.query.get("cas").empty()) return *index;
   return std::unexpected(
-      failure(400, fmt::format("Error parsing cas value: found \"{}\", wanted an index", call.query.get("cas"))));
+      failure(400, fmt::format("Error parsing cas value: found \"{}\", expected an index", call.query.get("cas"))));
 }
 
 std::expected<json::object, Answer> body_object(const Request& request, bool may_be_empty, json::storage_ptr storage) {
@@ -216,7 +216,8 @@ std::expected<json::object, Answer> body_object(const Request& request, bool may
   // What follows the first value is not read, as Go's decoder leaves it.
   const std::size_t taken = parser.write_some(body, error);
   if (error == json::error::too_deep)
-    return std::unexpected(bad_json(body, taken, fmt::format("too deep, and the limit is {} levels", max_body_depth)));
+    return std::unexpected(
+        bad_json(body, taken, fmt::format("nested too deeply, the limit is {} levels", max_body_depth)));
   if (error) return std::unexpected(bad_json(body, taken, error.message()));
   parser.finish(error);
   if (error) return std::unexpected(failure(400, "unexpected EOF"));

@@ -1,4 +1,4 @@
-// The routes there are, and those of Nomad's that are not here: for the manual, and whoever else wants to list them.
+// Lists the supported routes and the Nomad routes that are not implemented, for example for the manual.
 #pragma once
 
 #include <span>
@@ -10,21 +10,21 @@ namespace core::api {
 
 struct KnownRoute {
   struct Method {
-    std::string name;        // PUT stands for POST, too
-    std::string capability;  // that Nomad's ACL asks for
+    std::string name;        // PUT also covers POST
+    std::string capability;  // the required ACL capability
   };
   std::string path;  // "/v1/job/:id/plan"
   std::vector<Method> methods;
 };
 std::vector<KnownRoute> known_routes();
 
-/// What Nomad has and this agent has not: told as such rather than as a path that does not exist.
+/// A Nomad route that is not implemented. It is reported as unsupported instead of as an unknown path.
 struct MissingRoute {
   std::string_view before;  // the path up to the id, if there is one
-  std::string_view after;   // ... and behind it; empty: all that begins with `before`
+  std::string_view after;   // the path after the ID; empty matches any suffix
   std::string_view what;
 };
-/// The `what` of those that only Nomad's enterprise edition has.
+/// The `what` of routes that exist only in Nomad Enterprise.
 inline constexpr std::string_view of_enterprise = "Nomad Enterprise";
 std::span<const MissingRoute> missing_routes();
 

@@ -1,4 +1,4 @@
-// A handler's run off the event loop, and the view that it gets there.
+// Runs handlers off the event loop against a frozen view.
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -9,10 +9,10 @@
 namespace core::api {
 namespace {
 
-constexpr std::uint64_t max_copied_bytes = std::uint64_t{64} << 20;  // of one answer, within the small budget
+constexpr std::uint64_t max_copied_bytes = std::uint64_t{64} << 20;  // copies of one response, small budget
 
-// What computed routes read of the agent, copied at one moment. The rest changes on the loop: a route that needs it is
-// marked `on_loop()` in the table.
+// A point-in-time copy of the data that computed routes read. Routes that need anything else are marked `on_loop()` in
+// the route table.
 class FrozenView final : public View {
  public:
   explicit FrozenView(const View& live)
@@ -126,7 +126,7 @@ void Computation::run() {
   base::Cost spent;
   std::optional<Answer> shared;
   for (Served& one : served_) {
-    // The key names the policies, and this makes sure that they had the same content.
+    // The key contains only policy names, so also check that their content is the same.
     const bool shares = served_.size() > 1 && one.admitted.identity.rights == first.admitted.identity.rights;
     one.outcome.emplace(
         serve(*view_, one.request, one.admitted, one.occasion, rng_, one.budget, shares ? &shared : nullptr));
@@ -134,7 +134,7 @@ void Computation::run() {
     if (const auto* const answer = std::get_if<Answer>(&*one.outcome)) spent.bytes += answer->body.size();
     if (!one.budget.spend(0) || spent.steps > most.steps || spent.bytes > most.bytes) break;
   }
-  // Here and not on the loop: this may be the last reference to an old state.
+  // Release the view off the event loop, because it may hold the last reference to an old state.
   view_.reset();
 }
 

@@ -42,7 +42,7 @@ struct BodyCount {
   std::uint64_t objects = 0;
 };
 
-// By a table, because where strings begin and end cannot be predicted.
+// Uses a lookup table, because branches on string boundaries predict poorly.
 BodyCount count_values(std::string_view body) {
   static constexpr auto marks = [] {
     std::array<std::uint8_t, 256> out{};

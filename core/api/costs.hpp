@@ -1,6 +1,6 @@
-// What the work of a request costs, in the steps and bytes of base::Budget. The folder's own.
+// The cost of request work, in base::Budget steps and bytes. Internal to this folder.
 //
-// Each function gives false if the work is to stop.
+// The functions return false when the work must stop.
 #pragma once
 
 #include <optional>
@@ -13,17 +13,17 @@
 
 namespace core::api {
 
-/// Pays for parsing a body and for building and validating what it describes, before any of that is done. The answer
-/// refuses a body with too many values.
+/// Charges in advance for parsing a body and for building and validating its objects. Returns an error if the body has
+/// too many values.
 std::optional<Answer> spend_on_body(base::Budget& budget, std::string_view body);
 
-/// Pays for a value that was built. `kept`: it stays in memory until the request is answered.
+/// Charges for a built value. Set `kept` if it stays in memory until the response is sent.
 bool spend_on_json(base::Budget& budget, const boost::json::value& value, bool kept);
 
-/// Pays for JSON text that was written straight from rows. A string that grows needs twice its size.
+/// Charges for JSON text written directly from rows. A growing string needs twice its size.
 inline bool spend_on_text(base::Budget& budget, std::size_t bytes) { return budget.spend(bytes / 5, 2 * bytes); }
 
-/// Pays for looking at one row of a table.
+/// Charges for visiting one table row.
 inline bool spend_on_row(base::Budget& budget) { return budget.spend(20); }
 
 /// The answer to a request whose budget is used up.

@@ -19,7 +19,7 @@ bool is_same_host(std::string_view a, std::string_view b) {
   return !a.empty() && std::ranges::equal(a, b, {}, lower, lower);
 }
 
-/// "https://ui.example:8080" is of "ui.example:8080". Of "null", which pages without a place have, there is none.
+/// Returns "ui.example:8080" for "https://ui.example:8080". The opaque origin "null" has no host.
 std::string_view host_of(std::string_view origin) {
   const auto scheme = origin.find("://");
   return scheme == std::string_view::npos ? std::string_view{} : origin.substr(scheme + 3);
@@ -29,13 +29,13 @@ std::string_view host_of(std::string_view origin) {
 
 bool is_cross_site(const Request& request, std::string_view allowed_origin) {
   const std::string_view origin = header_of(request, "origin");
-  // What the browser itself says, who knows the address that was asked for, whatever proxies have made of it.
+  // Prefer the browser's own classification, which proxies do not affect.
   const std::string_view site = header_of(request, "sec-fetch-site");
   if (site == "same-origin" || site == "none") return false;
   if (site.empty() && origin.empty()) return false;
   if (allowed_origin == "*" || (!origin.empty() && is_same_host(origin, allowed_origin))) return false;
   if (!site.empty()) return true;
-  // A proxy that changes Host tells what it was: a page of another site cannot, unless it is asked for.
+  // A proxy that rewrites Host sets X-Forwarded-Host. A cross-site page cannot set it without a CORS preflight.
   const std::string_view host = host_of(origin);
   return !is_same_host(host, header_of(request, "host")) && !is_same_host(host, header_of(request, "x-forwarded-host"));
 }
@@ -49,9 +49,9 @@ std::optional<Answer> refused_as_cross_site_write(const Request& request, std::s
   if (!header_of(request, "x-nomad-token").empty() || !header_of(request, "authorization").empty()) return std::nullopt;
   if (!is_cross_site(request, allowed_origin)) return std::nullopt;
   const std::string_view origin = header_of(request, "origin");
-  return failure(403, fmt::format("Forbidden: a page of another site ({}) may not change anything here, unless "
-                                  "http_api_response_headers has an Access-Control-Allow-Origin for it",
-                                  origin.empty() ? "its browser does not say which" : origin));
+  return failure(403, fmt::format("Forbidden: cross-site write from {}. To allow this origin, set "
+                                  "Access-Control-Allow-Origin in http_api_response_headers",
+                                  origin.empty() ? "an unknown origin" : origin));
 }
 
 }  // namespace core::api

@@ -1,4 +1,4 @@
-// Pages of other sites, and what they may do by the browser of somebody who reaches the agent.
+// Protects the API against cross-site request forgery.
 #pragma once
 
 #include <optional>
@@ -8,14 +8,14 @@
 
 namespace core::api {
 
-/// Whether a page of another site has made the request. Programs send none of the headers that tell, and are no page.
-/// Pages of `allowed_origin` ("*": all) are welcome.
+/// Whether the request comes from a page on another site. Non-browser clients send none of the relevant headers and
+/// pass, as does `allowed_origin` ("*" allows all).
 bool is_cross_site(const Request& request, std::string_view allowed_origin);
 
-/// The answer to a page of another site that would change something; nothing: the request may go on. Who shows a token
-/// knows it: no browser adds one by itself.
+/// Returns an error for a cross-site write, or nullopt. Requests with a token pass, because browsers never add one
+/// automatically.
 std::optional<Answer> refused_as_cross_site(const Request& request, std::string_view allowed_origin);
-/// The same for a request that changes something whatever its method is.
+/// Like refused_as_cross_site(), but treats every method as a write.
 std::optional<Answer> refused_as_cross_site_write(const Request& request, std::string_view allowed_origin);
 
 }  // namespace core::api

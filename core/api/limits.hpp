@@ -1,4 +1,4 @@
-// What one request may bring and cost. docs/operating/security.md states these for operators.
+// Size and cost limits per request. They are documented in docs/operating/security.md.
 #pragma once
 
 #include <cstddef>
@@ -7,18 +7,19 @@
 
 namespace core::api {
 
-/// The body of a request that is computed off the event loop: a job, a policy, a volume.
+/// The body limit for requests served off the event loop, such as jobs, policies and volumes.
 inline constexpr std::size_t max_body_bytes = std::size_t{32} << 20;
-/// Of one that the loop serves itself.
+/// The body limit for requests served on the event loop.
 inline constexpr std::size_t max_loop_body_bytes = std::size_t{256} << 10;
-/// Of one that needs no right. It is also the most that is read of any body before its caller is known.
+/// The body limit for routes that need no capability. No more than this is read of any body before the caller is
+/// authenticated.
 inline constexpr std::size_t max_open_body_bytes = std::size_t{64} << 10;
 inline constexpr std::size_t max_body_depth = 64;
 inline constexpr std::size_t max_body_values = 500'000;
 
-/// All that one request does: about ten seconds of work.
+/// The total budget of a request: about ten seconds of work.
 inline constexpr base::Cost request_budget{.steps = 1'000'000'000, .bytes = std::uint64_t{512} << 20};
-/// A request is tried with this first. If that is not enough it waits for its turn among the large ones.
+/// The budget for a request's first attempt. A request that exceeds it is queued as a large request.
 inline constexpr base::Cost small_budget{.steps = 4'000'000, .bytes = std::uint64_t{16} << 20};
 
 }  // namespace core::api

@@ -10,8 +10,8 @@ namespace {
 
 using acl::Rights;
 
-/// The namespace that a capability is asked for in. What is not there is asked for where the query looks for it:
-/// whoever may not read there does not learn that it is missing.
+/// Returns the namespace in which to check a capability. A missing object uses the query's namespace, so that
+/// unauthorized callers do not learn that it is missing.
 std::string namespace_in(Of of, const Call& call) {
   const state::State* const state = call.view.state();
   const auto of_row = [&](const auto& row) { return row != nullptr ? row->namespace_ : call.namespace_(); };
@@ -19,7 +19,7 @@ std::string namespace_in(Of of, const Call& call) {
     case Of::the_query:
       break;
     case Of::the_body:
-      // Before the body is read any namespace will do. The router asks again once it is known.
+      // Until the body is read, any namespace suffices. The router checks again afterwards.
       if (call.query.get("namespace").empty() && call.body_namespace.empty()) return "*";
       break;
     case Of::the_allocation:
@@ -45,7 +45,7 @@ bool runs_any(const Call& call, const Test& test) {
   return found;
 }
 
-// What `migrate` takes along: the shared `data` and each task's `local`.
+// `migrate` copies the shared `data` directory and each task's `local` directory.
 bool is_migrated(std::string path) {
   path = '/' + path + '/';
   const std::size_t second = path.find('/', 1);

@@ -1,5 +1,5 @@
-// What a route asks of who calls it. A row of the table of routes that says nothing does not compile, and neither does
-// a capability that is none. The folder's own.
+// The ACL requirements of routes. A route without a requirement, or with an unknown capability, does not compile.
+// Internal to this folder.
 #pragma once
 
 #include <optional>
@@ -12,25 +12,25 @@ namespace core::api {
 
 struct Call;
 
-/// Where the namespace is found that a capability is asked for in.
+/// The source of the namespace in which a capability is checked.
 enum class Of {
-  the_query,       // `?namespace=`; with "*" any one will do, and the handler shows what is in those
-  the_body,        // the same, and else the body's "Namespace"
-  the_allocation,  // that the path names
+  the_query,       // `?namespace=`; with "*" any namespace suffices, and the handler filters the results
+  the_body,        // `?namespace=`, or else "Namespace" in the body
+  the_allocation,  // the allocation named in the path
   the_evaluation,
   the_deployment
 };
 
 namespace needs {
 
-struct Nothing {};     // everybody may
-struct AnyToken {};    // everybody may, but whoever shows a token shows a good one
-struct Management {};  // a token of that type
+struct Nothing {};     // no check
+struct AnyToken {};    // a token is optional, but must be valid if present
+struct Management {};  // requires a management token
 struct InNamespace {
   acl::NamespaceCapability capability;
   Of of;
-  bool or_task = false;       // a task that shows its workload identity may without it, and so may its client
-  bool or_successor = false;  // so may the client that has to fetch the allocation's data for its successor
+  bool or_task = false;       // also allow a task with a workload identity, and its client
+  bool or_successor = false;  // also allow the client that migrates the data to the replacement allocation
 };
 struct InPool {
   acl::NodePoolCapability capability;
@@ -44,10 +44,10 @@ struct OnNodes {
 struct AsOperator {
   acl::OperatorCapability capability;
 };
-/// Depends on what the body says: the handler asks for it by Call::may.
+/// The requirement depends on the body, so the handler checks it with Call::may.
 struct ByHandler {
   const char* name;
-  /// Whoever has it in no namespace is refused before the body is read.
+  /// Callers that lack this capability in every namespace are rejected before the body is read.
   std::optional<acl::NamespaceCapability> somewhere{};
   consteval ByHandler(const char* shown) : name(shown) {}  // NOLINT(google-explicit-constructor)
   consteval ByHandler(const char* shown, acl::NamespaceCapability capability) : name(shown), somewhere(capability) {}
@@ -58,7 +58,7 @@ struct ByHandler {
 using Needs = std::variant<needs::Nothing, needs::AnyToken, needs::Management, needs::InNamespace, needs::InPool,
                            needs::OnAgent, needs::OnNodes, needs::AsOperator, needs::ByHandler>;
 
-// For rows.
+// Helpers for the route table.
 consteval Needs in_namespace(acl::NamespaceCapability capability, Of of = Of::the_query) {
   return needs::InNamespace{capability, of};
 }
@@ -73,9 +73,9 @@ consteval Needs agent(acl::GeneralCapability capability) { return needs::OnAgent
 consteval Needs node(acl::GeneralCapability capability) { return needs::OnNodes{capability}; }
 consteval Needs as_operator(acl::OperatorCapability capability) { return needs::AsOperator{capability}; }
 
-/// As the manual has it: "read-job", "node:read", "management".
+/// Returns the name used in the manual: "read-job", "node:read", "management".
 std::string name_of(const Needs& needs);
-/// Whether the caller may. Of what is not there it is asked as of what the query names.
+/// Whether the caller is authorized. If the object does not exist, the query's namespace is checked.
 bool are_met(const Needs& needs, const Call& call);
 /// Whether a task, or its client, may read the services of the namespace that the query names.
 bool is_for_own_tasks(const Call& call);

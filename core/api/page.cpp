@@ -14,7 +14,7 @@ namespace {
 constexpr std::uint64_t offered_row_steps = 8;
 constexpr base::Cost kept_row_cost{40, 192};
 
-// As their texts compare, "namespace.id". A namespace has no dot.
+// Compares keys as "namespace.id" strings. Namespaces contain no dots.
 int compare_as_text(const Page::Key& a, const Page::Key& b) {
   if (a.namespace_ == b.namespace_) return a.id.compare(b.id);
   const auto [in_a, in_b] = std::ranges::mismatch(a.namespace_, b.namespace_);
@@ -57,7 +57,7 @@ std::expected<Page, Answer> Page::of(const Call& call, Order order, From from) {
   return out;
 }
 
-// Pages go on where a row of the token's place would stand, so a row that has gone since loses nothing.
+// A page resumes at the token's sort position, so it works even if that row has been deleted.
 void Page::read_token(std::string token) {
   skips_ = !token.empty();
   token_key_ = std::move(token);
@@ -67,7 +67,7 @@ void Page::read_token(std::string token) {
   if (error != std::errc{}) return;
   const auto digits = static_cast<std::size_t>(stopped - begin);
   if (digits == token_key_.size())
-    token_key_ = reverse_ ? "\xff" : "";  // an index alone begins with the first row that has it
+    token_key_ = reverse_ ? "\xff" : "";  // an index-only token starts at the first row with that index
   else if (*stopped == '.')
     token_key_.erase(0, digits + 1);
 }
@@ -120,7 +120,7 @@ bool Page::has_place_for(const Place& place) {
   return per_page_ == 0 || kept_.size() <= per_page_ || comes_before(place, kept_.front().place);
 }
 
-// `filtered` is null for a row that is built.
+// `filtered` is null for a row without a shape.
 void Page::take(Entry entry, const describe::JsonShape* filtered) {
   if (is_in_given_order()) skips_ = false;
   boost::json::value tree;

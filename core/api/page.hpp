@@ -1,11 +1,11 @@
-// Lists: which rows a page has, and their JSON. The folder's own.
+// Pagination and JSON output for lists. Internal to this folder.
 //
 //     auto page = Page::of(call);
 //     state.nodes("", [&](const auto& node) { return page->add(*node, node->id, node->create_index, shapes); });
 //     return page->answer(call);
 //
-// A page keeps no more rows than it returns. In the order of keys it writes each row as it comes, and asks for no more
-// once it is full. In any other order it looks at the place of every row, and keeps the first ones so far.
+// A page stores no more rows than it returns. In key order it writes each row immediately and stops when full. In other
+// orders it visits every row and keeps the ones that sort first.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ namespace core::api {
 
 struct Call;
 
-/// An answer that is a list, written row by row and paid from the request's budget. The state is the getters' context.
+/// A list response, written row by row and charged to the request's budget. Getters receive the state as their context.
 class JsonList {
  public:
   explicit JsonList(const Call& call);
@@ -44,13 +44,13 @@ class JsonList {
 
 class Page {
  public:
-  /// `by_creation` is oldest first, but by id where the list is one of ids with a prefix. `newest_first` goes by
-  /// the index that is given to add(), from the highest down.
+  /// `by_creation` is oldest first, or by ID if the list has an ID prefix. `newest_first` sorts by the index passed to
+  /// add(), descending.
   enum class Order { by_key, by_creation, newest_first };
-  /// Rows of which namespaces, among those that the caller may see.
+  /// Selects which of the caller's visible namespaces are listed.
   enum class From { any_namespace, the_query };
 
-  /// "id", or "namespace.id", in a page's token. It views what the row holds.
+  /// The "id" or "namespace.id" in a page token. It points into the row.
   struct Key {
     Key(const std::string& of) : id(of) {}  // NOLINT(google-explicit-constructor)
     Key(std::string_view in, std::string_view of) : namespace_(in), id(of) {}
@@ -59,20 +59,20 @@ class Page {
   };
   struct Shapes {
     const describe::JsonShape& shown;
-    const describe::JsonShape& filtered;  // what a filter looks at, which may be more
+    const describe::JsonShape& filtered;  // the fields a filter can use, possibly more than are shown
   };
 
-  /// An answer when the parameters make no sense.
+  /// Returns an error response if the parameters are invalid.
   static std::expected<Page, Answer> of(const Call& call, Order order = Order::by_key, From from = From::any_namespace);
 
-  /// Where a walk of the state may begin, because the page has no row before it: for rows that are offered by id, and
-  /// for those by namespace and id, with `separator` between the two in the token. Empty: at the first row.
+  /// Returns the key at which a scan may start, or an empty key to start at the first row. There is one variant for
+  /// rows ordered by ID, and one for rows ordered by namespace and ID, which `separator` joins in the token.
   std::string first_id() const;
   std::string first_key(char separator = '.') const;
 
-  /// Offers a row of the state; all come in the order of their keys. One that the caller has no right to see is left
-  /// out here, whatever the route has checked. The shapes have to last until answer(), and so has a row without an
-  /// `owner`. False: no further row can change the answer.
+  /// Offers a row; rows must arrive in key order. Rows that the caller may not see are dropped, regardless of the
+  /// route's own checks. The shapes, and any row without an `owner`, must stay valid until answer(). Returns false once
+  /// further rows cannot change the response.
   template <class Row>
   bool add(const Row& row, Key key, std::uint64_t index, Shapes shapes, std::shared_ptr<const void> owner = {}) {
     static_assert(requires { row.create_index; }, "give the row itself, not a pointer to it");
@@ -80,14 +80,14 @@ class Page {
       take({{key, index}, {&shapes.shown, &row}, nullptr, std::move(owner)}, &shapes.filtered);
     return !is_complete_;
   }
-  /// The same for a row that has no shape: `make` builds its JSON, if that is needed. The key may be a temporary.
+  /// Overload for a row without a shape: `make` builds its JSON on demand. The key may be a temporary.
   template <std::invocable Make, class Row>
   bool add(const Row& row, Key key, std::uint64_t index, Make make) {
     static_assert(requires { row.create_index; }, "give the row itself, not a pointer to it");
     if (has_place_for({key, index}) && is_visible(row)) take_built({key, index}, std::move(make));
     return !is_complete_;
   }
-  /// False: a row with this key and index need not be offered, now or later.
+  /// Returns false if a row with this key and index can never be on the page.
   bool wants(Key key, std::uint64_t index) { return has_place_for({key, index}); }
   /// The list as JSON, with the header that says where the next page begins.
   Answer answer(const Call& call);
@@ -97,7 +97,7 @@ class Page {
     Key key;
     std::uint64_t index = 0;
   };
-  /// What an entry of a row without a shape owns.
+  /// Storage for a row without a shape.
   struct Built {
     std::string namespace_;
     std::string id;
@@ -107,7 +107,7 @@ class Page {
     Place place;
     describe::JsonView shown;
     std::unique_ptr<Built> built{};
-    std::shared_ptr<const void> owner{};  // of the row
+    std::shared_ptr<const void> owner{};  // keeps the row alive
   };
 
   explicit Page(const Call& call) : call_(&call), list_(call) {}
@@ -141,13 +141,13 @@ class Page {
   std::optional<RowFilter> filter_;
   std::map<std::string, bool, std::less<>> visible_;  // by namespace
 
-  bool skips_ = false;  // rows before the token
+  bool skips_ = false;  // whether rows before the token are being skipped
   std::uint64_t token_index_ = 0;
   std::string token_key_;
 
-  /// A page and one more row at the most. With `per_page_` it is a heap that has the last one on top.
+  /// At most one page plus one row. If `per_page_` is set, this is a heap with the last row on top.
   std::vector<Entry> kept_;
-  /// The first row that the filter could not judge, and why. It counts only if the page reaches it.
+  /// The first row on which the filter failed. The error is reported only if the page reaches that row.
   std::optional<Entry> failed_;
   std::string error_;
 

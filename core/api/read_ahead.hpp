@@ -1,5 +1,5 @@
-// Walks over many rows of the state. Rows lie all over memory, so a walk mostly waits for them, unless the processor is
-// told some rows ahead which come next. The folder's own.
+// Scans state rows with prefetching. Rows are scattered in memory, so cache misses would otherwise dominate a scan.
+// Internal to this folder.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// What a row of the table of routes says (table.cpp). The folder's own.
+// An entry of the route table (table.cpp). Internal to this folder.
 #pragma once
 
 #include <cstddef>
@@ -10,35 +10,34 @@
 
 namespace core::api {
 
-enum class Method { get, put, del };  // POST is as PUT
+enum class Method { get, put, del };  // POST is treated as PUT
 
-/// Who may answer.
+/// Which agent serves the route.
 enum class By {
-  agent,      // this one, whatever it is
-  region,     // any agent of the region that the query names
-  server,     // any server
-  follower,   // the leader, with `stale` any server, with `consistent` one of which a quorum says that it leads
-  leader,     // the leader alone
-  authority,  // the leader of the authoritative region
-  authority_if_global,  // it, when a token of all regions is written; otherwise the leader
+  agent,                // the receiving agent
+  region,               // any agent of the region that the query names
+  server,               // any server
+  follower,             // the leader (confirmed by a quorum with `consistent`), or any server with `stale`
+  leader,               // the leader alone
+  authority,            // the leader of the authoritative region
+  authority_if_global,  // like `authority` for global tokens, otherwise like `leader`
 };
 
 struct Route {
   Method method;
-  /// ":id" stands for any text, slashes too; ":uuid" for an id that may be written in upper case and without hyphens.
-  /// A second name after ":id" stands for text, too.
-  /// The path of the first row that fits a request is the one that counts, so longer paths stand before shorter ones.
+  /// ":id" matches any text, including slashes, and so does a second parameter after it. ":uuid" matches an ID, also in
+  /// upper case or without hyphens. The first matching path wins, so list longer paths first.
   std::string_view path;
   By by;
   Needs needs;
   Outcome (*handler)(Call& call);
   Waits waits = Waits::no;
-  std::size_t max_body = 0;  // 0: the usual one (limits.hpp)
-  /// Whether the handler runs off the event loop, over a copy of the state. So do all that the leader answers from the
-  /// state, unless the row says otherwise.
+  std::size_t max_body = 0;  // 0 selects the default (limits.hpp)
+  /// Whether the handler runs off the event loop on a copy of the state. This is the default for routes that the leader
+  /// serves.
   bool is_computed = by == By::follower || by == By::leader || by == By::authority;
 
-  /// For a handler that reads the running agent. Its work must be small whatever the request says.
+  /// Marks a handler that reads the running agent. It must be cheap for every request.
   constexpr Route on_loop() const {
     Route out = *this;
     out.is_computed = false;

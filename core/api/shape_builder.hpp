@@ -1,4 +1,4 @@
-// Short ways to write down shapes (core/describe/json_shape.hpp) over the model's rows. The folder's own.
+// Helpers that define JSON shapes (core/describe/json_shape.hpp) for model rows. Internal to this folder.
 #pragma once
 
 #include <initializer_list>
@@ -44,8 +44,8 @@ inline void pick_members(describe::JsonShape& to, describe::JsonShape& from,
   }
 }
 
-/// `make(choices...)`, made when it is first asked for and never freed: other threads may read it while the process
-/// exits.
+/// Returns `make(choices...)`, built on first use. It is never freed, because other threads may read it while the
+/// process exits.
 template <auto make, auto... choices>
 const describe::JsonShape& made_once() {
   static const describe::JsonShape& shape = *new describe::JsonShape(make(choices...));

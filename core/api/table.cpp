@@ -1,4 +1,4 @@
-// The table of routes, and what of Nomad's is not here.
+// The route table, and the list of Nomad routes that are not implemented.
 #include <array>
 #include <string>
 
@@ -81,7 +81,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/allocation/:uuid/services", By::follower, in_namespace("read-job", Of::the_allocation),
      allocation_services, Waits::for_a_change},
     Route{Method::put, "/v1/allocation/:uuid/identities", By::leader, Nothing{}, task_identities}
-        .on_loop(),  // its client alone
+        .on_loop(),  // only for the allocation's client
     {Method::get, "/v1/allocation/:uuid", By::follower, in_allocation_or_successor("read-job"), allocation_read,
      Waits::for_a_change},
     {Method::get, "/v1/services", By::follower, in_namespace_or_task("read-job"), services_list, Waits::for_a_change},
@@ -133,7 +133,7 @@ constexpr Route table[] = {
      client_pause},
     {Method::put, "/v1/client/allocation/:uuid/pause", By::region, in_namespace("pause-allocation", Of::the_allocation),
      client_pause},
-    // Nomad's client library collects with GET.
+    // Nomad's client library triggers garbage collection with GET.
     {Method::get, "/v1/client/allocation/:uuid/gc", By::region, in_namespace("gc-allocation", Of::the_allocation),
      client_collect_alloc},
     {Method::put, "/v1/client/allocation/:uuid/gc", By::region, in_namespace("gc-allocation", Of::the_allocation),
@@ -266,7 +266,7 @@ constexpr Route table[] = {
     {Method::get, "/ui/:id", By::agent, Nothing{}, ui_page},
 };
 
-// Tried before the table, so that what hangs on an id ("/v1/job/x/dispatch") is not taken for part of it.
+// Checked before the route table, so that a path suffix ("/v1/job/x/dispatch") is not parsed as part of the ID.
 constexpr std::array not_here{
     MissingRoute{"/v1/operator/utilization", "", of_enterprise},
     MissingRoute{"/v1/quota", "", of_enterprise},

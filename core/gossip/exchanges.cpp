@@ -88,7 +88,7 @@ void Exchanges::finish_join(Turn& turn, RequestId request) {
 
 void Exchanges::on(Turn& turn, const JoinRequested& event) {
   if (joins_.contains(event.request)) {
-    turn.out.push_back(JoinFinished{event.request, 0, {"a join with this number is under way"}});
+    turn.out.push_back(JoinFinished{event.request, 0, {"a join with this request ID is already in progress"}});
     return;
   }
   Join& join = joins_[event.request];
@@ -182,8 +182,8 @@ void Exchanges::on(Turn& turn, const StreamReceived& event) {
   if (!*step) {
     if (held_bytes_ <= max_inbound_bytes) return;
     // All streams together hold too much: the one that went over the limit pays.
-    turn.note(Level::error, "memberlist: Too much is being received, refusing from=" + session.peer.text());
-    return finish(turn, at, "too much is being received");
+    turn.note(Level::error, "memberlist: Receive buffer limit exceeded, refusing from=" + session.peer.text());
+    return finish(turn, at, "receive buffer limit exceeded");
   }
   if (std::holds_alternative<serf::PushPull>(**step))
     pool_.outbox().counts().states_received.add(static_cast<double>(session.received));
@@ -224,7 +224,7 @@ void Exchanges::answered(Turn& turn, Sessions::iterator at, serf::StreamMessage 
     return finish(turn, at, {});
   }
   auto* state = std::get_if<serf::PushPull>(&message);
-  if (state == nullptr || pinging) return finish(turn, at, "an unexpected message came back");
+  if (state == nullptr || pinging) return finish(turn, at, "unexpected message type in the reply");
   const bool join = at->second.purpose != Purpose::sync;
   finish(turn, at, pool_.merge(turn, std::move(*state), join).value_or(""));
 }

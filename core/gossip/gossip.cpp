@@ -23,8 +23,8 @@ struct Gossip::Parts {
     pool.start(turn);
     exchanges.start(turn);
     if (recovered.unreadable > 0)
-      turn.note(Level::warn, "serf: Passing over " + std::to_string(recovered.unreadable) +
-                                 " lines of the snapshot that cannot be read");
+      turn.note(Level::warn,
+                "serf: Skipping " + std::to_string(recovered.unreadable) + " unreadable lines in the snapshot");
     std::vector<std::pair<std::string, Address>> known;
     for (const auto& [name, address] : recovered.alive)
       if (name != config.name) known.emplace_back(name, address);

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t sweep_after = 64;  // new ones, or as many as there were
 static_assert(sizeof(ProtocolVersions) == 6 && std::has_unique_object_representations_v<ProtocolVersions>,
-              "it lies in memory as on the wire");
+              "the memory layout must match the wire format");
 
 }  // namespace
 

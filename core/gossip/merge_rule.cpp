@@ -53,7 +53,7 @@ std::expected<ProtocolVersions, std::string> check_versions(const Config& config
   // One member that nobody can speak with would make every later push/pull fail its version check.
   if (!spoken(v.protocol_min, v.protocol_max, v.protocol_cur, memberlist_min, memberlist_max, memberlist_cur) ||
       !spoken(v.delegate_min, v.delegate_max, v.delegate_cur, serf_min, serf_max, config.serf_protocol))
-    return std::unexpected(std::string("its protocol versions are not ours"));
+    return std::unexpected(std::string("its protocol versions are incompatible"));
   return v;
 }
 

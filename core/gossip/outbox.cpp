@@ -16,7 +16,7 @@ constexpr std::size_t most_remembered_bytes = 8 << 10;
 
 Outbox::Outbox(const Config& config) : config_(config) {
   for (const std::string& key : config.keys)
-    check(security_.keyring.add(key).has_value(), "the configured gossip keys are sound");
+    check(security_.keyring.add(key).has_value(), "the configured gossip keys are valid");
   check(config.label.size() <= wire::serf::max_label_bytes, "a label has at most 255 bytes");
   security_.label = config.label;
   security_.skip_label_check = config.skip_label_check;

@@ -31,7 +31,7 @@ void Serf::broadcast(Turn& turn, BroadcastQueue& queue, std::string bytes, Await
       wire::serf::compound_header_bytes + wire::serf::compound_part_bytes + 1;  // of a packet with nothing else in it
   if (bytes.size() + overhead > outbox_.packet_room())
     return turn.complain(Level::warn, "serf: A message of " + std::to_string(bytes.size()) +
-                                          " bytes fits no packet, and is not told by gossip");
+                                          " bytes is too large for a packet and will not be gossiped");
   queue.queue(std::move(bytes), awaited);
   queue.prune(max_queued_broadcasts);
 }

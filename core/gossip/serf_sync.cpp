@@ -97,7 +97,7 @@ void Serf::merge(Turn& turn, std::string_view bytes) {
   const auto* state = message ? std::get_if<serf::SerfState>(&*message) : nullptr;
   if (state == nullptr) {
     turn.note(Level::error, "serf: Failed to decode remote state: " +
-                                (message ? std::string("another message") : describe(message.error())));
+                                (message ? std::string("unexpected message type") : describe(message.error())));
     return;
   }
   const auto witness = [](auto& clock, std::uint64_t time) {

@@ -26,8 +26,8 @@ wire::serf::NodeState::State wire_state(NodeState state) {
 }
 
 void complain_of_name(Turn& turn, std::size_t bytes, const Address& from) {
-  turn.complain(Level::warn, "memberlist: Ignoring an accusation by a name of " + std::to_string(bytes) +
-                                 " bytes from=" + from.text());
+  turn.complain(Level::warn, "memberlist: Ignoring a suspect or dead message with a sender name of " +
+                                 std::to_string(bytes) + " bytes from=" + from.text());
 }
 
 std::string alive_message(const Node& node) {
@@ -198,7 +198,7 @@ void Swim::suspect(Turn& turn, const wire::serf::Suspect& message) {
   if (node == self_)
     return refute(
         turn, Incarnation{message.incarnation},
-        message.from == hearsay ? "a suspicion in another's state" : "a suspect message (from: " + message.from + ")");
+        message.from == hearsay ? "a suspicion in a push/pull sync" : "a suspect message (from: " + message.from + ")");
   broadcasts_.state().queue(wire::serf::encode(message), node->identity);
   node->incarnation = Incarnation{message.incarnation};
   const int patience = patience_with(turn, *node);

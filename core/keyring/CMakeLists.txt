@@ -1,4 +1,4 @@
-# What root keys do: they seal variables and sign workload identities. Functions over the state.
+# Root keys, which encrypt variables and sign workload identities. Pure functions over the state.
 add_library(core_keyring STATIC)
 target_sources(core_keyring
   PRIVATE extra_claims.cpp identities.cpp items.cpp node_identities.cpp root_keys.cpp signer.cpp

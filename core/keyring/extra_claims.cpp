@@ -28,7 +28,7 @@ Values values_of(const state::State& state, const model::Allocation& alloc, cons
   return out;
 }
 
-// What stands for nothing known is left as it is.
+// Unknown references are left unchanged.
 std::string filled_in(std::string_view text, const Values& values) {
   std::string out;
   while (true) {

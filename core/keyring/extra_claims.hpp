@@ -1,4 +1,4 @@
-// What a namespace wants the identities of its tasks to say beside the usual.
+// The extra claims that a namespace adds to its workload identities.
 #pragma once
 
 #include <map>
@@ -10,13 +10,13 @@
 
 namespace core::keyring {
 
-/// The `vault` block of the task, if `identity` is one that it logs in to Vault with. Otherwise null.
+/// Returns the task's `vault` block if `identity` is used to log in to Vault, or else null.
 const model::Vault* vault_block_for(const model::Allocation& alloc, const model::Job& job, const std::string& task,
                                     const model::WorkloadIdentity& identity);
 
-/// The claims that the allocation's namespace requires, and those of its optional ones that `identity` names. `${...}`
-/// in them stands for what job, group, task, allocation and node are ("${job.id}", "${job.meta.team}",
-/// "${node.class}"). `of_servers` are added, and replace those of the same name.
+/// Returns the namespace's required claims, plus the optional claims that `identity` selects. Job, group, task,
+/// allocation and node values are interpolated ("${job.id}", "${job.meta.team}", "${node.class}"). Claims in
+/// `of_servers` are added and take precedence.
 boost::json::object extra_claims(const state::State& state, const model::Allocation& alloc, const model::Job& job,
                                  const std::string& task, const model::WorkloadIdentity& identity,
                                  const std::map<std::string, std::string>& of_servers = {});

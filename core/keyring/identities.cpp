@@ -18,7 +18,7 @@ namespace json = boost::json;
 
 constexpr std::int64_t second = 1'000'000'000;
 
-// A job that was dispatched or launched speaks for the one it is of.
+// Dispatched and periodic child jobs use their parent's ID.
 std::string speaks_for(const model::Job& job) { return job.parent_id.empty() ? job.id : job.parent_id; }
 
 std::optional<std::int64_t> time_claim(const json::object& claims, std::string_view name) {
@@ -41,7 +41,7 @@ void add_common_claims(json::object& claims, const CommonClaims& common, WallTim
   const std::int64_t seconds = now.unix_ns / second;
   if (!common.issuer.empty()) claims["iss"] = common.issuer;
   claims["sub"] = common.subject;
-  // One is told as a text, as Nomad does.
+  // A single audience is encoded as a string, as in Nomad.
   if (common.audience.size() == 1)
     claims["aud"] = common.audience.front();
   else if (!common.audience.empty())

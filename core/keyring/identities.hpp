@@ -1,5 +1,4 @@
-// Workload identities: tokens that say which task of which allocation they were given to, signed by the active root
-// key.
+// Workload identities: JWTs that identify a task in an allocation, signed by the active root key.
 #pragma once
 
 #include <optional>
@@ -16,63 +15,63 @@ namespace core::keyring {
 
 class Signer;
 
-/// What every token says.
+/// The claims shared by all tokens.
 struct CommonClaims {
   std::string subject;
   std::vector<std::string> audience;
-  Duration ttl{};  // zero: it has no end
+  Duration ttl{};  // zero means no expiry
   std::string issuer;
   std::string token_id;
 };
 void add_common_claims(boost::json::object& claims, const CommonClaims& common, WallTime now);
 
-/// A token that one of our keys has signed, for Nomad, and that has not ended.
+/// A verified token: signed by a root key, issued for Nomad's audience, and not expired.
 struct Believed {
   boost::json::object claims;
   std::string key_id;
-  std::optional<WallTime> ends;  // nothing: never
+  std::optional<WallTime> ends;  // unset if the token never expires
 
-  /// A claim; "" where it is missing or no text.
+  /// Returns a claim, or "" if it is missing or not a string.
   std::string text(std::string_view name) const;
 };
-/// Nothing: it is no such token.
+/// Verifies a token. Returns nullopt if it is invalid.
 std::optional<Believed> believe(const state::State& state, std::string_view token, WallTime now);
 std::optional<Believed> believe(Signer& signer, const state::State& state, std::string_view token, WallTime now);
 
-/// Whom tokens that are for Nomad itself are for.
+/// The audience of tokens that authenticate to Nomad.
 inline constexpr std::string_view own_audience = "nomadproject.io";
 
 struct Issuer {
   std::string region;
-  std::string url;  // `oidc_issuer`; empty: tokens name none
+  std::string url;  // `oidc_issuer`; if empty, tokens have no issuer claim
 };
 
-/// What a task's identity says (RFC 7519, and Nomad's own words). `token_id` is a UUID that no other token has.
-/// `extra` is what extra_claims() gives.
+/// Returns the claims of a task's identity (RFC 7519 and Nomad's own). `token_id` is a unique UUID, and `extra` comes
+/// from extra_claims().
 boost::json::object claims_of(const model::Allocation& alloc, const model::Job& job, const std::string& task,
                               const model::WorkloadIdentity& identity, const Issuer& issuer,
                               const std::string& token_id, WallTime now, boost::json::object extra = {});
 
-/// Empty: there is no key yet.
+/// Signs the claims. Returns an empty string if there is no root key yet.
 std::string sign_claims(const state::State& state, const boost::json::object& claims);
 
-/// Who shows a token, when it is one of ours, for Nomad, of now, and the allocation has not ended. Nothing: nobody.
+/// The workload that a token identifies. The token must pass believe(), and its allocation must not be terminal.
 struct Workload {
   state::Ref<model::Allocation> alloc;
   std::string namespace_;
-  std::string job_id;  // of a child its parent's
+  std::string job_id;  // the parent's ID for a child job
   std::string task;
 };
 std::optional<Workload> workload_of(const state::State& state, std::string_view token, WallTime now);
 
-/// What a token says that introduces a client which the region does not know yet: to this node pool, and under this
-/// name where that is not empty.
+/// Returns the claims of a client introduction token. It lets a new client join this node pool, under `node_name` if
+/// that is set.
 boost::json::object introduction_claims(const std::string& node_name, const std::string& node_pool, Duration ttl,
                                         const Issuer& issuer, const std::string& token_id, WallTime now);
-/// Whether the token is one of ours, of now, and for this node.
+/// Whether `token` is a valid, unexpired introduction token for this node.
 bool introduces(const state::State& state, std::string_view token, const model::Node& node, WallTime now);
 
-/// The public keys of all that are valid, as a JSON web key set has them.
+/// Returns the public keys of all valid root keys in JWKS format.
 boost::json::array public_keys(const state::State& state);
 
 }  // namespace core::keyring

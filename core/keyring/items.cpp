@@ -24,7 +24,7 @@ bool seal_items(const state::State& state, const Items& items, Rng& rng, model::
   for (const auto& [name, value] : items) object[name] = value;
   const std::string text = boost::json::serialize(object);
   const std::string context = context_of(variable, root->key_id);
-  // Of the text, too: even a generator that repeats itself gives two texts two nonces.
+  // The nonce also depends on the plaintext, so different plaintexts get different nonces even if the RNG repeats.
   const std::string chance = rng.uuid();
   const std::string nonce = crypto::hmac_sha256(*key, chance + context + text).substr(0, crypto::nonce_bytes);
   variable.data = {crypto::seal(*key, nonce, text, context)};
@@ -33,7 +33,7 @@ bool seal_items(const state::State& state, const Items& items, Rng& rng, model::
 }
 
 std::optional<Items> open_items(const state::State& state, const model::Variable& variable) {
-  if (variable.data.data.empty()) return Items{};  // of a lock without items
+  if (variable.data.data.empty()) return Items{};  // a lock without items
   const auto root = state.row<state::RootKeys>(variable.key_id);
   const auto key = root != nullptr ? sealing_key(*root) : std::nullopt;
   const auto text = key ? crypto::open(*key, variable.data.data, context_of(variable, variable.key_id)) : std::nullopt;

@@ -1,5 +1,5 @@
-// What is in variables, sealed and opened with the root keys of the state. A sealed variable cannot be given another
-// namespace or path: it would not open there.
+// Encrypts and decrypts variable items with the root keys. The ciphertext is bound to the variable's namespace and
+// path.
 #pragma once
 
 #include <map>
@@ -13,11 +13,11 @@ namespace core::keyring {
 
 using Items = std::map<std::string, std::string>;
 
-/// Puts the items into the variable, which has its namespace and path, sealed by the active key. False: there is no key
-/// yet.
+/// Encrypts the items into `variable` with the active key. Its namespace and path must be set. Returns false if there
+/// is no key yet.
 bool seal_items(const state::State& state, const Items& items, Rng& rng, model::Variable& variable);
 
-/// Nothing: its key is not there, or the bytes are damaged.
+/// Decrypts the items. Returns nullopt if the key is missing or the data is corrupt.
 std::optional<Items> open_items(const state::State& state, const model::Variable& variable);
 
 }  // namespace core::keyring

@@ -54,7 +54,7 @@ Duration node_identity_ttl(const state::State& state, std::string_view node_pool
 
 bool is_renewal_due(const state::State& state, const NodeIdentity& identity, const model::Node& node, WallTime now) {
   const auto active = active_key(state);
-  if (active == nullptr) return false;  // nothing could sign another
+  if (active == nullptr) return false;  // no key to sign a new identity with
   if (active->key_id != identity.key_id || identity.node_pool != model::pool_named(node.node_pool) ||
       identity.node_class != node.node_class || identity.datacenter != node.datacenter)
     return true;

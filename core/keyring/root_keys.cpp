@@ -37,7 +37,7 @@ model::RootKey with_rsa(model::RootKey key, std::string_view secret) {
 state::Ref<model::RootKey> active_key(const state::State& state) {
   state::Ref<model::RootKey> out;
   state.rows<state::RootKeys>("", [&](const auto& key) {
-    // Two rotations at once leave two: the newer one counts.
+    // Concurrent rotations can leave two active keys. The newer one wins.
     if (key->state == RootKeyState::active && (out == nullptr || key->create_index >= out->create_index)) out = key;
     return true;
   });
@@ -82,8 +82,8 @@ bool seals_variables(const state::State& state, std::string_view key_id) {
   return out;
 }
 
-// An allocation does not record which key signed for it. Any that is older than the key's last change may hold an
-// identity of that key, and such identities need not expire.
+// Allocations do not record their signing key. Any allocation older than the key's last change may hold an identity
+// signed by it, which may never expire.
 bool is_in_use(const state::State& state, const model::RootKey& key) {
   if (seals_variables(state, key.key_id)) return true;
   if (key.state == model::RootKeyState::deprecated || key.state == model::RootKeyState::prepublished) return false;

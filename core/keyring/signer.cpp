@@ -6,7 +6,7 @@
 namespace core::keyring {
 namespace {
 
-constexpr std::size_t max_opened_keys = 16;  // only a rotation adds one
+constexpr std::size_t max_opened_keys = 16;  // the cache grows only on key rotation
 
 }  // namespace
 

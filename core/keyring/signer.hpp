@@ -1,5 +1,5 @@
-// Signs tokens with the root keys, and verifies them. Unwrapping and parsing a key costs more than a signature, so
-// whoever handles many tokens keeps one Signer, which does it once for each key.
+// Signs and verifies tokens with the root keys. Unwrapping and parsing a key costs more than a signature, so a Signer
+// caches its keys. Reuse one Signer for many tokens.
 #pragma once
 
 #include <map>
@@ -27,7 +27,7 @@ class Signer {
   /// `known` may be null, and must outlive this.
   explicit Signer(KnownSignatures* known = nullptr) : known_(known) {}
 
-  /// With the active root key. Empty: there is none yet.
+  /// Signs with the active root key. Returns an empty string if there is none yet.
   std::string sign(const state::State& state, const boost::json::object& claims);
   /// Whether one of the root key's signing keys has signed `text`, which was parsed as `token`.
   bool has_signed(const model::RootKey& root, std::string_view text, const crypto::Token& token);
@@ -37,7 +37,7 @@ class Signer {
     std::string wrapping_key;
     std::optional<crypto::SigningKey> key;
   };
-  /// Null: there is no such key, or it is damaged.
+  /// Returns null if the key is missing or corrupt.
   const crypto::SigningKey* open(const model::RootKey& root, const describe::Bytes& wrapped);
 
   KnownSignatures* known_;

@@ -1,4 +1,4 @@
-# Snapshot archives of HashiCorp's Nomad: read into a state, and written from one.
+# Converts between a state and the snapshot archives of HashiCorp's Nomad.
 add_library(core_migration STATIC)
 target_sources(core_migration
   PRIVATE go_struct.cpp hand_over.cpp msgpack_tree.cpp read.cpp record_kinds.cpp wrapped_keys.cpp write.cpp

@@ -25,7 +25,7 @@ constexpr std::int64_t nanoseconds_a_second = 1'000'000'000;
 constexpr std::int64_t seconds_before_1970 = 62'135'596'800;  // since the year 1
 constexpr std::size_t go_time_bytes = 15;                     // version, seconds, nanoseconds, zone
 constexpr std::size_t map_node_bytes = 64;                    // an entry of a map, with its key
-// Their times are integers in Nomad.
+// Nomad stores the times of these types as integers.
 constexpr std::array<std::string_view, 3> with_plain_times{"RootKey", "ScalingEvent", "Variable"};
 
 std::uint64_t big_endian_of(std::string_view bytes) {
@@ -38,7 +38,8 @@ void append_big_endian(std::string& out, std::uint64_t value, int width) {
   while (width-- > 0) out += static_cast<char>(value >> 8 * width);
 }
 
-// Version 2 has one byte more, for the seconds of the zone. Times before 1970 are not set; late ones are cut to 2200.
+// Version 2 has an extra byte for the zone offset's seconds. Times before 1970 become unset, and late times are clamped
+// to 2200.
 std::optional<WallTime> time_of(const json::value& tree) {
   constexpr std::int64_t latest = 7'258'118'400;
   if (tree.is_int64())
@@ -79,7 +80,7 @@ void make_numbers_floats(json::value& tree) {
   for_each_child(tree, make_numbers_floats);
 }
 
-// A service's `connect` is free-form here, and structs in Nomad, whose `Config` members alone are free-form.
+// A service's `connect` is free-form here. Nomad uses structs, in which only the `Config` members are free-form.
 void make_config_numbers_floats(json::value& tree) {
   if (auto* const config = tree.is_object() ? tree.get_object().if_contains("Config") : nullptr)
     make_numbers_floats(*config);
@@ -93,7 +94,7 @@ bool is_empty(const json::value& tree) {
          (tree.is_array() && tree.get_array().empty());
 }
 
-// What a copy of a string or of a free-form value takes, beyond the field that holds it.
+// Returns the heap size of a copy of a string or free-form value.
 std::size_t heap_bytes_of(const json::value& tree) {
   std::size_t out = tree.is_string() ? tree.get_string().size() : 0;
   if (const auto* const items = tree.if_array())
@@ -107,7 +108,7 @@ class GoReader {
  public:
   explicit GoReader(GoReading& reading) : reading_(reading) {}
 
-  /// False: `error` says why not.
+  /// Returns false and sets `error` on failure.
   bool read(const Type& type, const json::value& tree, void* at) {
     if (tree.is_null()) return true;
     switch (type.kind) {
@@ -122,7 +123,7 @@ class GoReader {
         return read_map(type, tree, at);
       default:
         return spend(heap_bytes_of(tree)) &&
-               (read_scalar(type, tree, at) || refuse("the value has another type, or is out of range"));
+               (read_scalar(type, tree, at) || refuse("the value has the wrong type or is out of range"));
     }
   }
 
@@ -139,7 +140,7 @@ class GoReader {
   bool spend(const Type& made) { return spend(made.size); }
 
   bool read_struct(const Type& type, const json::value& tree, void* at) {
-    if (!tree.is_object()) return refuse("wanted a map");
+    if (!tree.is_object()) return refuse("expected a map");
     for (const auto& member : tree.get_object()) {
       const std::string_view key = member.key();
       const auto field = std::ranges::find(type.fields, key, &describe::Field::json_name);
@@ -154,7 +155,7 @@ class GoReader {
   }
 
   bool read_list(const Type& type, const json::value& tree, void* at) {
-    if (!tree.is_array()) return refuse("wanted a list");
+    if (!tree.is_array()) return refuse("expected a list");
     return std::ranges::all_of(tree.get_array(), [&](const json::value& item) {
       return item.is_null() || (spend(type.element()) && read(type.element(), item, type.list_append(at)));
     });
@@ -162,7 +163,7 @@ class GoReader {
 
   bool read_map(const Type& type, const json::value& tree, void* at) {
     check(type.key().kind == Kind::text, "the maps of rows have strings as keys");
-    if (!tree.is_object()) return refuse("wanted a map");
+    if (!tree.is_object()) return refuse("expected a map");
     return std::ranges::all_of(tree.get_object(), [&](const auto& member) {
       const std::string key(member.key());
       return spend(map_node_bytes + key.size()) && spend(type.element()) &&
@@ -227,7 +228,7 @@ json::value write_field(const Type& owner, const describe::Field& field, const v
     return connect;
   }
   json::value out = write_go(field.type(), at);
-  // Nomad tells nil from empty when it compares jobs, and its parser makes these empty.
+  // Nomad distinguishes nil from empty when it compares jobs, and its parser sets these fields to empty.
   if (out.is_null() && owner.name == "ChangeScript" && field.name == "args") out.emplace_array();
   if (out.is_null() && owner.name == "PeriodicConfig" && field.name == "specs") out.emplace_array();
   return out;

@@ -1,7 +1,7 @@
-// Any described value as Nomad's codec writes its Go struct, and back.
+// Converts described values to and from the form in which Nomad's codec writes Go structs.
 //
-// A struct is a map by the names of the HTTP API. Bytes are raw, a time is Go's binary form or nanoseconds, and an
-// empty list or map is nil. Numbers in free-form data are floats, because they reach Nomad as JSON.
+// A struct is a map keyed by the HTTP API's field names. Bytes are raw, a time is Go's binary form or nanoseconds, and
+// an empty list or map is nil. Numbers in free-form data are floats, because they reach Nomad as JSON.
 #pragma once
 
 #include <cstddef>
@@ -15,21 +15,21 @@
 
 namespace core::migration {
 
-/// What all reads of one archive share.
+/// State shared by all reads of one archive.
 struct GoReading {
-  std::size_t memory_left = 0;      // for the values that are made: one byte of input can stand for a large struct
+  std::size_t memory_left = 0;      // budget for decoded values; one input byte can expand to a large struct
   std::set<std::string> unknown{};  // "Type.Field" for each key that has a value and no field here
 
-  /// False if less than that is left.
+  /// Returns false if fewer than `bytes` remain.
   bool spend(std::size_t bytes) {
     if (bytes > memory_left) return false;
     memory_left -= bytes;
     return true;
   }
 };
-inline constexpr const char* too_much_memory = "it takes too much memory for the size of the archive";
+inline constexpr const char* too_much_memory = "decoding exceeds the memory limit for an archive of this size";
 
-/// Reads over the value at `at`: a field whose key is missing stays. The error names the field.
+/// Decodes into the value at `at`. Missing fields keep their values. Errors name the field.
 std::expected<void, std::string> read_go(const describe::Type& type, const boost::json::value& tree, void* at,
                                          GoReading& reading);
 

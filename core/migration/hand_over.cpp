@@ -20,7 +20,7 @@ namespace {
 
 using model::JobStatus;
 
-// The `status_description` by which an import knows a job that an export has disabled or stopped.
+// This `status_description` lets an import recognize a job that an export disabled or stopped.
 constexpr std::string_view paused_by_export = "Paused by the export: run the job again to resume it";
 
 constexpr std::string_view cancelled_by_move = "Cancelled because the cluster has moved";
@@ -35,7 +35,7 @@ bool writes_to_a_volume(const model::Job& job) {
   return false;
 }
 
-/// Empty: it may run in both clusters.
+/// Returns why the job must not run in both clusters, or an empty string if it may.
 std::string_view reason_to_wait(const model::Job& job, bool was_held) {
   if (job.stop || job.is_parameterized()) return "";
   if (job.is_periodic()) return job.periodic->enabled ? "it is periodic" : "";
@@ -64,17 +64,17 @@ class HandOver {
       : running_(running), destination_(destination), now_(now), rng_(running.hash() ^ describe::hash_of(now)) {}
 
   HandedOver run() && {
-    // A server that does not know holds must refuse the whole state.
+    // A server without support for holds must reject the whole state.
     add(state::SnapshotLevel{server::known_level(0), NOMAD_VERSION});
     running_.dump([this](const state::Record& record) {
-      // The parts of an unfinished restore come last. Their rows are of another state.
+      // Stop at the parts of an unfinished restore. They come last, and their rows belong to another state.
       if (std::holds_alternative<state::RestorePartRecord>(record)) return false;
       std::visit([this](const auto& one) { take(one); }, record);
       return true;
     });
     for (const auto& [key, job] : jobs_) add_rows_of(job);
     auto state = std::move(restore_).finish();
-    check(state.has_value(), "the records of a state make a state");
+    check(state.has_value(), "the converted records form a valid state");
     out_.state = std::move(*state);
     return std::move(out_);
   }
@@ -83,7 +83,7 @@ class HandOver {
   struct Job {
     state::Ref<model::Job> job;
     bool waits = false;
-    model::JobChildrenSummary children{};  // those that have not ended
+    model::JobChildrenSummary children{};  // non-terminal child jobs
   };
 
   void add(const state::Record& record) { check(restore_.add(record).has_value(), "a state's records are restored"); }
@@ -98,7 +98,7 @@ class HandOver {
     add(record);
   }
   void take(const state::SnapshotLevel&) {}
-  void take(const state::JobSummaryRecord&) {}  // add_rows_of
+  void take(const state::JobSummaryRecord&) {}  // rebuilt by add_rows_of
 
   void take(const state::NodeRecord& record) {
     const auto node = copy_of(record.node);
@@ -108,7 +108,7 @@ class HandOver {
     node->drain_strategy.reset();
     node->csi_controller_plugins.clear();
     node->csi_node_plugins.clear();
-    node->gc_volumes_on_node_gc = false;  // it may be collected before its turn has come
+    node->gc_volumes_on_node_gc = false;  // the node may be garbage collected before it migrates
     add(state::NodeRecord{node});
   }
 
@@ -125,7 +125,7 @@ class HandOver {
     }
     job->status = status_without_allocs(*job, !why.empty());
     jobs_[state::Jobs::key(*job)] = {job, !why.empty()};
-    // A parent's ID is the beginning of its children's, so it has come before them.
+    // A parent's ID is a prefix of its children's IDs, so the parent has already been visited.
     const auto parent = jobs_.find(state::job_key(job->namespace_, job->parent_id));
     if (parent != jobs_.end() && job->status == JobStatus::pending) ++parent->second.children.pending;
     if (parent != jobs_.end() && job->status == JobStatus::running) ++parent->second.children.running;
@@ -153,13 +153,14 @@ class HandOver {
     const auto deployment = copy_of(record.deployment);
     deployment->status = model::DeploymentStatus::cancelled;
     deployment->status_description = cancelled_by_move;
-    out_.left_behind.push_back(
-        fmt::format("Deployment of {}/{}: it has not ended, and version {} would be placed whole, without canaries",
-                    deployment->namespace_, deployment->job_id, deployment->job_version));
+    out_.left_behind.push_back(fmt::format(
+        "Deployment of {}/{}: it is still active, and version {} would be placed all at once, without canaries",
+        deployment->namespace_, deployment->job_id, deployment->job_version));
     add(state::DeploymentRecord{deployment});
   }
 
-  // The allocations that serve may be of an older version. Only our scheduler places that one, and only after canaries.
+  // The running allocations may have an older job version. Only our scheduler places that version, and only if the
+  // deployment had canaries.
   void note_failed(const model::Deployment& deployment) {
     const auto job = running_.job(deployment.namespace_, deployment.job_id);
     if (job == nullptr || job->stop || job->version == 0 || job->version != deployment.job_version ||
@@ -174,8 +175,8 @@ class HandOver {
         job->namespace_, job->id, job->version));
   }
 
-  // Nomad would open a deployment for a service without allocations. That fails if the machines take long to come back,
-  // and after a failed one Nomad places nothing. It opens none beside one that is cancelled before its work is done.
+  // Nomad would create a deployment for a service without allocations. It would fail if the nodes return slowly, and
+  // Nomad places nothing after a failed deployment. An unfinished, cancelled deployment prevents this.
   void add_cancelled_deployment(const model::Job& job) {
     model::Deployment deployment;
     for (const model::TaskGroup& group : job.task_groups)
@@ -272,7 +273,7 @@ class HandOver {
   void add_rows_of(const Job& moved) {
     const model::Job& job = *moved.job;
     add(state::JobSummaryRecord{std::make_shared<const model::JobSummary>(summary_of(moved))});
-    // Each new leader of Nomad wants this row, and launches at once if it is old.
+    // Every new Nomad leader requires this row, and launches the job immediately if it is old.
     if (job.is_periodic() && destination_ == Destination::nomad)
       add(state::PeriodicLaunchRecord{std::make_shared<const model::PeriodicLaunch>(
           model::PeriodicLaunch{job.namespace_, job.id, now_, job.create_index, running_.index()})});
@@ -288,7 +289,7 @@ class HandOver {
   WallTime now_;
   Rng rng_;
   state::Restore restore_;
-  std::map<std::string, Job> jobs_;  // by their keys
+  std::map<std::string, Job> jobs_;  // by job key
   HandedOver out_;
 };
 

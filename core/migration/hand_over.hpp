@@ -1,8 +1,8 @@
-// Makes the state of a running cluster fit to begin another cluster with, while the first one goes on.
+// Prepares the state of a running cluster to seed a new cluster, while the old one keeps running.
 //
-// Nodes are down until their clients come over, and allocations that have not ended are lost. Services are evaluated,
-// and so wait for nodes. A job that would do harm by running in both clusters does not start by itself: one that is
-// periodic, a batch job that has not ended, and one that writes to a volume.
+// Nodes are marked down until their clients migrate, and non-terminal allocations are marked lost. Service jobs are
+// evaluated and wait for nodes. Jobs that are unsafe to run in both clusters do not start automatically: periodic jobs,
+// unfinished batch jobs, and jobs that write to a volume.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ namespace core::migration {
 
 enum class Destination {
   here,   // such jobs are held
-  nomad,  // which has no holds: periodic jobs are disabled, and the others stopped
+  nomad,  // Nomad has no holds, so periodic jobs are disabled and the others stopped
 };
 
 struct WaitingJob {
@@ -26,7 +26,7 @@ struct WaitingJob {
 struct HandedOver {
   state::State state;
   std::vector<WaitingJob> waiting;
-  std::vector<std::string> left_behind;  // each "what: why"
+  std::vector<std::string> left_behind;  // formatted as "object: reason"
 };
 
 HandedOver hand_over(const state::State& running, Destination destination, WallTime now);

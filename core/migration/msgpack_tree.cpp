@@ -38,7 +38,7 @@ class TreeReader {
     json::object out;
     for (std::size_t left = in_.read_map(max_tree_values); left > 0 && in_.ok(); --left) {
       const json::value key = read(depth + 1);
-      // The text of a key within a key would double at each level.
+      // Reject structured keys, because their serialized size would double at each nesting level.
       if (key.is_structured()) in_.fail(Reason::wrong_type);
       if (!in_.ok()) break;
       out[key.is_string() ? std::string(key.get_string()) : json::serialize(key)] = read(depth + 1);
@@ -53,7 +53,7 @@ class TreeReader {
     return out;
   }
 
-  // JSON has no infinity, and all numbers of jobs have come through it.
+  // All numbers in jobs came from JSON, which has no infinity.
   json::value read_real() {
     const double value = in_.read_real();
     return std::isfinite(value) ? json::value(value) : json::value();

@@ -65,7 +65,7 @@ class StateReader {
         return std::unexpected(fmt::format("state.bin: record {} at byte {}: {}", number, begins, read.error()));
     }
     if (!in_.ok()) return std::unexpected("state.bin: " + wire::serf::describe(*in_.error()));
-    if (head_.index > highest_index) return std::unexpected("its index is beyond what a log can reach");
+    if (head_.index > highest_index) return std::unexpected("the snapshot index is too large");
     return finish();
   }
 
@@ -77,7 +77,7 @@ class StateReader {
     if (type == index_record) take_index(tree);
     if (type == cluster_record) head_.cluster_id = string_of(tree, "ClusterID");
     if (kind->record.empty()) return {};
-    if (!tree.is_object()) return std::unexpected(fmt::format("{}: wanted a map", kind->name));
+    if (!tree.is_object()) return std::unexpected(fmt::format("{}: expected a map", kind->name));
     const std::string title = title_of(*kind, tree);
     const Read read = take_row(*kind, title, tree);
     return read ? read : std::unexpected(title + ": " + read.error());
@@ -91,7 +91,7 @@ class StateReader {
   }
 
   Read take_row(const RecordKind& kind, const std::string& title, json::value& tree) {
-    if (title == kind.name && kind.record != "SchedulerConfigRecord") return std::unexpected("it has no ID");
+    if (title == kind.name && kind.record != "SchedulerConfigRecord") return std::unexpected("the record has no ID");
     if (kind.to_ours != nullptr) kind.to_ours(tree.get_object());
     const auto job = kind.type == alloc_record ? take_job_of(tree.get_object()) : 0;
     if (!job) return std::unexpected(job.error());
@@ -114,7 +114,7 @@ class StateReader {
     return reading_.spend(kept) ? Read() : std::unexpected(too_much_memory);
   }
 
-  /// Takes the job out of an allocation, and gives its number. Many allocations have the same, which is read once.
+  /// Extracts an allocation's job and returns its number. A job shared by many allocations is decoded once.
   std::expected<std::uint64_t, std::string> take_job_of(json::object& alloc) {
     const json::value tree = std::move(alloc["Job"]);
     alloc.erase("Job");
@@ -128,7 +128,7 @@ class StateReader {
     if (const Read read = read_go(describe::type_of<model::Job>(), tree, &job, reading_); !read)
       return std::unexpected("Job." + read.error());
     const state::EmbeddedJob record{imported(job)};
-    // The job's own record tells that it is too large.
+    // An oversized job is reported when its own record is read.
     if (!server::refusal_of_rows(state::PutRows{{{record}}, {}}).empty()) return job_numbers_[key] = 0;
     records_.emplace_back(record);
     return job_numbers_[key] = ++embedded_jobs_;
@@ -140,7 +140,7 @@ class StateReader {
         out_.left_behind.push_back(fmt::format("{}: its field {} does not exist here", title, base::valid_utf8(field)));
   }
 
-  /// What differs beyond the shape. Gives the reason why the row cannot be held, or "".
+  /// Applies the conversions that go beyond the shape. Returns why the row cannot be imported, or "".
   std::string complete(state::Record& record, const json::value& tree) {
     if (auto* const current = std::get_if<state::JobRecord>(&record)) current->job = imported(*current->job);
     if (auto* const version = std::get_if<state::JobVersionRecord>(&record)) version->job = imported(*version->job);
@@ -168,7 +168,7 @@ class StateReader {
     return std::move(restore).finish();
   }
 
-  // Our seal covers the variable's namespace and path, too. False: it is left behind.
+  // Re-encrypts a variable, binding it to its namespace and path. Returns false if it cannot be imported.
   bool reseal(const state::State& keys, state::VariableRecord& record) {
     auto variable = std::make_shared<model::Variable>(*record.variable);
     const auto key = keys.row<state::RootKeys>(variable->key_id);
@@ -213,7 +213,7 @@ class StateReader {
 
   wire::serf::Reader in_;
   GoReading reading_;
-  Rng rng_{1};  // a nonce is made of the key, the variable's place and its text as well
+  Rng rng_{1};  // nonces also depend on the key, the variable's path and its plaintext
   state::SnapshotHead head_;
   std::uint64_t bootstrap_index_ = 0;
   std::vector<state::Record> records_;

@@ -22,10 +22,10 @@ struct Tally {
 };
 
 struct NomadState {
-  /// The cluster as it was, with its nodes up and its allocations running: not yet fit to be restored. Jobs have our
-  /// completions, and keys and variables are sealed in our way.
+  /// The cluster as saved, with nodes up and allocations running, so it is not ready to be restored. Jobs have our
+  /// defaults filled in, and keys and variables are re-encrypted in our format.
   state::State state;
-  /// What the archive has and the state lacks, each as "what: why".
+  /// The objects that were not imported, formatted as "object: reason".
   std::vector<std::string> left_behind;
   std::vector<Tally> tallies;  // by Nomad's names, in the order of their type bytes
 };

@@ -17,14 +17,14 @@ namespace {
 
 namespace json = boost::json;
 
-// Not by [], which may move the members of `row` even if it has the key.
+// Avoids operator[], which may move the members of `row` even if the key exists.
 std::span<json::value> items_at(json::object& row, std::string_view key) {
   json::value* const member = row.if_contains(key);
   json::array* const items = member != nullptr ? member->if_array() : nullptr;
   return items != nullptr ? std::span(items->data(), items->size()) : std::span<json::value>();
 }
 
-// Nomad links to roles and policies by structs, and we by one of their strings.
+// Nomad links to roles and policies with structs, while we store only the ID or name.
 void links_to_strings(json::object& row, std::string_view list, std::string_view key) {
   for (json::value& link : items_at(row, list)) link = json::value(json::string(string_of(link, key)));
 }
@@ -48,7 +48,7 @@ void eval_to_ours(json::object& row) {
   if (row["TriggeredBy"] == "alloc-reschedule") row["TriggeredBy"] = "alloc-stop";
 }
 
-// The only field whose changes are recorded has a number in Nomad.
+// Nomad identifies the changed field by number. Only one field's changes are recorded.
 void set_changed_field(json::object& alloc, const json::value& field) {
   for (json::value& change : items_at(alloc, "AllocStates"))
     if (change.is_object()) change.get_object()["Field"] = field;

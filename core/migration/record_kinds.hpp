@@ -1,5 +1,5 @@
-// The records of Nomad's snapshots, a row each: what they are called, which record of ours holds the same, and how the
-// two differ in shape.
+// The table of Nomad's snapshot record types, with their names, our equivalent records and the conversions between
+// them.
 #pragma once
 
 #include <cstdint>
@@ -28,21 +28,21 @@ enum NomadRecord : std::uint8_t {
 struct RecordKind {
   std::uint8_t type;
   std::string_view name;      // as Nomad's `operator snapshot inspect` prints it
-  std::string_view table{};   // Nomad's, whose index an export sets
-  std::string_view record{};  // ours; empty: we derive it, or have no use for it
-  bool is_history = false;    // nobody misses its fields that we lack
+  std::string_view table{};   // the Nomad table whose index an export sets
+  std::string_view record{};  // our record; empty if it is derived or not needed
+  bool is_history = false;    // unknown fields are dropped silently
   void (*to_ours)(boost::json::object&){};
   void (*to_nomad)(boost::json::object&){};
-  std::string_view loss{};  // what it means that we cannot hold such records
+  std::string_view loss{};  // the consequence of dropping such records
 };
 
 std::span<const RecordKind> record_kinds();
-/// Null: Nomad's open edition has no such record.
+/// Returns null if Nomad's community edition has no such record.
 const RecordKind* kind_of_type(std::uint64_t type);
-/// Null: Nomad has no such record.
+/// Returns null if Nomad has no such record.
 const RecordKind* kind_of_record(const state::Record& record);
 
-/// "Job billing/ledger". Only the kind's name where the record has no ID.
+/// Returns a title such as "Job billing/ledger", or only the kind if the record has no ID.
 std::string title_of(const RecordKind& kind, const boost::json::value& tree);
 
 /// The row in a record of a plain table.
@@ -51,7 +51,7 @@ struct RowAt {
   const void* at;
 };
 RowAt row_in(const state::Record& record);
-/// Makes `entry` the record of that kind, without a row. Gives the member that holds the row.
+/// Sets `entry` to an empty record of this kind, and returns the member that holds the row.
 std::pair<const describe::Type&, void*> make_record(const RecordKind& kind, state::SnapshotEntry& entry);
 
 }  // namespace core::migration

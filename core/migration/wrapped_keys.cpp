@@ -15,10 +15,10 @@ namespace {
 
 namespace json = boost::json;
 
-// The provider that keeps the wrapping key beside what it wraps.
+// This provider stores the wrapping key next to the wrapped key.
 constexpr std::string_view plain_provider = "aead";
 
-// One text has one nonce, and no two texts have the same.
+// The nonce is derived from the plaintext, so it is deterministic and unique per plaintext.
 std::string sealed_by(std::string_view key, const std::string& text, std::string_view context) {
   return crypto::seal(key, crypto::hmac_sha256(key, "export " + text).substr(0, crypto::nonce_bytes), text, context);
 }
@@ -38,7 +38,7 @@ std::expected<void, std::string> unwrap_plain(model::RootKey& key, const json::v
   const auto rsa = crypto::open(outer, sealed_rsa, "");
   if (!secret || secret->size() != crypto::key_bytes || (!sealed_rsa.empty() && !(rsa && crypto::public_key(*rsa))))
     return std::unexpected("it is damaged");
-  // No key is used for two ciphers.
+  // Derive a new key, so that no key is used with two ciphers.
   const std::string wrapping_key = crypto::derive(outer, key.key_id, "imported wrapping key", crypto::key_bytes);
   key.provider = plain_provider;
   key.wrapping_key = {wrapping_key};

@@ -1,5 +1,5 @@
-// Root keys and variables as Nomad seals them. Keys keep their IDs and their RSA keys, so what they have signed stays
-// valid in the other program.
+// Nomad's encryption format for root keys and variables. Keys keep their IDs and RSA keys, so signed tokens stay valid
+// after a migration.
 #pragma once
 
 #include <expected>
@@ -12,14 +12,14 @@
 
 namespace core::migration {
 
-/// Gives `key` the secrets in `wrapped`, the member `WrappedKeys` of its record. The error says why there are none.
+/// Unwraps the record's `WrappedKeys` member into `key`, or returns an error.
 std::expected<void, std::string> unwrap_into(model::RootKey& key, const boost::json::value& wrapped);
-/// The member `WrappedKeys` of the key's record. Nothing: it is redacted or damaged.
+/// Returns the `WrappedKeys` member for the key's record, or nullopt if the key is redacted or corrupt.
 std::optional<boost::json::value> wrapped_for_nomad(const model::RootKey& key);
 
-/// Nothing: `key` has not sealed these bytes.
+/// Returns nullopt if the bytes were not encrypted with `key`.
 std::optional<keyring::Items> open_as_nomad(const model::RootKey& key, const Bytes& sealed);
-/// Nothing: the key is redacted or damaged.
+/// Returns nullopt if the key is redacted or corrupt.
 std::optional<Bytes> seal_as_nomad(const model::RootKey& key, const keyring::Items& items);
 
 }  // namespace core::migration

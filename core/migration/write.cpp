@@ -24,7 +24,7 @@ namespace {
 
 namespace json = boost::json;
 
-// Nomad indexes these as UUIDs, and a server that meets anything else in a restore stops.
+// Nomad indexes these fields as UUIDs. Any other value stops a Nomad server during the restore.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 8> uuid_fields{{{"Node", "ID"},
                                                                                     {"Node", "SecretID"},
                                                                                     {"Eval", "ID"},
@@ -49,7 +49,8 @@ model::Job exported(const model::Job& stored) {
   return job;
 }
 
-// Nomad tells `meta_optional = []` from no such line when it compares jobs. Here only the job's source does.
+// Nomad's job diff distinguishes `meta_optional = []` from an omitted field. Here only the job source preserves the
+// difference.
 json::value parameterized_block_of(const model::Job& job, const model::JobSource& source) {
   json::value out = write_go(job).at("ParameterizedJob");
   const hcl::ParseResult parsed = hcl::parse_any("job", source.source);
@@ -71,7 +72,7 @@ class StateWriter {
     write_indexes();
     if (!state_.cluster_id().empty())
       write(cluster_record, json::object{{"ClusterID", state_.cluster_id()}, {"CreateTime", now_.unix_ns}});
-    // These are there without rows of their own.
+    // Node pools and namespaces can exist without stored rows.
     for (const auto& [name, pool] : state_.node_pools()) write_row(state::NodePoolRecord{pool});
     for (const auto& [name, one] : state_.namespaces()) write_row(state::NamespaceRecord{one});
     write_row(state::SchedulerConfigRecord{std::make_shared<const model::SchedulerConfig>(state_.scheduler_config())});
@@ -96,7 +97,7 @@ class StateWriter {
       write(index_record, json::object{{"Key", "acl_token_bootstrap"}, {"Value", index}});
   }
 
-  /// `more` takes the place of the row's members of the same names.
+  /// The members of `more` override the row's members.
   void write_row(const state::Record& record, const json::object& more = {}) {
     const RecordKind* const kind = kind_of_record(record);
     if (kind == nullptr) return;
@@ -105,8 +106,8 @@ class StateWriter {
     if (kind->to_nomad != nullptr) kind->to_nomad(tree.get_object());
     for (const auto& [name, field] : uuid_fields)
       if (name == kind->name && !is_uuid(string_of(tree, field)))
-        return left_behind_.push_back(fmt::format("{}: Nomad wants a UUID as its {}", title_of(*kind, tree), field));
-    // Other regions compare these hashes, and look no closer.
+        return left_behind_.push_back(fmt::format("{}: Nomad requires a UUID as its {}", title_of(*kind, tree), field));
+    // Nomad's replication detects changes by these hashes alone.
     if (kind->name.starts_with("ACL") || kind->name == "Namespace" || kind->name == "NodePool")
       tree.get_object()["Hash"] = crypto::sha256(json::serialize(tree));
     for (const auto& member : more) tree.get_object()[member.key()] = member.value();
@@ -153,7 +154,7 @@ class StateWriter {
     write_row(state::RootKeyRecord{std::move(key)}, {{"WrappedKeys", *wrapped}});
   }
 
-  // A lock without items has no key here, and needs one there.
+  // A lock without items has no root key here, but Nomad requires one.
   void write_variable(const state::VariableRecord& record) {
     auto variable = std::make_shared<model::Variable>(*record.variable);
     const auto items = keyring::open_items(state_, *variable);
@@ -162,7 +163,7 @@ class StateWriter {
     auto sealed = items && key != nullptr ? seal_as_nomad(*key, *items) : std::nullopt;
     if (!sealed)
       return left_behind_.push_back(
-          fmt::format("Variable {}/{}: no root key opens it", variable->namespace_, variable->path));
+          fmt::format("Variable {}/{}: no root key can decrypt it", variable->namespace_, variable->path));
     variable->data = std::move(*sealed);
     variable->key_id = key->key_id;
     write_row(state::VariableRecord{std::move(variable)});
@@ -171,7 +172,7 @@ class StateWriter {
   const state::State& state_;
   WallTime now_;
   wire::serf::Writer out_;
-  std::vector<state::Ref<model::Job>> jobs_;  // of allocations; number 1 is at 0
+  std::vector<state::Ref<model::Job>> jobs_;  // the allocations' jobs; job number 1 is at index 0
   std::vector<std::string> left_behind_;
 };
 

@@ -12,10 +12,10 @@ namespace core::migration {
 
 struct NomadArchive {
   std::string bytes;
-  std::vector<std::string> left_behind;  // each "what: why"
+  std::vector<std::string> left_behind;  // formatted as "object: reason"
 };
 
-/// Takes the state as it is: call hand_over() first. An error when it is too large for an archive.
+/// Writes the state unchanged, so call hand_over() first. Fails if the state is too large for an archive.
 std::expected<NomadArchive, std::string> write_nomad_archive(const state::State& state, std::uint64_t term,
                                                              WallTime now);
 

@@ -1,5 +1,5 @@
-// Who may do what: policies say it, roles bundle policies, tokens have both. Auth methods and binding rules make tokens
-// of what somebody else has said of a user.
+// ACL objects. Policies grant permissions, roles group policies, and tokens reference both. Auth methods and binding
+// rules create tokens from an identity provider's claims.
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@
 
 namespace core::model {
 
-/// Whose tasks a policy is given to, without a token: the more is said, the fewer.
+/// Attaches a policy to workloads. Each field that is set narrows the scope.
 struct JobAcl {
   std::string namespace_;
   std::string job_id;
@@ -29,7 +29,7 @@ BOOST_DESCRIBE_STRUCT(JobAcl, (), (namespace_, job_id, group, task))
 struct AclPolicy {
   std::string name;
   std::string description;
-  std::string rules;  // as they were written (core/acl)
+  std::string rules;  // the policy source (see core/acl)
   std::optional<JobAcl> job_acl;
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
@@ -50,15 +50,15 @@ inline constexpr std::string_view management_token = "management";
 inline constexpr std::string_view client_token = "client";
 
 struct AclToken {
-  std::string accessor_id;  // names it in public
-  std::string secret_id;    // whoever knows it holds the token
+  std::string accessor_id;  // public identifier
+  std::string secret_id;    // the bearer secret
   std::string name;
-  std::string type;                   // management: may do everything; client: what its policies say
+  std::string type;                   // management (unrestricted) or client (limited by policies)
   std::vector<std::string> policies;  // by name
   std::vector<std::string> roles;     // by id
-  bool global = false;                // of all regions
+  bool global = false;                // replicated to all regions
   WallTime create_time;
-  WallTime expiration_time;  // not set: never
+  WallTime expiration_time;  // unset if the token never expires
   Duration expiration_ttl{};
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
@@ -72,13 +72,13 @@ BOOST_DESCRIBE_STRUCT(AclToken, (),
                       (accessor_id, secret_id, name, type, policies, roles, global, create_time, expiration_time,
                        expiration_ttl, create_index, modify_index))
 
-/// What a client shows to servers where it asks as the node that it is: it may read what its tasks need. The ID comes
-/// first, so that nobody has to search for the secret.
+/// Builds the credential with which a client reads what its tasks need. The node ID comes first, so that servers need
+/// no lookup by secret.
 inline std::string secret_of_node(const std::string& node_id, const std::string& secret_id) {
   return node_id + "/" + secret_id;
 }
 
-/// Good for one exchange against the token that made it.
+/// Can be exchanged once for the ACL token that created it.
 struct OneTimeToken {
   std::string one_time_secret_id;
   std::string accessor_id;
@@ -88,7 +88,7 @@ struct OneTimeToken {
 };
 BOOST_DESCRIBE_STRUCT(OneTimeToken, (), (one_time_secret_id, accessor_id, expires_at, create_index, modify_index))
 
-/// How an auth method checks what it is shown.
+/// How an auth method validates credentials.
 struct AuthMethodConfig {
   std::vector<std::string> jwt_validation_pub_keys;
   std::string jwks_url;
@@ -125,7 +125,7 @@ struct AuthMethod {
   std::string token_locality;  // local, global
   std::string token_name_format;
   Duration max_token_ttl{};
-  bool default_ = false;  // for logins that name none
+  bool default_ = false;  // used if a login specifies no method
   AuthMethodConfig config;
   WallTime create_time;
   WallTime modify_time;
@@ -138,14 +138,14 @@ BOOST_DESCRIBE_STRUCT(AuthMethod, (),
                       (name, type, token_locality, token_name_format, max_token_ttl, default_, config, create_time,
                        modify_time, create_index, modify_index))
 
-/// What whoever logs in by an auth method gets.
+/// Grants a role, a policy or management rights to users of an auth method.
 struct BindingRule {
   std::string id;
   std::string description;
   std::string auth_method;
-  std::string selector;   // of the claims: "value.team == ops"
+  std::string selector;   // expression over the claims: "value.team == ops"
   std::string bind_type;  // role, policy, management
-  std::string bind_name;  // may hold claims: "${value.team}"
+  std::string bind_name;  // may interpolate claims: "${value.team}"
   WallTime create_time;
   WallTime modify_time;
   std::uint64_t create_index = 0;

@@ -1,5 +1,5 @@
-// The processor time, memory and disk that a node has and that allocations hold. Schedulers count with it when they
-// place an allocation, and clients when they start one.
+// CPU, memory and disk accounting for nodes and allocations. Schedulers use it to place an allocation, and clients to
+// start one.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace core::model {
 
-/// Amounts that add up. CPU in MHz.
+/// Additive resource amounts. CPU is in MHz.
 struct Capacity {
   std::int64_t cpu = 0;
   std::int64_t memory_mb = 0;
@@ -34,11 +34,11 @@ struct Capacity {
   friend bool operator==(const Capacity&, const Capacity&) = default;
 };
 
-/// All that allocations may have of the node: what it has, less what is reserved.
+/// Returns the node's total resources minus its reserved resources.
 Capacity capacity_of(const Node& node);
 
-/// What an allocation holds at most at one time: tasks that run before or after the main ones are not added
-/// to them, only sidecars are. memory_max is not counted.
+/// Returns an allocation's peak resource use. Sidecars add to the main tasks, but tasks that run before or after them
+/// do not. memory_max is not counted.
 Capacity used_by(const AllocatedResources& resources);
 
 /// The first dimension in which `used` is more than `total` ("cpu", "memory", "disk", "max allocation exceeded"), or

@@ -85,7 +85,7 @@ struct ConnectSidecarService {
 };
 BOOST_DESCRIBE_STRUCT(ConnectSidecarService, (), (tags, port, proxy, disable_default_tcp_check, meta))
 
-/// What differs from the proxy's task as the server makes it.
+/// Overrides for the default proxy task.
 struct ConnectSidecarTask {
   std::string name;
   std::string driver;
@@ -206,7 +206,7 @@ struct Connect {
 };
 BOOST_DESCRIBE_STRUCT(Connect, (), (native, sidecar_service, sidecar_task, gateway))
 
-/// Nothing: the service has no such block. Two ways to say the same are read as one.
+/// Returns the service's normalized `connect` block, or nullopt if it has none.
 std::optional<Connect> connect_of(const Service& service);
 
 // A task's kind is one of these roles, a colon, and the name of its service.
@@ -217,26 +217,26 @@ inline constexpr std::string_view terminating_role = "connect-terminating";
 inline constexpr std::string_view mesh_role = "connect-mesh";
 
 std::string_view role_of(const Connect& connect);
-/// Empty: the task has no kind.
+/// Returns an empty string if the task has no kind.
 std::string_view role_of(const Task& task);
-/// It is a sidecar or a gateway.
+/// Whether the task is a sidecar proxy or a gateway.
 bool is_proxy(const Task& task);
 /// The service of the group that the task's kind names, or null.
 const Service* service_of(const TaskGroup& group, const Task& task);
-/// Null for a job that an earlier release has stored: it has `connect` blocks, and no tasks for them.
+/// Returns the service's proxy task. Null for jobs stored by earlier releases, which added no proxy tasks.
 const Task* proxy_of(const TaskGroup& group, const Service& service);
 std::string sidecar_port_label(const Service& service, const ConnectSidecarService& sidecar);
-/// Of the port on which a mesh gateway listens for its own datacenter.
+/// The label of the port on which a mesh gateway listens for its own datacenter.
 std::string lan_port_label(const Service& service);
 
 /// Clients that can prepare proxies have this attribute. Those of earlier releases do not.
 inline constexpr const char* proxies_attribute = "consul.connect.proxies";
 
-/// What the names of identities begin with that log in at Consul for a service.
+/// The name prefix of Consul service identities.
 inline constexpr std::string_view service_identity_prefix = "consul-service_";
-/// The service logs in at Consul. Servers of earlier releases stored its identity without a name, and it does not.
+/// Whether the service logs in to Consul. False for the unnamed identities that earlier releases stored.
 bool logs_in(const Service& service);
-/// "consul_default": the identity with which the task logs in, if it has one of this name.
+/// Returns the name of the identity that the task would use for Consul, such as "consul_default".
 std::string consul_identity_name(const TaskGroup& group, const Task& task);
 bool logs_in(const TaskGroup& group, const Task& task);
 
@@ -261,6 +261,6 @@ struct JsonRules<model::ConnectLinkedService> {
   static constexpr std::array rules{JsonRule{"ca_file", "CAFile"}, JsonRule{"sni", "SNI"}};
 };
 
-// Its table is made once, in connect.cpp.
+// The type table is instantiated once, in connect.cpp.
 extern template const Type& type_of<model::Connect>();
 }  // namespace core::describe

@@ -1,4 +1,4 @@
-// Where groups with services of Consul's go: to clients that have a Consul, if there are any.
+// Groups with Consul services are placed on clients that have Consul, if there are any.
 #pragma once
 
 #include <string_view>
@@ -7,13 +7,13 @@
 
 namespace core::model {
 
-// Nomad's words, which jobs carry from their registration on.
+// Nomad's implicit constraint, which is added to jobs on registration.
 inline constexpr std::string_view consul_target = "${attr.consul.version}";
 inline constexpr std::string_view consul_operand = "semver";
 inline constexpr std::string_view consul_versions = ">= 1.7.0";
 inline constexpr const char* consul_attribute = "consul.version";
 
-/// This constraint holds only where some client can meet it: jobs ran without a Consul, and go on to.
+/// This constraint is enforced only if some client meets it, so that jobs keep running in clusters without Consul.
 inline bool is_wish_for_consul(const Constraint& constraint) {
   return constraint.l_target == consul_target && constraint.operand == consul_operand &&
          constraint.r_target == consul_versions;

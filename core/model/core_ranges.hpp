@@ -7,7 +7,7 @@
 
 namespace core::model {
 
-/// "0-2,5"
+/// Formats cores as ranges, such as "0-2,5".
 std::string core_ranges(std::vector<std::uint16_t> cores);
 
 }  // namespace core::model

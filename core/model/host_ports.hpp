@@ -1,5 +1,4 @@
-// The ports that an allocation holds on its node. Schedulers ask when they place an allocation, and clients when they
-// start one.
+// The host ports that an allocation holds. Schedulers check them to place an allocation, and clients to start one.
 #pragma once
 
 #include <cstdint>
@@ -11,15 +10,15 @@
 namespace core::model {
 
 struct HostPort {
-  std::string address;  // empty: not known, and so all of the node's
+  std::string address;  // empty if unknown, which matches every address
   std::int32_t number = 0;
-  bool shares = false;  // it has `ignore_collision`
+  bool shares = false;  // `ignore_collision` is set
 };
 
-/// Those of the group's network first, then those of the older `network` blocks in tasks.
+/// Returns the group's ports, followed by the ports of legacy task `network` blocks.
 std::vector<HostPort> host_ports_of(const AllocatedResources& resources);
 
-/// Whether both have one number on one address.
+/// Whether both have the same port number and address.
 bool is_same_port(const HostPort& one, const HostPort& other);
 /// Whether two allocations cannot have these ports at the same time.
 bool collide(const HostPort& one, const HostPort& other);

@@ -1,4 +1,4 @@
-// What an operator gave a job's version as: the text of its file, and the values of its variables.
+// The submitted source of a job version: the job file and its variable values.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ struct JobSource {
   std::string source;
   std::string format;                                 // hcl2, json
   std::map<std::string, std::string> variable_flags;  // -var
-  std::string variables;                              // -var-file: their contents, one after the other
+  std::string variables;                              // the concatenated -var-file contents
 };
 BOOST_DESCRIBE_STRUCT(JobSource, (),
                       (namespace_, job_id, version, job_modify_index, source, format, variable_flags, variables))

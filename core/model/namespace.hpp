@@ -1,4 +1,4 @@
-// Namespaces: jobs of different ones do not see each other, and each may be kept to some drivers, networks and pools.
+// Namespaces isolate jobs from each other, and can restrict their drivers, network modes and node pools.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace core::model {
 
-/// What jobs may ask for. An empty list of what is enabled allows all that is not disabled.
+/// The drivers and network modes that jobs may use. An empty enabled list allows everything that is not disabled.
 struct NamespaceCapabilities {
   std::vector<std::string> enabled_task_drivers;
   std::vector<std::string> disabled_task_drivers;
@@ -22,7 +22,7 @@ struct NamespaceCapabilities {
 BOOST_DESCRIBE_STRUCT(NamespaceCapabilities, (),
                       (enabled_task_drivers, disabled_task_drivers, enabled_network_modes, disabled_network_modes))
 
-/// In which node pools jobs may run, and where they run that name none. Patterns with `*`.
+/// The default node pool and the pools that jobs may use. The lists accept `*` wildcards.
 struct NamespaceNodePools {
   std::string default_;
   std::vector<std::string> allowed;
@@ -37,7 +37,7 @@ struct Namespace {
   std::optional<NamespaceCapabilities> capabilities;
   std::optional<NamespaceNodePools> node_pool_configuration;
   std::map<std::string, std::string> meta;
-  // What workload identities say beside the usual: of all tasks, and of those whose job asks for it by name.
+  // Extra workload identity claims. Required claims apply to all tasks, optional claims only if the job requests them.
   std::map<std::string, std::string> required_extra_claims;
   std::map<std::string, std::string> optional_extra_claims;
   std::uint64_t create_index = 0;
@@ -47,7 +47,7 @@ BOOST_DESCRIBE_STRUCT(Namespace, (),
                       (name, description, quota, capabilities, node_pool_configuration, meta, required_extra_claims,
                        optional_extra_claims, create_index, modify_index))
 
-/// Where jobs are that name none.
+/// The namespace of jobs that do not specify one.
 inline constexpr std::string_view default_namespace = "default";
 
 }  // namespace core::model

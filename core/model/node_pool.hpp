@@ -1,4 +1,4 @@
-// A part of a region's clients, by name: jobs say in which pool they run.
+// A node pool is a named set of a region's clients. Each job runs in one pool.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +13,9 @@
 
 namespace core::model {
 
-/// What holds for the jobs of a pool in place of the region's configuration.
+/// Per-pool overrides of the region's scheduler configuration.
 struct NodePoolSchedulerConfig {
-  std::string scheduler_algorithm;  // empty: the region's
+  std::string scheduler_algorithm;  // if empty, the region's setting applies
   std::optional<bool> memory_oversubscription_enabled;
 };
 BOOST_DESCRIBE_STRUCT(NodePoolSchedulerConfig, (), (scheduler_algorithm, memory_oversubscription_enabled))
@@ -32,12 +32,12 @@ struct NodePool {
 BOOST_DESCRIBE_STRUCT(NodePool, (),
                       (name, description, meta, scheduler_configuration, node_identity_ttl, create_index, modify_index))
 
-/// Where nodes and jobs are that name none.
+/// The pool of nodes and jobs that do not specify one.
 inline constexpr std::string_view default_pool = "default";
 /// All nodes, whatever pool they are in.
 inline constexpr std::string_view pool_of_all = "all";
 inline bool is_built_in_pool(std::string_view name) { return name == default_pool || name == pool_of_all; }
-/// The pool that a node or a job is in, by its field.
+/// Resolves a `node_pool` field. Empty means the default pool.
 inline std::string_view pool_named(std::string_view field) { return field.empty() ? default_pool : field; }
 
 }  // namespace core::model

@@ -1,4 +1,4 @@
-// How the schedulers of a region work: part of the replicated state, set by operators.
+// A region's scheduler configuration. Operators set it, and it is part of the replicated state.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace core::model {
 
-/// For which types of jobs allocations of less important ones make room.
+/// Which job types may preempt lower-priority allocations.
 struct PreemptionConfig {
   bool system_scheduler_enabled = false;
   bool sysbatch_scheduler_enabled = false;
@@ -26,8 +26,8 @@ struct SchedulerConfig {
   PreemptionConfig preemption_config;
   bool memory_oversubscription_enabled = true;  // tasks may use their memory_max
   bool reject_job_registration = false;
-  bool pause_eval_broker = false;                       // evaluations wait
-  std::uint64_t node_limit_for_feasibility_checks = 0;  // with affinities and spreads; 0: 100
+  bool pause_eval_broker = false;                       // no evaluations are processed
+  std::uint64_t node_limit_for_feasibility_checks = 0;  // applies with affinities or spreads; 0 means 100
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
 };
@@ -42,6 +42,6 @@ template <>
 struct JsonRules<model::PreemptionConfig> {
   static constexpr std::array rules{JsonRule{"sysbatch_scheduler_enabled", "SysBatchSchedulerEnabled"}};
 };
-// Its table is made once, in tables.cpp.
+// The type table is instantiated once, in tables.cpp.
 extern template const Type& type_of<model::SchedulerConfig>();
 }  // namespace core::describe

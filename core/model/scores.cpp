@@ -7,16 +7,16 @@
 namespace core::model {
 
 Scores::Name::Name(std::string_view text) {
-  // Never freed, as the tables of types are not: other threads may read them while the process exits.
+  // Never freed, like the type tables, because other threads may read the names while the process exits.
   static const auto& usual = *new std::array<std::string, 5>{"allocation-spread", "binpack", "job-anti-affinity",
                                                              "node-affinity", "node-reschedule-penalty"};
   const auto* const found = std::ranges::find(usual, text);
-  // Without an owner, a copy counts no reference.
+  // A shared_ptr without an owner is copied without reference counting.
   text_ = found != usual.end() ? std::shared_ptr<const std::string>(std::shared_ptr<void>(), found)
                                : std::make_shared<const std::string>(text);
 }
 
-// The scheduler and the decoders bring their names in order, so the end is tried first.
+// The scheduler and the decoders insert names in order, so try the end first.
 Scores::const_iterator Scores::lower_bound(std::string_view name) const {
   if (empty() || entries_.back().first.text() < name) return end();
   return std::partition_point(begin(), end(), [&](const value_type& entry) { return entry.first.text() < name; });

@@ -1,7 +1,7 @@
 // The scores that the scheduler gave a node, by name: "binpack", "node-affinity".
 //
-// Each allocation keeps those of five nodes for as long as it is stored. So this is one array sorted by name, and the
-// scheduler's own names are not copied. It is read like a std::map; any change invalidates iterators and references.
+// Every stored allocation keeps the scores of five nodes. To save memory this is one array sorted by name, and the
+// built-in names are shared. It reads like a std::map, but any change invalidates iterators and references.
 #pragma once
 
 #include <cstddef>
@@ -50,6 +50,6 @@ class Scores {
 
 }  // namespace core::model
 
-/// It is described as a map from strings to numbers.
+/// Describes Scores as a map from strings to numbers.
 template <>
 const core::describe::Type& core::describe::type_of<core::model::Scores>();

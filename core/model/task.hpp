@@ -1,6 +1,6 @@
-// A task of a job and the blocks in it (jobspec.md §4, §5).
+// A task and its nested blocks.
 //
-// Words that a user writes (types, modes, hooks) stay text here, so that validation can name what it found.
+// User-supplied keywords (types, modes, hooks) are stored as strings, so that validation can report invalid values.
 #pragma once
 
 #include <cstdint>
@@ -45,7 +45,7 @@ struct Artifact {
   std::string getter_mode;
   std::string relative_dest;
   bool getter_insecure = false;  // TLS certificates are not verified
-  bool chown = false;            // what was fetched belongs to the task's user
+  bool chown = false;            // make the task's user the owner of the downloaded files
 };
 BOOST_DESCRIBE_STRUCT(Artifact, (),
                       (getter_source, getter_options, getter_headers, getter_mode, relative_dest, getter_insecure,
@@ -83,7 +83,7 @@ struct Template {
   Duration vault_grace{};
   std::optional<WaitConfig> wait;
   bool err_missing_key = false;
-  bool once = false;  // rendered for the task's start and never again
+  bool once = false;  // render only once, when the task starts
 
   NOMAD_COMPILED_ONCE(Template)
 };
@@ -106,7 +106,7 @@ BOOST_DESCRIBE_STRUCT(Vault, (),
                       (policies, namespace_, env, disable_file, change_mode, change_signal, role, cluster,
                        allow_token_expiration))
 
-/// Which Consul a group or task speaks to.
+/// Selects the Consul cluster that a group or task uses.
 struct Consul {
   std::string namespace_;
   std::string cluster = "default";
@@ -148,7 +148,7 @@ struct CsiPluginConfig {
 };
 BOOST_DESCRIBE_STRUCT(CsiPluginConfig, (), (id, type, mount_dir, stage_publish_base_dir, health_timeout))
 
-/// A command that operators run in the running task by its name.
+/// A named command that operators can run inside the task.
 struct Action {
   std::string name;
   std::string command;
@@ -156,12 +156,12 @@ struct Action {
 };
 BOOST_DESCRIBE_STRUCT(Action, (), (name, command, args))
 
-/// Values that a provider keeps, for `${secret.NAME.KEY}`.
+/// A secret from a provider, referenced as `${secret.NAME.KEY}`.
 struct Secret {
   std::string name;
   std::string provider;
   std::string path;
-  boost::json::value config;  // an object; the provider's own words
+  boost::json::value config;  // a provider-specific object
   std::map<std::string, std::string> env;
 };
 BOOST_DESCRIBE_STRUCT(Secret, (), (name, provider, path, config, env))
@@ -173,7 +173,7 @@ struct TaskScheduleCron {
 };
 BOOST_DESCRIBE_STRUCT(TaskScheduleCron, (), (start, end, timezone))
 
-/// When the task is to run; at other times it is paused.
+/// The times at which the task runs. It is paused otherwise.
 struct TaskSchedule {
   std::optional<TaskScheduleCron> cron;
 };
@@ -183,7 +183,7 @@ struct Task {
   std::string name;
   std::string driver;
   std::string user;
-  boost::json::value config;  // an object; the driver's own words
+  boost::json::value config;  // a driver-specific object
   std::map<std::string, std::string> env;
   std::vector<Service> services;
   std::optional<Vault> vault;
@@ -205,7 +205,7 @@ struct Task {
   std::string kill_signal;
   std::string kind;
   std::optional<WorkloadIdentity> identity;  // the one named "default", or without a name
-  std::vector<WorkloadIdentity> identities;  // the others
+  std::vector<WorkloadIdentity> identities;  // additional named identities
   std::optional<Consul> consul;
   std::vector<Secret> secrets;
   std::optional<CsiPluginConfig> csi_plugin_config;
@@ -233,7 +233,7 @@ struct JsonRules<model::VolumeMount> {
   static constexpr std::array rules{JsonRule{"selinux_label", "SELinuxLabel"}};
 };
 
-// Their tables are made once, in tables.cpp: a big one costs the compiler seconds.
+// The type tables are instantiated once, in tables.cpp, because a large one takes seconds to compile.
 extern template const Type& type_of<model::Task>();
 extern template const Type& type_of<model::RestartPolicy>();
 }  // namespace core::describe

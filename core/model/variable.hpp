@@ -1,4 +1,4 @@
-// Variables: small secrets by namespace and path. What the state holds of them is sealed by a root key.
+// Variables are small secrets addressed by namespace and path. The state stores them encrypted with a root key.
 #pragma once
 
 #include <array>
@@ -13,20 +13,20 @@
 
 namespace core::model {
 
-/// Held by one of those who asked for it. Its holder alone may write the variable.
+/// A lock on a variable. Only its holder may write the variable.
 struct VariableLock {
-  std::string id;  // empty: nobody holds it
+  std::string id;  // empty if unlocked
   Duration ttl{};
-  Duration lock_delay{};  // after a holder that did not renew it, before another may have it
-  WallTime free_at;       // when it will be: its holder did not renew it in time, and can no more
+  Duration lock_delay{};  // wait after expiry before the lock can be acquired again
+  WallTime free_at;       // when an expired lock is released; it can no longer be renewed
 };
 BOOST_DESCRIBE_STRUCT(VariableLock, (), (id, ttl, lock_delay, free_at))
 
 struct Variable {
   std::string namespace_;
   std::string path;
-  Bytes data;          // the sealed items, with the nonce before them
-  std::string key_id;  // of the root key that sealed them
+  Bytes data;          // the nonce, followed by the encrypted items
+  std::string key_id;  // the root key that encrypted `data`
   VariableLock lock;
   WallTime create_time;
   WallTime modify_time;
@@ -36,17 +36,17 @@ struct Variable {
 BOOST_DESCRIBE_STRUCT(Variable, (),
                       (namespace_, path, data, key_id, lock, create_time, modify_time, create_index, modify_index))
 
-/// What was asked to become of a variable.
+/// The requested operation on a variable.
 enum class VariableChange {
   set,
-  cas,  // only if its modify_index is the one that was given
+  cas,  // set only if the modify index matches
   remove,
   remove_cas,
   acquire_lock,
   release_lock,
-  renew_lock,   // changes nothing: the leader, who counts the time, hears of it by this
+  renew_lock,   // changes no state, but resets the leader's TTL timer
   expire_lock,  // its holder did not renew it
-  reseal        // the same items under another root key: nobody who reads it sees a change
+  reseal        // re-encrypt with another root key; invisible to readers
 };
 BOOST_DESCRIBE_ENUM(VariableChange, set, cas, remove, remove_cas, acquire_lock, release_lock, renew_lock, expire_lock,
                     reseal)
@@ -54,20 +54,20 @@ BOOST_DESCRIBE_ENUM(VariableChange, set, cas, remove, remove_cas, acquire_lock, 
 enum class RootKeyState { inactive, active, rekeying, prepublished, deprecated };
 BOOST_DESCRIBE_ENUM(RootKeyState, inactive, active, rekeying, prepublished, deprecated)
 
-/// Seals variables and signs workload identities. It stands in the state wrapped by a key that encrypts it, which is
-/// kept by `provider`.
+/// Encrypts variables and signs workload identities. It is stored wrapped by a key encryption key that `provider`
+/// holds.
 struct RootKey {
   std::string key_id;
   std::string algorithm;  // "aes256-gcm"
   RootKeyState state = RootKeyState::inactive;
   WallTime create_time;
-  WallTime publish_time;    // of one that is to become active later
-  std::string provider;     // aead: the wrapping key stands beside it
-  std::string provider_id;  // its name, where the configuration has several
+  WallTime publish_time;    // when a prepublished key becomes active
+  std::string provider;     // with "aead", the wrapping key is stored in this row
+  std::string provider_id;  // the provider's name, if several are configured
   Bytes wrapping_key;
   Bytes wrapped_key;     // for variables
   Bytes wrapped_signer;  // the private key for identities
-  Bytes wrapped_rsa;     // ... that is used in its place once it is there: making it takes long
+  Bytes wrapped_rsa;     // replaces wrapped_signer once generated, which is slow
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
 };

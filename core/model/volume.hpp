@@ -67,10 +67,10 @@ BOOST_DESCRIBE_STRUCT(HostVolumeClaim, (),
                       (id, namespace_, job_id, task_group_name, alloc_id, volume_id, volume_name, create_index,
                        modify_index))
 
-/// A claim only moves forward through these.
+/// The states of a claim, which only moves forward.
 enum class CsiClaimState {
   taken,      // the controller may have attached the volume to the node
-  attached,   // it has: the node may mount the volume
+  attached,   // the node may now mount the volume
   unmounted,  // the node has unmounted it, or is down
   released,   // the controller has detached it; such a claim is not stored
 };

@@ -13,15 +13,15 @@ namespace core::model {
 /// The name or ID that a request stands for in the allocation "web.db[3]": "data", or "data[3]" with `per_alloc`.
 std::string volume_source(const VolumeRequest& request, std::string_view alloc_name);
 
-/// Requests by the name or ID of their volume. Of several for one volume, the strictest writer counts.
+/// Volume requests by volume name or ID. If several refer to one volume, the strictest writer wins.
 using VolumeUses = std::map<std::string, const VolumeRequest*>;
 
 /// `type` is "host" or "csi". The result points into the group.
 VolumeUses volume_uses(const TaskGroup& group, std::string_view alloc_name, std::string_view type);
-/// `job` stands in where the allocation has none, as in a plan.
+/// Uses `job` if the allocation has none, as in a plan.
 VolumeUses volume_uses(const Allocation& alloc, std::string_view type, const Job* job = nullptr);
 
-/// Whether both write to a dynamic host volume of the node, and one of them wants to be its only writer.
+/// Whether both write to the same dynamic host volume, and one requires exclusive write access.
 bool writers_conflict(const Node& node, const VolumeUses& one, const VolumeUses& other);
 
 /// A new claim with the modes that the request asks for.
@@ -29,7 +29,7 @@ CsiClaim claim_for(const VolumeRequest& request);
 /// Whether the volume cannot have both claims at the same time.
 bool claims_conflict(const CsiVolume& volume, const CsiClaim& one, const CsiClaim& other);
 bool is_writable(const CsiVolume& volume);
-/// Why the volume cannot take this new claim now; empty when it can.
+/// Returns why the volume cannot accept the claim now, or an empty string if it can.
 std::string claim_refusal(const CsiVolume& volume, const CsiClaim& claim);
 
 }  // namespace core::model

@@ -185,14 +185,14 @@ std::expected<Configuration, ChangeError> changed(const Configuration& from, con
 
 std::string why_invalid(const Configuration& configuration) {
   const auto& servers = configuration.servers;
-  if (servers.size() > Configuration::max_servers) return fmt::format("{} servers are too many", servers.size());
+  if (servers.size() > Configuration::max_servers) return fmt::format("too many servers: {}", servers.size());
   if (configuration.voters() == 0) return "no server is a voter";
   if (configuration.cluster.size() > Configuration::max_text) return "the cluster's name is too long";
   for (std::size_t i = 0; i < servers.size(); ++i) {
     if (bad_text(servers[i].id)) return "a server's id is empty or too long";
     if (bad_text(servers[i].address)) return "the address of server " + servers[i].id + " is empty or too long";
     for (std::size_t other = 0; other < i; ++other)
-      if (servers[other].id == servers[i].id) return "server " + servers[i].id + " is named twice";
+      if (servers[other].id == servers[i].id) return "server " + servers[i].id + " is listed twice";
   }
   return "";
 }
@@ -217,12 +217,12 @@ std::expected<Configuration, std::string> decode_configuration(std::string_view 
   Configuration configuration;
   while (!bytes.empty()) {
     const auto field = take_field(bytes);
-    if (!field) return std::unexpected("a field is cut off");
+    if (!field) return std::unexpected("a field is truncated");
     if (field->type != wire_bytes) continue;
     if (field->number == 2) configuration.cluster = field->bytes;
     if (field->number != 1) continue;
     const auto server = decode_server(field->bytes);
-    if (!server) return std::unexpected("a server cannot be read");
+    if (!server) return std::unexpected("failed to decode a server");
     if (configuration.servers.size() == Configuration::max_servers) return std::unexpected("too many servers");
     configuration.servers.push_back(*server);
   }

@@ -8,11 +8,12 @@ namespace core::raft {
 // Its sender leads the current term. False when that cannot be, because this server does.
 bool Raft::follow(Step& step, const ServerId& from) {
   if (is_leader()) {
-    note(step, NoteLevel::error, "another server claims to lead my term", {{"from", from}});
+    note(step, NoteLevel::error, "another server claims leadership of this leader's term", {{"from", from}});
     return false;
   }
   if (leader_ && *leader_ != from && role() == Role::follower) {
-    note(step, NoteLevel::error, "two servers claim to lead one term", {{"from", from}, {"leader", *leader_}});
+    note(step, NoteLevel::error, "two servers claim leadership of the same term",
+         {{"from", from}, {"leader", *leader_}});
     return false;
   }
   become_follower(step, hard_.term, &from);
@@ -27,14 +28,16 @@ bool Raft::follow(Step& step, const ServerId& from) {
 
 // Empty when the message is one a correct leader could send.
 std::string Raft::why_malformed(const AppendEntries& message) const {
-  if (message.previous_index.value >= max_number || message.previous_term > message.term) return "its previous entry";
+  if (message.previous_index.value >= max_number || message.previous_term > message.term)
+    return "invalid previous index or term";
   Index index = message.previous_index;
   Term term = message.previous_term;
   for (const Entry& entry : message.entries) {
     if (entry.index != index.next()) return "an index out of order";
     if (entry.term < term || entry.term > message.term) return "a term out of order";
     if (entry.kind > last_entry_kind) return "an unknown kind of entry";
-    if (entry.kind == EntryKind::configuration && !decode_configuration(entry.bytes())) return "its configuration";
+    if (entry.kind == EntryKind::configuration && !decode_configuration(entry.bytes()))
+      return "invalid configuration entry";
     index = entry.index;
     term = entry.term;
   }

@@ -32,7 +32,7 @@ Entries Log::slice(Index first, Index last) const {
 // Terms never fall along the log, so both searches may halve.
 Index Log::first_of_term_at(Index index) const {
   const auto term = term_at(index);
-  check(term.has_value(), "the term that is looked for is that of an entry of the log");
+  check(term.has_value(), "the requested term belongs to an entry in the log");
   const auto at =
       std::partition_point(block_->begin(), block_->end(), [&](const Entry& entry) { return entry.term < *term; });
   return {base_index_.value + static_cast<std::uint64_t>(at - block_->begin()) + 1};
@@ -46,13 +46,13 @@ Index Log::last_not_after(Term term) const {
 
 void Log::append(Entry entry) {
   check(entry.index == last_index().next(), "an entry goes to the end of the log");
-  check(entry.term >= last_term(), "terms never fall along the log");
+  check(entry.term >= last_term(), "terms never decrease along the log");
   weight_ += entry.weight();
   block_->push_back(std::move(entry));
 }
 
 void Log::truncate_from(Index index) {
-  check(index > base_index_, "what a snapshot holds is never cut off");
+  check(index > base_index_, "entries covered by a snapshot are never truncated");
   if (index > last_index()) return;
   const auto kept = block_->begin() + static_cast<std::ptrdiff_t>(index.value - base_index_.value - 1);
   for (auto entry = kept; entry != block_->end(); ++entry) weight_ -= entry->weight();

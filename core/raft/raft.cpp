@@ -38,7 +38,7 @@ Raft::Raft(Config config, Restored restored, Rng rng, Instant now)
   check(config_.leader_lease <= config_.heartbeat_timeout, "a lease ends before followers may vote for another");
   if (restored.snapshot) snapshot_ = std::move(*restored.snapshot);
   configurations_.push_back({snapshot_.configuration_index, snapshot_.configuration});
-  check(restored.base.index <= snapshot_.index, "what the log no longer holds is in the snapshot");
+  check(restored.base.index <= snapshot_.index, "the snapshot covers all compacted entries");
   log_.reset(restored.base.index, restored.base.term);
   const Index last{restored.base.index.value + restored.entries.size()};
   const Term term_at_snapshot = snapshot_.index == restored.base.index ? restored.base.term
@@ -67,7 +67,7 @@ Raft::Raft(Config config, Restored restored, Rng rng, Instant now)
     log_.append(std::move(entry));
   }
   // A log that knows a later term than the hard state cannot come from our own disk.
-  check(hard_.term >= log_.last_term(), "the term is written no later than the entries of it");
+  check(hard_.term >= log_.last_term(), "a term is persisted no later than its entries");
   durable_index_ = log_.last_index();
   arm_timer(now, config_.heartbeat_timeout);
   if (alone()) timer_ = now;  // nobody to wait for
@@ -139,7 +139,7 @@ void Raft::on(Step& step, const MessageReceived& event) {
   // has no term yet cannot tell what is too far.
   const bool leaps = hard_.term != Term{} && term.value > hard_.term.value + max_term_leap;
   if (term.value >= max_number || leaps || event.from == config_.self) {
-    note(step, NoteLevel::warn, "ignoring a message that no server sends",
+    note(step, NoteLevel::warn, "ignoring an invalid Raft message",
          {{"from", event.from}, {"term", std::to_string(term.value)}});
     return;
   }
@@ -168,7 +168,7 @@ void Raft::on(Step& step, const PeerUnreachable& event) {
   if (Progress* peer = find_peer(event.id)) {
     peer->unreachable();
     const auto& transfer = std::get<Leader>(role_).transfer;
-    if (transfer && transfer->target == event.id) give_transfer_up(step, "the target's connection broke");
+    if (transfer && transfer->target == event.id) give_transfer_up(step, "lost the connection to the target");
     return;
   }
   if (leader_ != event.id || is_leader()) return;
@@ -191,7 +191,7 @@ int Raft::voters_before_this(const ServerId& gone) const {
 }
 
 void Raft::on(Step& step, const Persisted& event) {
-  check(event.sequence <= sequence_, "only what was to be written can be durable");
+  check(event.sequence <= sequence_, "only a requested write can become durable");
   if (event.sequence <= persisted_) return;
   const bool voted = hard_.vote && !hard_state_durable();
   persisted_ = event.sequence;
@@ -311,7 +311,7 @@ void Raft::append(Step& step, Entry entry) {
 }
 
 void Raft::truncate_from(Step& step, Index index) {
-  check(index > known_committed_, "a committed entry is never cut off");
+  check(index > known_committed_, "a committed entry is never truncated");
   log_.truncate_from(index);
   if (draft_.append_from && *draft_.append_from >= index) draft_.append_from.reset();
   draft_.truncate_from = std::min(index, draft_.truncate_from.value_or(index));
@@ -327,7 +327,7 @@ void Raft::truncate_from(Step& step, Index index) {
 
 void Raft::commit_to(Step& step, Index index) {
   if (index <= known_committed_) return;
-  check(index <= log_.last_index(), "what commits is in the log");
+  check(index <= log_.last_index(), "the commit index is within the log");
   known_committed_ = index;
   // The log has come further by itself than the snapshot would.
   if (receiving_ && receiving_->snapshot->chunks.size() < receiving_->chunks &&

@@ -38,7 +38,7 @@ void Raft::answer_reads(Step& step) {
   for (const Progress& peer : leader.peers)
     if (peer.voter) rounds[count++] = peer.round;
   const std::size_t quorum = configuration().quorum();
-  check(count >= quorum, "the leader keeps account of every voter");
+  check(count >= quorum, "the leader tracks every voter");
   std::sort(rounds.begin(), rounds.begin() + static_cast<std::ptrdiff_t>(count), std::greater<>());
   const std::uint64_t answered = rounds[quorum - 1];
   const auto waiting = std::find_if(leader.reads.begin(), leader.reads.end(),

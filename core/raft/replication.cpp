@@ -50,7 +50,7 @@ void Raft::on(Step& step, const SharedId& from, const AppendEntriesReply& messag
     return;
   }
   if (message.match > log_.last_index())
-    return note(step, NoteLevel::error, "a follower confirms entries that were not sent", {{"from", from}});
+    return note(step, NoteLevel::error, "a follower acknowledged entries that were never sent", {{"from", from}});
   confirm(*peer, message.match);
   replicate_to(step, *peer);
   advance_commit(step);
@@ -101,7 +101,7 @@ void Raft::replicate_to(Step& step, Progress& peer) {
 void Raft::send_append(Step& step, Progress& peer) {
   const Index previous{peer.next().value - 1};
   const auto previous_term = log_.term_at(previous);
-  check(previous_term.has_value(), "what a follower lacks is still in the log");
+  check(previous_term.has_value(), "the entries that a follower needs are still in the log");
   AppendEntries message{.term = hard_.term,
                         .previous_index = previous,
                         .previous_term = *previous_term,
@@ -142,7 +142,7 @@ Index Raft::quorum_match() const {
   for (const Progress& peer : leader.peers)
     if (peer.voter) matches[count++] = peer.match();
   const std::size_t quorum = configuration().quorum();
-  check(count >= quorum, "the leader keeps account of every voter");
+  check(count >= quorum, "the leader tracks every voter");
   std::sort(matches.begin(), matches.begin() + static_cast<std::ptrdiff_t>(count), std::greater<>());
   return matches[quorum - 1];
 }
@@ -195,7 +195,7 @@ void Raft::heartbeat_round(Step& step) {
   // and commit nothing.
   if (disk_stalled(step.now) && configuration().voters() > 1) {
     hand_over_at_once(step);
-    return step_down(step, "the disk does not answer, stepping down");
+    return step_down(step, "the disk is not responding, stepping down");
   }
   std::erase_if(leader.peers, [&](const Progress& peer) {
     const bool knows = peer.match() >= peer.leaves_at && peer.told_commit >= peer.leaves_at;

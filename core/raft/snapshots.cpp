@@ -204,12 +204,13 @@ void Raft::tend_streams(Step& step) {
 
 // Empty when the message is one a correct leader could send.
 std::string Raft::why_malformed(const InstallSnapshot& message) const {
-  if (message.last_index == Index{} || message.last_index.value >= max_number) return "its last index";
-  if (message.last_term > message.term) return "its last term";
-  if (message.chunks == 0 || message.chunks > max_chunks || message.chunk >= message.chunks) return "its chunks";
+  if (message.last_index == Index{} || message.last_index.value >= max_number) return "invalid last index";
+  if (message.last_term > message.term) return "invalid last term";
+  if (message.chunks == 0 || message.chunks > max_chunks || message.chunk >= message.chunks)
+    return "invalid chunk number or count";
   if (!message.data || message.data->empty()) return "an empty chunk";
-  if (message.configuration_index > message.last_index) return "the index of its configuration";
-  if (!message.configuration || !decode_configuration(*message.configuration)) return "its configuration";
+  if (message.configuration_index > message.last_index) return "invalid configuration index";
+  if (!message.configuration || !decode_configuration(*message.configuration)) return "invalid configuration";
   return "";
 }
 

@@ -16,7 +16,7 @@ int Attempt::max_attempts() const {
 }
 
 Step Attempt::planned(Scheduled scheduled) {
-  check(!submitted_, "a plan is made only when none is with the applier");
+  check(!submitted_, "no plan is pending when a new one is made");
   scheduled_ = std::move(scheduled);
   if (scheduled_.plan.empty()) return finish();
   submitted_ = true;

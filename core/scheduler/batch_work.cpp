@@ -9,7 +9,7 @@
 namespace core::scheduler {
 namespace {
 
-// A client reports `complete` for tasks that it killed, too. The kill at `max_run_duration` is a regular end.
+// Clients also report `complete` for tasks that they killed. A kill at `max_run_duration` counts as normal completion.
 bool was_interrupted(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (group == nullptr) return false;
@@ -20,7 +20,7 @@ bool was_interrupted(const model::Allocation& alloc) {
 
 }  // namespace
 
-// Sidecars and the followers of a leader are also killed when all goes well.
+// Sidecars and non-leader tasks are killed on normal completion too.
 bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group) {
   const bool has_leader = std::ranges::any_of(group.tasks, &model::Task::leader);
   return std::ranges::any_of(group.tasks, [&](const model::Task& task) {

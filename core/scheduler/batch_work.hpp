@@ -9,11 +9,11 @@ namespace core::scheduler {
 /// The `message` in the metadata of the drain that a client asks for when its agent leaves.
 inline constexpr const char* leave_drain_message = "shutting down";
 
-/// Whether batch allocations that leave this node now are stopped for good: an operator's drain has reached its
-/// deadline. An agent that leaves has its batch work run elsewhere.
+/// Whether batch allocations leaving this node are stopped permanently, because an operator's drain reached its
+/// deadline. If the agent is only shutting down, they run elsewhere.
 bool ends_batch_work(const model::Node& node, WallTime now);
 
-/// Whether a task was killed whose end decides about the allocation: the leader, or else a main task.
+/// Whether a task that determines the allocation's result was killed: the leader task, or else a main task.
 bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group);
 
 /// True when the allocation has the job's current version, and either ran to its end without a failure or was stopped

@@ -14,7 +14,7 @@ bool Canaries::take(const Claim& claim) {
   return true;
 }
 
-// A promotion takes the mark only from canaries that are healthy at that moment.
+// Promotion clears the canary flag only on canaries that are healthy at that time.
 bool Canaries::is_promoted(const model::Allocation& alloc) const {
   const auto deployment = snapshot_.deployment(alloc.deployment_id);
   if (deployment == nullptr) return false;

@@ -33,7 +33,7 @@ Claim Classifier::claim_of(const Allocation& alloc) const {
   return claim;
 }
 
-// The evaluation that an allocation waits for runs when its time has come, whatever the clock was set to meanwhile.
+// A follow-up evaluation treats its wait time as reached, even if the clock was set back.
 WallTime Classifier::now_for(const Allocation& alloc) const {
   return alloc.followup_eval_id == eval_.id ? std::max(now_, eval_.wait_until) : now_;
 }
@@ -51,7 +51,7 @@ void Classifier::classify_live(Claim& claim) const {
   if (alloc.desired_transition.migrate.value_or(false)) classify_migrating(claim, *node);
 }
 
-// The allocation's own version of the group decides, because that is the one its client knows.
+// Use the group from the allocation's own job version, because the client acts on that version.
 void Classifier::classify_silent(Claim& claim, bool node_is_gone) const {
   const Allocation& alloc = *claim.alloc;
   claim.standing = Standing::lost;
@@ -59,7 +59,7 @@ void Classifier::classify_silent(Claim& claim, bool node_is_gone) const {
   if (group == nullptr) return;
   const WallTime since = alloc.client_status == ClientStatus::unknown ? away_since(alloc).value_or(now_) : now_;
   if (const auto stop_time = client_stop_time(*group)) {
-    // A client that was back for one heartbeat has begun to count again, though its allocation has stayed unknown.
+    // A single successful heartbeat restarts the client's timer, even if the allocation stayed unknown.
     const auto node = snapshot_.node(alloc.node_id);
     claim.lost_at = (node != nullptr ? std::max(since, silent_since(*node)) : since) + *stop_time;
     if (claim.lost_at > now_for(alloc)) claim.standing = Standing::cut_off;
@@ -80,7 +80,7 @@ void Classifier::classify_migrating(Claim& claim, const model::Node& node) const
   if (job_.type != "batch" || is_older(alloc, job_)) return;
   if (alloc.desired_transition.reschedule.value_or(false))
     reschedule(claim, next_attempt(alloc, now_));
-  else if (ends_batch_work(node, now_) && alloc.next_allocation.empty())  // or else another one does the work
+  else if (ends_batch_work(node, now_) && alloc.next_allocation.empty())  // not already replaced
     claim.standing = Standing::done;
 }
 
@@ -105,7 +105,7 @@ void Classifier::classify_failed(Claim& claim) const {
   const Allocation& alloc = *claim.alloc;
   if (is_from_before_a_stop(alloc)) return;
   const bool forced = alloc.desired_transition.force_reschedule.value_or(false);
-  // While an instance has never been healthy in its deployment, the deployment says whether it gets another try.
+  // Until an instance has been healthy in its deployment, the deployment controls its rescheduling.
   const bool on_trial = rollout_.is_of_current(alloc) && rollout_.has_group(alloc.task_group) && !was_healthy(alloc) &&
                         !progress_.is_proven(claim.index);
   const bool allowed = rollout_.has_failed() ? forced : alloc.desired_transition.reschedule.value_or(false);
@@ -113,7 +113,7 @@ void Classifier::classify_failed(Claim& claim) const {
   reschedule(claim, forced ? now_ : reschedule_time(alloc));
 }
 
-// The time of a failure can move with each write to the allocation (failure_time). The first result counts.
+// failure_time can change with each write to the allocation, so keep the first computed time.
 void Classifier::reschedule(Claim& claim, std::optional<WallTime> at) const {
   claim.standing = Standing::failed;
   claim.replace_at = at;

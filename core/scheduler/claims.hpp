@@ -1,4 +1,4 @@
-// What each allocation of a service or batch job is now, and so whether it has a claim to its instance.
+// Classifies the allocations of a service or batch job, to decide which have a claim to an instance index.
 #pragma once
 
 #include <cstdint>
@@ -10,29 +10,31 @@
 namespace core::scheduler {
 
 enum class Standing {
-  running,    // or starting, on a node that is in touch
-  unheard,    // its node is back, but its client has not reported on it yet
+  running,    // running or starting on a connected node
+  unheard,    // the node reconnected, but has not reported the allocation yet
   migrating,  // a drain or an operator wants it replaced
-  away,       // its node is silent, and `lost_after` has not passed
-  cut_off,    // its node is given up, but its client may not have stopped it yet (`stop_on_client_after`)
-  lost,       // its node is given up
-  failed,     // or it is batch work that an operator wants stopped and rescheduled
+  away,       // the node is disconnected, and `lost_after` has not passed
+  cut_off,    // the node is lost, but may not have stopped the allocation yet (`stop_on_client_after`)
+  lost,       // the node is lost
+  failed,     // failed, or batch work that an operator stopped for rescheduling
   done,       // batch work that is not run again, or that a drain ends now
-  vacated,    // it has ended, and its instance needs a new allocation; no claim
-  over,       // it has ended, and means nothing any more; no claim
+  vacated,    // terminal, and the instance needs a new allocation; no claim
+  over,       // terminal and no longer relevant; no claim
 };
 
 struct Claim {
   const model::Allocation* alloc = nullptr;
-  std::int32_t index = -1;  // in its name
+  std::int32_t index = -1;  // the index in the allocation's name
   Standing standing = Standing::over;
-  /// Failed or away: when the reschedule policy replaces it. Empty: never, or not before its deployment allows it.
+  /// For `failed` and `away`: when the reschedule policy replaces the allocation. Unset if never, or until its
+  /// deployment allows it.
   std::optional<WallTime> replace_at{};
   bool is_due = false;  // `replace_at` has come
-  WallTime lost_at{};   // away or cut off: when it counts as lost
+  WallTime lost_at{};   // for `away` and `cut_off`: when the allocation becomes lost
 };
 
-/// Its node is silent, and its group does not allow a second copy yet: only an operator may have it replaced.
+/// Whether the node is unreachable and the group does not allow a second copy yet. Only an operator can then force a
+/// replacement.
 bool forbids_replacement(const Claim& claim);
 
 /// Whether the node is down or no longer known.

@@ -16,7 +16,7 @@ double score_of(const model::Allocation& alloc) {
   return found == alloc.metrics->score_meta_data.end() ? 0 : found->norm_score;
 }
 
-/// Since when its main task runs, or would: the later, the less is lost with it.
+/// The start time of the allocation's main task. The later it is, the less work is lost by stopping it.
 WallTime started(const model::Allocation& alloc) {
   WallTime first;
   for (const auto& [name, task] : alloc.task_states)
@@ -50,7 +50,8 @@ std::optional<WallTime> away_since(const model::Allocation& alloc) {
   return alloc.alloc_states.back().time;
 }
 
-// The time of its status is later for a node that went from disconnected to down. It serves when the event is gone.
+// Prefers the missed-heartbeat event. The status time is only a fallback, because it advances when a disconnected node
+// goes down.
 WallTime silent_since(const model::Node& node) {
   const auto missed = std::ranges::find(node.events, node.last_missed_heartbeat_index, &model::NodeEvent::create_index);
   return missed != node.events.end() ? missed->timestamp : WallTime{node.status_updated_at * 1'000'000'000};

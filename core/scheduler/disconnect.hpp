@@ -1,5 +1,5 @@
-// Allocations whose node is away for a while: how long they are waited for, and who stays when it comes back
-// (server-internals.md §14, the disconnect block).
+// The `disconnect` block: how long to wait for allocations on a disconnected node, and which allocation to keep when
+// the node reconnects.
 #pragma once
 
 #include <optional>
@@ -10,18 +10,19 @@
 
 namespace core::scheduler {
 
-/// For how long an allocation of the group may be away before it is lost; nothing: it is lost with its node.
+/// How long an allocation may be disconnected before it is lost. Returns nullopt if it is lost as soon as its node is
+/// down.
 std::optional<Duration> lost_after(const model::TaskGroup& group);
-/// How long after it last heard from the servers a client has ended the group's tasks by itself
-/// (`stop_on_client_after`); nothing: it lets them run.
+/// The time after the last server contact by which a client has stopped the group's tasks (`stop_on_client_after`).
+/// Returns nullopt if they keep running.
 std::optional<Duration> client_stop_time(const model::TaskGroup& group);
-/// Whether another one takes its place meanwhile.
+/// Whether disconnected allocations are replaced.
 bool replaces_the_away(const model::TaskGroup& group);
-/// When the servers lost sight of it, if they did and have not decided since about its return.
+/// When the allocation became disconnected. Returns nullopt if it never did, or if its reconnect has been reconciled.
 std::optional<WallTime> away_since(const model::Allocation& alloc);
-/// When the servers gave up waiting for the heartbeat of a node that is down or disconnected.
+/// When the heartbeat of a down or disconnected node timed out.
 WallTime silent_since(const model::Node& node);
-/// It is back, and what took its place runs the same version: whether the latter stays.
+/// Whether to keep the replacement instead of a reconnected original that has the same job version.
 bool keeps_replacement(const model::TaskGroup& group, const model::Allocation& original,
                        const model::Allocation& replacement);
 

@@ -1,7 +1,7 @@
 // Counts the nodes that one search has left out, by reason and node class, for the allocation's metrics.
 //
-// A search with a spread looks at thousands of nodes for each allocation. So a reason and a class are looked up once,
-// and whoever meets the same node again counts it by number.
+// A search with a spread visits thousands of nodes per allocation. So each reason and class is interned once, and later
+// visits count by ID.
 #pragma once
 
 #include <cstdint>
@@ -21,12 +21,12 @@ class Exclusions {
   using Id = std::uint32_t;
   static constexpr Id none = 0;
 
-  /// Never `none`. The node must outlive this.
+  /// Never returns `none`. The node must outlive this object.
   Id id_of(Kind kind, std::string_view reason, std::string_view node_class);
   void count(Id id) {
     if (counters_[id].times++ == 0) counted_.push_back(id);
   }
-  /// A new search begins. IDs stay valid.
+  /// Starts a new search. IDs stay valid.
   void clear();
   void add_to(model::AllocMetric& metric) const;
 
@@ -40,8 +40,8 @@ class Exclusions {
 
   std::vector<Counter> counters_{Counter{}};  // by ID
   std::map<std::tuple<Kind, std::string, std::string_view>, Id, std::less<>> ids_;
-  Id last_id_ = none;        // that id_of() gave: the next node is mostly left out alike
-  std::vector<Id> counted_;  // in this search
+  Id last_id_ = none;        // the last result of id_of(), which usually repeats
+  std::vector<Id> counted_;  // the IDs counted in this search
 };
 
 }  // namespace core::scheduler

@@ -8,8 +8,9 @@ namespace {
 
 using model::EvalTrigger;
 
-constexpr Duration shared_within = std::chrono::seconds(1);  // times this close share one evaluation, at the last
-constexpr std::size_t max_canceled_at_once = 4096;           // they share one log entry
+// times this close share one evaluation, at the latest time
+constexpr Duration shared_within = std::chrono::seconds(1);
+constexpr std::size_t max_canceled_at_once = 4096;  // cancellations per log entry
 
 EvalTrigger trigger_of(const Later& later) {
   return later.reason == Later::Reason::silent ? EvalTrigger::max_disconnect_timeout : EvalTrigger::alloc_failure;
@@ -35,7 +36,7 @@ void FollowUps::arrange(std::vector<Later> later, const model::Job& job, Rng& rn
   }
 }
 
-// One that comes too early will arrange the next.
+// A follow-up that runs too early is sufficient, because it creates the next one.
 bool FollowUps::has_follow_up(const Later& later) const {
   const model::Allocation& alloc = *later.alloc;
   if (later.reason == Later::Reason::silent && alloc.client_status != model::ClientStatus::unknown) return false;
@@ -73,7 +74,7 @@ const std::string& FollowUps::evaluation_for(const Later& later, const model::Jo
 void FollowUps::note(const Later& later, const std::string& eval_id) {
   const model::Allocation& alloc = *later.alloc;
   if (later.reason == Later::Reason::stopped) {
-    // The applier lets nothing but another stop change an allocation that is stopped.
+    // The plan applier accepts only another stop for a stopped allocation.
     if (const auto stop = stop_of_.find(alloc.id); stop != stop_of_.end())
       out_.plan.stops[stop->second].followup_eval_id = eval_id;
     else

@@ -1,7 +1,7 @@
 // The delayed evaluations that allocations wait for.
 //
-// Invariant: after a pass, each allocation that waits for a time names a pending evaluation, and no other follow-up of
-// the job is pending. One that nothing waits for would keep a finished job from being dead.
+// Invariant: after a pass, each delayed allocation references a pending evaluation, and the job has no other pending
+// follow-up. An unused follow-up would keep a finished job from becoming dead.
 #pragma once
 
 #include <map>
@@ -16,13 +16,13 @@ namespace core::scheduler {
 
 class FollowUps {
  public:
-  /// `out` has all its stops. All arguments must outlive it.
+  /// `out` must already contain all its stops. The arguments must outlive this object.
   FollowUps(const state::State& snapshot, const model::Evaluation& eval, Scheduled& out);
 
   bool is_stopped(const model::Allocation& alloc) const { return stop_of_.contains(alloc.id); }
-  /// Gives each of them an evaluation, unless it has one or the plan stops it.
+  /// Assigns each allocation a follow-up evaluation, unless it has one or the plan stops it.
   void arrange(std::vector<Later> later, const model::Job& job, Rng& rng);
-  /// Cancels the pending follow-ups that arrange() has not found a use for.
+  /// Cancels the pending follow-ups that arrange() did not use.
   void cancel_unneeded();
 
  private:
@@ -33,9 +33,9 @@ class FollowUps {
   const state::State& snapshot_;
   const model::Evaluation& eval_;
   Scheduled& out_;
-  std::map<std::string, std::size_t> stop_of_;  // by allocation: its place in the plan's stops
+  std::map<std::string, std::size_t> stop_of_;  // allocation ID to index in the plan's stops
   std::set<std::string> needed_;                // evaluations of earlier passes
-  WallTime first_of_last_;                      // the earliest time that the last new evaluation stands for
+  WallTime first_of_last_;                      // the earliest time covered by the newest evaluation
 };
 
 }  // namespace core::scheduler

@@ -17,7 +17,7 @@ bool has_older_version(const Claim& claim, const Claim& other) {
   return other.alloc->job != nullptr && is_older(*claim.alloc, *other.alloc->job);
 }
 
-/// The lower, the better.
+/// Ranks a claim. Lower is better.
 int rank_of(const Claim& claim) {
   if (claim.standing == Standing::running) return 0;
   if (claim.standing == Standing::done) return 1;
@@ -25,7 +25,7 @@ int rank_of(const Claim& claim) {
   return claim.standing == Standing::migrating ? 2 : 3;
 }
 
-/// Two allocations claim one instance.
+/// Decides between two allocations that claim the same instance.
 bool later_one_wins(const model::TaskGroup& group, const Claim& earlier, const Claim& later) {
   const bool later_is_newer = has_older_version(earlier, later);
   if (later_is_newer && was_replaced(earlier)) return true;
@@ -77,7 +77,7 @@ void Instances::limit_to(std::int32_t count) {
   std::erase_if(standbys_, drop);
 }
 
-// Not what lost to its own replacement, its own original or a promoted canary.
+// Excludes allocations that were superseded by their replacement, their original or a promoted canary.
 bool Instances::may_stand_in(const Surplus& spare, const Rollout& rollout) const {
   const Claim& claim = spare.claim;
   if (claim.standing != Standing::running || spare.why == came_back || away_since(*claim.alloc)) return false;
@@ -97,7 +97,7 @@ void Instances::fill_from_surplus(std::int32_t count, const model::Job& job, con
   for (std::int32_t index = 0; index < count && next != spares.end(); ++index)
     if (holders_.try_emplace(index, next->claim).second) ++next;
   for (auto& [index, holder] : holders_) {
-    // One of the current version is not updated, and would keep the wrong name.
+    // An allocation of the current version is not updated, so it would keep the wrong name.
     if (next == spares.end() || !is_older(*next->claim.alloc, job)) break;
     if (holder.standing != Standing::failed) continue;
     surplus_.push_back({std::exchange(holder, next->claim), not_needed});

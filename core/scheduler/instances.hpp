@@ -16,21 +16,21 @@ class Instances {
  public:
   struct Surplus {
     Claim claim;
-    std::string_view why;  // the description of its stop
+    std::string_view why;  // the desired description for the stop
   };
 
-  /// Gives each index to the best of the claims to it.
+  /// Assigns each index to its best claim.
   Instances(const model::TaskGroup& group, const std::vector<Claim>& claims);
 
-  /// Makes all claims surplus whose index is not in 0..count-1.
+  /// Marks claims with an index outside 0..count-1 as surplus.
   void limit_to(std::int32_t count);
-  /// Lets surplus allocations that run hold the instances that have none that runs, although their index is another:
-  /// a lower count must not stop what works and keep what does not. The next update gives them the right name.
+  /// Assigns running surplus allocations to instances without a running allocation, even though their index differs.
+  /// Scaling down must not stop working allocations and keep broken ones. The next update corrects their names.
   void fill_from_surplus(std::int32_t count, const model::Job& job, const Rollout& rollout);
 
-  /// By instance.
+  /// The holders, keyed by instance index.
   const std::map<std::int32_t, Claim>& holders() const { return holders_; }
-  /// Allocations that were replaced while their node is silent. They compete with their replacement if they return.
+  /// Allocations that were replaced while disconnected. They compete with their replacement if they reconnect.
   const std::vector<Claim>& standbys() const { return standbys_; }
   const std::vector<Surplus>& surplus() const { return surplus_; }
 

@@ -8,8 +8,8 @@
 
 namespace core::scheduler {
 
-/// It replaced an allocation of an older version of a system job, outside a deployment: its node had missed that. Such
-/// updates keep `max_parallel`, too, so the next one waits for its health.
+/// Whether the allocation replaced an older version of a system job outside a deployment, because its node missed the
+/// deployment. Such updates also honor `max_parallel`, so the next waits until this one is healthy.
 inline bool is_late_update(const state::State& state, const model::Allocation& alloc) {
   if (alloc.job == nullptr || alloc.job->type != "system") return false;
   if (!alloc.deployment_id.empty() || alloc.previous_allocation.empty()) return false;

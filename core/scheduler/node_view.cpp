@@ -8,19 +8,19 @@ namespace core::scheduler {
 namespace {
 
 constexpr std::size_t prefetched_nodes = 8;
-// Kinds that no node has any more are dropped, all at once, when there are so many more kinds than twice the nodes.
+// Unused kinds are dropped when the number of kinds exceeds twice the node count by this much.
 constexpr std::size_t spare_kinds = 16;
 
 struct NodeChange {
   std::string_view id;
-  const model::Node* after = nullptr;  // null: it is gone
+  const model::Node* after = nullptr;  // null if the node was removed
 };
 
 std::tuple<std::string_view, std::string_view, std::string_view, bool> kind_of_node(const model::Node& node) {
   return {node.node_pool, node.datacenter, node.computed_class, node.ready()};
 }
 
-// What row_of() reads.
+// Prefetches the fields that row_of() reads.
 void prefetch(const model::Node* node) {
   if (node == nullptr) return;
   for (const void* const member : std::initializer_list<const void*>{

@@ -1,9 +1,9 @@
-// What every evaluation reads of every node, side by side in memory.
+// A contiguous copy of the node fields that every evaluation reads.
 //
-// Nodes lie far apart, so reading them all is most of what a small job costs on a large cluster. A leader keeps views
-// between evaluations, and an update reads only the nodes that have changed.
+// Nodes are scattered in memory, so reading them dominates the cost of a small job on a large cluster. The leader keeps
+// views between evaluations, and an update reads only the changed nodes.
 //
-// Invariant: after update(), the nodes, their capacities and which of them are of one kind depend on that state alone.
+// Invariant: after update(), the nodes, their capacities and their grouping into kinds depend only on the given state.
 #pragma once
 
 #include <cstdint>
@@ -23,22 +23,22 @@ class NodeView {
   struct Row {
     const model::Node* node = nullptr;
     Capacity total;
-    /// Nodes of one kind have the same pool, datacenter and computed class, and are all ready or all not.
+    /// Nodes of the same kind share their pool, datacenter, computed class and readiness.
     std::uint32_t kind = 0;
   };
 
-  /// The state may be any other than the last one.
+  /// `state` need not be a successor of the previous state.
   void update(const state::State& state);
 
-  /// By node ID.
+  /// Sorted by node ID.
   const std::vector<Row>& rows() const { return rows_; }
-  /// Each row's kind is less.
+  /// An exclusive upper bound for Row::kind.
   std::size_t kinds() const { return kinds_.size(); }
 
  private:
   Row row_of(const model::Node& node, const Row* similar);
 
-  state::Tables::Rows<model::Node> nodes_;  // keeps the nodes of `rows_`
+  state::Tables::Rows<model::Node> nodes_;  // keeps the nodes in `rows_` alive
   std::vector<Row> rows_;
   std::map<std::tuple<std::string, std::string, std::string, bool>, std::uint32_t, std::less<>> kinds_;
 };

@@ -146,7 +146,7 @@ bool Pass::place_on_full_node(Selector& selector, const Missing& missing, SlotIn
     std::tie(slot, victims) = std::move(*somewhere);
   }
   const auto choice = selector.select_on(*missing.group, slot);
-  check(choice.has_value(), "there is room now");
+  check(choice.has_value(), "the allocation fits after preemption");
   place(selector, *choice, missing);
   model::Allocation& placed = out_.plan.placements.back();
   for (const auto& victim : victims) {

@@ -7,12 +7,12 @@
 namespace core::scheduler {
 namespace {
 
-constexpr std::int32_t least_difference = 10;  // of the priorities, as in Nomad
-constexpr std::size_t most_nodes = 100;        // that are tried for one allocation
+constexpr std::int32_t least_difference = 10;  // minimum priority difference, as in Nomad
+constexpr std::size_t most_nodes = 100;        // nodes tried per allocation
 
 std::int32_t priority_of(const model::Allocation& alloc) { return alloc.job != nullptr ? alloc.job->priority : 0; }
 
-/// How far the allocation is from what is asked for: the square of the distance, each resource as a share of the ask.
+/// The squared distance between the held and the requested resources, each relative to the request.
 double distance(const Capacity& ask, const Capacity& held) {
   const auto part = [](std::int64_t wanted, std::int64_t there) {
     if (wanted <= 0) return 0.0;
@@ -24,7 +24,7 @@ double distance(const Capacity& ask, const Capacity& held) {
 
 }  // namespace
 
-// The least important first, and of those whoever holds about what is wanted.
+// Sorts by lowest priority, then by the closest match to the requested resources.
 Preemption::Victims Preemption::candidates(const model::TaskGroup& group, SlotIndex slot) const {
   Victims out;
   snapshot_->live_allocs_of_node(cluster_->node(slot).id, [&](const state::Ref<model::Allocation>& alloc) {
@@ -64,7 +64,7 @@ std::optional<Preemption::Victims> Preemption::evict_until_it_fits(Selector& sel
     give_back(chosen);
     return std::nullopt;
   }
-  // A later one may have made enough room by itself. The most important are let go first.
+  // A later victim may free enough on its own. Drop unneeded victims, highest priority first.
   for (std::size_t i = chosen.size(); i-- > 0;) {
     const auto alloc = chosen[i];
     cluster_->spare(*alloc);

@@ -1,7 +1,7 @@
-// Room on full nodes: allocations of less important jobs end, so that one of this job can run.
+// Preemption: evicts allocations of lower-priority jobs to make room on full nodes.
 //
-// Nobody is preempted for room that allocations which are stopping are about to free. Where that room is needed, the
-// placement fails for now, and its blocked evaluation runs again when they have ended.
+// Nothing is preempted for capacity that stopping allocations are about to free. If that capacity is needed, the
+// placement fails, and its blocked evaluation runs again once they have stopped.
 #pragma once
 
 #include <cstdint>
@@ -16,23 +16,24 @@ namespace core::scheduler {
 
 class Preemption {
  public:
-  /// All must outlive it.
+  /// The arguments must outlive this object.
   Preemption(const state::State& snapshot, Cluster& cluster, const model::Job& job)
       : snapshot_(&snapshot), cluster_(&cluster), job_(&job) {}
 
   using Victims = std::vector<state::Ref<model::Allocation>>;
 
-  /// Who has to end on this node; nothing where that does not help. The cluster holds them for stopped then.
+  /// Returns the allocations to evict from this node and marks them as stopped in the cluster. Returns nullopt if
+  /// preemption does not help.
   std::optional<Victims> make_room(Selector& selector, const model::TaskGroup& group, SlotIndex slot);
-  /// The same on the node where the least important ones have to, and the fewest of them.
+  /// Like make_room(), but picks the node with the lowest-priority and fewest victims.
   std::optional<std::pair<SlotIndex, Victims>> make_room_anywhere(Selector& selector, const model::TaskGroup& group);
 
  private:
   struct Room {
     Victims victims;
-    bool is_free_now = true;  // false: stopping allocations have to end, too
+    bool is_free_now = true;  // false if stopping allocations must exit first
   };
-  /// Leaves the cluster as it was.
+  /// Does not change the cluster.
   std::optional<Room> find_room(Selector& selector, const model::TaskGroup& group, SlotIndex slot);
   std::optional<Victims> evict_until_it_fits(Selector& selector, const model::TaskGroup& group, SlotIndex slot);
   void evict(const Victims& victims);

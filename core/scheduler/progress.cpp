@@ -19,8 +19,8 @@ Progress::Progress(std::string_view deployment_id, std::span<const model::Alloca
   if (deployment_id.empty()) return;
   for (const model::Allocation* alloc : allocs) {
     if (alloc->deployment_id != deployment_id || !was_healthy(*alloc)) continue;
-    if (has_canary_mark(*alloc) && alloc->terminal()) continue;  // it never took the place of an old allocation
-    if (alloc->desired_description == not_needed) continue;      // nor did one that a promotion made surplus
+    if (has_canary_mark(*alloc) && alloc->terminal()) continue;  // never replaced an old allocation
+    if (alloc->desired_description == not_needed) continue;      // made surplus by a promotion
     proven_.insert(alloc->index());
     if (has_canary_mark(*alloc) && alloc->serves()) ++healthy_canaries_;
   }

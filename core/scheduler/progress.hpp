@@ -1,5 +1,5 @@
-// How far one group of a service is in a deployment, judged by its allocations. The deployment's own counters only
-// grow: they count an instance twice when it was replaced, and still count a canary that has ended.
+// A service group's deployment progress, computed from its allocations. The deployment's own counters never decrease:
+// they count a replaced instance twice, and still count a terminal canary.
 #pragma once
 
 #include <cstdint>
@@ -12,21 +12,23 @@
 
 namespace core::scheduler {
 
-/// Its client or an operator has declared it healthy. It may have ended since.
+/// Whether the client or an operator marked the allocation healthy. It may have stopped since.
 bool was_healthy(const model::Allocation& alloc);
-/// It was placed as a canary, and no promotion has taken the mark away.
+/// Whether the allocation was placed as a canary and still has the canary flag.
 bool has_canary_mark(const model::Allocation& alloc);
 
 class Progress {
  public:
-  /// `allocs` are those of one group. An empty `deployment_id` has made no progress and waits for nothing.
+  /// `allocs` must belong to one group. With an empty `deployment_id` there is no progress and nothing to wait for.
   Progress(std::string_view deployment_id, std::span<const model::Allocation* const> allocs);
 
-  /// An allocation with this index has become healthy in the deployment. What happens to it later is ordinary repair.
+  /// Whether an allocation with this index became healthy in the deployment. Later failures are handled by ordinary
+  /// repair.
   bool is_proven(std::int32_t index) const { return proven_.contains(index); }
-  /// An instance has an allocation of the deployment, and is not proven.
+  /// Whether any instance has an allocation in the deployment but has not become healthy yet.
   bool is_waiting() const { return waiting_; }
-  /// Enough canaries run and are healthy; or, without canaries to promote, all instances are proven.
+  /// Whether enough canaries are running and healthy or, with no canaries to promote, all instances have become
+  /// healthy.
   bool is_done(const model::DeploymentState& state) const;
 
  private:

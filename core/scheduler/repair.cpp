@@ -42,7 +42,7 @@ bool Repair::mend(std::int32_t index, const Claim& holder, const Version& versio
   } else if (holder.standing == Standing::failed) {
     replace_failed(alloc, missing);
   } else {
-    // It is away: it goes on where it is, and may come back.
+    // The disconnected allocation keeps running and may reconnect.
     missing.rescheduled = true;
     out_.later.push_back({&alloc, holder.lost_at, Later::Reason::silent});
   }
@@ -66,7 +66,7 @@ Missing& Repair::place(std::int32_t index, const Version& version, bool canary) 
                                            .older = version});
 }
 
-// While its drain has time, it goes on until something can take its place.
+// Before the drain deadline, the allocation keeps running until a replacement can be placed.
 void Repair::replace_migrating(const Allocation& alloc, Missing& missing) {
   const auto node = snapshot_.node(alloc.node_id);
   const bool may_wait = node->drain_strategy && !node->drain_strategy->is_over(now_);
@@ -77,7 +77,7 @@ void Repair::replace_migrating(const Allocation& alloc, Missing& missing) {
   ++counts_.migrate;
 }
 
-// While its node may come back, it is only given up if something can take its place.
+// While the node may still return, the allocation is stopped only if a replacement can be placed.
 void Repair::replace_lost(const Allocation& alloc, Missing& missing) {
   const bool may_come_back = snapshot_.node(alloc.node_id) != nullptr;
   if (may_come_back) {
@@ -89,7 +89,7 @@ void Repair::replace_lost(const Allocation& alloc, Missing& missing) {
   ++counts_.stop;
 }
 
-// Without room for a replacement it stays as it is, and so keeps its history of attempts.
+// If no replacement fits, the allocation stays unchanged and keeps its reschedule history.
 void Repair::replace_failed(const Allocation& alloc, Missing& missing) {
   missing.rescheduled = true;
   if (!alloc.terminal())
@@ -106,7 +106,7 @@ void Repair::leave_in_place(const Claim& holder) {
     const WallTime next = std::min(holder.lost_at, holder.replace_at.value_or(holder.lost_at));
     out_.later.push_back({&alloc, next, Later::Reason::silent});
   } else if (holder.standing == Standing::done) {
-    stop(holder, node_tainted);  // is_work_done() knows a drained allocation by this description
+    stop(holder, node_tainted);  // is_work_done() matches on this description
   } else if (holder.standing == Standing::failed) {
     const bool by_operator = !alloc.terminal() || alloc.server_terminal();
     if (by_operator) stop(holder, being_migrated);

@@ -15,26 +15,26 @@ namespace core::scheduler {
 
 class Repair {
  public:
-  /// A version of the job. Null: the current one.
+  /// A version of the job. Null means the current version.
   using Version = std::shared_ptr<const model::Job>;
 
-  /// All references must outlive it.
+  /// The references must outlive this object.
   Repair(const state::State& snapshot, const model::Job& job, const model::TaskGroup& group, WallTime now,
          Reconciled& out)
       : snapshot_(snapshot), job_(job), group_(group), now_(now), out_(out), counts_(out.updates[group.name]) {}
 
-  /// Stops the surplus, and watches the standbys.
+  /// Stops surplus allocations and schedules the next check of standbys.
   void clear_away(const Instances& instances);
-  /// Replaces the holder of an instance if that is due, and arranges for the next look at it. True: it is replaced.
+  /// Replaces an instance's allocation if that is due, and schedules its next check. Returns true if it was replaced.
   bool mend(std::int32_t index, const Claim& holder, const Version& version, bool canary);
   /// Places an allocation for an instance that has none.
   void fill(std::int32_t index, const Version& version, bool canary);
-  /// Stops an allocation that is not needed, unless it is stopped already or is finished work.
+  /// Stops an unneeded allocation, unless it is already stopped or is completed batch work.
   void stop(const Claim& claim, std::string_view why);
 
   /// The instances that got an allocation of the current version from this pass, without canaries.
   const std::vector<std::int32_t>& renewed() const { return renewed_; }
-  /// How many allocations this pass places, without migrations: what they replace still runs.
+  /// The number of allocations that this pass places. Migrations are excluded, because their predecessors still run.
   std::int32_t starting() const { return starting_; }
 
  private:

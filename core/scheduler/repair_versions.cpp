@@ -44,7 +44,7 @@ std::optional<Repair::Version> RepairVersions::of_empty(std::int32_t index) cons
   if (canarying_ && previous_ == nullptr) return std::nullopt;
   const bool existed = vacated_.contains(index) ||
                        (previous_ != nullptr && index < previous_->find_group(group_.name)->count.value_or(1));
-  // A failed deployment never goes on, so there is nothing to wait for.
+  // A failed deployment never resumes, so there is nothing to wait for.
   if (!existed && !failed_) return std::nullopt;
   return previous_;
 }

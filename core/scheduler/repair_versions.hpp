@@ -13,15 +13,16 @@ namespace core::scheduler {
 
 class RepairVersions {
  public:
-  /// `outdated`: as Updates says. `vacated`: the allocations with that standing. All but `snapshot`, `instances` and
-  /// `vacated` must outlive it.
+  /// `outdated` comes from Updates, and `vacated` lists the allocations with that standing. All arguments except
+  /// `snapshot`, `instances` and `vacated` must outlive this object.
   RepairVersions(const state::State& snapshot, const model::Job& job, const model::TaskGroup& group,
                  const Rollout& rollout, const Rollout::Part& part, const Instances& instances,
                  const std::set<std::int32_t>& outdated, const std::vector<Claim>& vacated);
 
-  /// For the replacement of a holder.
+  /// Returns the version for the replacement of `holder`.
   Repair::Version of_replacement(std::int32_t index, const Claim& holder) const;
-  /// For an instance without a holder. Empty: it is new with this version, and waits until the deployment goes on.
+  /// Returns the version for an empty instance, or nullopt if the instance is new in this version and must wait for the
+  /// deployment.
   std::optional<Repair::Version> of_empty(std::int32_t index) const;
 
  private:

@@ -83,7 +83,7 @@ std::int32_t Rollout::may_change(const model::TaskGroup& group, const Part& part
   for (const model::Allocation* alloc : kept) {
     if (alloc->deployment_id != current_->id) continue;
     const auto healthy = alloc->deployment_status ? alloc->deployment_status->healthy : std::nullopt;
-    if (healthy && !*healthy) return 0;  // what came of the last ones is to be mended first
+    if (healthy && !*healthy) return 0;  // repair unhealthy allocations first
     if (!healthy) --left;
   }
   return std::max(0, left);
@@ -108,7 +108,7 @@ void Rollout::settle(const model::TaskGroup& group, Part part, bool begins, bool
   if (part.known || !begins || !governs(group) || state.desired_total == 0) return;
   complete_ = false;
   if (begun_ == nullptr) {
-    // A later group joins the deployment that an earlier one has begun, also one of an earlier evaluation.
+    // The group joins a deployment that another group started, possibly in an earlier evaluation.
     begun_ =
         current_ != nullptr ? std::make_shared<model::Deployment>(*current_) : std::make_shared<model::Deployment>();
     begun_->namespace_ = job_->namespace_;

@@ -1,5 +1,5 @@
-// How a new version of a job takes the place of the old one: by a deployment, which says how many allocations may
-// change at a time and whether canaries go first (server-internals.md §14, §17).
+// Rolls out a new job version through a deployment, which limits how many allocations change at a time and whether
+// canaries go first.
 #pragma once
 
 #include <cstdint>
@@ -16,27 +16,27 @@
 
 namespace core::scheduler {
 
-/// It runs, and is not known or suspected to be unhealthy.
+/// Whether the allocation is running and is not known or suspected to be unhealthy.
 bool is_well(const model::Allocation& alloc);
 
 class Rollout {
  public:
-  /// `job` is null, or stopped, when nothing is to run any more. `acts`: all servers of the region know deployments;
-  /// while one does not, updates are carried out at once.
+  /// A null or stopped `job` means that nothing should run. `acts` is true if all servers in the region support
+  /// deployments; otherwise updates are applied all at once.
   Rollout(const state::State& snapshot, const model::Job* job, const model::Evaluation& eval, bool acts);
 
-  /// One group's part of it.
+  /// One group's part of the deployment.
   struct Part {
     bool known = false;  // the deployment has the group already
     model::DeploymentState state;
-    /// Canaries run, or are to run, and nobody has let the rest follow.
+    /// Whether the group needs canaries that have not been promoted yet.
     bool canarying() const { return state.desired_canaries > 0 && !state.promoted; }
   };
   Part part_of(const model::TaskGroup& group) const;
 
-  /// Has the group's update block an effect?
+  /// Whether the group's `update` block applies.
   bool governs(const model::TaskGroup& group) const;
-  /// Allocations of the new version may be placed, beside canaries.
+  /// Whether non-canary allocations of the new version may be placed.
   bool goes_on(const Part& part) const;
   bool is_paused() const;
   bool has_failed() const;
@@ -48,39 +48,39 @@ class Rollout {
   bool is_of_current(const model::Allocation& alloc) const {
     return current_ != nullptr && alloc.deployment_id == current_->id;
   }
-  /// It is a canary of the current deployment.
+  /// Whether the allocation is a canary of the current deployment.
   bool is_canary(const model::Allocation& alloc) const { return canaries_.contains(alloc.id); }
 
-  /// How many allocations of the group may be replaced now. `kept` are those on nodes that are fine.
+  /// How many of the group's allocations may be replaced now. `kept` lists the allocations on healthy nodes.
   std::int32_t may_change(const model::TaskGroup& group, const Part& part,
                           const std::vector<const model::Allocation*>& kept, bool anything_to_replace) const;
 
-  /// Puts those first that are not well, and says how many go now, of the `allowed`: one that is well stays while as
-  /// many of the group as may change at a time are not.
+  /// Sorts unhealthy allocations first, and returns how many to replace now, at most `allowed`. A healthy allocation is
+  /// kept while `max_parallel` others in the group are unhealthy.
   std::size_t first_to_go(const model::TaskGroup& group, const std::vector<const model::Allocation*>& kept,
                           std::vector<const model::Allocation*>& replaced, std::int32_t allowed) const;
 
-  /// What the pass over a group came to. `open`: something of it is still to be done.
+  /// Records the result of the pass over a group. `open` means that work remains.
   void settle(const model::TaskGroup& group, Part part, bool begins, bool open);
 
   struct Result {
-    std::shared_ptr<model::Deployment> begun;  // without id
+    std::shared_ptr<model::Deployment> begun;  // a new deployment, without an ID yet
     std::vector<model::DeploymentChange> changes;
-    /// Whose id new allocations bear, unless `begun` is there. Null: none.
+    /// The deployment that new allocations belong to, unless `begun` is set. May be null.
     state::Ref<model::Deployment> current;
   };
-  /// After all groups.
+  /// Call after all groups are settled.
   Result finish();
 
  private:
   const model::Job* job_;
   std::int32_t priority_;
   bool acts_;
-  state::Ref<model::Deployment> current_;  // of the job's current version, unless it was successful
+  state::Ref<model::Deployment> current_;  // the current version's deployment, unless it succeeded
   std::shared_ptr<model::Deployment> begun_;
   std::vector<model::DeploymentChange> changes_;
-  std::set<std::string_view> canaries_;   // into the snapshot
-  state::Ref<model::Deployment> latest_;  // keeps them
+  std::set<std::string_view> canaries_;   // points into the snapshot
+  state::Ref<model::Deployment> latest_;  // keeps `canaries_` valid
   bool succeeded_ = false;
   bool complete_ = true;
 };

@@ -34,9 +34,9 @@ class SystemSurvey {
  private:
   /// One group on one node.
   struct Place {
-    bool is_taken = false;                    // by a live allocation
+    bool is_taken = false;                    // has a live allocation
     bool is_done = false;                     // sysbatch only
-    const model::Allocation* last = nullptr;  // the newest one that has ended or is to stop
+    const model::Allocation* last = nullptr;  // the newest terminal or stopping allocation
   };
   struct Group {
     const model::TaskGroup* spec;
@@ -76,7 +76,8 @@ class SystemSurvey {
     look_at_live(*group, alloc);
   }
 
-  /// Nothing can replace a system allocation, so it goes on if its node comes back. A sysbatch job has to end.
+  /// A system allocation cannot be replaced elsewhere, so it resumes if its node returns. A sysbatch job must
+  /// eventually finish.
   bool is_waited_for(const model::Allocation& alloc, const model::TaskGroup& group, bool down) const {
     if (!is_sysbatch_) return true;
     const auto patience = lost_after(group);
@@ -90,8 +91,8 @@ class SystemSurvey {
     const SlotIndex slot = pass_.cluster().find(alloc.node_id);
     if (slot != no_slot && std::exchange(group.places[slot].is_taken, true)) return stop(&group, alloc, not_needed);
     const bool feasible = slot == no_slot || pass_.selector().feasible(*group.spec, slot);
-    // A sysbatch allocation would not be placed again, so it may finish on a node that has changed.
-    // Nor is anything stopped for a driver that is away: its task may run on, and the driver be back in a moment.
+    // A sysbatch allocation would not be placed again, so it may finish on a node that has changed. An unavailable
+    // driver stops nothing either, because the task may still be running and the driver may soon return.
     if (is_current && !feasible && !is_sysbatch_ &&
         !GroupRules(*group.spec, false).lacks_driver(pass_.cluster().node(slot)))
       return stop(&group, alloc, not_needed);
@@ -127,9 +128,9 @@ class SystemSurvey {
     if (is_sysbatch_ && is_current && !std::exchange(place.is_done, true) && alloc.terminal()) ++updates(alloc).ignore;
   }
 
-  /// A failure frees resources, and that wakes the job's blocked evaluation. If it replaced what has failed since it
-  /// was created, a task that cannot start would be placed in a loop. The same goes for the steps of a deployment
-  /// that is about other groups.
+  /// A failure frees resources, which wakes the job's blocked evaluation. If that evaluation replaced allocations that
+  /// failed after its creation, a task that cannot start would be placed in a loop. The same applies to deployment
+  /// steps for other groups.
   bool is_postponed(const model::TaskGroup& group, const model::Allocation* last) const {
     if (last == nullptr || last->server_terminal() || !last->client_terminal() || is_older(*last, job_)) return false;
     if (eval_.status == model::EvalStatus::blocked) return last->modify_index > eval_.create_index;

@@ -1,5 +1,5 @@
-// What each group of a system or sysbatch job has on each node, sorted by what is to be done about it. Allocations that
-// must stop whatever a deployment says are stopped here; system.cpp decides about the rest.
+// Classifies the allocations of a system or sysbatch job by group, node and required action. Allocations that must stop
+// regardless of a deployment are stopped here; system.cpp handles the rest.
 //
 // A sysbatch group is done on a node once an allocation of the job's current version has ended there, however it ended.
 #pragma once
@@ -17,28 +17,28 @@ struct SystemGroup {
   /// A node that can run the group and has no allocation of it.
   struct Vacancy {
     SlotIndex slot = no_slot;
-    const model::Allocation* previous = nullptr;  // the last one there, which may still be stopping
+    const model::Allocation* previous = nullptr;  // the node's last allocation, which may still be stopping
   };
 
-  // Of the job's current version.
-  Allocs current;      // live, on nodes that are in touch
+  // Allocations of the job's current version.
+  Allocs current;      // live, on connected nodes
   Allocs unreachable;  // live, on nodes that are down or disconnected
   Allocs ended;
-  Allocs postponed;  // those of `ended` that failed, and that this evaluation must not replace
+  Allocs postponed;  // failed entries of `ended` that this evaluation must not replace
 
-  // Of older versions, on nodes that take new allocations.
+  // Allocations of older versions, on eligible nodes.
   Allocs in_place;
   Allocs outdated;   // to be replaced on the same node
   Allocs misplaced;  // the current version cannot run on their node
 
-  Allocs returned;  // of any version: they were away with their node, and are back
+  Allocs returned;  // reconnected allocations of any version
   std::vector<Vacancy> vacancies;
   bool has_feasible_node = false;
 
   bool has_run() const { return !current.empty() || !unreachable.empty() || !ended.empty(); }
 };
 
-/// By name, for each group whose count is not zero. Pointers reach into the snapshot.
+/// Returns an entry for each group with a non-zero count, keyed by name. The pointers refer to the snapshot.
 std::map<std::string_view, SystemGroup> survey_system_job(Pass& pass, const state::State& snapshot,
                                                           const model::Evaluation& eval, const model::Job& job,
                                                           WallTime now);

@@ -25,7 +25,7 @@ UpdateKind UpdateRule::kind_of(const model::Allocation& alloc, const model::Task
 bool UpdateRule::can_stay(const model::Allocation& alloc, const model::TaskGroup& group) {
   const SlotIndex slot = cluster_.find(alloc.node_id);
   if (slot == no_slot || alloc.terminal()) {
-    // A node that takes nothing new (ineligible, draining, silent) may keep what it has.
+    // An ineligible, draining or disconnected node may keep its existing allocations.
     const auto node = snapshot_.node(alloc.node_id);
     return node == nullptr || meets_constraints(*node, group);
   }

@@ -1,4 +1,4 @@
-// The one answer to "is this update destructive?".
+// Decides whether an allocation's update is in-place or destructive.
 #pragma once
 
 #include <map>
@@ -10,13 +10,13 @@
 namespace core::scheduler {
 
 enum class UpdateKind {
-  none,         // it has the current version
-  in_place,     // it can get the current version while it runs
+  none,         // already at the current version
+  in_place,     // can be updated while running
   destructive,  // its tasks have changed, or the current version may not run on its node
 };
 
-/// While it lives, the selector lacks the allocations that are known to leave, so nothing may be placed. All arguments
-/// must outlive it.
+/// While this object exists, departing allocations are removed from the selector, so do not place anything. The
+/// arguments must outlive it.
 class UpdateRule {
  public:
   UpdateRule(const state::State& snapshot, const model::Job& job, Cluster& cluster, Selector& selector)
@@ -25,9 +25,9 @@ class UpdateRule {
   UpdateRule& operator=(const UpdateRule&) = delete;
   ~UpdateRule();
 
-  /// The allocation will be stopped, so it is not in the way of others (`distinct_hosts`, `distinct_property`).
+  /// Excludes an allocation that will be stopped from `distinct_hosts` and `distinct_property` checks.
   void discount(const model::Allocation& alloc);
-  /// Ask once for each allocation. Of two that exclude each other, the one that is asked about first has to leave.
+  /// Call once per allocation. If two allocations exclude each other, the one checked first must move.
   UpdateKind kind_of(const model::Allocation& alloc, const model::TaskGroup& group);
 
  private:

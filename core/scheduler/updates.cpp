@@ -18,7 +18,7 @@ void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
   const bool fits_in_place = in_place_.contains(index);
   const bool needs_another = outdated_.contains(index) || (fits_in_place && holder.index != index);
   if (forbids_replacement(holder)) {
-    // Repair replaces it when it is lost, or it returns.
+    // The allocation either reconnects, or repair replaces it once it is lost.
     if (needs_another || (fits_in_place && holder.standing == Standing::cut_off)) ++count_;
     staying_.push_back(holder.alloc);
     ++counts.ignore;
@@ -38,7 +38,7 @@ void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
 }
 
 void Updates::replace(const Rollout& rollout, const Rollout::Part& part, std::int32_t starting, Reconciled& out) {
-  // What missed a successful deployment while it was away gets no second one.
+  // Allocations that were disconnected during a successful deployment are updated without a new one.
   std::size_t going = to_replace_.size();
   if (!rollout.has_succeeded()) {
     const std::int32_t allowed = rollout.may_change(group_, part, staying_, !to_replace_.empty()) - starting;

@@ -1,4 +1,4 @@
-// Brings the holders of a group's instances to the job's current version, as fast as its deployment allows.
+// Updates a group's allocations to the current job version, as fast as the deployment allows.
 #pragma once
 
 #include <cstdint>
@@ -12,16 +12,16 @@ namespace core::scheduler {
 
 class Updates {
  public:
-  /// Asks `rule` about each holder. All arguments but `rule` must outlive it.
+  /// Classifies each holder with `rule`. The other arguments must outlive this object.
   Updates(const model::Job& job, const model::TaskGroup& group, const Instances& instances, UpdateRule& rule);
 
   /// The instances whose holders need a destructive update.
   const std::set<std::int32_t>& outdated() const { return outdated_; }
 
-  /// Takes a holder that repair leaves where it is, and updates it in place if that is enough.
+  /// Adds a holder that repair does not replace, and updates it in place if possible.
   void add(std::int32_t index, const Claim& holder, Reconciled& out);
-  /// Replaces as many of the added holders as may change now. `starting`: how many allocations this pass places
-  /// already; they count against `max_parallel`.
+  /// Replaces as many of the added holders as currently allowed. `starting` is the number of allocations that this pass
+  /// already places, which count against `max_parallel`.
   void replace(const Rollout& rollout, const Rollout::Part& part, std::int32_t starting, Reconciled& out);
 
   /// How many of the added holders are updated, now or later.
@@ -34,7 +34,7 @@ class Updates {
   std::set<std::int32_t> in_place_;
   std::vector<const model::Allocation*> staying_;
   std::vector<const model::Allocation*> to_replace_;
-  std::map<std::string_view, std::int32_t> instance_of_;  // by the ID of each in `to_replace_`
+  std::map<std::string_view, std::int32_t> instance_of_;  // keyed by the allocation IDs in `to_replace_`
   std::int32_t count_ = 0;
 };
 

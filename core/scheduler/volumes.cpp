@@ -47,7 +47,7 @@ void VolumePlan::place(const std::string& node_id, const model::TaskGroup& group
                               model::volume_uses(group, alloc_name, "csi")});
 }
 
-// Allocations of other jobs count even where the plan would evict them: nobody is preempted for a volume.
+// Other jobs' allocations count even if the plan would evict them, because volumes never cause preemption.
 std::vector<VolumePlan::User> VolumePlan::users_on(const std::string& node_id, const Stopped& stopped) const {
   std::vector<User> out;
   if (const auto placed = placed_.find(node_id); placed != placed_.end()) out = placed->second;
@@ -108,7 +108,7 @@ std::string VolumePlan::refuses_attachment(const model::Node& node, const model:
   return is_in_reach(volume, *plugin->second.node_info) ? "" : "did not meet topology requirement";
 }
 
-// The job's own claims are not in the way: a replacement is placed at once, and waits on its node for the claim.
+// The job's own claims do not conflict: a replacement is placed immediately and waits on its node for the claim.
 std::string VolumePlan::refuses_claim(const model::CsiVolume& volume, const model::VolumeRequest& request) {
   if (!plugins_) plugins_ = state::csi_plugins(*snapshot_);
   const bool is_schedulable = (*plugins_)[volume.plugin_id].is_schedulable();

@@ -20,9 +20,9 @@ class VolumePlan {
   VolumePlan(const state::State& snapshot, std::string_view namespace_, std::string_view job_id)
       : snapshot_(&snapshot), job_namespace_(namespace_), job_id_(job_id) {}
 
-  /// Names the allocation that refuses() is asked about from now on.
+  /// Selects the allocation for the following refuses() calls.
   void begin(const model::TaskGroup& group, std::string_view alloc_name, const Stopped& stopped);
-  /// Why the node will not do; empty when it will.
+  /// Returns why the node is infeasible, or an empty string if it is feasible.
   std::string refuses(const model::Node& node, const Stopped& stopped);
   /// The plan puts an allocation on the node, or keeps one there. `group` must outlive this.
   void place(const std::string& node_id, const model::TaskGroup& group, std::string_view alloc_name);
@@ -33,7 +33,7 @@ class VolumePlan {
   /// An allocation that is on a node, or will be.
   struct User {
     std::string_view namespace_;
-    std::string_view own_group;  // empty: it is of another job
+    std::string_view own_group;  // empty if the allocation belongs to another job
     model::VolumeUses host;
     model::VolumeUses csi;
   };

@@ -1,4 +1,4 @@
-// The calls of nodes that wait for a change of their allocations, found by node, by deadline and by connection.
+// Blocking calls from nodes that wait for allocation changes, indexed by node, deadline and connection.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,7 @@ class AllocWaits {
   };
 
   void add(const std::string& node_id, Wait wait);
-  /// Removes those of the node's calls for which `ends` returns true.
+  /// Removes the node's calls for which `ends` returns true.
   void end_if(const std::string& node_id, base::FunctionRef<bool(const Wait&)> ends);
   /// Removes the calls that came on this connection. Returns how many calls it has looked at.
   std::size_t forget(world::StreamId connection);
@@ -31,7 +31,7 @@ class AllocWaits {
   std::size_t count_of(const std::string& node_id) const;
   std::vector<std::string> nodes() const;
   Instant deadline() const { return by_time_.empty() ? Instant::never() : by_time_.begin()->first; }
-  /// The node of the call that has the deadline.
+  /// The node whose call has the earliest deadline.
   const std::string& first_due() const { return by_time_.begin()->second; }
 
  private:

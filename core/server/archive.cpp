@@ -71,7 +71,7 @@ void OpenArchive::run() {
         held += bytes;
         return "";
       });
-  check(read.has_value(), "what was read once is read again");
+  check(read.has_value(), "data that decoded once decodes again");
   close(true);
   commands_ = std::move(commands);
 }

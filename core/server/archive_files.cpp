@@ -39,7 +39,7 @@ std::string hex(std::string_view bytes) {
   return out;
 }
 
-/// The first bytes of something that is not what was wanted, for an error.
+/// Formats the first bytes of unexpected input for an error message.
 std::string beginning(std::string_view bytes) {
   const std::string_view first = bytes.substr(0, 8);
   const bool text = std::all_of(first.begin(), first.end(), [](char c) { return c >= ' ' && c < 0x7f; });
@@ -67,7 +67,7 @@ using Files = std::map<std::string, SeenFile, std::less<>>;
 SeenFile scan_file(GzipReader& in, std::uint64_t size, std::size_t bytes_to_keep) {
   SeenFile out{.offset = in.offset(), .size = 0, .sha256 = {}, .bytes = {}};
   const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> hash(EVP_MD_CTX_new(), &EVP_MD_CTX_free);
-  check(hash != nullptr && EVP_DigestInit_ex(hash.get(), EVP_sha256(), nullptr) == 1, "SHA-256 is there");
+  check(hash != nullptr && EVP_DigestInit_ex(hash.get(), EVP_sha256(), nullptr) == 1, "SHA-256 is available");
   for (auto piece = in.read_some(size); !piece.empty(); piece = in.read_some(size - out.size)) {
     EVP_DigestUpdate(hash.get(), piece.data(), piece.size());
     out.bytes += piece.substr(0, bytes_to_keep - out.bytes.size());
@@ -80,7 +80,7 @@ SeenFile scan_file(GzipReader& in, std::uint64_t size, std::size_t bytes_to_keep
   return out;
 }
 
-// The sizes in a header are checked before the file behind it is unpacked.
+// Checks the size in each header before unpacking the file.
 std::expected<Files, std::string> scan_tar(GzipReader& in) {
   Files out;
   for (std::size_t entries = 0;; ++entries) {
@@ -90,14 +90,14 @@ std::expected<Files, std::string> scan_tar(GzipReader& in) {
     if (header.size() < tar_block || header.find_first_not_of('\0') == std::string::npos) return out;
     const auto size = octal(header.substr(124, 12));
     if (!size || octal(header.substr(148, 8)) != tar_header_sum(header))
-      return std::unexpected(fmt::format("the archive holds no tar header at offset {} (unpacked)", at));
+      return std::unexpected(fmt::format("invalid tar header at offset {} of the unpacked archive", at));
     if (in.offset() + *size > max_archive_bytes) return std::unexpected(archive_too_large(max_archive_bytes));
     if (entries == max_tar_entries)
-      return std::unexpected(fmt::format("the archive holds more than {} files, wanted three", max_tar_entries));
+      return std::unexpected(fmt::format("the archive contains more than {} files, expected three", max_tar_entries));
     const std::string name = header.substr(0, std::min<std::size_t>(header.find('\0'), 100));
     const bool is_small = name == meta_name || name == sums_name;
     if (is_small && *size > max_small_file_bytes)
-      return std::unexpected(fmt::format("{} has {} bytes, wanted at most {}", name, *size, max_small_file_bytes));
+      return std::unexpected(fmt::format("{} has {} bytes, expected at most {}", name, *size, max_small_file_bytes));
     SeenFile file = scan_file(in, *size, is_small ? max_small_file_bytes : state_magic.size());
     if (file.size != *size)
       return std::unexpected(
@@ -112,11 +112,11 @@ std::expected<Files, std::string> files_in(const PackedBytes& packed) {
   if (!first) return std::unexpected("the archive cannot be read: " + first.error());
   if (!first->starts_with(gzip_magic))
     return std::unexpected(
-        fmt::format("this is no snapshot archive: it begins with {}, wanted a gzip file (1f8b)", beginning(*first)));
+        fmt::format("not a snapshot archive: it begins with {}, expected a gzip file (1f8b)", beginning(*first)));
   if (packed.size > max_archive_bytes) return std::unexpected(archive_too_large(max_archive_bytes));
   GzipReader in(packed, max_archive_bytes);
   auto files = scan_tar(in);
-  if (files) in.skip(max_archive_bytes + 1);  // up to gzip's checksum
+  if (files) in.skip(max_archive_bytes + 1);  // read to the end to verify the gzip checksum
   if (!in.error().empty()) return std::unexpected(in.error());
   return files;
 }
@@ -129,14 +129,13 @@ std::expected<Archive, std::string> archive_of_snapshot(const ArchiveMeta& meta,
                                                         std::expected<raft::Snapshot, std::string> snapshot) {
   if (!snapshot) return std::unexpected("state.bin: " + snapshot.error());
   if (snapshot->meta.index.value != meta.index || snapshot->meta.term.value != meta.term)
-    return std::unexpected(fmt::format("state.bin is of index {} and term {}, meta.json says {} and {}",
+    return std::unexpected(fmt::format("state.bin has index {} and term {}, but meta.json has {} and {}",
                                        snapshot->meta.index.value, snapshot->meta.term.value, meta.index, meta.term));
   return Archive{meta, std::move(*snapshot)};
 }
 
 constexpr const char* needs_import =
-    "this is a snapshot of HashiCorp's Nomad: the command \"operator snapshot restore\" of this program converts "
-    "and imports it";
+    "this is a snapshot of HashiCorp's Nomad: import it with this program's \"operator snapshot restore\" command";
 
 std::string listed(const Files& files) {
   std::string out;
@@ -144,7 +143,7 @@ std::string listed(const Files& files) {
   return out.empty() ? "nothing" : out;
 }
 
-// "hash  name", a line each.
+// Each line has the form "hash  name".
 std::expected<void, std::string> check_sums(const Files& files) {
   std::string_view rest = files.find(sums_name)->second.bytes;
   std::map<std::string, std::string, std::less<>> sums;
@@ -154,7 +153,8 @@ std::expected<void, std::string> check_sums(const Files& files) {
     const auto blank = line.find(' ');
     const auto name = line.find_first_not_of(" *", blank);
     if (blank == std::string_view::npos || name == std::string_view::npos)
-      return std::unexpected(fmt::format("SHA256SUMS: found {}, wanted lines of a hash and a name", beginning(line)));
+      return std::unexpected(
+          fmt::format("SHA256SUMS: found {}, expected a hash and a file name on each line", beginning(line)));
     sums.emplace(line.substr(name), line.substr(0, blank));
   }
   for (const std::string_view name : {meta_name, state_name}) {
@@ -163,7 +163,7 @@ std::expected<void, std::string> check_sums(const Files& files) {
     const std::string& found = files.find(name)->second.sha256;
     if (found != wanted->second)
       return std::unexpected(
-          fmt::format("{} is damaged: its SHA-256 is {}, and SHA256SUMS wants {}", name, found, wanted->second));
+          fmt::format("{} is damaged: its SHA-256 is {}, but SHA256SUMS lists {}", name, found, wanted->second));
   }
   return {};
 }
@@ -172,7 +172,7 @@ std::expected<ArchiveMeta, std::string> read_meta(std::string_view text) {
   boost::system::error_code error;
   const json::value parsed = json::parse(text, error);
   if (error || !parsed.is_object())
-    return std::unexpected(fmt::format("meta.json: found {}, wanted a JSON object", beginning(text)));
+    return std::unexpected(fmt::format("meta.json: found {}, expected a JSON object", beginning(text)));
   const auto number = [&](const char* key) -> std::optional<std::uint64_t> {
     const json::value* value = parsed.get_object().if_contains(key);
     if (value == nullptr || !value->is_int64() || value->get_int64() < 0) return std::nullopt;
@@ -181,11 +181,11 @@ std::expected<ArchiveMeta, std::string> read_meta(std::string_view text) {
   ArchiveMeta meta;
   const auto version = number("Version");
   if (!version || *version != archive_version)
-    return std::unexpected(fmt::format("meta.json: found Version {}, wanted {}",
+    return std::unexpected(fmt::format("meta.json: found Version {}, expected {}",
                                        version ? std::to_string(*version) : "absent", archive_version));
   for (const auto& [key, into] : {std::pair{"Index", &meta.index}, {"Term", &meta.term}, {"Size", &meta.size}}) {
     const auto value = number(key);
-    if (!value) return std::unexpected(fmt::format("meta.json: {} is absent or no whole number", key));
+    if (!value) return std::unexpected(fmt::format("meta.json: {} is missing or not a whole number", key));
     *into = *value;
   }
   if (const json::value* id = parsed.get_object().if_contains("ID"); id != nullptr && id->is_string())
@@ -198,7 +198,8 @@ std::expected<ArchiveMeta, std::string> read_meta(std::string_view text) {
 std::string sha256(std::string_view bytes) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
   unsigned int length = 0;
-  check(EVP_Digest(bytes.data(), bytes.size(), digest.data(), &length, EVP_sha256(), nullptr) == 1, "SHA-256 is there");
+  check(EVP_Digest(bytes.data(), bytes.size(), digest.data(), &length, EVP_sha256(), nullptr) == 1,
+        "SHA-256 is available");
   return {reinterpret_cast<const char*>(digest.data()), length};
 }
 
@@ -219,13 +220,13 @@ std::expected<std::string, std::string> pack_files(std::uint64_t index, std::uin
   files.push_back({std::string(state_name), std::move(state)});
   files.push_back({std::string(sums_name), sums});
   const std::string tar = make_tar(files, made);
-  // Of what nobody could restore, no archive is made.
+  // Do not create an archive that is too large to restore.
   if (tar.size() > most) return std::unexpected(too_large_to_save(tar.size(), most));
   return gzipped(tar);
 }
 
 std::string too_large_to_save(std::uint64_t bytes, std::size_t most) {
-  return fmt::format("the state takes {} bytes, and an archive holds {} at the most", bytes, most);
+  return fmt::format("the state has {} bytes, which exceeds the archive limit of {} bytes", bytes, most);
 }
 
 std::expected<VerifiedArchive, std::string> VerifiedArchive::verify(PackedBytes packed) {
@@ -234,14 +235,15 @@ std::expected<VerifiedArchive, std::string> VerifiedArchive::verify(PackedBytes 
   for (const std::string_view name : {meta_name, state_name, sums_name})
     if (!files->contains(name))
       return std::unexpected(
-          fmt::format("the archive holds {}, wanted meta.json, state.bin and SHA256SUMS", listed(*files)));
+          fmt::format("the archive contains {}, expected meta.json, state.bin and SHA256SUMS", listed(*files)));
   if (auto whole = check_sums(*files); !whole) return std::unexpected(whole.error());
   const SeenFile& state = files->find(state_name)->second;
   VerifiedArchive out(std::move(packed));
   out.is_of_nomad_ = state.bytes.starts_with(empty_msgpack_map);
   if (!out.is_of_nomad_ && !state.bytes.starts_with(state_magic))
-    return std::unexpected(fmt::format("state.bin begins with {}, wanted \"{}\": this is a snapshot of another program",
-                                       beginning(state.bytes), state_magic));
+    return std::unexpected(
+        fmt::format("state.bin begins with {}, expected \"{}\": the snapshot was written by another program",
+                    beginning(state.bytes), state_magic));
   auto meta = read_meta(files->find(meta_name)->second.bytes);
   if (!meta) return std::unexpected(meta.error());
   out.meta_ = std::move(*meta);
@@ -266,7 +268,7 @@ std::expected<Archive, std::string> VerifiedArchive::open() const {
   in.skip(state_offset_);
   bool is_cut_short = in.offset() != state_offset_;
   std::uint64_t last_offset = 0;
-  std::string last_beginning;  // of the last read, which the decoder may ask for again
+  std::string last_beginning;  // start of the last read, which the decoder may request again
   const auto read = [&](std::uint64_t offset, std::size_t length) {
     std::string out = offset == last_offset ? last_beginning.substr(0, length) : "";
     check(is_cut_short || state_offset_ + offset + out.size() == in.offset() || out.size() == length,

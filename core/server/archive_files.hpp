@@ -1,4 +1,4 @@
-// The three files of an archive (archive.hpp), whichever program's state is in them: HashiCorp's Nomad has the same.
+// Reads and writes the three files of a snapshot archive (archive.hpp). HashiCorp's Nomad uses the same layout.
 //
 // An archive is read as a stream, twice. The first pass verifies it and keeps only the two small files, so a damaged
 // archive is refused with a few MiB of memory. The second pass keeps the state, once.
@@ -20,10 +20,10 @@ namespace core::server {
 struct ArchiveFiles {
   ArchiveMeta meta;
   std::string state;         // state.bin
-  bool is_of_nomad = false;  // core/migration reads it
+  bool is_of_nomad = false;  // written by HashiCorp's Nomad (see core/migration)
 };
 
-/// An archive whose checksums are right. Errors say what was found, where, and what was wanted.
+/// An archive with verified checksums. Errors give the location, the value found and the value expected.
 class VerifiedArchive {
  public:
   static std::expected<VerifiedArchive, std::string> verify(PackedBytes packed);
@@ -40,16 +40,16 @@ class VerifiedArchive {
   PackedBytes packed_;
   ArchiveMeta meta_;
   bool is_of_nomad_ = false;
-  std::uint64_t state_offset_ = 0;  // in the tar
+  std::uint64_t state_offset_ = 0;  // offset of state.bin in the tar file
   std::uint64_t state_size_ = 0;
 };
 
 /// Verifies an archive and unpacks it.
 std::expected<ArchiveFiles, std::string> unpack_files(const PackedBytes& packed);
-/// The snapshot in files that are not Nomad's.
+/// Decodes the snapshot. The files must not come from HashiCorp's Nomad.
 std::expected<Archive, std::string> open_archive(const ArchiveFiles& files);
 
-/// `more` is added to meta.json. An error when all of it takes more than `most` bytes.
+/// Builds an archive and adds `more` to meta.json. Fails if the total size exceeds the limit.
 std::expected<std::string, std::string> pack_files(std::uint64_t index, std::uint64_t term, std::string state,
                                                    const boost::json::object& more, WallTime made,
                                                    std::size_t most = max_archive_bytes);

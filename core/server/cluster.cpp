@@ -1,5 +1,6 @@
-// A log belongs to the cluster that began it, for ever. Its first leader names it in the Raft configuration, so log,
-// snapshots and peers.json carry the name with them; messages and gossip tell it (README.md, "Clusters").
+// A log belongs permanently to the cluster that created it. The first leader stores the cluster name in the Raft
+// configuration, so the log, snapshots and peers.json include it. Raft messages and gossip advertise it (README.md,
+// "Clusters").
 #include <algorithm>
 #include <string>
 
@@ -12,7 +13,7 @@ const std::string& Server::Impl::own_cluster() const {
   return consensus_ && consensus_->raft() != nullptr ? consensus_->raft()->configuration().cluster : none;
 }
 
-// A voter that tells another name led once, and named the cluster without a quorum: the log puts it right.
+// A voter with a different cluster name is a former leader whose name was never committed. Replication will correct it.
 bool Server::Impl::is_stranger(const ServerMember& member) const {
   return !member.cluster.empty() && !own_cluster().empty() && member.cluster != own_cluster() &&
          !consensus_->raft()->configuration().is_voter(member.id);
@@ -20,10 +21,11 @@ bool Server::Impl::is_stranger(const ServerMember& member) const {
 
 bool Server::Impl::is_of_own_cluster(const wire::rpc::RaftCarried& carried) const {
   const raft::Configuration& own = consensus_->raft()->configuration();
-  // Who belongs to none yet is taken in by whoever comes first.
+  // A server without a cluster accepts the first cluster that contacts it.
   if (own.servers.empty() || carried.cluster == own.cluster || own.contains(carried.from)) return true;
   if (carried.cluster.empty() || !own.cluster.empty()) return false;
-  // This log is older than the name, and the sender came later: then one that both know tells that name, too.
+  // This log predates the cluster name, and the sender joined later. Accept the sender if a known peer advertises the
+  // same name.
   return std::ranges::any_of(own.servers, [&](const raft::Server& peer) {
     const ServerMember* const member = membership_->find(peer.id);
     return peer.id != id_ && member != nullptr && member->alive() && member->cluster == carried.cluster;
@@ -34,8 +36,7 @@ void Server::Impl::turn_away(Now now, const wire::rpc::RaftCarried& carried, Eff
   ++turned_away_;
   if (now.instant < tell_turned_away_) return;
   tell_turned_away_ = now.instant + misdirected_interval;
-  log(effects, world::LogLevel::error, "nomad.raft",
-      "ignoring a Raft message from a server of another cluster: this server's log belongs to its own",
+  log(effects, world::LogLevel::error, "nomad.raft", "ignoring a Raft message from a server of another cluster",
       {{"from", carried.from}, {"its_cluster", carried.cluster}, {"cluster", own_cluster()}});
 }
 
@@ -46,16 +47,16 @@ void Server::Impl::look_at_cluster(Now now, Effects& effects) {
   take_gossip_news(now, std::move(news), effects);
 }
 
-// Both sides tell it: each has members of the other in its gossip.
+// Both clusters log this, because each sees the other's members in gossip.
 void Server::Impl::look_for_strangers(Effects& effects) {
   for (const auto& [id, member] : membership_->region_servers()) {
     if (!member.alive() || !is_stranger(member)) {
       strangers_.erase(id);
     } else if (strangers_.insert(id).second) {
       log(effects, world::LogLevel::error, "nomad",
-          "a server of another cluster has joined this region's gossip. Neither takes anything of the other's, and "
-          "both keep their jobs. To give it to this cluster, stop it, move its folder `server` away and start it; to "
-          "keep it apart, correct the address that it or this server joins",
+          "a server of another cluster has joined this region's gossip pool. The clusters exchange no state, and both "
+          "keep their jobs. To add that server to this cluster, stop it, move its `server` directory away and restart "
+          "it. To keep the clusters separate, correct the join addresses on that server or this one",
           {{"server", member.name},
            {"address", member.rpc.text()},
            {"its_cluster", member.cluster},

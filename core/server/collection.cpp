@@ -25,7 +25,7 @@ void Collection::wake(Now now, Effects& effects) {
        {"deployments", std::to_string(garbage.deployment_ids.size())},
        {"nodes", std::to_string(garbage.node_ids.size())}});
   const auto then = [this, size](Now at, const Outcome& outcome, Effects&) {
-    // There may be more than one entry holds.
+    // There may be more garbage than fits in one log entry.
     if (outcome.is_applied() && size >= max_garbage_an_entry) look_at_ = at.instant;
   };
   leader_.propose(now, std::move(garbage), {.then = then}, effects);

@@ -1,4 +1,4 @@
-// A leader has garbage collected, now and then (garbage.hpp says what that is).
+// The leader's periodic garbage collection. garbage.hpp selects the objects.
 #pragma once
 
 #include "core/server/duty.hpp"

@@ -30,10 +30,11 @@ std::string bytes_of(CommitMark mark, std::uint32_t leader) {
 std::optional<raft::Index> first_difference(const raft::Log& log, const raft::AppendEntries& message,
                                             raft::Index committed) {
   const auto differs = [&](raft::Index index, raft::Term term) {
-    // Of entries in the snapshot only the last term is known, and terms never decrease along a log.
+    // For entries in the snapshot only the last term is known, but terms never decrease along a log.
     return index < log.base_index() ? term > log.base_term() : log.term_at(index) != term;
   };
-  // The leader goes back until the logs meet, and then sends the first entry that differs. Past the snapshot it cannot.
+  // The leader probes backwards until the logs match, then sends the first differing entry. It cannot probe past the
+  // snapshot.
   if (message.previous_index <= log.base_index() && differs(message.previous_index, message.previous_term))
     return message.previous_index;
   if (message.previous_index >= committed || differs(message.previous_index, message.previous_term)) return {};
@@ -71,7 +72,8 @@ CommitWitness::CommitWitness(std::string directory, const std::string& noted) : 
 CommitMark CommitWitness::own(const raft::Raft& raft) const {
   const raft::Log& log = raft.log();
   const CommitMark known{log.term_at(raft.known_committed()).value_or(raft::Term{}), raft.known_committed()};
-  // The note may be ahead of the log. An entry of the same term before it is the same leader's, and so committed, too.
+  // The mark may be ahead of the log. An earlier entry of the same term came from the same leader, so it is committed
+  // too.
   const raft::Index held = std::min(noted_.index, log.last_index());
   return held > known.index && log.term_at(held) == noted_.term ? CommitMark{noted_.term, held} : known;
 }
@@ -99,7 +101,7 @@ bool CommitWitness::is_about_votes(const raft::Message& message) {
 
 bool CommitWitness::helps_a_short_log(const raft::Raft& raft, const raft::Message& message) const {
   const CommitMark own_end{raft.log().last_term(), raft.last_index()};
-  if (own_end >= floor_) return false;  // Raft itself refuses whoever has less than this server
+  if (own_end >= floor_) return false;  // Raft already rejects candidates that are behind this server
   const auto is_short = [&](const auto& request) {
     const CommitMark end{request.last_term, request.last_index};
     return own_end <= end && end < floor_;

@@ -1,16 +1,16 @@
-// Notices when Raft's promise was broken from outside: a server's folder was put back from an older copy, so that it
-// has forgotten entries that it acknowledged. Raft trusts every disk and cannot see this.
+// Detects that a server's data directory was restored from an older copy, so that it lost entries it had acknowledged.
+// Raft trusts every disk and cannot detect this.
 //
-// Four things prove it, and none of them can happen while all disks keep what they synced:
-// - A leader's heartbeat commits more than this server's log holds. Leaders send no more than the follower has
-//   confirmed, so this server is the older copy.
-// - A leader sends other entries in place of committed ones. It was elected with the vote of an older copy.
-// - A second server leads the term of those entries. The older copy has voted twice in it.
-// - A peer says, with its vote messages, that it holds a committed entry which a candidate lacks. An honest majority
-//   never elects that candidate (Raft §5.4.1), so withholding the vote costs nothing, and it stops an older copy.
+// There are four signs, none of which can occur while all disks keep their synced data:
+// - A heartbeat's commit index is beyond this server's log. Leaders never send more than the follower has acknowledged,
+//   so this server is the older copy.
+// - A leader overwrites committed entries. It was elected with the vote of an older copy.
+// - A second server leads the term of those entries. The older copy voted twice in that term.
+// - A peer's vote messages show a committed entry that a candidate lacks. A correct majority never elects that
+//   candidate (Raft §5.4.1), so withholding the vote is harmless and stops an older copy.
 //
-// Raft forgets the commit index when it restarts. So the last committed entry and its leader are noted in a small file,
-// without a sync. The note is evidence only: nothing is ever committed because of it.
+// Raft does not persist the commit index, so the last committed entry and its leader are written to a small mark file,
+// without a sync. The file is only evidence and never causes a commit.
 #pragma once
 
 #include <optional>
@@ -23,7 +23,7 @@
 
 namespace core::server {
 
-/// An entry that is known to be committed. Zero: none.
+/// An entry that is known to be committed, or zero if there is none.
 struct CommitMark {
   raft::Term term;
   raft::Index index;
@@ -33,24 +33,24 @@ struct CommitMark {
 class CommitWitness {
  public:
   static constexpr const char* mark_file = "committed";
-  /// While this file is there, the server does not start.
+  /// The server refuses to start while this file exists.
   static constexpr const char* older_copy_file = "older-copy";
 
-  /// `directory` holds the log's and the snapshots' folders. `noted` are the bytes of its `mark_file`.
+  /// `directory` contains the log and snapshot directories. `noted` is the content of its `mark_file`.
   CommitWitness(std::string directory, const std::string& noted);
 
   /// The last committed entry that this server's log holds.
   CommitMark own(const raft::Raft& raft) const;
-  /// The write that brings the note up to date, if it is behind. It goes with each batch of the log.
+  /// Returns the write that updates the mark file, if it is outdated. Add it to each log batch.
   std::optional<world::WriteAt> take_note(const raft::Raft& raft);
-  /// Call after each step of Raft. When no batch follows a commit, the note is due by itself at deadline().
+  /// Call after each Raft step. If no log batch follows a commit, the mark file must be written at deadline().
   void look(Instant now, const raft::Raft& raft);
   Instant deadline() const { return note_at_; }
 
-  /// Whether a message carries its sender's own(), and what the receiver does with it.
+  /// Vote messages carry the sender's own() mark, which the receiver records.
   static bool is_about_votes(const raft::Message& message);
   void peer_holds(CommitMark mark) { floor_ = std::max(floor_, mark); }
-  /// Whether the message would help to elect a server that lacks what a peer holds. It must then be dropped.
+  /// Whether the message would help elect a server that lacks a peer's committed entry. Such a message must be dropped.
   bool helps_a_short_log(const raft::Raft& raft, const raft::Message& message) const;
   CommitMark floor() const { return floor_; }
 
@@ -61,12 +61,12 @@ class CommitWitness {
   struct Loss {
     raft::Index first;                      // the leader's log differs from here on, or earlier
     raft::Index last;                       // this server knows entries up to here to be committed
-    bool is_applied;                        // they are part of this server's state
+    bool is_applied;                        // the entries were applied to this server's state
     bool is_same_term;                      // the leader's entries have the same term, so Raft cannot replace them
-    std::string file;                       // from the data directory
-    std::vector<world::DiskOp> keep_aside;  // must reach the disk before the log is cut
+    std::string file;                       // relative to the data directory
+    std::vector<world::DiskOp> keep_aside;  // must be durable before the log is truncated
   };
-  /// The committed entries that a leader's message would replace. They count as committed no longer.
+  /// Returns the committed entries that a leader's message would overwrite, and stops treating them as committed.
   std::optional<Loss> take_loss(const raft::Raft& raft, const raft::ServerId& from, const raft::Message& message);
 
  private:
@@ -74,8 +74,8 @@ class CommitWitness {
 
   std::string directory_;
   CommitMark noted_;
-  std::uint32_t noted_leader_ = 0;  // a checksum of the ID that led `noted_.term`; zero: not known
-  CommitMark floor_;                // the highest that a peer has shown since this server last knew a leader
+  std::uint32_t noted_leader_ = 0;  // checksum of the leader ID for `noted_.term`; zero if unknown
+  CommitMark floor_;                // the highest peer mark since a leader was last known
   Instant note_at_ = Instant::never();
 };
 

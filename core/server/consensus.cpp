@@ -39,15 +39,16 @@ std::string words_for(raft::Refusal why) {
     case raft::Refusal::not_ready:
       return "Not ready to serve consistent reads";
     case raft::Refusal::quorum_at_risk:
-      return "too few of the other voters answer: without this one nothing could be decided any more";
+      return "too few other voters are reachable: the cluster would lose quorum without this server";
     case raft::Refusal::change_pending:
       return "another change of the Raft configuration is not committed yet";
     case raft::Refusal::no_change:
-      return "the Raft configuration is so already";
+      return "the Raft configuration already has this change";
     case raft::Refusal::no_voter_left:
-      return "no server would be left that votes";
+      return "the change would leave no voters";
     case raft::Refusal::bad_server:
-      return "there is no such server in the Raft configuration, its address is another's, or there are too many";
+      return "the server is not in the Raft configuration, its address is already in use, or there are too many "
+             "servers";
   }
   return "";
 }
@@ -95,13 +96,10 @@ void Consensus::recover(Now now, const world::DirectoryRead& log, const world::D
   if (!recovered) return out.push_back(Broken{recovered.error().text(config_.directory)});
   const raft::Index held = snapshot->meta ? snapshot->meta->index : raft::Index{};
   if (snapshot->meta && !storage::Wal::holds_a_log(log) && !forced)
-    return out.push_back(
-        Broken{fmt::format("there are snapshots in {}, up to entry {}, and no log in {}: for whom this server voted "
-                           "and what it acknowledged "
-                           "after them is lost, so it does not start. Restore the log from a backup, or move {} away "
-                           "and let the server join "
-                           "again as a new one.",
-                           config_.snapshots.directory, held.value, config_.directory, folder_of(config_.directory))});
+    return out.push_back(Broken{fmt::format(
+        "found snapshots in {} up to entry {}, but no log in {}. The server cannot start, because its vote and later "
+        "entries are lost. Restore the log from a backup, or move {} away and let the server join again as a new one.",
+        config_.snapshots.directory, held.value, config_.directory, folder_of(config_.directory))});
   if (recovered->state.base.index > held)
     return out.push_back(Broken{fmt::format(
         "the log in {} begins after entry {}, but the newest snapshot in {} ends with entry {}: restore the snapshots "
@@ -140,7 +138,7 @@ void Consensus::disk_done(Now now, const world::DiskBatchDone& done, std::vector
     if (!done.error.empty())
       effects.push_back(world::Logged{world::LogLevel::warn,
                                       "nomad.raft.storage",
-                                      "failed to write a file beside the log",
+                                      "failed to write an auxiliary file of the Raft log",
                                       {{"error", done.error}}});
     return;
   }
@@ -231,8 +229,8 @@ bool Consensus::may_deliver(const raft::ServerId& from, const raft::Message& mes
   const std::string own_folder = folder_of(folder_of(config_.directory));
   if (CommitWitness::proves_own_rollback(*raft_, message)) {
     const std::string reason = fmt::format(
-        "this server's data is an older copy: it had confirmed entry {} to the leader, and its log ends at {}. Its "
-        "vote could lose writes. Move the folder {} away and start it again: it joins as a new server",
+        "this server's data is an older copy: it had acknowledged entry {} to the leader, but its log ends at {}. "
+        "Letting it vote could lose writes. Move the directory {} away and restart the server to join as a new one",
         std::get<raft::Heartbeat>(message).commit.value, raft_->last_index().value, own_folder);
     write_aside(witness_.mark_as_older_copy(reason), effects);
     return stop(reason);
@@ -256,8 +254,8 @@ bool Consensus::may_deliver(const raft::ServerId& from, const raft::Message& mes
     }
     if (loss->is_applied)
       return stop(
-          fmt::format("this server's state has writes that the leader has lost. Start it again to drop them. If "
-                      "it stops again, move the folder {} away first",
+          fmt::format("this server's state has writes that the leader has lost. Restart the server to drop them. If it "
+                      "stops again, move the directory {} away first",
                       own_folder));
   }
   if (!witness_.helps_a_short_log(*raft_, message)) return true;
@@ -330,7 +328,7 @@ void Consensus::know(RegionLevel region, world::Effects& effects) {
   waiting_.clear();
   effects.push_back(world::Logged{world::LogLevel::info,
                                   "nomad",
-                                  "what waited for older servers is written from now on",
+                                  "enabling features that were waiting for older servers to be upgraded",
                                   {{"level", std::to_string(level())}}});
 }
 
@@ -339,9 +337,9 @@ void Consensus::tell_waiting(const std::string& what, bool left_out, world::Effe
   if (waiting_.size() >= max_told_waiting || !waiting_.insert(without_places(what)).second) return;
   effects.push_back(world::Logged{world::LogLevel::warn,
                                   "nomad",
-                                  left_out ? "not all servers know a field yet: it is left out until they are upgraded"
-                                           : "not all servers know what is to be written: it is refused until they are "
-                                             "upgraded",
+                                  left_out
+                                      ? "omitting a field that some servers do not support until they are upgraded"
+                                      : "rejecting a write that some servers do not support until they are upgraded",
                                   {{"what", without_places(what)}, {"servers", region_.older}}});
 }
 
@@ -351,8 +349,8 @@ raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector
   auto encoded = encode_command({std::move(command)}, level(), wish, config_.version);
   if (!encoded) {
     tell_waiting(encoded.error(), false, effects);
-    out.push_back(ProposalFailed{id, fmt::format("{} is not known yet to all servers of the region, and would be lost "
-                                                 "on these: {}. Upgrade them first, or do without it",
+    out.push_back(ProposalFailed{id, fmt::format("{} is not supported by all servers in the region and would be lost "
+                                                 "on: {}. Upgrade them first, or do not use it",
                                                  encoded.error(), region_.older)});
     return id;
   }

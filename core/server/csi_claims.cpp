@@ -224,7 +224,7 @@ void CsiClaims::step_ended(Now now, const state::ChangeCsiClaim& change, const s
   progress.backoff =
       error.empty() ? Duration{} : std::clamp(progress.backoff * 2, first_claim_backoff, longest_claim_backoff);
   progress.due = now.instant + progress.backoff;
-  // The first few failures are ordinary: the node is still unmounting.
+  // The first few failures are expected while the node is still unmounting.
   if (progress.backoff > 1s)
     log(effects, world::LogLevel::warn, "nomad.volumes_watcher", "could not attach or release a volume, trying again",
         {{"volume_id", change.volume_id},

@@ -1,8 +1,9 @@
-// The leader grants claims on CSI volumes and moves each one on: it has the controller attach the volume, and once the
-// allocation has ended it waits for the node to unmount it, has the controller detach it, and releases the claim.
+// The leader's handling of CSI volume claims. It grants a claim and asks the controller to attach the volume. After the
+// allocation ends, it waits for the node to unmount the volume, asks the controller to detach it, and releases the
+// claim.
 //
-// What is to be done next follows from the state alone, so a new leader goes on where the old one stopped.
-// Invariant: one step at a time for a volume and a node, so that a detach never overtakes a later attach.
+// The next step depends only on the state, so a new leader resumes where the old one stopped.
+// Invariant: only one step runs at a time per volume and node, so a detach is never reordered with a later attach.
 #pragma once
 
 #include <map>
@@ -13,7 +14,7 @@
 
 namespace core::server {
 
-/// Whether the node has said that the claim's allocation has ended, or will never say so.
+/// Whether the node has reported the claim's allocation as terminal, or will never report on it again.
 bool is_claim_over(const state::State& state, const model::CsiClaim& claim);
 
 class CsiClaims {
@@ -28,16 +29,16 @@ class CsiClaims {
   void serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWanted& body, Effects& effects);
 
  private:
-  using Key = std::pair<std::string, std::string>;  // of the volume's row, and the node's ID
+  using Key = std::pair<std::string, std::string>;  // the volume's row key and the node ID
   struct Progress {
-    Instant due{};  // never: a step is under way
+    Instant due{};  // never() while a step is running
     Duration backoff{};
-    std::string error;  // of the last step
+    std::string error;  // the last step's error
   };
 
   void look_at(Now now, const state::Ref<model::CsiVolume>& volume);
   void look_at_all(Now now);
-  /// False: there is nothing to do.
+  /// Returns false if there is nothing to do.
   bool take_step(Now now, const Key& key, Effects& effects);
   void attach(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim, Effects& effects);
   void unmount(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim, Effects& effects);

@@ -14,7 +14,7 @@ namespace {
 
 namespace text = model::deployment_text;
 
-// A client gives no verdict on an allocation that failed while an in-place update took it into the deployment.
+// Clients report no health for an allocation that failed while an in-place update added it to the deployment.
 std::optional<bool> health_of(const model::Allocation& alloc) {
   if (alloc.deployment_status && alloc.deployment_status->healthy) return alloc.deployment_status->healthy;
   return scheduler::counts_as_failed(alloc) ? std::optional(false) : std::nullopt;
@@ -24,7 +24,7 @@ bool has_restarted(const model::Allocation& alloc) {
   return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.restarts > 0; });
 }
 
-/// The groups that nothing is waited for of: they are complete, or their canaries can be promoted.
+/// Returns the groups that are complete or whose canaries are ready for promotion.
 std::set<std::string> done_groups(const state::State& state, const model::Deployment& deployment,
                                   const model::Job& job) {
   std::map<std::string_view, std::vector<const model::Allocation*>> by_group;
@@ -44,12 +44,12 @@ std::set<std::string> done_groups(const state::State& state, const model::Deploy
 
 }  // namespace
 
-/// What its allocations call for.
+/// The actions that a deployment's allocations require.
 struct Deployments::Sight {
   bool fails = false;
   bool rolls_back = false;
-  std::vector<std::string> to_replace;  // unhealthy, and another one may be tried
-  std::uint64_t healthy_since = 0;      // the index at which the last one was found healthy, or ran again
+  std::vector<std::string> to_replace;  // unhealthy allocations that may be rescheduled
+  std::uint64_t healthy_since = 0;      // the latest index at which an allocation became healthy or ran again
 };
 
 void Deployments::begin(Now now, Effects&) {
@@ -66,8 +66,8 @@ void Deployments::applied(Now now, const state::Command& command, const state::A
   for (const state::Touched& row : result.touched) {
     if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);
     if (row.table != state::Table::allocs || setbacks_.empty()) continue;
-    // The end or the return of a healthy allocation does not change the deployment's row, nor does a failure without
-    // a verdict.
+    // The deployment's row does not change when a healthy allocation stops or returns, or when one fails without a
+    // health status.
     const auto alloc = leader_.state().alloc(row.key);
     if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) && health_of(*alloc).has_value())
       look_at(alloc->deployment_id, now.instant + gathering_window);
@@ -111,11 +111,11 @@ void Deployments::wake(Now now, Effects& effects) {
 
 void Deployments::look(Now now, const model::Deployment& deployment, Effects& effects) {
   const auto job = leader_.state().job(deployment.namespace_, deployment.job_id);
-  // The scheduler ends those of jobs that are gone, stopped, or newer.
+  // The scheduler cancels deployments whose job was deleted, stopped or updated.
   if (job == nullptr || job->stop || job->version != deployment.job_version ||
       job->create_index != deployment.job_create_index)
     return;
-  // Nothing of a held job is placed, so it cannot make progress. The release starts the deadline again.
+  // A held job gets no placements and cannot make progress. Releasing it restarts the deadline.
   if (state::is_held(leader_.state(), *job)) return;
   const Sight sight = sight_of(now, deployment, *job);
   if (sight.fails) return fail(now, deployment, text::unhealthy, sight.rolls_back, effects);
@@ -170,7 +170,7 @@ WallTime Deployments::progress_due(Now now, const model::Deployment& deployment,
   // The state has a deadline from the first placement on. Until then the time runs from the deployment's start.
   if (!group.require_progress_by.is_set()) return WallTime{deployment.create_time} + group.progress_deadline;
   if (!group.is_done()) return group.require_progress_by;
-  // It may have waited for promotion for days before a canary ended: the replacement gets the whole time.
+  // A canary may exit after waiting days for promotion, so its replacement gets a full deadline.
   const WallTime setback = setbacks.try_emplace(name, now.wall + group.progress_deadline).first->second;
   return std::max(group.require_progress_by, setback);
 }
@@ -183,13 +183,15 @@ Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deplo
     if (alloc->deployment_id != deployment.id || group == deployment.task_groups.end() || !healthy) return true;
     if (*healthy) {
       sight.healthy_since = std::max(sight.healthy_since, alloc->deployment_status->modify_index);
-      // While a task waits for its restart, the scheduler replaces fewer. It has to hear when that is over.
+      // The scheduler replaces fewer allocations while a task waits to restart, so it needs an evaluation after the
+      // restart.
       if (alloc->serves() && has_restarted(*alloc))
         sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
       return true;
     }
-    if (alloc->server_terminal()) return true;  // another has its place already
-    // Without patience the first that fails is one too many; with it, another may be tried while its policy allows.
+    if (alloc->server_terminal()) return true;  // already replaced
+    // Without a progress deadline, the first failure fails the deployment. With one, the allocation is rescheduled
+    // while its policy allows.
     if (group->second.progress_deadline <= Duration{} || !scheduler::has_attempts_left(*alloc, now.wall)) {
       sight.fails = true;
       sight.rolls_back |= group->second.auto_revert;
@@ -229,7 +231,7 @@ void Deployments::fail(Now now, const model::Deployment& deployment, std::string
   propose(now, deployment.id, std::move(command), effects);
 }
 
-// Refused or not: what it rested on may be another by then.
+// Checks the deployment again whether or not the proposal succeeds, because the state may have changed.
 void Deployments::propose(Now now, const std::string& id, state::Command command, Effects& effects) {
   if (!leader_.knows(level_of_deployments)) return look_at(id, now.instant + longest_wait);
   proposing_.insert(id);

@@ -1,5 +1,5 @@
-// A leader watches over deployments: it lets the next allocations follow when the last ones are healthy, promotes
-// canaries that are to promote themselves, and ends a deployment that does not get on (server-internals.md §17).
+// The leader's deployment watcher. It starts the next batch when the previous one is healthy, auto-promotes canaries,
+// and fails deployments that make no progress.
 #pragma once
 
 #include <map>
@@ -26,15 +26,15 @@ class Deployments {
   void look_at(const std::string& id, Instant when);
   void look(Now now, const model::Deployment& deployment, Effects& effects);
   Sight sight_of(Now now, const model::Deployment& deployment, const model::Job& job) const;
-  /// By when the group has to make progress. Unset: nothing of it is waited for, or it has no deadline.
+  /// Returns the group's progress deadline. Unset if the group is waiting for nothing or has no deadline.
   WallTime progress_due(Now now, const model::Deployment& deployment, const std::string& name, bool is_done);
   bool has_been_evaluated_since(const model::Job& job, std::uint64_t index) const;
   void fail(Now now, const model::Deployment& deployment, std::string_view why, bool rolls_back, Effects& effects);
   void propose(Now now, const std::string& id, state::Command command, Effects& effects);
 
   Leader& leader_;
-  std::map<std::string, Instant> due_;  // which is to be looked at, and when
-  std::set<std::string> proposing_;     // for those something is under way: they are looked at when it has come
+  std::map<std::string, Instant> due_;  // when each deployment is checked next
+  std::set<std::string> proposing_;     // deployments with a pending proposal; checked when it completes
   /// By active deployment and group: the deadline of a group that had enough healthy allocations and has lost some.
   std::map<std::string, std::map<std::string, WallTime>> setbacks_;
   std::map<std::string, WallTime> released_at_;  // by active deployment: when its job was last released from a hold

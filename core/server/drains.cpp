@@ -23,7 +23,7 @@ void Drains::Moves::add(const model::Allocation& alloc) {
   if (alloc.job != nullptr) jobs.emplace(JobKey{alloc.namespace_, alloc.job_id}, alloc.job);
 }
 
-// One that is to move already waits for room elsewhere. When the time is up the scheduler is told once more.
+// An allocation that is already marked for migration waits for capacity. At the deadline it is evaluated again.
 void Drains::move(const model::Allocation& alloc, bool late, Moves& moves) {
   if (alloc.server_terminal()) return;
   const bool waits = is_marked_to_move(alloc);
@@ -66,7 +66,7 @@ void Drains::wake(Now now, Effects& effects) {
     if (auto node = leader_.state().node(id); node && node->drain_strategy && look(now, *node, moves, services))
       drained.push_back(std::move(node));
   for (const JobKey& job : services) move_some(job, moves);
-  // In this order: a next leader does not look at a node whose drain has ended.
+  // Propose the migrations first, because a new leader ignores nodes whose drain has completed.
   propose_moves(now, std::move(moves), effects);
   for (const auto& node : drained) end(now, *node, node->drain_strategy->is_over(now.wall), effects);
 }
@@ -105,7 +105,7 @@ bool Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKe
   });
   if (late || !others)
     for (const auto& alloc : last) move(*alloc, late, moves);
-  // Nobody hears from a node that is down or disconnected how its tasks end.
+  // A down or disconnected node cannot report that its tasks have exited.
   const bool silent = node.status == model::NodeStatus::down || node.status == model::NodeStatus::disconnected;
   if ((!others && last.empty()) || (late && silent)) return true;
   if (!late && drain.force_deadline.is_set())
@@ -113,8 +113,8 @@ bool Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKe
   return false;
 }
 
-// At most `max_parallel` of a group are on their way, and the rest of its count stays in service. One whose health is
-// known counts as in service even if it is unhealthy: it would hold the drain up until the deadline.
+// At most `max_parallel` allocations of a group migrate at once, and the rest stay in service. An allocation reported
+// unhealthy still counts as in service, because it would otherwise block the drain until the deadline.
 void Drains::move_some(const JobKey& key, Moves& moves) const {
   struct Group {
     std::int64_t in_service = 0;

@@ -1,6 +1,6 @@
-// A leader empties nodes that are to be drained: services move as many at a time as their migrate blocks allow, when
-// there is room elsewhere; batch jobs may finish until the deadline, and system jobs and CSI plugins go last. A drain
-// is over when the tasks have ended, or at its deadline if the node does not answer.
+// The leader's node drainer. Services migrate at the rate of their `migrate` blocks when there is room elsewhere, batch
+// jobs may run until the deadline, and system jobs and CSI plugins stop last. A drain completes when the tasks have
+// exited, or at its deadline if the node is unreachable.
 #pragma once
 
 #include <map>
@@ -39,10 +39,10 @@ class Drains {
   void propose(Now now, state::Command command, Effects& effects);
 
   Leader& leader_;
-  std::set<std::string> draining_;  // nodes
-  std::set<std::string> forced_;    // allocations whose time was up
+  std::set<std::string> draining_;  // node IDs
+  std::set<std::string> forced_;    // allocations forced off at the deadline
   Instant look_at_ = Instant::never();
-  int proposing_ = 0;  // commands under way: what comes of them is waited for
+  int proposing_ = 0;  // pending proposals to wait for
 };
 
 }  // namespace core::server

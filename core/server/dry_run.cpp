@@ -6,7 +6,7 @@ namespace core::server {
 
 model::SchedulerConfig settings_of_pool(const state::State& state, std::string_view node_pool) {
   model::SchedulerConfig wanted = state.scheduler_config();
-  // Only a pool that is described has settings, and State::node_pool looks for the others on all nodes.
+  // Only stored pools have settings. Avoid State::node_pool, which scans all nodes for implicit pools.
   const auto pool = state.row<state::NodePools>(model::pool_named(node_pool));
   if (pool != nullptr && pool->scheduler_configuration) {
     const model::NodePoolSchedulerConfig& own = *pool->scheduler_configuration;

@@ -1,4 +1,4 @@
-// What the scheduler would do with a job that is not registered: `nomad job plan`. Pure functions of a state.
+// Runs the scheduler without registering the job, for `nomad job plan`. Pure functions of a state.
 #pragma once
 
 #include <expected>
@@ -11,11 +11,11 @@
 
 namespace core::server {
 
-/// The region's settings, with those of the node pool over them.
+/// Returns the region's settings with the node pool's overrides applied.
 model::SchedulerConfig settings_of_pool(const state::State& state, std::string_view node_pool);
 
-/// The scheduler's settings for an evaluation: the region's, and those of the job's node pool. `deployments`: all
-/// servers of the region know them.
+/// Returns an evaluation's scheduler settings, from the region and the job's node pool. `deployments` is true if all
+/// servers in the region support deployments.
 scheduler::Config scheduler_config_for(const state::State& state, const model::Evaluation& eval, bool deployments);
 
 /// Registers the job in a copy of the state and schedules it there. The error says why it cannot be registered.

@@ -1,16 +1,16 @@
-// A leader's work is made of duties. Each is a part with a state of its own that is told what was applied and when its
-// time has come, and that changes the cluster by proposing commands. All of them live in Leadership and end with it.
+// The leader's work is split into duties. Each duty has its own state, is notified of applied commands and deadlines,
+// and changes the cluster by proposing commands. Leadership owns all duties.
 //
 // A duty is a class with a constructor from Leader&, and as many of these as it needs:
 //
-//   void begin(Now, Effects&);                           all of earlier terms is applied: look at the state
+//   void begin(Now, Effects&);                           all entries of earlier terms are applied
 //   void applied(Now, const state::Command&, const state::Applied&, Effects&);
-//                                                        a command was applied, whoever proposed it
-//   void wake(Now, Effects&);                            deadline() has come, or that of another duty
+//                                                        a command from any proposer was applied
+//   void wake(Now, Effects&);                            the deadline of any duty has passed
 //   Instant deadline() const;
-//   void end(const wire::rpc::Failure& why, Effects&);   answer those who still wait; then it is destroyed
+//   void end(const wire::rpc::Failure& why, Effects&);   reply to waiting callers before destruction
 //
-// leadership.hpp lists them, a row each.
+// leadership.hpp lists the duties.
 #pragma once
 
 #include <cstdint>
@@ -30,63 +30,65 @@
 
 namespace core::server {
 
-/// Whoever asked by RPC, and is owed an answer.
+/// An RPC caller that is waiting for a reply.
 struct Caller {
   world::StreamId connection;
   wire::rpc::CallId call;
 };
 
-/// From which on all servers know deployments, drains and launches.
+/// The first feature level with deployments, drains and launches.
 inline constexpr std::uint32_t level_of_deployments = 2;
-/// ... and root keys.
+/// The first feature level with root keys.
 inline constexpr std::uint32_t level_of_root_keys = 2;
 
-/// What happens to several allocations at the same time is looked at once.
+/// Allocation changes within this window are handled together.
 inline constexpr Duration gathering_window = 250ms;
-/// For a time of the wall clock: it may be set, and that bounds how late it is noticed.
+/// The longest wait for a wall-clock time. It bounds how late a clock change is noticed.
 inline constexpr Duration longest_wait = 1min;
 
-/// What became of a proposal.
+/// The result of a proposal.
 struct Outcome {
-  std::uint64_t index = 0;                                            // of the state that it was applied to
-  std::string error{};                                                // why it was not, when it was not
-  wire::rpc::FailureCode code = wire::rpc::FailureCode::unavailable;  // of `error`
+  std::uint64_t index = 0;  // the state index at which the proposal was applied
+  std::string error{};      // set if the proposal was not applied
+  wire::rpc::FailureCode code = wire::rpc::FailureCode::unavailable;  // the code for `error`
   bool is_applied() const { return error.empty(); }
 };
 using Continuation = std::function<void(Now, const Outcome&, Effects&)>;
 
 struct Proposal {
   Continuation then{};
-  /// They hear of a refusal, and at the latest when leadership ends. Where `then` is empty they hear of success, too.
+  /// Callers that get a reply on failure, at the latest when leadership ends. If `then` is empty, they also get one on
+  /// success.
   std::vector<Caller> owed{};
-  /// A part of a state that an operator restores: the last one lets nothing else be proposed until it is applied.
+  /// Marks a part of a snapshot restore. The last part blocks other proposals until it is applied.
   bool restores = false;
 };
 
-/// The server that leads, as its duties see it.
+/// The interface through which duties use the leader.
 class Leader {
  public:
   virtual const Config& config() const = 0;
   virtual const state::State& state() const = 0;
   virtual Rng& rng() = 0;
-  /// Of those that draw so often that they would change what others draw. They go on from one leadership to the next.
+  /// Separate random generators for heavy users, so that they do not shift other random sequences. They outlive a
+  /// leadership term.
   struct Chances {
     Rng heartbeats, twins, identities;
   };
   virtual Chances& chances() = 0;
   virtual NodeCredentials& credentials() = 0;
-  /// Whether all servers of the region know that level: only then may be written what needs it.
+  /// Whether all servers in the region support `level`. Data that needs the level may be written only then.
   virtual bool knows(std::uint32_t level) const = 0;
   /// The RPC addresses of the region's servers that are alive.
   virtual std::vector<std::string> server_addresses() const = 0;
   virtual void propose(Now now, state::Command command, Proposal proposal, Effects& effects) = 0;
-  /// Asks the HTTP API of another region. `then` hears the whole answer (ApiReply) or why there is none (Failure),
-  /// unless leadership has ended meanwhile. A request with a `node_id` goes to that node of this region instead.
+  /// Calls another region's HTTP API. `then` receives the complete ApiReply or a Failure, unless leadership has ended.
+  /// A request with a `node_id` goes to that node in this region instead.
   using RegionAnswer = std::function<void(Now, const wire::rpc::Body&, Effects&)>;
   virtual void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) = 0;
-  /// Names a computation, whose end comes as world::Computed.
+  /// Returns a token for a computation, which completes with world::Computed.
   virtual world::ComputeToken next_computation() = 0;
-  /// Metrics that go on from one leadership to the next.
+  /// Records metrics, which outlive a leadership term.
   virtual void count(const char* metric, std::uint64_t more) = 0;
 
  protected:

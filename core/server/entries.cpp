@@ -13,12 +13,12 @@ namespace {
 
 using wire::protobuf::Newer;
 
-// Whether somebody asked for it. A job is a user's wherever it stands; what agents note down is theirs also where it is
-// part of a user's command.
+// Whether a user supplied the field. A job always counts as user data. Agent bookkeeping never does, even inside a
+// user's command.
 bool is_a_users(const Newer& newer, Wish wish) {
-  // Notes: why the job is registered, and what it was written as.
+  // The scaling event and the job source are only informational.
   if (newer.path == "register_job.scaling" || newer.path == "register_job.source") return false;
-  // Checks in log order that repeat what the leader has checked already.
+  // These fields only repeat, at apply time, checks that the leader has already made.
   if (newer.path == "register_job.once_per_token" || newer.path == "delete_evals.chosen_at_index" ||
       newer.path == "update_deployment.only_if_current")
     return false;
@@ -30,7 +30,7 @@ bool is_a_users(const Newer& newer, Wish wish) {
   return wish == Wish::of_a_user;
 }
 
-// "job.task_groups[0].count" for "register_job.job.task_groups[0].count"
+// Strips the command name: "register_job.job.task_groups[0].count" becomes "job.task_groups[0].count".
 std::string in_the_command(const std::string& path) {
   const auto dot = path.find('.');
   return dot == std::string::npos ? path : path.substr(dot + 1);
@@ -42,7 +42,7 @@ raft::Payload in_a_newer_entry(std::string bytes, std::uint8_t level, const std:
 }
 
 std::expected<DecodedCommand, Unreadable> decode_bytes(std::string_view bytes) {
-  // Born as something small, for all that it is read over.
+  // Start with a small command, because decoding overwrites it.
   auto decoded = std::make_shared<state::LogEntry>(state::Command(state::DeleteEvals{}));
   const auto read = wire::protobuf::codec_of<state::LogEntry>().decode(bytes, decoded.get());
   if (!read) return std::unexpected(Unreadable{read.error().text()});
@@ -100,8 +100,8 @@ std::uint32_t known_level(std::uint32_t pretended) {
 
 std::string level_needed(const state::SnapshotLevel& needed, std::uint32_t known) {
   return fmt::format(
-      "it needs a server of level {}, as version {} is, and this one knows level {}: start that version or a newer one "
-      "with the same data directory, and it goes on from here",
+      "it requires feature level {} (version {}), but this server supports level {}: start that version or a newer one "
+      "with the same data directory to continue",
       needed.level, needed.version, known);
 }
 

@@ -1,7 +1,7 @@
-// Commands as entries of the log, and back, between servers of different releases (README.md, "Levels").
+// Encodes and decodes commands as log entries, compatibly across releases (README.md, "Levels").
 //
-// A command that uses nothing new is written as the first release wrote it. One that does is an entry of a kind of its
-// own, which says what level its readers must know before anything else is read of it.
+// A command that uses no newer feature is encoded as in the first release. Other commands use a separate entry kind
+// that starts with the level required to read it.
 #pragma once
 
 #include <cstdint>
@@ -15,17 +15,17 @@
 
 namespace core::server {
 
-/// What all servers of a region can read.
+/// The feature level that all servers in a region support.
 struct RegionLevel {
-  std::uint32_t level = 0;  // 0: as much as this program
-  std::string older;        // who knows less than this server: "server-2.global (version 1.6.5)", by commas
+  std::uint32_t level = 0;  // 0 means this release's level
+  std::string older;        // comma-separated servers with a lower level: "server-2.global (version 1.6.5)"
   friend bool operator==(const RegionLevel&, const RegionLevel&) = default;
 };
 
-/// Who wants a command to be written.
+/// The origin of a command.
 enum class Wish : std::uint8_t {
-  of_a_user,   // all of it counts: a job, a setting, a state to be restored
-  of_a_server  // what agents note down by themselves may go without what is new
+  of_a_user,   // no field may be dropped: a job, a setting or a restore
+  of_a_server  // agent bookkeeping, from which newer fields may be dropped
 };
 
 struct EncodedCommand {
@@ -34,21 +34,21 @@ struct EncodedCommand {
   std::vector<std::string> left_out;  // fields that older servers do not know
 };
 
-/// The entry's bytes, for servers that all know `known`. The error is the first thing that they do not know and that
-/// cannot be left out: "job.task_groups[0].count".
+/// Encodes the entry for servers at level `known`. The error is the path of the first unsupported field that cannot be
+/// omitted: "job.task_groups[0].count".
 std::expected<EncodedCommand, std::string> encode_command(const state::LogEntry& entry, std::uint32_t known, Wish wish,
                                                           const std::string& version);
 
-/// Why an entry is not to be applied.
+/// Why an entry cannot be applied.
 struct Unreadable {
   std::string error;
-  bool newer = false;  // another release reads it: this one must not go past it
+  bool newer = false;  // the entry needs a newer release and must not be skipped
 };
 struct DecodedCommand {
   std::shared_ptr<const state::Command> command;
-  state::SnapshotLevel level;  // that the state has once it is applied; empty: any
+  state::SnapshotLevel level;  // the level that the state requires afterwards; empty if none
 };
-/// The command of an entry of such a kind, for a server that knows `known`.
+/// Decodes a command entry on a server at level `known`.
 std::expected<DecodedCommand, Unreadable> decode_command(const raft::Entry& entry, std::uint32_t known = 0);
 
 /// Whether an entry holds a command.
@@ -59,10 +59,10 @@ inline bool is_command(const raft::Entry& entry) {
 /// The level that a server must know to read the entry.
 std::uint32_t level_of(const raft::Entry& entry);
 
-/// The level of this program, unless it pretends to know less.
+/// Returns this release's level, unless `pretended` sets a lower one.
 std::uint32_t known_level(std::uint32_t pretended);
 
-/// What to do about something that needs more than is known: a sentence.
+/// Returns the error message for data that needs a higher level than `known`.
 std::string level_needed(const state::SnapshotLevel& needed, std::uint32_t known);
 
 }  // namespace core::server

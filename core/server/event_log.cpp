@@ -46,7 +46,7 @@ struct TypeOf {
   std::string_view operator()(const state::PutCsiVolume&) const { return "CSIVolumeRegistered"; }
   std::string_view operator()(const state::DeleteCsiVolume&) const { return "CSIVolumeDeregistered"; }
   std::string_view operator()(const state::ChangeCsiClaim&) const { return "CSIVolumeClaim"; }
-  // Their rows say what they are, each for itself.
+  // Each row of these commands has its own event type.
   std::string_view operator()(const state::PutRows&) const { return "RowsPut"; }
   std::string_view operator()(const state::DeleteRows&) const { return "RowsDeleted"; }
   std::string_view operator()(const state::BootstrapAcl&) const { return "ACLTokenUpserted"; }
@@ -79,7 +79,7 @@ void add_garbage(std::vector<Change>& to, const state::DeleteEvals& garbage, con
     if (auto node = state.node(id)) to.push_back({std::move(node), true, "NodeDeregistration"});
 }
 
-/// Garbage that was in use again when the command was applied is still there.
+/// Whether a row selected for collection was kept because it was in use again at apply time.
 bool was_spared(const Change& garbage, const state::State& state) {
   if (const auto* job = std::get_if<state::Ref<model::Job>>(&garbage.row))
     return state.job((*job)->namespace_, (*job)->id) != nullptr;
@@ -98,7 +98,7 @@ constexpr std::tuple acl_tables{Told<state::AclPolicies>{"ACLPolicyUpserted", "A
                                 Told<state::AuthMethods>{"ACLAuthMethodUpserted", "ACLAuthMethodDeleted"},
                                 Told<state::BindingRules>{"ACLBindingRuleUpserted", "ACLBindingRuleDeleted"}};
 
-/// Calls add(row, type) for the row of that table and key, where it is one of ACLs and is there.
+/// Calls add(row, type) if `table` is an ACL table and has a row with `key`.
 template <class Add>
 void for_acl_row(const state::State& state, state::Table table, const std::string& key, bool deleted, Add&& add) {
   const auto try_table = [&]<class Table>(const Told<Table>& told) {
@@ -212,13 +212,13 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
     if (row != nullptr) changes.rows.push_back({std::move(row), false});
   };
   for (const state::Touched& touched : result.touched) {
-    const std::string& key = touched.key;  // of views, such as "job:...", there is no row
+    const std::string& key = touched.key;  // view keys such as "job:..." have no row
     for_acl_row(state, touched.table, key, false,
                 [&](auto row, std::string_view as) { changes.rows.push_back({std::move(row), false, as}); });
     if (touched.table == state::Table::nodes) {
       add(state.node(key));
     } else if (touched.table == state::Table::node_pools) {
-      if (changes.rows.empty()) add(state.node_pool(key));  // one that is deleted is there already
+      if (changes.rows.empty()) add(state.node_pool(key));  // a deleted pool was already added
     } else if (touched.table == state::Table::variables) {
       add(state.row<state::Variables>(key));
     } else if (touched.table == state::Table::jobs) {

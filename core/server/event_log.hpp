@@ -1,4 +1,4 @@
-// What the last commands have changed, for those who follow it (`/v1/event/stream`).
+// Buffers the changes of recent commands for `/v1/event/stream`.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@
 
 namespace core::server {
 
-/// An entry of the catalogue of services, which is a view of allocations.
+/// An entry in the service catalog, which is derived from allocations.
 struct OfferedService {
   state::Ref<model::Allocation> alloc;
   model::ServiceInstance instance;
@@ -29,7 +29,7 @@ struct VolumeOfPlugin {
   state::CsiPlugin plugin;
 };
 
-/// A row as a command has left it.
+/// A row after a command was applied.
 struct Change {
   struct RowKinds
       : base::Alternatives<state::Ref<model::Node>, state::Ref<model::Job>, state::Ref<model::Evaluation>,
@@ -39,24 +39,24 @@ struct Change {
                            state::Ref<model::Variable>, state::Ref<model::DynamicHostVolume>,
                            state::Ref<VolumeOfPlugin>, state::Ref<state::CsiPlugin>> {};
   base::Variant<RowKinds, base::Copies::yes> row;
-  bool deleted = false;     // it is as it was before
-  std::string_view type{};  // where it is another than that of the command
+  bool deleted = false;     // if set, the row has its value from before the deletion
+  std::string_view type{};  // overrides the command's event type
 };
 
-/// All that one command has changed.
+/// The changes made by one command.
 struct Changes {
   std::uint64_t index = 0;
-  std::string_view type;  // Nomad's word for it: "NodeDrain"
+  std::string_view type;  // Nomad's event type, such as "NodeDrain"
   std::vector<Change> rows;
 };
 
 class EventLog {
  public:
-  /// Of a command that is about to be applied: what it will delete cannot be found afterwards.
+  /// Call before applying a command, to capture the rows that it will delete.
   void before(const state::Command& command, const state::State& state);
   void applied(std::uint64_t index, const state::Command& command, const state::Applied& result,
                const state::State& state);
-  /// The last of them, oldest first.
+  /// The buffered changes, oldest first.
   const std::deque<Changes>& changes() const { return changes_; }
 
  private:
@@ -66,8 +66,9 @@ class EventLog {
 
   std::deque<Changes> changes_;
   std::vector<Change> deleted_;
-  std::set<std::string> plugins_;                                  // CSI plugins that the command changes
-  std::map<std::string, state::Ref<model::Allocation>> offering_;  // before the command
+  std::set<std::string> plugins_;  // CSI plugins that the command changes
+  // allocations with services, as of before the command
+  std::map<std::string, state::Ref<model::Allocation>> offering_;
 };
 
 }  // namespace core::server

@@ -13,10 +13,10 @@
 namespace core::server {
 namespace {
 
-/// Until when something must have ended to be old enough.
+/// Returns the cutoff time for objects of this age.
 WallTime before(WallTime now, Duration age) { return WallTime{now.unix_ns - age.count()}; }
 
-/// It has ended, and nothing that may take its place needs to know how.
+/// Whether the allocation ended before the cutoff and is not needed for rescheduling.
 bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime until) {
   if (!alloc.client_terminal() || alloc.modify_time > until.unix_ns) return false;
   if (job == nullptr || job->stop || job->status == model::JobStatus::dead) return true;
@@ -30,18 +30,18 @@ bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime unti
 
 bool ends_by_itself(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
 
-/// It has ended, but the scheduler would decide differently without it, or its identities are still in use.
+/// Whether a terminal allocation still affects scheduling, or its identities are still in use.
 bool is_needed(const state::State& state, const model::Allocation& alloc, const model::Job* job) {
   if (job == nullptr || job->stop) return false;
   if (state::may_run_elsewhere(state, alloc)) return true;
-  // The only record that this part of the work is done. It goes with its job, or after the next version.
+  // The allocation is the only record that its work is done. Keep it until the job is collected or updated.
   if (ends_by_itself(*job) && !scheduler::is_older(alloc, *job)) return true;
   const auto deployment = state.deployment(alloc.deployment_id);
   return deployment != nullptr && deployment->active();
 }
 
-/// The scheduler has yet to deal with it, or must never replace it. Any other that is unknown is lost when its node is
-/// collected.
+/// Whether the allocation prevents collecting its node, because the scheduler has not handled it yet or must never
+/// replace it. Other unknown allocations become lost when their node is collected.
 bool holds_its_node(const model::Allocation& alloc) {
   if (alloc.terminal()) return false;
   if (alloc.client_status != model::ClientStatus::unknown || alloc.job == nullptr) return true;
@@ -85,7 +85,7 @@ class Collector {
  private:
   bool has_room() const { return size_of(out_) < max_garbage_an_entry; }
 
-  /// With all that hangs on it, or not at all.
+  /// Collects a job together with all its dependent objects, or not at all.
   void look_at(const model::Job& job) {
     const WallTime until = before(now_, config_.jobs);
     if (job.status != model::JobStatus::dead || !(job.stop || ends_by_itself(job)) || job.submit_time > until.unix_ns)
@@ -137,7 +137,7 @@ class Collector {
     return true;
   }
 
-  /// It stays for as long as one of its allocations does.
+  /// An evaluation is kept as long as any of its allocations is.
   void look_at(const model::Evaluation& eval) {
     const WallTime until = evals_until(eval.type);
     if (!eval.terminal() || eval.modify_time > until.unix_ns || taken_.contains(eval.id)) return;
@@ -150,7 +150,7 @@ class Collector {
     if (all) out_.eval_ids.push_back(eval.id);
   }
 
-  /// Only one whose evaluation is gone: an operator may have deleted that.
+  /// Handles only allocations whose evaluation is gone, for example because an operator deleted it.
   void look_at(const model::Allocation& alloc) {
     if (!alloc.client_terminal() || state_.eval(alloc.eval_id) != nullptr || taken_.contains(alloc.id)) return;
     take(alloc, state_.job(alloc.namespace_, alloc.job_id).get(),
@@ -160,7 +160,7 @@ class Collector {
   void look_at(const model::Deployment& deployment) {
     const WallTime until = before(now_, config_.deployments);
     if (deployment.active() || deployment.modify_time > until.unix_ns) return;
-    // Without it the version that has failed would be rolled out again.
+    // Keep the failed deployment, or the failed version would be rolled out again.
     const auto job = state_.job(deployment.namespace_, deployment.job_id);
     if (deployment.status == model::DeploymentStatus::failed && job != nullptr &&
         job->version == deployment.job_version && job->create_index == deployment.job_create_index)
@@ -187,7 +187,7 @@ class Collector {
   const state::State& state_;
   WallTime now_;
   const GarbageConfig& config_;
-  std::set<std::string> taken_;  // evaluations and allocations that go with their job
+  std::set<std::string> taken_;  // evaluations and allocations collected with their job
   state::DeleteEvals out_;
 };
 

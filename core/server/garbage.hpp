@@ -1,5 +1,5 @@
-// What nobody needs any more: evaluations and allocations that ended long ago, jobs that are dead, deployments that are
-// over, nodes that have been down for a day (server-internals.md §20). Pure functions of the state.
+// Selects objects for garbage collection: old terminal evaluations, allocations and deployments, dead jobs, and nodes
+// that have been down for a day. Pure functions of the state.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace core::server {
 
-/// How long things stay after they ended, and how often the leader looks: Nomad's *_gc_threshold and job_gc_interval.
+/// Retention times and the collection interval: Nomad's *_gc_threshold and job_gc_interval.
 struct GarbageConfig {
   Duration interval = 5min;
   Duration jobs = 4h;
@@ -25,14 +25,14 @@ BOOST_DESCRIBE_STRUCT(GarbageConfig, (), (interval, jobs, evals, batch_evals, de
 
 inline constexpr std::size_t max_garbage_an_entry = 7281;  // ids, as in Nomad: a quarter of a megabyte
 
-/// Up to so many at once: whoever gets that many asks again. Empty when there is nothing.
+/// Returns up to max_garbage_an_entry objects to delete. Call again if the limit was reached.
 state::DeleteEvals garbage_of(const state::State& state, WallTime now, const GarbageConfig& config);
 
-/// ACL tokens that ended so long ago. No rows when there are none. `all`: also those of all regions, which only the
-/// authoritative one deletes.
+/// Returns the ACL tokens that expired at least `tokens` ago. `all` includes global tokens, which only the
+/// authoritative region deletes.
 state::DeleteRows ended_tokens(const state::State& state, WallTime now, Duration tokens, bool all = true);
 
-/// Everything that has ended, however lately.
+/// Collects all terminal objects regardless of age.
 inline constexpr GarbageConfig at_once{.jobs = {}, .evals = {}, .batch_evals = {}, .deployments = {}, .nodes = {}};
 
 std::size_t size_of(const state::DeleteEvals& garbage);

@@ -22,7 +22,7 @@ std::string archive_too_large(std::uint64_t max_bytes) {
 
 GzipReader::GzipReader(const PackedBytes& packed, std::uint64_t max_bytes)
     : packed_(packed), max_bytes_(max_bytes), stream_(std::make_unique<z_stream>()), output_(gzip_piece_bytes, '\0') {
-  check(inflateInit2(stream_.get(), gzip_window) == Z_OK, "zlib begins");
+  check(inflateInit2(stream_.get(), gzip_window) == Z_OK, "zlib initializes");
 }
 
 GzipReader::~GzipReader() { inflateEnd(stream_.get()); }
@@ -48,7 +48,7 @@ void GzipReader::unpack_more() {
     error_ = archive_too_large(max_bytes_);
   else if (result != Z_OK && !ended_)
     error_ = fmt::format("the archive is damaged at offset {}: {}", stream.total_in,
-                         stream.msg != nullptr ? stream.msg : "it ends too early");
+                         stream.msg != nullptr ? stream.msg : "unexpected end of file");
   else if (ended_ && stream.total_in != packed_.size)
     error_ = fmt::format("the archive ends at offset {}, and {} bytes follow it", stream.total_in,
                          packed_.size - stream.total_in);

@@ -17,7 +17,7 @@ namespace core::server {
 
 /// The bytes of a file, in memory or elsewhere. They can be read any number of times.
 struct PackedBytes {
-  /// Gives `length` bytes from `offset` on. Only bytes below `size` are asked for.
+  /// Returns `length` bytes starting at `offset`. Reads never go past `size`.
   using Read = std::function<std::expected<std::string, std::string>(std::uint64_t offset, std::size_t length)>;
 
   PackedBytes(std::uint64_t file_size, Read reader) : size(file_size), read(std::move(reader)) {}
@@ -43,13 +43,13 @@ class GzipReader {
 
   /// At most `length` of the next bytes, valid until the next call. Empty at the end and after an error.
   std::string_view read_some(std::uint64_t length);
-  /// These take `length` bytes, or all that there are.
+  /// These consume `length` bytes, or fewer at the end of the input.
   void append_to(std::string& out, std::uint64_t length);
   void skip(std::uint64_t length);
 
   /// How many unpacked bytes have been taken.
   std::uint64_t offset() const { return offset_; }
-  /// Empty while all is well. The checksum of gzip is only known at the end.
+  /// Empty if no error has occurred. The gzip checksum is verified only at the end.
   const std::string& error() const { return error_; }
 
  private:
@@ -60,7 +60,7 @@ class GzipReader {
   std::unique_ptr<z_stream_s> stream_;
   std::string input_;
   std::string output_;
-  std::string_view unread_;  // in output_
+  std::string_view unread_;  // points into output_
   std::uint64_t offset_ = 0;
   bool ended_ = false;
   std::string error_;

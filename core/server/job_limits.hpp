@@ -1,4 +1,4 @@
-// What operators let jobs ask for, and what a job that says nothing gets.
+// Operator-configured limits and defaults for jobs.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +13,9 @@ namespace core::server {
 struct JobLimits {
   std::int32_t default_priority = 50;
   std::int32_t max_priority = 100;
-  std::uint64_t max_source_bytes = 1'000'000;  // of the text that a job was written as, with its variables
-  std::int64_t max_count = 50'000;             // of all its groups together
-  /// The machine's, for periodic jobs. Null: only the built-in ones.
+  std::uint64_t max_source_bytes = 1'000'000;  // the job source, including variables
+  std::int64_t max_count = 50'000;             // total count across a job's groups
+  /// The host's time zones, for periodic jobs. If null, only built-in zones are available.
   std::shared_ptr<const cron::TimeZones> time_zones{};
 };
 BOOST_DESCRIBE_STRUCT(JobLimits, (), (default_priority, max_priority, max_source_bytes, max_count, time_zones))

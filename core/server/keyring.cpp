@@ -14,7 +14,7 @@ using model::RootKeyState;
 using model::VariableChange;
 
 constexpr Duration until_levels_are_known = 1s;
-constexpr Duration until_others_are_known = 1min;  // by gossip; else they are of an older release
+constexpr Duration until_others_are_known = 1min;  // time for gossip to report peers before assuming an older release
 constexpr Duration after_refusal = 5s;
 constexpr std::size_t sealed_at_once = 64;
 
@@ -75,7 +75,7 @@ void Keyring::look(Now now, Effects& effects) {
     log(effects, world::LogLevel::info, "nomad.keyring", "initialized keyring", {{"id", key.key_id}});
     return propose(now, state::PutRows{{keyring::row_of(std::move(key))}, now.wall}, effects);
   }
-  // Two rotations at once leave two active keys. A rotation to the one that counts retires the other.
+  // Concurrent rotations leave two active keys. Rotating to the winner retires the other.
   if (state::PutRows retiring = keyring::rotation(leader_.state(), *active, false, now.wall);
       retiring.rows.size() > 1) {
     retiring.rows.pop_back();
@@ -91,23 +91,22 @@ void Keyring::look(Now now, Effects& effects) {
   for (const auto& key : others) {
     if (key->state != RootKeyState::inactive) {
       if (seal_anew(now, *key, effects)) return;
-      if (keyring::seals_variables(leader_.state(), key->key_id)) continue;  // that cannot be opened
+      if (keyring::seals_variables(leader_.state(), key->key_id)) continue;  // some variables could not be decrypted
     }
     if (key->state == RootKeyState::rekeying) {
       model::RootKey done = *key;
       done.state = RootKeyState::inactive;
-      log(effects, world::LogLevel::info, "nomad.keyring", "all variables are sealed by the new key",
+      log(effects, world::LogLevel::info, "nomad.keyring", "all variables were re-encrypted with the new key",
           {{"old", done.key_id}});
       return propose(now, state::PutRows{{keyring::row_of(std::move(done))}, now.wall}, effects);
     }
     if (is_needed(now, *key)) continue;
-    log(effects, world::LogLevel::info, "nomad.keyring", "removing a root key that nothing needs",
-        {{"id", key->key_id}});
+    log(effects, world::LogLevel::info, "nomad.keyring", "removing an unused root key", {{"id", key->key_id}});
     return propose(now, state::DeleteRows{{keyring::row_of(*key)}, now.wall}, effects);
   }
 }
 
-// One at a time. What has been done meanwhile to the key's row counts: only what is new is added.
+// Generates one RSA key at a time. It is added to the key's latest row, so concurrent changes are kept.
 void Keyring::add_rsa(Effects& effects) {
   if (making_) return;
   state::Ref<model::RootKey> wanted;
@@ -128,7 +127,7 @@ bool Keyring::computed(Now now, world::ComputeToken token, Effects& effects) {
   const model::RootKey made = making_->second->take();
   making_.reset();
   const auto there = leader_.state().row<state::RootKeys>(made.key_id);
-  // The row may be about to change, and this would undo that. The next look makes another RSA key.
+  // This write could undo a pending change to the row. The next check generates another RSA key.
   if (there == nullptr || under_way_ > 0) return true;
   model::RootKey next = *there;
   next.wrapped_rsa = made.wrapped_rsa;
@@ -161,7 +160,7 @@ bool Keyring::rotate(Now now, Effects& effects) {
   return true;
 }
 
-// False: there is nothing left that could be.
+// Returns false if no variable is left that can be re-encrypted.
 bool Keyring::seal_anew(Now now, const model::RootKey& key, Effects& effects) {
   const state::State& state = leader_.state();
   std::vector<model::Variable> sealed;
@@ -180,7 +179,7 @@ bool Keyring::seal_anew(Now now, const model::RootKey& key, Effects& effects) {
     return sealed.size() < sealed_at_once;
   });
   if (damaged > 0 && sealed.empty())
-    log(effects, world::LogLevel::error, "nomad.keyring", "variables cannot be opened: their key stays",
+    log(effects, world::LogLevel::error, "nomad.keyring", "failed to decrypt variables, so their root key is kept",
         {{"variables", std::to_string(damaged)}, {"key", key.key_id}});
   for (model::Variable& variable : sealed)
     propose(now, state::ChangeVariable{VariableChange::reseal, std::move(variable), now.wall}, effects);

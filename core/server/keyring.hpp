@@ -1,8 +1,8 @@
-// A leader keeps the region's root keys: it makes the first one, another one in time, has variables sealed anew by it,
-// and removes keys that nothing needs any more.
+// The leader's management of root keys: it creates the first key, rotates keys, re-encrypts variables and removes
+// unused keys.
 //
-// A region begins with a key. One that was begun by an older release gets its first when it is needed (core/api makes
-// it), so that nothing new is written as long as nobody uses it, and an upgrade can be taken back.
+// A new region gets a key immediately. A region created by an older release gets one on first use (from core/api), so
+// that no new data is written until then and the upgrade can be rolled back.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,7 @@ class Keyring {
   void begin(Now now, Effects& effects);
   void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
   void wake(Now now, Effects& effects);
-  /// False: it was none of this duty's.
+  /// Returns false if the computation does not belong to this duty.
   bool computed(Now now, world::ComputeToken token, Effects& effects);
   Instant deadline() const { return under_way_ > 0 ? Instant::never() : look_at_; }
 
@@ -37,7 +37,7 @@ class Keyring {
   Instant look_at_ = Instant::never();
   bool region_begins_ = false;
   Instant began_;
-  std::size_t under_way_ = 0;  // proposals
+  std::size_t under_way_ = 0;  // pending proposals
   class MakeRsa;
   std::optional<std::pair<world::ComputeToken, std::shared_ptr<MakeRsa>>> making_;
 };

@@ -1,4 +1,4 @@
-// How a region's leader keeps the root keys, which seal variables and sign workload identities.
+// Settings for the root keys, which encrypt variables and sign workload identities.
 #pragma once
 
 #include <string>
@@ -11,21 +11,21 @@
 namespace core::server {
 
 struct KeyringConfig {
-  Duration interval = 10min;           // between two looks at the keys
-  Duration rotation_threshold = 720h;  // the age at which another key becomes the active one
-  Duration gc_threshold = 1h;          // that an unused key stays for, after it could have been in use
-  bool rsa = false;                    // identities are signed with RS256, which everybody knows
+  Duration interval = 10min;           // how often the leader checks the keys
+  Duration rotation_threshold = 720h;  // the age at which the active key is rotated
+  Duration gc_threshold = 1h;          // how long a key is kept after its last possible use
+  bool rsa = false;                    // sign identities with the widely supported RS256
   std::string issuer;                  // the URL that workload identities name as their issuer; empty: none
-  /// What new keys are made of: bytes that nobody can guess. It stays in this server. Empty: from the generator, which
-  /// is good enough for a simulation and for nothing else.
+  /// The random secret from which new keys are derived. It never leaves this server. If empty, the seeded RNG is used,
+  /// which is safe only in simulations.
   describe::Bytes secret;
 };
 BOOST_DESCRIBE_STRUCT(KeyringConfig, (), (interval, rotation_threshold, gc_threshold, rsa, issuer, secret))
 
-/// Whether clients that the region does not know have to show a token that an operator made for them.
+/// Whether new clients must present an introduction token.
 struct IntroductionConfig {
-  std::string enforcement = "none";  // warn: it is logged when they do not; strict: they are refused
-  Duration default_ttl = 5min;       // of a token
+  std::string enforcement = "none";  // "warn" logs clients without a token; "strict" rejects them
+  Duration default_ttl = 5min;       // default TTL of an introduction token
   Duration longest_ttl = 30min;
 };
 BOOST_DESCRIBE_STRUCT(IntroductionConfig, (), (enforcement, default_ttl, longest_ttl))

@@ -15,14 +15,14 @@ namespace {
 constexpr std::int64_t second = 1'000'000'000;
 
 constexpr Duration launch_retry = 1s;
-constexpr Duration clock_tolerance = 1min;  // by which the clock of the leader before may have been ahead
+constexpr Duration clock_tolerance = 1min;  // how far ahead the previous leader's clock may have been
 
 std::int64_t floor_seconds(WallTime time) { return time.unix_ns / second; }
 
 }  // namespace
 
 std::optional<WallTime> next_launch(const model::Job& job, WallTime after, const cron::TimeZones* zones) {
-  // What wants a payload waits for a dispatch, and that one is launched by the clock.
+  // A parameterized job is not launched itself. Its dispatched children are.
   if (!job.periodic || !job.periodic->enabled || job.is_parameterized() || job.stop || !after.is_set())
     return std::nullopt;
   const auto zone = cron::Zone::find(job.periodic->time_zone, zones);
@@ -67,7 +67,8 @@ void Launches::begin(Now now, Effects&) {
   plan_next_look(now);
 }
 
-// From the last launch on, or from when the job was registered. A time far ahead is ignored: the clock was wrong.
+// Schedules from the last launch or the registration time. A time far in the future came from a wrong clock and is
+// ignored.
 void Launches::take(Now now, const model::Job& job) {
   WallTime last = std::min(WallTime{job.submit_time}, now.wall);
   if (const auto launch = leader_.state().periodic_launch(job.namespace_, job.id))
@@ -105,7 +106,7 @@ void Launches::plan_next_look(Now now) {
 
 void Launches::wake(Now now, Effects& effects) {
   if (look_at_ > now.instant) return;
-  // A server of which gossip has not told yet counts as an old one, so this is often over in a moment.
+  // A server not yet seen in gossip counts as an old release, so this often resolves quickly.
   if (!leader_.knows(level_of_deployments)) {
     not_before_ = now.instant + launch_retry;
     return plan_next_look(now);
@@ -118,11 +119,10 @@ void Launches::wake(Now now, Effects& effects) {
 }
 
 void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects) {
-  forget(key);  // until what is proposed here is applied
+  forget(key);  // until this proposal is applied
   const auto job = leader_.state().job(key.first, key.second);
   if (job == nullptr) return;
-  // Of several that were missed, the last one.
-  // It is found by halving the time since: there may be millions.
+  // Find the last missed launch by binary search, because there may be millions.
   for (WallTime late = now.wall; late - due >= 1s;) {
     const WallTime middle = due + (late - due) / 2;
     const auto next = next_launch(*job, middle, leader_.config().jobs.time_zones.get());

@@ -1,5 +1,5 @@
-// A leader launches periodic jobs when their time has come: each launch is a job of its own. Times that passed while
-// nobody led are made up for by one launch (server-internals.md §19).
+// The leader launches periodic jobs on schedule, each time as a child job. Launches missed while there was no leader
+// are combined into one.
 #pragma once
 
 #include <map>
@@ -13,11 +13,11 @@
 
 namespace core::server {
 
-/// The next time after that one for which a periodic job is to be launched. `zones` null: the built-in ones.
+/// Returns the job's first launch time after `after`. If `zones` is null, the built-in time zones are used.
 std::optional<WallTime> next_launch(const model::Job& job, WallTime after, const cron::TimeZones* zones = nullptr);
-/// The id of the job that such a launch makes.
+/// Returns the ID of the child job for this launch.
 std::string child_id(const model::Job& job, WallTime launch);
-/// The command that launches it for that time. Without `child` the time is only noted down.
+/// Builds the launch command. If `child` is false, it only records the launch time.
 state::LaunchJob launch_of(const model::Job& job, WallTime launch, bool child, Now now, Rng& rng);
 
 class Launches {
@@ -38,10 +38,10 @@ class Launches {
   bool runs_still(const model::Job& job) const;
 
   Leader& leader_;
-  std::map<JobKey, WallTime> due_;  // when each is to be launched next
-  std::set<JobKey> proposing_;      // the next launch has to see what this one comes to
+  std::map<JobKey, WallTime> due_;  // each job's next launch time
+  std::set<JobKey> proposing_;      // jobs with a pending launch, which the next launch must wait for
   Instant look_at_ = Instant::never();
-  Instant not_before_{};  // after a launch that could not be written
+  Instant not_before_{};  // retry time after a failed launch
 };
 
 }  // namespace core::server

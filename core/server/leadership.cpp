@@ -88,7 +88,7 @@ void Server::Impl::establish(Now now, Effects& effects) {
 
 // The state is another one: what was made of the old is let go of, and made anew.
 void Server::Impl::start_over(Now now, Effects& effects) {
-  end_leadership({"a snapshot was restored meanwhile", wire::rpc::FailureCode::unavailable}, effects);
+  end_leadership({"interrupted by a snapshot restore", wire::rpc::FailureCode::unavailable}, effects);
   begin_leadership();
   establish(now, effects);
 }

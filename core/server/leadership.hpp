@@ -1,5 +1,5 @@
-// What only a leader knows. It is there from when Raft elects this server until it leads no more, and nothing of it can
-// act later: a proposal's continuation goes with it, too.
+// Leader-only state. It exists from this server's election until it loses leadership. Proposal continuations are
+// destroyed with it, so none can run later.
 #pragma once
 
 #include <map>
@@ -27,7 +27,7 @@ namespace core::server {
 
 class Leadership {
  public:
-  // A row each, in the order in which they are told of things.
+  // The duties, in notification order.
   using Duties = std::tuple<Restoring, Nodes, PeerSet, Drains, Deployments, Launches, Collection, Keyring,
                             VariableLocks, Replication, CsiClaims, Scheduling, MissedEvaluations>;
 
@@ -45,17 +45,17 @@ class Leadership {
     return std::get<Duty>(duties_);
   }
 
-  /// All of earlier terms is applied, and the duties have begun.
+  /// Whether all entries of earlier terms are applied and the duties have started.
   bool is_established() const { return established_; }
   void begin(Now now, Effects& effects);
   void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
   void wake(Now now, Effects& effects);
   Instant deadline() const;
-  /// Whoever still waits hears the reason.
+  /// Fails all waiting callers with `why`.
   void end(const wire::rpc::Failure& why, Effects& effects);
 
-  std::map<raft::ProposalId, Proposal> proposals;  // of its duties
-  std::set<raft::ServerId> left_behind;            // servers that do not know what stands in the log, as was told
+  std::map<raft::ProposalId, Proposal> proposals;  // the duties' pending proposals
+  std::set<raft::ServerId> left_behind;            // servers already logged as too old to read the log
 
  private:
   template <class... Each>

@@ -1,5 +1,5 @@
-// A server leaves in good order: the others must be able to decide without it, then it hands over what it leads, leaves
-// gossip, and waits until it is no peer any more.
+// Graceful leave. The server waits until the others have a quorum without it, transfers leadership, leaves gossip, and
+// waits to be removed as a Raft peer.
 #include <algorithm>
 
 #include "core/server/impl.hpp"
@@ -13,8 +13,8 @@ void Server::Impl::begin_leave(Now now, Effects& effects) {
   leave_step_ends_ = leave_gives_up_ = now.instant + quorum_patience;
   if (!others_can_decide(now))
     log(effects, world::LogLevel::warn, "nomad",
-        "without this server the others could decide nothing: it stays until one that is dead is removed "
-        "(`nomad server force-leave NAME` does it at once), or for a minute",
+        "leaving now would break quorum: waiting up to a minute for a dead server to be removed (`nomad server "
+        "force-leave NAME` removes it immediately)",
         {{"silent", silent_voters(now)}});
   continue_leave(now, effects);
 }
@@ -35,7 +35,7 @@ bool Server::Impl::hears(Now now, const std::string& server_id) const {
   });
 }
 
-// Whether the peers that answer this leader are a quorum of those that stay when it has gone. Only a leader knows.
+// Whether the responsive peers form a quorum without this server. Only the leader can determine this.
 bool Server::Impl::others_can_decide(Now now) const {
   const raft::Configuration& peers = consensus_->raft()->configuration();
   if (!consensus_->is_leader() || !peers.is_voter(id_) || peers.voters() == 1) return true;
@@ -54,8 +54,8 @@ std::string Server::Impl::silent_voters(Now now) const {
   return out;
 }
 
-// Leadership is handed over first, so that a leader without this server removes it, as it does for any member
-// that left. Each step has its patience: a leave ends, even when the others cannot be reached.
+// Leadership is transferred first, so that the new leader removes this server like any other member that left. Each
+// step has a timeout, so leaving finishes even if the peers are unreachable.
 void Server::Impl::continue_leave(Now now, Effects& effects) {
   if (leave_ == Leave::no || leave_ == Leave::done) return;
   if (leave_ == Leave::waiting_for_quorum) {
@@ -75,21 +75,21 @@ void Server::Impl::continue_leave(Now now, Effects& effects) {
     leave_step_ends_ = now.instant + leave_patience;
   }
   if (leave_ != Leave::waiting_for_removal) return;
-  // A leader that takes itself out stays until that is committed: without it nobody would see to it.
+  // A leader that removes itself must stay until the change is committed, because no other server would complete it.
   const bool leads = consensus_->is_leader();
   const bool removed = !(leads ? consensus_->raft()->committed_configuration() : peers).contains(id_);
-  // Its heir may have died, and this server leads once more: then it takes itself out, or nobody would.
+  // If the new leader died and this server was re-elected, it must remove itself.
   if (!removed && !alone && leads && leadership_ && leave_step_ends_ > now.instant)
     return lead(now, effects, [&](Leadership& leadership) {
       leadership.get<PeerSet>().change(now, raft::RemoveServer{id_}, effects);
     });
   if (!removed && !alone && leave_step_ends_ > now.instant) return;
-  // A leader that answers and does not remove it cannot: without this server it would be alone with a dead one.
+  // If a live leader has not removed this server, doing so would leave it with a dead peer and no quorum.
   if (!removed && !alone && !leads && consensus_->raft()->leader() && leave_gives_up_ > now.instant) {
     if (!std::exchange(leave_waits_, true))
       log(effects, world::LogLevel::warn, "nomad",
-          "the leader cannot let this server go yet: it stays until one that is dead is removed (`nomad server "
-          "force-leave NAME` does it at once), or for a minute");
+          "the leader cannot remove this server yet: waiting up to a minute for a dead server to be removed (`nomad "
+          "server force-leave NAME` removes it immediately)");
     leave_step_ends_ = std::min(now.instant + 1s, leave_gives_up_);
     return;
   }

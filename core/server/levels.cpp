@@ -1,5 +1,4 @@
-// What the servers of the region know, as gossip tells it, and so what this one may write while it leads (README.md,
-// "Levels").
+// Tracks the servers' feature levels from gossip, which limit what the leader may write (README.md, "Levels").
 #include <algorithm>
 #include <string>
 
@@ -9,7 +8,7 @@
 
 namespace core::server {
 
-/// All that take part count, and those that are about to: also a dead one, which comes back as what it was.
+/// Counts all Raft peers and joining servers, including dead ones, which may return with the same release.
 RegionLevel Server::Impl::region_level() const {
   const std::uint32_t own = known_level(config_.level);
   const raft::Configuration& peers = consensus_->raft()->configuration();
@@ -24,14 +23,14 @@ RegionLevel Server::Impl::region_level() const {
       count(member.level, fmt::format("{} (version {})", member.name, member.build));
   for (const raft::Server& peer : peers.servers)
     if (peer.id != id_ && membership_->find(peer.id) == nullptr)
-      count(1, fmt::format("{} (which gossip has not told of yet)", peer.address));
+      count(1, fmt::format("{} (not seen in gossip yet)", peer.address));
   return out;
 }
 
 void Server::Impl::look_at_levels(Effects& effects) { consensus_->know(region_level(), effects.world); }
 
-// The first release does not refuse what it cannot read of a message: it closes the connection, again and again. It is
-// left behind, as if it were dead, until it is a newer one.
+// The first release closes the connection whenever it cannot decode a message. Treat such a server as dead until it is
+// upgraded.
 bool Server::Impl::is_beyond(const raft::ServerId& to, const raft::Message& message, Effects& effects) {
   const ServerMember* const member = membership_->find(to);
   if (member == nullptr || member->level > 1 || known_level(config_.level) == 1) return false;
@@ -44,7 +43,7 @@ bool Server::Impl::is_beyond(const raft::ServerId& to, const raft::Message& mess
   if (needed == 1) return false;
   if (leadership_ && leadership_->left_behind.insert(to).second)
     log(effects, world::LogLevel::error, "nomad",
-        "a server is left behind: it does not know what stands in the log. Upgrade it",
+        "cannot replicate to a server whose release is too old to read the log. Upgrade it",
         {{"server", member->name},
          {"version", member->build},
          {"level", std::to_string(member->level)},

@@ -101,7 +101,7 @@ std::optional<ServerMember> server_of(const gossip::Member& member) {
 std::expected<std::vector<std::string>, std::string> Membership::read_keyring(const std::string& text) {
   boost::system::error_code error;
   const boost::json::value parsed = boost::json::parse(text, error);
-  if (error || !parsed.is_array()) return std::unexpected(std::string("it is no JSON list of keys"));
+  if (error || !parsed.is_array()) return std::unexpected(std::string("expected a JSON list of keys"));
   std::vector<std::string> keys;
   wire::serf::Keyring ring;
   for (const boost::json::value& entry : parsed.get_array()) {
@@ -109,7 +109,7 @@ std::expected<std::vector<std::string>, std::string> Membership::read_keyring(co
     if (!key) return std::unexpected(std::string("illegal base64 data"));
     if (const auto added = ring.add(*key); !added) return std::unexpected(added.error());
   }
-  if (ring.empty()) return std::unexpected(std::string("it holds no keys"));
+  if (ring.empty()) return std::unexpected(std::string("the keyring contains no keys"));
   return ring.keys();
 }
 
@@ -183,14 +183,13 @@ void Membership::update(const gossip::Member& member, world::Effects& effects) {
   if (known != nullptr && known->name != server->name && known->alive()) {
     if (!server->alive()) return;  // the end of another one by that id
     ++duplicate_ids_;
-    effects.push_back(
-        world::Logged{world::LogLevel::error,
-                      "nomad",
-                      "two servers have one node ID: a data directory was copied. The one that was here first "
-                      "stays; give the other one an empty data directory",
-                      {{"id", server->id},
-                       {"stays", fmt::format("{} at {}", known->name, known->rpc.text())},
-                       {"ignored", fmt::format("{} at {}", server->name, server->rpc.text())}}});
+    effects.push_back(world::Logged{world::LogLevel::error,
+                                    "nomad",
+                                    "two servers have the same node ID because a data directory was copied. Keeping "
+                                    "the server that joined first; restart the other with an empty data directory",
+                                    {{"id", server->id},
+                                     {"stays", fmt::format("{} at {}", known->name, known->rpc.text())},
+                                     {"ignored", fmt::format("{} at {}", server->name, server->rpc.text())}}});
     return;
   }
   region_.insert_or_assign(server->id, *server);

@@ -24,7 +24,7 @@ const model::Job* job_registered_by(const state::Command& command) {
 
 }  // namespace
 
-// The leader before may have collected a node and lost its leadership before it proposed the evaluations.
+// The previous leader may have collected a node and lost leadership before proposing the evaluations.
 void MissedEvaluations::begin(Now now, Effects& effects) {
   std::vector<state::Ref<model::Allocation>> unknown;
   leader_.state().hot_allocs([&](const state::Ref<model::Allocation>& alloc) {

@@ -1,9 +1,9 @@
-// A command about a node brings its evaluations along, chosen before it was applied. The leader adds those that could
-// not be chosen then:
+// A node command carries evaluations that were chosen before it was applied. The leader adds the ones that could not be
+// known then:
 //
-// - for system and sysbatch jobs that were registered while the node's command was under way,
-// - for those that wait for room, when a node stops taking allocations: it may be the one that they wait for,
-// - for jobs with allocations on a node that has been collected, so that these become lost.
+// - for system and sysbatch jobs registered while the node command was in flight,
+// - for such jobs that are blocked, when a node they may be waiting for stops accepting allocations,
+// - for jobs with allocations on a garbage-collected node, so that these become lost.
 #pragma once
 
 #include <string>
@@ -26,7 +26,7 @@ class MissedEvaluations {
   void evaluate_orphans(Now now, const std::vector<state::Ref<model::Allocation>>& allocs, Effects& effects);
 
   Leader& leader_;
-  WallTime last_registration_;  // when that of a system or sysbatch job was applied
+  WallTime last_registration_;  // when a system or sysbatch job was last registered
 };
 
 }  // namespace core::server

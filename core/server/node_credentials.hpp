@@ -1,8 +1,7 @@
-// Whether whoever calls is the client of a node. It shows the node's secret, as clients of older releases do, or an
-// identity that a leader has signed for the node.
+// Authenticates a node's client. It presents either the node secret, as older releases do, or a node identity signed by
+// a leader.
 //
-// A signature is looked at once: the identity that a node last showed is remembered, so that a heartbeat costs no more
-// than comparing it.
+// Each node's last identity is cached, so a signature is verified once and a heartbeat costs only a string comparison.
 #pragma once
 
 #include <cstddef>
@@ -24,10 +23,10 @@ class NodeCredentials {
 
   /// Signs the identities of nodes.
   keyring::Signer& signer() { return signer_; }
-  /// Null: it is not the node's, or no longer valid. It counts until the next call.
+  /// Returns null if the identity is not this node's or is no longer valid. The result is valid until the next call.
   const keyring::NodeIdentity* identity(const state::State& state, const model::Node& node, std::string_view shown,
                                         WallTime now);
-  /// Why the caller is refused, or nothing when it is the node's client.
+  /// Returns a failure unless the caller is the node's client.
   std::optional<wire::rpc::Failure> refusal(const state::State& state, const model::Node& node, std::string_view shown,
                                             WallTime now);
 
@@ -37,8 +36,8 @@ class NodeCredentials {
     keyring::NodeIdentity identity;
   };
   keyring::Signer signer_;
-  std::unordered_map<std::string, Known> known_;  // by node; its order decides nothing
-  std::size_t sweep_at_ = 64;                     // then those of nodes that are gone are forgotten
+  std::unordered_map<std::string, Known> known_;  // by node ID; nothing depends on the iteration order
+  std::size_t sweep_at_ = 64;                     // cache size at which deleted nodes are evicted
 };
 
 }  // namespace core::server

@@ -18,7 +18,7 @@ std::string leave_detail(const model::NodeEvent& event, const char* name) {
   return found == event.details.end() ? "" : found->second;
 }
 
-// Null also for a leave that an earlier release recorded: it did not note how the node was before.
+// Also returns null for a leave recorded by an earlier release, which did not store the node's previous state.
 const model::NodeEvent* open_leave(const model::Node& node) {
   if (node.scheduling_eligibility == model::Eligibility::eligible) return nullptr;
   for (auto event = node.events.rbegin(); event != node.events.rend(); ++event) {
@@ -83,7 +83,7 @@ std::optional<state::Command> command_to_return(const state::State& state, const
                                                 Now now, Rng& rng) {
   const model::NodeEvent* const leave = open_leave(node);
   if (leave == nullptr) return std::nullopt;
-  // Clients of earlier releases do not say which life leaves.
+  // Clients of earlier releases do not send their run number when leaving.
   const std::string left = leave_detail(*leave, life_detail);
   if (left == "0" ? !life.is_starting : left == std::to_string(life.number)) return std::nullopt;
   const std::string before = leave_detail(*leave, before_detail);

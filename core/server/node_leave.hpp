@@ -1,7 +1,7 @@
-// A client that leaves has its node drained, and that is undone when its agent is started again.
+// Drains a node when its client leaves, and reverts that when the agent restarts.
 //
-// The node's event "Node is leaving" is the record of it: it names the life of the agent, and how the node was before.
-// Any later event about eligibility or drains ends the leave, so what an operator has decided since is never undone.
+// The node event "Node is leaving" records the agent's run and the node's previous state. Any later eligibility or
+// drain event ends the leave, so an operator's decision is never reverted.
 #pragma once
 
 #include <cstdint>
@@ -14,20 +14,20 @@
 
 namespace core::server {
 
-/// The node was drained for its client's leave, and nothing else has been decided about it since.
+/// Whether the node was drained because its client left, with no eligibility or drain change since.
 bool has_left(const model::Node& node);
 
-/// What to propose, in this order. Nothing if the leave has begun already. Servers of the first release know no drains:
-/// without `knows_drains` all allocations are migrated at once.
+/// Returns the commands to propose, in order, or none if the leave has already started. The first release has no
+/// drains, so without `knows_drains` all allocations are migrated at once.
 std::vector<state::Command> commands_to_leave(const state::State& state, const model::Node& node,
                                               const wire::rpc::NodeLeave& leave, bool knows_drains, Now now, Rng& rng);
 
-/// The life of an agent that is heard. `is_starting`: this is its first registration.
+/// Identifies one run of the calling agent. `is_starting` marks its first registration.
 struct AgentLife {
   std::uint64_t number = 0;
   bool is_starting = false;
 };
-/// What undoes the leave, if the node has left and this is a later life of its agent.
+/// Returns the command that reverts the leave, if the node has left and its agent has restarted since.
 std::optional<state::Command> command_to_return(const state::State& state, const model::Node& node, AgentLife life,
                                                 Now now, Rng& rng);
 

@@ -43,7 +43,7 @@ std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>&
        {std::int64_t{has.cpu.cpu_shares}, std::int64_t{has.memory.memory_mb}, std::int64_t{has.disk.disk_mb},
         std::int64_t{keeps.cpu.cpu_shares}, std::int64_t{keeps.memory.memory_mb}, std::int64_t{keeps.disk.disk_mb}})
     if (amount < 0 || amount > most)
-      return fmt::format("invalid resources for client registration: found {}, wanted 0 to {}", amount, most);
+      return fmt::format("invalid resources for client registration: found {}, expected 0 to {}", amount, most);
   if (node.node_pool == "all") return "node is not allowed to register in node pool \"all\"";
   if (std::string why = refusal_of_row(node); !why.empty()) return why;
   return std::nullopt;
@@ -155,7 +155,7 @@ bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRe
   const bool shows_one = !body.introduction.empty();
   if (shows_one && keyring::introduces(leader_.state(), body.introduction, node, now.wall)) return true;
   std::string why =
-      shows_one ? "the introduction token of the node is not valid for it" : "the node has no introduction token";
+      shows_one ? "the introduction token is not valid for this node" : "the node has no introduction token";
   if (known || identity != nullptr)
     why += fmt::format(". It needs a new one to move from the pool \"{}\" to \"{}\"",
                        model::pool_named(known ? known->node_pool : identity->node_pool),
@@ -196,8 +196,8 @@ bool Nodes::is_second_agent(const Caller& caller, const std::string& node_id, Tw
                             Effects& effects) {
   if (verdict == Twins::Verdict::found)
     log(effects, world::LogLevel::error, "nomad",
-        "two agents run under one node ID: a client's data folder was copied to another machine. The one that was here "
-        "first stays, and the other begins as a new node",
+        "two agents have the same node ID because a client's data directory was copied. The first keeps the ID, and "
+        "the other registers as a new node",
         {{"node_id", node_id}});
   if (verdict == Twins::Verdict::fine) return false;
   // The other has registered in its place: it registers again, as one that nobody knows.
@@ -313,7 +313,8 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& 
   if (const auto gathered = update_stamps_.find(body.node_id); gathered != update_stamps_.end())
     newest = std::max(newest, gathered->second);
   // The client has given this call up long ago, and said more since.
-  if (stamp <= newest) return refuse(caller, FailureCode::unavailable, "a later report came before this one", effects);
+  if (stamp <= newest)
+    return refuse(caller, FailureCode::unavailable, "superseded by a newer allocation update", effects);
   update_stamps_[body.node_id] = stamp;
   for (const model::Allocation& alloc : body.allocs) {
     // A client speaks for its own allocations only.

@@ -1,5 +1,5 @@
-// A leader's watch over the clients: they register, send heartbeats, report what became of their allocations, and
-// leave. One that is silent for too long is marked down (server-internals.md §9, §10).
+// The leader's handling of client registrations, heartbeats, allocation updates and leaves. A client that misses its
+// heartbeat is marked down.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,7 @@ class Nodes {
   void serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& body, Effects& effects);
   void serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& body, Effects& effects);
 
-  /// Nobody's time is over before that.
+  /// No heartbeat expires before `time`.
   void wait_until(Instant time) { heartbeats_.wait_until(time); }
   std::size_t watched() const { return heartbeats_.size(); }
   /// For each missed heartbeat, how long it took to commit the new status.
@@ -41,14 +41,14 @@ class Nodes {
  private:
   std::optional<Duration> patience_with(Now now, const model::Node& node) const;
   void expired(Now now, const std::string& node_id, Effects& effects);
-  /// False: the node is refused, as strangers are.
+  /// Checks the introduction token. Returns false if the registration was rejected.
   bool is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects);
   bool is_second_agent(const Caller& caller, const std::string& node_id, Twins::Verdict verdict, Effects& effects);
-  /// False: it is refused, for it is not the node's client.
+  /// Rejects the call and returns false unless the caller is the node's client.
   bool is_client_of(Now now, const Caller& caller, const model::Node& node, std::string_view shown, Effects& effects);
-  /// Whether the node is to get an identity: its client asks for one, or shows one that is to be renewed.
+  /// Whether to issue a node identity, because the client requested one or its current one needs renewal.
   bool is_identity_due(Now now, const model::Node& node, std::string_view shown, bool is_wanted);
-  /// Counts one signature, unless too many were made lately.
+  /// Rate-limits signing. Counts one signature if it is allowed.
   bool may_sign(Instant now);
   std::string sign_identity(Now now, const model::Node& node);
   Proposal then_heard(const Caller& caller, const std::string& node_id, bool with_identity);
@@ -60,11 +60,11 @@ class Nodes {
   Heartbeats heartbeats_;
   base::Samples invalidations_;
   Twins twins_;
-  Instant signed_until_{};  // when the signatures so far would be done, at the rate that is allowed
+  Instant signed_until_{};  // when the signatures so far would finish at the allowed rate
 
-  // Clients' reports being gathered.
-  std::map<std::string, model::Allocation> updates_;  // by allocation: the newest report counts
-  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> update_stamps_;  // by node: the newest of them
+  // Client updates waiting to be batched.
+  std::map<std::string, model::Allocation> updates_;                              // the newest update per allocation
+  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> update_stamps_;  // the newest stamp per node
   std::vector<Caller> update_calls_;
   Instant flush_updates_at_ = Instant::never();
 };

@@ -9,7 +9,7 @@ namespace core::server {
 namespace {
 
 constexpr Duration reconcile_interval = 60s;
-constexpr Duration third_voter_interval = 100ms;  // between looks while one is about to be promoted
+constexpr Duration third_voter_interval = 100ms;  // poll interval while a promotion is imminent
 constexpr std::uint32_t level_of_names = 2;       // the first release would lose the cluster's name
 
 }  // namespace
@@ -75,22 +75,22 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
     return member == nullptr || !member->alive();
   });
   std::optional<raft::ConfigurationChange> change;
-  // Before anything else, so that whoever leads next would name what the same servers began.
+  // Name the cluster before any peer change, so that a later leader would name the same set of servers.
   if (peers.cluster.empty() && server_.knows(level_of_names)) change = raft::NameCluster{server_.rng_.uuid()};
-  std::optional<raft::ConfigurationChange> swapped;  // of two that live, each is where the other was: one goes first
+  std::optional<raft::ConfigurationChange> swapped;  // if two live servers swapped addresses, remove one first
   for (const auto& [id, member] : server_.membership_->region_servers()) {
     if (change) break;
     const auto peer =
         std::find_if(peers.servers.begin(), peers.servers.end(), [&](const auto& p) { return p.id == id; });
     const bool present = peer != peers.servers.end();
-    // Our own entry, too: alone after a move, nobody else can correct it.
+    // Includes our own entry, because a single server whose address changed has no peer to correct it.
     const bool stranger = server_.is_stranger(member);
     const bool wrong = present ? peer->address != member.rpc.text() : id != server_.id_;
     const auto removed = removed_by_hand_.find(id);
     const bool stays_out = !present && removed != removed_by_hand_.end() && now.instant < removed->second;
     const bool leaving = server_.is_leaving(member);
     if (member.alive() && !leaving && wrong && !stays_out && !stranger) {
-      // The same address under another id is a server that lost its disk: the old one goes first.
+      // A new ID at a known address means that the server lost its disk. Remove the old ID first.
       const auto stale = std::find_if(peers.servers.begin(), peers.servers.end(),
                                       [&](const auto& p) { return p.address == member.rpc.text() && p.id != id; });
       if (stale != peers.servers.end() && is_taken(stale->id, member, effects)) {
@@ -98,7 +98,7 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
           swapped = raft::RemoveServer{stale->id};
         continue;
       }
-      // Who comes new has no vote until autopilot has found it well for a while.
+      // A new server is a non-voter until autopilot has seen it healthy for long enough.
       if (stale != peers.servers.end())
         change = raft::RemoveServer{stale->id};
       else if (present && peer->suffrage == raft::Suffrage::voter)
@@ -107,7 +107,7 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
         change = raft::AddNonvoter{id, member.rpc.text()};
       break;
     }
-    // An operator says that it goes, and nothing is heard of it: it is dead, and need not be waited for.
+    // A force-left server that does not respond is dead, so remove it without waiting.
     if ((member.gone() || stranger || (leaving && !server_.hears(now, id))) && present && id != server_.id_) {
       change = raft::RemoveServer{id};
       break;
@@ -117,22 +117,22 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
   return change ? change : swapped;
 }
 
-// Whether the address of `member` is that of another one that lives: a copied configuration. One that lost its disk is
-// alive under its new id alone; one that moved is first told of at its new address.
+// Whether another live server advertises the address of `member`, which indicates a copied configuration. A server that
+// lost its disk is alive only under its new ID, and one that moved is first reported at its new address.
 bool PeerSet::is_taken(const std::string& by_id, const ServerMember& member, Effects& effects) {
   const ServerMember* const by = server_.membership_->find(by_id);
   if (by == nullptr || !by->alive()) return false;
   if (by->rpc == member.rpc && at_taken_address_.insert(member.id).second) {
     server_.count("nomad.member.duplicate_address", 1);
     log(effects, world::LogLevel::error, "nomad",
-        "two servers advertise one RPC address: a configuration was copied. The one that was here first stays; give "
-        "the other one an address of its own (advertise.rpc)",
+        "two servers advertise the same RPC address because a configuration was copied. Keeping the server that joined "
+        "first; give the other a unique advertise.rpc",
         {{"address", member.rpc.text()}, {"stays", by->name}, {"ignored", member.name}});
   }
   return true;
 }
 
-// Whom gossip has forgotten for good, pruned or reaped, is no peer any more.
+// Removes peers that gossip has pruned or reaped.
 std::optional<raft::ConfigurationChange> PeerSet::next_reaped() {
   const raft::Configuration& peers = server_.consensus_->raft()->configuration();
   std::erase_if(server_.reaped_, [&](const std::string& id) {
@@ -142,11 +142,12 @@ std::optional<raft::ConfigurationChange> PeerSet::next_reaped() {
   return raft::RemoveServer{*server_.reaped_.begin()};
 }
 
-// What the leader knows of the servers of its region: what gossip says, and what they last told Raft.
+// Builds autopilot's view of the region's servers from gossip and their latest Raft responses.
 Autopilot::Sight PeerSet::sight_of_servers(Now now) const {
   const raft::Raft& raft = *server_.consensus_->raft();
   Autopilot::Sight sight;
-  // A heartbeat and its answer every tenth of the timeout: with a large raft_multiplier, later than any threshold.
+  // Heartbeats are sent every tenth of the timeout. With a large raft_multiplier, that would exceed the last-contact
+  // threshold.
   sight.least_contact = raft.config().heartbeat_timeout / 5;
   sight.answer_patience = raft.config().election_timeout;
   for (const raft::Server& peer : raft.configuration().servers) {
@@ -177,7 +178,7 @@ Autopilot::Sight PeerSet::sight_of_servers(Now now) const {
 void PeerSet::look_at_servers(Now now, Effects& effects) {
   const model::AutopilotConfig config = server_.autopilot_config();
   Autopilot::Sight sight = sight_of_servers(now);
-  // A new leader knows nothing of the others until they answer, which takes them a heartbeat.
+  // A new leader has no data on its peers until they answer its first heartbeat.
   const bool unheard = std::ranges::any_of(sight.servers, [](const ServerFacts& one) { return one.last_index == 0; });
   const bool soon = unheard && now.instant < begun_at_ + autopilot_interval;
   look_at_servers_ =
@@ -192,7 +193,7 @@ void PeerSet::look_at_servers(Now now, Effects& effects) {
   const std::string& id = promoted != nullptr ? promoted->id : std::get<raft::RemoveServer>(*change).id;
   const raft::Server* peer = server_.consensus_->raft()->configuration().find(id);
   log(effects, world::LogLevel::info, "nomad.autopilot",
-      promoted != nullptr ? "Promoting server" : "removing a server that is dead",
+      promoted != nullptr ? "Promoting server" : "removing dead server",
       {{"id", id}, {"address", peer != nullptr ? peer->address : ""}});
   this->change(now, *change, effects);
 }

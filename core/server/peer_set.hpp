@@ -1,5 +1,5 @@
-// A leader keeps Raft's peers equal to the members that gossip knows, one change at a time, and lets autopilot decide
-// who may vote and which dead one goes (server-internals.md §5, §6).
+// The leader reconciles Raft peers with gossip members, one change at a time. Autopilot decides which servers to
+// promote and which dead servers to remove.
 #pragma once
 
 #include <map>
@@ -15,20 +15,21 @@ namespace core::server {
 
 class PeerSet {
  public:
-  /// Raft and gossip are looked at as the server has them.
+  /// Reads the Raft and gossip state from `server`.
   explicit PeerSet(Server::Impl& server) : server_(server) {}
 
   void begin(Now now, Effects& effects);
   void wake(Now now, Effects& effects);
   Instant deadline() const;
 
-  /// Looks whether a peer is to be added, corrected or removed.
+  /// Adds, updates or removes a peer if needed.
   void reconcile(Now now, Effects& effects);
-  /// Proposes it, unless another change is under way.
+  /// Proposes the change, unless another is pending.
   void change(Now now, const raft::ConfigurationChange& change, Effects& effects);
-  /// What was proposed is committed, or failed with an error.
+  /// Call when a proposed change has committed or failed.
   void settled(raft::ProposalId proposal, const std::string& error, Effects& effects);
-  /// An operator took it out. Gossip may hold it for alive for a while: it is not taken in again at once for that.
+  /// Records that an operator removed the peer. It is not re-added immediately, although gossip may still report it
+  /// alive.
   void removed_by_hand(Now now, const std::string& id);
 
   const Autopilot& autopilot() const { return autopilot_; }
@@ -43,8 +44,8 @@ class PeerSet {
   Server::Impl& server_;
   Autopilot autopilot_;
   std::optional<raft::ProposalId> changing_;
-  std::set<std::string> at_taken_address_;          // servers that are told apart by nobody, by id
-  std::map<std::string, Instant> removed_by_hand_;  // who stays out of the peer set until then
+  std::set<std::string> at_taken_address_;          // IDs of servers with a duplicate address
+  std::map<std::string, Instant> removed_by_hand_;  // when each removed server may be added again
   Instant begun_at_ = Instant::never();
   Instant reconcile_at_ = Instant::never();
   Instant look_at_servers_ = Instant::never();

@@ -128,7 +128,7 @@ void Server::Impl::tell_of_waiting(std::size_t servers, Effects& effects) {
   if (std::exchange(waiting_with_, servers) == servers) return;
   if (config_.bootstrap_expect == 0)
     return log(effects, world::LogLevel::info, "nomad",
-               "bootstrap_expect is not set: this server waits for the leader of a cluster that is there to add it");
+               "bootstrap_expect is not set: waiting for the leader of an existing cluster to add this server");
   log(effects, world::LogLevel::info, "nomad", "waiting for more servers before a first leader is elected",
       {{"servers", std::to_string(servers)}, {"bootstrap_expect", std::to_string(config_.bootstrap_expect)}});
 }

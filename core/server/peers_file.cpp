@@ -31,17 +31,17 @@ std::expected<json::value, std::string> parsed(std::string_view text) {
   if (!error && !parser.done()) parser.finish(error);
   if (error) return std::unexpected(fmt::format("{}: {}", line_of(text, read), error.message()));
   if (text.substr(read).find_first_not_of(" \t\r\n") != std::string_view::npos)
-    return std::unexpected(fmt::format("{}: found more after the end of the JSON", line_of(text, read)));
+    return std::unexpected(fmt::format("{}: unexpected data after the JSON value", line_of(text, read)));
   return parser.release();
 }
 
 std::expected<raft::Server, std::string> server_of(const json::value& value, std::size_t number) {
   const auto wrong = [&](const char* key, const json::value* found, const char* wanted) {
-    return std::unexpected(fmt::format("entry {}: {}: found {}, wanted {}", number, key, shown(found), wanted));
+    return std::unexpected(fmt::format("entry {}: {}: found {}, expected {}", number, key, shown(found), wanted));
   };
   if (!value.is_object())
     return std::unexpected(
-        fmt::format("entry {}: found {}, wanted an object with id, address and non_voter", number, shown(&value)));
+        fmt::format("entry {}: found {}, expected an object with id, address and non_voter", number, shown(&value)));
   raft::Server server;
   const json::value *id = nullptr, *address = nullptr, *non_voter = nullptr;
   for (const auto& [key, member] : value.get_object()) {
@@ -52,13 +52,13 @@ std::expected<raft::Server, std::string> server_of(const json::value& value, std
     else if (key == "non_voter")
       non_voter = &member;
     else
-      return std::unexpected(fmt::format("entry {}: found the key \"{}\", wanted id, address and non_voter", number,
+      return std::unexpected(fmt::format("entry {}: unknown key \"{}\", expected id, address and non_voter", number,
                                          std::string_view(key.data(), key.size())));
   }
   if (id == nullptr || !id->is_string() || id->get_string().empty())
-    return wrong("id", id, "the id of a server, as its file server/node-id has it");
+    return wrong("id", id, "a server ID, as stored in server/node-id");
   if (address == nullptr || !address->is_string() || !Address::parse(std::string(address->get_string())))
-    return wrong("address", address, "IP:PORT, where the server's RPC listens");
+    return wrong("address", address, "the server's RPC address as IP:PORT");
   if (non_voter != nullptr && !non_voter->is_bool()) return wrong("non_voter", non_voter, "true or false");
   server.id = id->get_string();
   server.address = address->get_string();
@@ -69,8 +69,8 @@ std::expected<raft::Server, std::string> server_of(const json::value& value, std
 std::expected<raft::Configuration, std::string> configuration_of(const json::value& value) {
   if (!value.is_array())
     return std::unexpected(
-        fmt::format("found {}, wanted a list of servers: [{{\"id\": \"...\", \"address\": "
-                    "\"10.0.0.1:4647\", \"non_voter\": false}}]",
+        fmt::format("found {}, expected a list of servers: [{{\"id\": \"...\", \"address\": \"10.0.0.1:4647\", "
+                    "\"non_voter\": false}}]",
                     shown(&value).substr(0, 60)));
   raft::Configuration out;
   for (const json::value& one : value.get_array()) {
@@ -78,12 +78,11 @@ std::expected<raft::Configuration, std::string> configuration_of(const json::val
     if (!server) return std::unexpected(server.error());
     for (std::size_t at = 0; at < out.servers.size(); ++at)
       if (out.servers[at].address == server->address)
-        return std::unexpected(
-            fmt::format("entry {}: address: found {}, which entry {} has as well, wanted one of its own",
-                        out.servers.size() + 1, server->address, at + 1));
+        return std::unexpected(fmt::format("entry {}: address: {} is already used by entry {}", out.servers.size() + 1,
+                                           server->address, at + 1));
     out.servers.push_back(std::move(*server));
   }
-  if (out.voters() == 0) return std::unexpected("found no server that votes, wanted one at least");
+  if (out.voters() == 0) return std::unexpected("at least one server must be a voter");
   if (const std::string wrong = raft::why_invalid(out.sorted()); !wrong.empty()) return std::unexpected(wrong);
   return out.sorted();
 }
@@ -183,19 +182,19 @@ std::expected<Recovery, std::string> read_recovery(std::string_view text) {
   const auto* entries = object != nullptr ? object->if_contains("entries") : nullptr;
   const auto* snapshot = object != nullptr ? object->if_contains("snapshot") : nullptr;
   if (servers == nullptr || entries == nullptr || !entries->is_array() || snapshot == nullptr)
-    return std::unexpected(std::string("found no object with servers, entries and snapshot"));
+    return std::unexpected(std::string("expected an object with servers, entries and snapshot"));
   auto configuration = configuration_of(*servers);
   if (!configuration) return std::unexpected(configuration.error());
   Recovery out{std::move(*configuration), {}, {}};
   for (const json::value& one : entries->get_array()) {
     const auto at = place_of(one);
-    if (!at) return std::unexpected(fmt::format("entries: found {}, wanted an index and a term", shown(&one)));
+    if (!at) return std::unexpected(fmt::format("entries: found {}, expected an index and a term", shown(&one)));
     out.entries.push_back(*at);
   }
   if (!snapshot->is_null()) {
     out.snapshot = place_of(*snapshot);
     if (!out.snapshot)
-      return std::unexpected(fmt::format("snapshot: found {}, wanted an index and a term", shown(snapshot)));
+      return std::unexpected(fmt::format("snapshot: found {}, expected an index and a term", shown(snapshot)));
   }
   return out;
 }

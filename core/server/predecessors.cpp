@@ -5,7 +5,7 @@
 namespace core::server {
 namespace {
 
-constexpr int max_predecessors = 64;  // in a row that were replaced before they had started
+constexpr int max_predecessors = 64;  // longest chain of allocations replaced before they started
 
 bool has_started_a_task(const model::Allocation& alloc) {
   return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });
@@ -34,7 +34,7 @@ bool waits_for_predecessor(const state::State& state, const model::Allocation& a
     if (previous->node_id != alloc.node_id && is_still_ending(*previous) &&
         is_in_contact(state.node(previous->node_id)))
       return true;
-    // One that started had waited for its own predecessors.
+    // An allocation that started has already waited for its own predecessors.
     if (has_started_a_task(*previous)) return false;
     successor = previous.get();
   }

@@ -1,6 +1,6 @@
-// A successor starts only when the allocation that it replaces has ended. On one node the client sees to that. Across
-// nodes every server tells it, with the list of the node's allocations: the answer follows from the state alone, so it
-// is the same after a change of leader or a restart of the client.
+// A replacement starts only after its previous allocation has stopped. On the same node the client enforces this.
+// Across nodes, servers report it with the node's allocation list. The result depends only on the state, so it survives
+// leader changes and client restarts.
 #pragma once
 
 #include "core/state/state.hpp"

@@ -154,8 +154,8 @@ void RaftMetrics::on_leadership(const raft::LeadershipChanged& change) {
 void RaftMetrics::on_note(const raft::Note& note) {
   if (note.text == "heartbeat timeout reached, starting election") ++heartbeat_timeout_;
   if (note.text == "failed to contact quorum of nodes, stepping down") ++leader_lease_timeout_;
-  if (note.text == "the disk does not answer, stepping down") ++disk_stalls_;
-  if (note.text.starts_with("refusing a malformed ") || note.text == "ignoring a message that no server sends" ||
+  if (note.text == "the disk is not responding, stepping down") ++disk_stalls_;
+  if (note.text.starts_with("refusing a malformed ") || note.text == "ignoring an invalid Raft message" ||
       note.text == "refusing to replace a committed entry")
     ++refused_messages_;
 }

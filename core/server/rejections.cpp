@@ -3,7 +3,7 @@
 namespace core::server {
 namespace {
 
-// A mistake of the scheduler must not take a whole region away.
+// A scheduler bug must not make the whole region ineligible.
 constexpr std::size_t most_given_up = 50;
 constexpr Duration given_up_window = std::chrono::minutes(10);
 

@@ -1,5 +1,5 @@
-// Nodes for which plans are refused again and again, though the scheduler takes them for fine: something is wrong with
-// them, and jobs would wait for ever. Nothing more is placed there until an operator has looked.
+// Tracks plan rejections per node. A node that looks feasible but keeps rejecting plans would block jobs forever, so
+// nothing more is placed on it until an operator intervenes.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +15,8 @@ namespace core::server {
 
 struct RejectionConfig {
   bool enabled = false;
-  std::uint32_t threshold = 100;              // refusals of one node
-  Duration window = std::chrono::minutes(5);  // within so much time
+  std::uint32_t threshold = 100;              // rejections per node
+  Duration window = std::chrono::minutes(5);  // the period over which rejections are counted
 };
 BOOST_DESCRIBE_STRUCT(RejectionConfig, (), (enabled, threshold, window))
 
@@ -24,13 +24,13 @@ class Rejections {
  public:
   explicit Rejections(const RejectionConfig& config) : config_(config) {}
 
-  /// A plan was refused for this node. Whether that was one too often.
+  /// Records a rejection. Returns true if the node should be marked ineligible.
   bool add(Instant now, const std::string& node_id);
 
  private:
   RejectionConfig config_;
   std::map<std::string, std::deque<Instant>> times_;  // by node
-  std::deque<Instant> given_up_;                      // nodes, when
+  std::deque<Instant> given_up_;                      // times at which nodes were marked ineligible
 };
 
 }  // namespace core::server

@@ -15,22 +15,23 @@ namespace core::server {
 namespace {
 
 constexpr Duration changes_gathered_for = 100ms;
-constexpr Duration first_pause = 1s;     // after a failure; each is twice as long as the one before
-constexpr Duration longest_pause = 30s;  // as long as Nomad's
+constexpr Duration first_pause = 1s;     // doubles after each failure
+constexpr Duration longest_pause = 30s;  // the same as in Nomad
 constexpr Duration pause_for_jobs = 1min;
 constexpr std::size_t longest_reason = 500;
 constexpr std::size_t place_of_namespaces = 0;
 static_assert(std::same_as<std::tuple_element_t<place_of_namespaces, SharedTables>, state::Namespaces>);
 
-/// Why it is no answer, for operators; empty: it is one.
+/// Returns the error to log for a failed response, or an empty string on success.
 std::string refusal_in(const wire::rpc::Body& answer) {
   if (const auto* const failure = std::get_if<wire::rpc::Failure>(&answer)) return failure->message;
   const auto* const reply = std::get_if<wire::rpc::ApiReply>(&answer);
   if (reply == nullptr) return "rpc error";
   if (reply->status == 200) return "";
   std::string why = reply->body.data.substr(0, longest_reason);
-  if (reply->status == 403) why += " (acl.replication_token has to be the secret ID of a management token there)";
-  if (reply->status == 404) why = "its servers are of an older version, which does not tell: upgrade them";
+  if (reply->status == 403)
+    why += " (acl.replication_token must be the secret ID of a management token in the authoritative region)";
+  if (reply->status == 404) why = "the authoritative region's servers are too old to support replication: upgrade them";
   return why;
 }
 
@@ -39,7 +40,8 @@ std::string refusal_in(const wire::rpc::Body& answer) {
 void Replication::begin(Now now, Effects& effects) {
   const ReplicationConfig& config = leader_.config().replication;
   if (config.from.empty()) return;
-  log(effects, world::LogLevel::info, "nomad", "copying namespaces, node pools and ACLs from the authoritative region",
+  log(effects, world::LogLevel::info, "nomad",
+      "replicating namespaces, node pools and ACLs from the authoritative region",
       {{"authoritative_region", config.from}});
   ask_at_ = now.instant;
 }
@@ -53,7 +55,7 @@ void Replication::wake(Now now, Effects& effects) {
   request.target = std::string(shared_rows_route);
   asked_ = seen_;
   if (asked_) {
-    // Indexes that never were are another's for sure.
+    // An impossible index forces the table to be sent again.
     const bool wants_namespaces = namespaces_again_ <= now.instant;
     if (wants_namespaces) (*asked_)[place_of_namespaces] = UINT64_MAX;
     request.target += "?index=1&seen=" + text_of(*asked_);
@@ -78,7 +80,8 @@ void Replication::answered(Now now, const wire::rpc::Body& answer, Effects& effe
   if (namespaces_again_ <= now.instant) namespaces_again_ = Instant::never();
   if (!changes.in_use.empty()) {
     namespaces_again_ = now.instant + pause_for_jobs;
-    log(effects, world::LogLevel::warn, "nomad", "namespaces that the authoritative region has deleted have jobs here",
+    log(effects, world::LogLevel::warn, "nomad",
+        "namespaces deleted in the authoritative region still have jobs in this region",
         {{"namespaces", fmt::format("{}", fmt::join(changes.in_use, ", "))}});
   }
   propose_next(now, effects);
@@ -96,7 +99,7 @@ void Replication::propose_next(Now now, Effects& effects) {
   }
   seen_ = next_;
   if (std::exchange(pause_, {}) > Duration{})
-    log(effects, world::LogLevel::info, "nomad", "the authoritative region answers again",
+    log(effects, world::LogLevel::info, "nomad", "replication from the authoritative region has resumed",
         {{"authoritative_region", leader_.config().replication.from}});
   ask_at_ = now.instant + changes_gathered_for;
 }
@@ -106,7 +109,7 @@ void Replication::failed(Now now, const std::string& why, Effects& effects) {
   pause_ = std::clamp(pause_ * 2, first_pause, longest_pause);
   ask_at_ = now.instant + pause_;
   leader_.count("nomad.replication.failed", 1);
-  log(effects, world::LogLevel::error, "nomad", "cannot copy namespaces, node pools and ACLs",
+  log(effects, world::LogLevel::error, "nomad", "failed to replicate namespaces, node pools and ACLs",
       {{"authoritative_region", leader_.config().replication.from},
        {"error", why},
        {"next-try-in", describe::duration_text(pause_)}});

@@ -1,5 +1,5 @@
-// The leader of a region that is not the authoritative one keeps what all regions share as it is there
-// (shared_rows.hpp): it asks for what has changed, again and again, and each answer waits until something has.
+// The leader of a non-authoritative region replicates global objects (shared_rows.hpp) from the authoritative region
+// with repeated blocking queries.
 #pragma once
 
 #include <deque>
@@ -26,13 +26,13 @@ class Replication {
 
   Leader& leader_;
   Instant ask_at_ = Instant::never();
-  std::optional<SharedIndexes> seen_;            // and made the same here
-  std::optional<SharedIndexes> asked_;           // the same as it was told last
-  Instant namespaces_again_ = Instant::never();  // some stay here for their jobs
-  // What an answer asks for, and the indexes that are seen then.
+  std::optional<SharedIndexes> seen_;            // the indexes replicated so far
+  std::optional<SharedIndexes> asked_;           // the indexes sent with the last query
+  Instant namespaces_again_ = Instant::never();  // retry time for deleted namespaces that still have jobs
+  // The remaining commands from a response, and the indexes reached once they are applied.
   std::deque<state::Command> left_;
   std::optional<SharedIndexes> next_;
-  Duration pause_{};  // since the last attempt failed
+  Duration pause_{};  // the current retry delay
 };
 
 }  // namespace core::server

@@ -1,4 +1,4 @@
-// From where a region's leader copies what all regions share.
+// The source from which a region's leader replicates global objects.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 namespace core::server {
 
 struct ReplicationConfig {
-  std::string from{};   // the authoritative region; empty: nothing is copied, since this is that region or ACLs are off
-  std::string token{};  // the secret ID of a management token there
+  std::string from{};   // the authoritative region; empty if that is this region or ACLs are disabled
+  std::string token{};  // the secret ID of a management token in that region
 };
 BOOST_DESCRIBE_STRUCT(ReplicationConfig, (), (from, token))
 

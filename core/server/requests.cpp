@@ -1,5 +1,5 @@
-// What other agents ask: some of it any server answers from its own state, the rest is the leader's, and is handed on
-// to it or held until there is one (server-internals.md §9, §10).
+// Serves RPCs from other agents. Any server answers some reads from its own state. Other calls are forwarded to the
+// leader, or held until there is one.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -18,11 +18,11 @@ namespace {
 
 constexpr Duration max_wait_allowed = 10min;
 constexpr std::size_t max_allocs_a_request = 4096;
-constexpr std::size_t few_allocs = 4;  // they fit a frame
+constexpr std::size_t few_allocs = 4;  // requests up to this size skip the frame size check
 constexpr std::size_t max_waiting_nodes = 200'000;
-constexpr std::size_t max_waits_of_a_node = 8;  // it has one; those of connections that died are over soon
+constexpr std::size_t max_waits_of_a_node = 8;  // normally one; waits from dead connections expire soon
 
-/// The id and the alloc_modify_index of each allocation of the node.
+/// Visits the ID and alloc_modify_index of each allocation on the node.
 void each_alloc_index(const state::State& state, std::string_view node_id,
                       base::FunctionRef<void(std::string_view, std::uint64_t)> visit) {
   state.ended_allocs_of_node(node_id, visit);
@@ -32,7 +32,7 @@ void each_alloc_index(const state::State& state, std::string_view node_id,
   });
 }
 
-// Reads that any server may answer from its own state; all else is the leader's.
+// Whether any server may answer from its own state. All other calls need the leader.
 bool any_server_may_answer(const wire::rpc::Body& body) {
   return std::holds_alternative<wire::rpc::NodeAllocsWanted>(body) ||
          std::holds_alternative<wire::rpc::AllocsWanted>(body) ||
@@ -62,8 +62,8 @@ void Server::Impl::ask_leader(Now now, Asked asked, Duration wait, Effects& effe
   calls_.emplace(call, Forwarded{std::move(asked), *leader});
 }
 
-// Another leads, and the one that was asked may be frozen. What clients ask bears being heard twice: they ask again
-// themselves when they get no answer.
+// Resends forwarded calls to the new leader, because the old one may be frozen. Client calls are safe to repeat, since
+// clients retry them anyway.
 void Server::Impl::ask_new_leader(Now now, Effects& effects) {
   const auto leader = leader_address();
   if (!leader) return;
@@ -77,8 +77,8 @@ void Server::Impl::ask_new_leader(Now now, Effects& effects) {
   for (const Asked& one : again) asked(now, one, effects);
 }
 
-// True when the client has seen a newer state than this server's, which then must not answer by it: it has not caught
-// up. A leader that is sure that it leads was given an older state by an operator, and answers by that.
+// Returns true if the client has seen a newer state, so this server must not respond until it catches up. A confirmed
+// leader responds anyway, because an operator must have restored an older state.
 bool Server::Impl::lags(Now now, const Asked& asked, std::uint64_t min_index, Duration wait, Effects& effects) {
   if (min_index <= consensus_->state().index()) return false;
   if (is_established() && consensus_->raft()->lease_valid(now.instant)) return false;
@@ -130,7 +130,7 @@ void Server::Impl::serve(Now now, const Asked& asked, Effects& effects) {
           peers.candidates = candidates_;
           reply(asked, std::move(peers), effects);
         } else if constexpr (std::same_as<T, wire::rpc::Cancel>) {
-          // Whoever waited has gone; the wait runs out by itself.
+          // The caller has disconnected. Its wait expires by itself.
         } else {
           fail(asked, FailureCode::unavailable, "rpc error: not a request", effects);
         }
@@ -146,8 +146,7 @@ bool Server::Impl::answer_allocs(Now, const Asked& asked, const wire::rpc::NodeA
     newest = std::max(newest, index);
     ++count;
   });
-  // What the client saw last is not in this state's future, unless the servers were given an older one: then all is
-  // news.
+  // The client's index can be ahead only if an older state was restored. Then everything counts as changed.
   const bool knows = body.min_index <= consensus_->state().index();
   const bool has_news = newest > body.min_index || count < body.listed;
   if (!has_news && body.min_index != 0 && knows && !timed_out) return false;
@@ -173,13 +172,13 @@ void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::NodeAllocsWa
   if (answer_allocs(now, asked, body, body.max_wait <= Duration{}, effects)) return;
   const Instant until = now.instant + std::min<Duration>(body.max_wait, max_wait_allowed);
   if (alloc_waits_.node_count() >= max_waiting_nodes)
-    return fail(asked, FailureCode::unavailable, "too many nodes wait for allocations", effects);
+    return fail(asked, FailureCode::unavailable, "too many nodes are waiting for allocations", effects);
   if (alloc_waits_.count_of(body.node_id) >= max_waits_of_a_node)
-    return fail(asked, FailureCode::unavailable, "too many calls of this node wait", effects);
+    return fail(asked, FailureCode::unavailable, "too many blocking calls from this node", effects);
   alloc_waits_.add(body.node_id, {asked, until});
 }
 
-// A server that nobody leads has nothing new, and the others may have: a client that stays here would never hear of it.
+// A server without a leader gets no updates, so send its waiting clients to other servers.
 void Server::Impl::send_waiting_away(Effects& effects) {
   for (const std::string& node_id : alloc_waits_.nodes())
     alloc_waits_.end_if(node_id, [&](const AllocWaits::Wait& one) {
@@ -188,7 +187,7 @@ void Server::Impl::send_waiting_away(Effects& effects) {
     });
 }
 
-// Something about the node's allocations changed, or somebody's time to wait is over.
+// Called when the node's allocations change or a wait expires.
 void Server::Impl::answer_waiting(Now now, const std::string& node_id, Effects& effects) {
   alloc_waits_.end_if(node_id, [&](const AllocWaits::Wait& one) {
     const auto& body = std::get<wire::rpc::NodeAllocsWanted>(one.asked.body);
@@ -198,10 +197,10 @@ void Server::Impl::answer_waiting(Now now, const std::string& node_id, Effects& 
 
 void Server::Impl::on(Now now, const Asked& asked, const wire::rpc::AllocsWanted& body, Effects& effects) {
   if (body.ids.size() > max_allocs_a_request)
-    return fail(asked, FailureCode::refused, "too many allocations asked for", effects);
+    return fail(asked, FailureCode::refused, "too many allocations requested", effects);
   if (lags(now, asked, body.min_index, Duration{}, effects)) return;
   wire::rpc::Allocs out;
-  // Each allocation carries its whole job. An answer that fits no frame is refused before it is encoded.
+  // Each allocation includes its whole job. Reject a response that would exceed the frame size before encoding it.
   std::map<std::pair<std::string, std::uint64_t>, std::size_t> job_bytes;
   std::size_t bytes = 0;
   for (const std::string& id : body.ids) {

@@ -1,9 +1,9 @@
-// A state that an operator restores.
+// Restores a snapshot at an operator's request.
 //
-// It goes through the log like any other write, in parts that are kept aside until the last one makes them the state of
-// every server at once. From when the last part is proposed until it is applied this leader proposes nothing else: what
-// was decided on the old state must not be applied to the new one. What stood in the log before is applied before, and
-// a leader that is elected meanwhile decides nothing until it has applied all of the log.
+// The snapshot goes through the log in parts, which are staged until the last part atomically replaces each server's
+// state. Between proposing and applying the last part, the leader proposes nothing else, so that decisions based on the
+// old state never reach the new one. Earlier entries are applied first, and a newly elected leader makes no decisions
+// until it has applied the whole log.
 #pragma once
 
 #include <memory>
@@ -24,13 +24,13 @@ class Restoring {
   Instant deadline() const { return look_again_at_; }
   void end(const wire::rpc::Failure& why, Effects& effects);
 
-  /// Ends in Committed or Refused.
+  /// The result is a Committed or Refused output.
   void restore(Now now, const RestoreRequested& request, Effects& effects);
-  /// True when the computation was one of these.
+  /// Returns true if the computation belongs to this duty.
   bool computed(Now now, world::ComputeToken token, Effects& effects);
-  /// The last part is on its way: nothing else may be proposed.
+  /// Whether the last part is pending, which blocks all other proposals.
   bool closes() const;
-  /// Gives up parts whose restore nobody goes on with: another leader began it, or it was given up.
+  /// Discards the parts of a restore that was abandoned or started by another leader.
   void drop_parts(Now now, Effects& effects);
 
  private:
@@ -39,7 +39,7 @@ class Restoring {
     world::ComputeToken token;
     std::shared_ptr<OpenArchive> work;  // null when it is done
     OpenArchive::Commands commands{};
-    std::size_t next = 0;  // to be proposed
+    std::size_t next = 0;  // the next part to propose
   };
 
   void propose_next(Now now, Effects& effects);

@@ -1,4 +1,4 @@
-// What becomes of a job whose deployment failed: its newest stable version comes back, where its groups ask for that.
+// Reverts a job to its latest stable version after a failed deployment, if its groups set auto_revert.
 #pragma once
 
 #include <memory>
@@ -11,14 +11,14 @@
 namespace core::server {
 
 struct Rollback {
-  std::string description;                // the deployment's, with what was done about it
-  std::shared_ptr<const model::Job> job;  // to be registered again; null: the job stays as it is
+  std::string description;                // the deployment's status description, including the action taken
+  std::shared_ptr<const model::Job> job;  // the version to register; null if there is no rollback
 };
-/// `wanted`: a group that matters has auto_revert.
+/// `wanted` is true if an affected group has auto_revert.
 Rollback rollback_of(const state::State& state, const model::Deployment& deployment, std::string_view why, bool wanted,
                      WallTime now);
 
-/// The evaluation that a change of a deployment calls for.
+/// Creates the evaluation for a deployment change.
 model::Evaluation evaluation_of(const model::Deployment& deployment, const model::Job& job, Now now, Rng& rng);
 
 }  // namespace core::server

@@ -17,10 +17,10 @@ namespace {
 namespace protobuf = wire::protobuf;
 
 static_assert(3 * state::max_row_bytes <= state::max_entry_bytes, "a job, its source and a plan share one entry");
-static_assert(state::max_entry_bytes < wire::rpc::max_frame_bytes, "an entry reaches the followers");
+static_assert(state::max_entry_bytes < wire::rpc::max_frame_bytes, "an entry must fit in an RPC frame");
 static_assert(state::max_entry_bytes <= protobuf::max_bytes && 4 * state::max_row_items <= protobuf::max_elements &&
                   4 * state::max_row_memory <= protobuf::max_memory,
-              "an entry can be read");
+              "an entry must fit the decoder's memory limit");
 
 // `scratch` is any value of the type.
 template <class Row>
@@ -35,13 +35,13 @@ std::string why_unreadable(std::string_view what, const Row& row, Row scratch = 
   const protobuf::DecodeError& error = read.error();
   if (error.reason == protobuf::DecodeError::Reason::too_large)
     return fmt::format(
-        "{} has too many parts to be stored: the limit is {} items of lists and maps, in {} bytes of memory", what,
+        "{} has too many elements to be stored: the limit is {} list and map items and {} bytes of memory", what,
         state::max_row_items, state::max_row_memory);
   return fmt::format("{} cannot be stored: {} is nested too deeply, and the limit is {} levels", what, error.path,
                      protobuf::max_json_depth);
 }
 
-// These name or change many rows, and make none larger. The limit of an entry holds for them.
+// These commands touch many rows but grow none, so only the entry size limit applies.
 template <class Command, class... Lists>
 constexpr bool is_one_of = (std::same_as<Command, Lists> || ...);
 template <class Command>
@@ -52,7 +52,7 @@ std::size_t notes_bytes(const model::ScalingEvent& event) {
   return event.message.size() + (event.meta.is_null() ? 0 : boost::json::serialize(event.meta).size());
 }
 
-// With its numbers and its ID.
+// Includes the event's numeric fields and ID.
 std::size_t stored_bytes(const model::ScalingEvent& event) { return notes_bytes(event) + event.task_group.size() + 96; }
 
 }  // namespace

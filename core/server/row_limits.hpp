@@ -1,4 +1,4 @@
-// Checks what is to be written against the limits of core/state/limits.hpp, by encoding it and reading it back.
+// Checks writes against the limits in core/state/limits.hpp by encoding and decoding them.
 //
 // The work is proportional to the size of the row, so callers do it off the event loop where a user chooses that size.
 #pragma once
@@ -10,16 +10,16 @@
 
 namespace core::server {
 
-/// Why the rows of a command cannot be stored, naming the limit. Empty: they can.
+/// Returns an error naming the limit that the command's rows exceed, or an empty string.
 std::string refusal_of_rows(const state::Command& command);
 std::string refusal_of_row(const model::Node& node);
 std::string refusal_of_row(const model::Allocation& alloc);
 
-/// Why an event cannot be added to the scaling events of a job. Empty: it can.
+/// Returns an error if the scaling event is too large, or an empty string.
 std::string refusal_of_event(const model::ScalingEvent& event);
-/// How many of the oldest events must go so that the row stays within its limits with one more.
+/// Returns how many old events must be dropped to fit `next` within the row limits.
 std::uint64_t events_to_drop(const model::JobScalingEvents& row, const model::ScalingEvent& next);
-/// Release 0.2.0 took messages of any size. This cuts them to today's limit and drops metadata beyond it.
+/// Release 0.2.0 accepted messages of any size. This truncates them to the current limit and drops excess metadata.
 model::JobScalingEvents shortened(model::JobScalingEvents row);
 
 }  // namespace core::server

@@ -1,4 +1,4 @@
-// The state saved for an operator: any server does it, of what it has applied.
+// Saves a snapshot at an operator's request. Any server can save the state that it has applied.
 #include <utility>
 
 #include "core/server/archive.hpp"
@@ -12,13 +12,13 @@ void Server::Impl::on(Now now, const SnapshotRequested& request, Effects& effect
     return effects.outputs.push_back(
         Refused{request.tag, "there is nothing to save yet: no entry of the log is committed"});
   if (save_next_.size() >= max_waiting_saves)
-    return effects.outputs.push_back(Refused{request.tag, "too many wait for a snapshot to be saved"});
+    return effects.outputs.push_back(Refused{request.tag, "too many snapshot save requests are waiting"});
   save_next_.push_back(request.tag);
   save_next(now, effects);
 }
 
-// One at a time. Who comes while one is made waits for the next, which they all share: the one under way may lack what
-// was acknowledged since.
+// Builds one snapshot at a time. Requests that arrive in the meantime share the next one, because the current one may
+// lack writes acknowledged since it started.
 void Server::Impl::save_next(Now now, Effects& effects) {
   if (saving_ || save_next_.empty()) return;
   const world::ComputeToken token = next_computation();

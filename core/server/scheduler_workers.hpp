@@ -1,4 +1,4 @@
-// How many evaluations a leader works on at once, and of which kinds of jobs.
+// How many evaluations the leader processes concurrently, and for which job types.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 
 namespace core::server {
 
-/// "_core" is the collection of what has ended. It has no evaluations here, and is named for those who ask.
+/// "_core" is Nomad's garbage collector. It has no evaluations here, and is listed for API compatibility.
 inline constexpr std::array<std::string_view, 5> scheduler_kinds{"batch", "service", "sysbatch", "system", "_core"};
 
 struct SchedulerWorkers {

@@ -280,7 +280,7 @@ void Scheduling::take_step(Now now, std::uint64_t run, scheduler::Step step, Eff
 void Scheduling::give_up(Now now, const std::string& node_id, Effects& effects) {
   const auto node = leader_.state().node(node_id);
   if (node == nullptr || node->scheduling_eligibility == model::Eligibility::ineligible) return;
-  log(effects, world::LogLevel::warn, "nomad", "plans are refused for a node again and again: nothing is placed there",
+  log(effects, world::LogLevel::warn, "nomad", "too many plan rejections for a node: marking it ineligible",
       {{"node_id", node_id}});
   model::NodeEvent event{
       "Node marked as ineligible for scheduling due to multiple plan rejections", "Scheduler", {}, now.wall, 0};

@@ -1,5 +1,4 @@
-// Evaluations to plans to allocations: the leader's queues, its workers, and the one applier of plans
-// (server-internals.md §11, §12).
+// Turns evaluations into plans and allocations: the leader's queues, scheduler workers and plan applier.
 #pragma once
 
 #include <cstdint>
@@ -31,9 +30,9 @@ class Scheduling {
   void wake(Now now, Effects& effects);
   Instant deadline() const;
 
-  /// Hands evaluations that are ready to schedulers that are free.
+  /// Assigns ready evaluations to idle workers.
   void schedule(Now now, Effects& effects);
-  /// True when the computation was one of these.
+  /// Returns true if the computation belongs to this duty.
   bool computed(Now now, world::ComputeToken token, Effects& effects);
 
   EvalBroker::Stats broker() const { return broker_.stats(); }
@@ -42,7 +41,7 @@ class Scheduling {
   void add_metrics(std::vector<base::Metric>& out) const;
 
  private:
-  // An evaluation at work. It ends by ack, nack or the end of leadership.
+  // An evaluation in progress. It ends with an ack, a nack or the loss of leadership.
   struct Run {
     EvalBroker::Delivery delivery;
     std::optional<scheduler::Attempt> attempt;
@@ -59,7 +58,7 @@ class Scheduling {
   void look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id);
   void run_again(Now now, const std::vector<state::Ref<model::Evaluation>>& woken);
 
-  /// For the job of an evaluation, as the region and the job's node pool have it.
+  /// Starts computing the plan, with the settings of the region and the job's node pool.
   void compute_plan(Now now, std::uint64_t run, Effects& effects);
   void take_step(Now now, std::uint64_t run, scheduler::Step step, Effects& effects);
   bool is_overdue(std::uint64_t run);
@@ -84,11 +83,11 @@ class Scheduling {
   std::map<std::uint64_t, Run> runs_;
   std::uint64_t last_run_ = 0;
   std::map<world::ComputeToken, std::pair<std::uint64_t, std::shared_ptr<world::Work>>> computing_;
-  // Of computations that have ended, the newest last. Each keeps alive the nodes that it has seen.
+  // Views from finished computations, newest last. Each keeps its nodes alive.
   static constexpr std::size_t max_idle_views = 4;
   std::vector<scheduler::NodeView> idle_views_;
 
-  std::set<std::tuple<std::int32_t, std::uint64_t, std::uint64_t>> plan_queue_;  // falling priority, order, run
+  std::set<std::tuple<std::int32_t, std::uint64_t, std::uint64_t>> plan_queue_;  // descending priority, order, run
   std::uint64_t plan_order_ = 0;
   bool applying_plan_ = false;
 };

@@ -14,7 +14,7 @@ base::Metric size_gauge(const std::string& name, std::size_t size) {
   return base::Metric::gauge_of("nomad." + name, static_cast<double>(size));
 }
 
-// What the placements that failed ask for, in the dimensions that were exhausted.
+// Returns the resources that the failed placements requested, in the exhausted dimensions.
 scheduler::Capacity lacking_for(const model::Evaluation& eval, const model::Job& job) {
   scheduler::Capacity out;
   for (const model::TaskGroup& group : job.task_groups) {
@@ -31,7 +31,7 @@ scheduler::Capacity lacking_for(const model::Evaluation& eval, const model::Job&
   return out;
 }
 
-// The kinds of nodes of which more would help.
+// Returns labels for the kinds of nodes that ran out of capacity.
 std::set<base::Metric::Labels> exhausted_places(const model::Evaluation& eval, const model::Job& job) {
   std::set<base::Metric::Labels> out;
   const std::string pool(model::pool_named(job.node_pool));
@@ -101,13 +101,13 @@ void add_blocked_metrics(const BlockedEvals& blocked, const state::State& state,
   std::size_t escaped = 0;
   std::map<base::Metric::Labels, scheduler::Capacity> by_place;
   for (const auto& [key, held] : blocked.by_job()) {
-    // The state cancels some by itself, when a later evaluation of their job succeeds.
+    // The state store cancels blocked evaluations itself when a later evaluation of the job succeeds.
     const auto eval = state.eval(held->id);
     const auto job = state.job(key.first, key.second);
     if (eval == nullptr || job == nullptr || eval->status != model::EvalStatus::blocked) continue;
     ++total;
     if (eval->escaped_computed_class) ++escaped;
-    // Until it has run itself, the failures are those of the evaluation that created it.
+    // Until a blocked evaluation has run, use the failures of the evaluation that created it.
     const auto failed = eval->failed_tg_allocs.empty() ? state.eval(eval->previous_eval) : eval;
     if (failed == nullptr) continue;
     const scheduler::Capacity lacking = lacking_for(*failed, *job);

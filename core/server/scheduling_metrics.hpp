@@ -1,4 +1,4 @@
-// What a leader measures of scheduling, under Nomad's names. It starts from zero with each leadership.
+// The leader's scheduling metrics, with Nomad's names. They reset whenever a server becomes leader.
 #pragma once
 
 #include <cstddef>
@@ -16,14 +16,14 @@ namespace core::server {
 
 class SchedulingTimes {
  public:
-  /// Of the broker's timers, which have a job's name as a label. The one that was used longest ago gives way.
+  /// The limit on broker timer series, which are labeled by job. The least recently used is evicted.
   static constexpr std::size_t max_series = 128;
 
-  /// An evaluation was dealt with.
+  /// Records that an evaluation was acknowledged.
   void acknowledged(Instant now, const EvalBroker::Delivery& delivery);
-  /// From the plan queue to the result.
+  /// Records the time from queueing a plan to its result.
   void plan_answered(Duration time) { submit_.add(time); }
-  /// From the proposal to the commit.
+  /// Records the time from proposing a plan to its commit.
   void plan_applied(Duration time) { apply_.add(time); }
 
   void add_metrics(std::vector<base::Metric>& out) const;

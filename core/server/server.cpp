@@ -210,7 +210,7 @@ void Server::Impl::misdirected(Now now, const wire::rpc::RaftCarried& carried, E
   if (now.instant < tell_misdirected_) return;
   tell_misdirected_ = now.instant + misdirected_interval;
   log(effects, world::LogLevel::error, "nomad.raft",
-      "ignoring a Raft message that is for another server: somebody has this server's address for another's",
+      "ignoring a Raft message for another server: the sender has this address recorded under a different server ID",
       {{"from", carried.from}, {"to", carried.to}, {"self", id_}});
 }
 
@@ -394,7 +394,7 @@ void Server::Impl::on(Now now, const TransferRequested& request, Effects& effect
     const raft::Server* peer = find_peer(request.id, request.address);
     if (peer == nullptr) return refuse_it(not_a_peer(request.id, request.address));
     if (peer->suffrage != raft::Suffrage::voter)
-      return refuse_it("server \"" + peer->id + "\" does not vote, so it cannot lead");
+      return refuse_it("server \"" + peer->id + "\" is not a voter and cannot become the leader");
     target = peer->id;
   }
   transfer_ = Transferring{request.tag, target.value_or("")};
@@ -424,7 +424,7 @@ void Server::Impl::leadership_lost_in_transfer(Now now, Effects& effects) {
   const bool went_well = leader && *leader != id_ && (done.target.empty() || *leader == done.target);
   if (went_well) return effects.outputs.push_back(Committed{done.tag, consensus_->state().index(), {}});
   effects.outputs.push_back(Refused{
-      done.tag, !leader ? "this server leads no more, and it is not known yet which server does"
+      done.tag, !leader ? "this server lost its leadership, and the new leader is not known yet"
                         : fmt::format("this server lost its leadership, and server \"{}\" was elected", *leader)});
 }
 

@@ -18,10 +18,10 @@
 namespace core::server {
 namespace {
 
-constexpr std::size_t size_bytes = 4;                  // before each record
-constexpr std::size_t most_command_bytes = 256 << 10;  // of one command, which holds one row at least
+constexpr std::size_t size_bytes = 4;                  // length prefix of each record
+constexpr std::size_t most_command_bytes = 256 << 10;  // a command always holds at least one row
 
-/// Calls visit(table, its place in SharedTables) for each.
+/// Calls visit(table, index) for each table in SharedTables.
 template <class Visit>
 void for_each_shared_table(Visit&& visit) {
   std::size_t place = 0;
@@ -59,7 +59,7 @@ bool has_jobs(const state::State& state, const std::string& namespace_) {
   return found;
 }
 
-/// Gathers rows into commands of a size that an entry of the log may have.
+/// Batches rows into commands that fit in a log entry.
 class Puts {
  public:
   Puts(std::vector<state::Command>& out, WallTime now) : out_(out), now_(now) {}
@@ -128,27 +128,27 @@ std::expected<SharedRows, std::string> read_shared(std::string_view bytes, std::
   while (!bytes.empty()) {
     const std::size_t size = bytes.size() < size_bytes ? bytes.size() : storage::get<std::uint32_t>(bytes, 0);
     if (bytes.size() < size_bytes || size > bytes.size() - size_bytes)
-      return std::unexpected("the answer ends within a record");
+      return std::unexpected("the replication response is truncated");
     auto entry = wire::protobuf::decode<state::SnapshotEntry>(bytes.substr(size_bytes, size));
-    if (!entry) return std::unexpected("the answer is not understood: " + entry.error().text());
+    if (!entry) return std::unexpected("failed to decode the replication response: " + entry.error().text());
     bytes.remove_prefix(size_bytes + size);
     if (const auto* const level = std::get_if<state::SnapshotLevel>(&entry->record)) {
       if (level->level > known)
         return std::unexpected(
-            fmt::format("the authoritative region has rows that this server does not understand: upgrade it to version "
-                        "{} or a newer one",
+            fmt::format("the authoritative region has data that this server does not support: upgrade this server to "
+                        "version {} or newer",
                         level->version));
     } else if (const auto* const head = std::get_if<state::SnapshotHead>(&entry->record)) {
-      // One that knows more tables than this server tells of them after these.
+      // A newer server may list additional tables after the known ones.
       if (head->table_indexes.size() < out.indexes.size())
-        return std::unexpected("the answer does not tell of all tables");
+        return std::unexpected("the replication response is missing tables");
       std::copy_n(head->table_indexes.begin(), out.indexes.size(), out.indexes.begin());
       has_head = true;
     } else {
       out.rows.push_back({std::move(*entry), size});
     }
   }
-  if (!has_head) return std::unexpected("the answer has no beginning");
+  if (!has_head) return std::unexpected("the replication response has no header");
   return out;
 }
 
@@ -166,7 +166,7 @@ SharedChanges changes_to(const state::State& own, const SharedRows& wanted, cons
         const auto& [value] = *record;
         if (value != nullptr && is_shared<Table>(*value)) there.emplace(Table::key(*value), &row);
       }
-    // Those that are the same need nothing; those that are not there go.
+    // Skip unchanged rows, and delete rows that no longer exist upstream.
     own.rows<Table>("", [&](const auto& row) {
       if (!is_shared<Table>(*row)) return true;
       const std::string key = Table::key(*row);
@@ -197,7 +197,7 @@ SharedChanges changes_to(const state::State& own, const SharedRows& wanted, cons
     }
   });
   whole.finish();
-  // Rights end before others begin.
+  // Revoke old permissions before granting new ones.
   if (!gone.rows.empty()) out.commands.emplace_back(std::move(gone));
   std::ranges::move(puts, std::back_inserter(out.commands));
   return out;

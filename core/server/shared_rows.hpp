@@ -1,5 +1,5 @@
-// What all regions share: namespaces, node pools and ACLs, but for tokens of one region. The authoritative region tells
-// it as records of a snapshot, and the leaders of the others make theirs the same.
+// The objects shared by all regions: namespaces, node pools and ACLs, except local tokens. The authoritative region
+// serves them as snapshot records, and the other regions' leaders replicate them.
 #pragma once
 
 #include <array>
@@ -16,21 +16,21 @@
 
 namespace core::server {
 
-/// Where a region tells it to another: GET, with `seen` as text_of() writes it, and `index` to wait for a change.
+/// The replication route. GET takes `seen` in the format of text_of(), and `index` to block until a change.
 inline constexpr std::string_view shared_rows_route = "/v1/acl/replication";
 
-/// In the order in which rows are written: what others name comes first.
+/// Tables in write order: referenced rows come first.
 using SharedTables = std::tuple<state::Namespaces, state::NodePools, state::AclPolicies, state::AclRoles,
                                 state::AuthMethods, state::BindingRules, state::AclTokens>;
-/// When each of them was last changed, in the authoritative region.
+/// The last-modified index of each shared table in the authoritative region.
 using SharedIndexes = std::array<std::uint64_t, std::tuple_size_v<SharedTables>>;
 
 SharedIndexes shared_indexes(const state::State& state);
-/// "12,0,7,...", for a query.
+/// Formats the indexes as a query value: "12,0,7,...".
 std::string text_of(const SharedIndexes& indexes);
 std::optional<SharedIndexes> shared_indexes_in(std::string_view text);
 
-/// The tables that have changed since `seen`, whole; without it all of them.
+/// Encodes in full each table that changed since `seen`, or all tables if `seen` is unset.
 std::string write_shared(const state::State& state, const std::optional<SharedIndexes>& seen);
 
 struct SharedRows {
@@ -41,15 +41,15 @@ struct SharedRows {
   };
   std::vector<Row> rows;
 };
-/// For a server that knows that level.
+/// Decodes the response on a server at level `known`.
 std::expected<SharedRows, std::string> read_shared(std::string_view bytes, std::uint32_t known);
 
 struct SharedChanges {
   std::vector<state::Command> commands;  // to be applied one after the other
-  std::size_t rows = 0;                  // that they change
-  std::vector<std::string> in_use;       // deleted there, with jobs here: they go when these have ended
+  std::size_t rows = 0;                  // number of rows changed
+  std::vector<std::string> in_use;       // deleted upstream, but kept until their local jobs end
 };
-/// What gives `own` the rows that were told, of the tables that have changed since `seen`.
+/// Returns the commands that make `own` match `wanted`, for the tables that changed since `seen`.
 SharedChanges changes_to(const state::State& own, const SharedRows& wanted, const std::optional<SharedIndexes>& seen,
                          WallTime now);
 

@@ -90,7 +90,7 @@ void BuildSnapshot::run() {
   if (!opened)
     error_ = "the snapshot cannot be read back: " + opened.error();
   else if (opened->hash() != hash)
-    error_ = "the snapshot does not give the state that it was made of";
+    error_ = "the snapshot does not match the state that it was taken from";
   else if (shared_ != nullptr)
     shared_->add_snapshot(origin_, chunk_bytes_, built_);
 }
@@ -102,7 +102,7 @@ std::expected<void, std::string> for_each_record(
   std::uint64_t unread = snapshot.bytes();
   for (std::size_t number = 0; number < snapshot.chunks.size(); ++number) {
     const auto bytes = storage::open_chunk(*snapshot.chunks[number], snapshot.meta.index, number);
-    if (!bytes) return std::unexpected(fmt::format("the checksum of chunk {} fails", number + 1));
+    if (!bytes) return std::unexpected(fmt::format("checksum mismatch in chunk {}", number + 1));
     open += *bytes;
     unread -= snapshot.chunks[number]->size();
     std::size_t at = 0;
@@ -124,7 +124,7 @@ std::expected<void, std::string> for_each_record(
     if (whole > open.size() + unread) break;
     if (whole > open.capacity()) open.reserve(whole + snapshot.chunks[number]->size());
   }
-  if (!open.empty()) return std::unexpected(fmt::format("it ends within record {}", record + 1));
+  if (!open.empty()) return std::unexpected(fmt::format("record {} is truncated", record + 1));
   return {};
 }
 

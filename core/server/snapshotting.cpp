@@ -169,7 +169,7 @@ void Snapshotting::disk_done(Instant now, const world::DiskBatchDone& done, std:
 }
 
 state::State Snapshotting::installed(const raft::SnapshotMeta& meta) {
-  check(opened_ && opened_->first->meta == meta, "what Raft installs is what was stored");
+  check(opened_ && opened_->first->meta == meta, "Raft installs the snapshot that was stored");
   state::State state = std::move(opened_->second);
   last_bytes_ = opened_->first->bytes();
   opened_.reset();

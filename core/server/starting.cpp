@@ -133,9 +133,9 @@ std::string Server::Impl::take_identity(const world::DirectoryRead& read, Effect
   }
   if (!id_.empty() && !is_uuid(id_))
     return fmt::format(
-        "{}/{}: found {}, wanted a UUID such as 9a1b6b4e-6a37-4f3e-9d0c-0d6b8c6f1a2e: put the id back that this server "
-        "has in the Raft configuration (`nomad operator raft list-peers`), or move {} away and let it join again as a "
-        "new one",
+        "{}/{}: found {}, expected a UUID such as 9a1b6b4e-6a37-4f3e-9d0c-0d6b8c6f1a2e: restore this server's ID from "
+        "the Raft configuration (`nomad operator raft list-peers`), or move {} away and let it join again as a new "
+        "server",
         config_.directory, identity_file, boost::json::serialize(boost::json::string(id_.substr(0, 80))),
         config_.directory);
   if (!gossip_files_.keyring) return "";
@@ -192,15 +192,13 @@ std::expected<std::vector<world::DiskOp>, std::string> Server::Impl::take_peers(
   if (peers_read_) {
     auto peers = read_peers(*peers_read_);
     if (!peers) return std::unexpected(at(peers_file) + ": " + peers.error());
-    if (!peers->contains(id_))
-      return std::unexpected(at(peers_file) + ": found no server with the id of this one, " + id_);
+    if (!peers->contains(id_)) return std::unexpected(at(peers_file) + ": no entry has this server's ID, " + id_);
     Recovery forced = recover_with(std::move(*peers), wal->state.entries, meta);
     if (forced.entries.empty() && !forced.snapshot) {
       log(effects, world::LogLevel::warn, "nomad.raft",
-          "peers.json is of no use to a server that was never part of a cluster: it hears of the others from their "
-          "leader");
+          "ignoring peers.json because this server was never part of a cluster: it will get its peers from the leader");
     } else {
-      log(effects, world::LogLevel::warn, "nomad.raft", "the set of servers is forced by peers.json",
+      log(effects, world::LogLevel::warn, "nomad.raft", "overriding the Raft configuration with peers.json",
           {{"servers", forced.configuration.text()}});
       const std::string fresh = at(recovery_file) + ".new";
       ops.emplace_back(world::Remove{fresh});
@@ -254,8 +252,7 @@ std::vector<world::DiskOp> Server::Impl::settle_identity(Effects& effects) {
   }
   if (lost && !old.empty())
     log(effects, world::LogLevel::warn, "nomad.raft",
-        "no log and no snapshot stand beside the node ID: what this server promised under it is forgotten, so it "
-        "begins under a new one",
+        "found a node ID but no Raft log or snapshot: the server has lost its Raft state and starts with a new ID",
         {{"old_id", old}, {"new_id", id_}, {"log", log_directory(config_)}});
   if (lost)
     ops.emplace_back(world::Remove{marker});

@@ -17,7 +17,7 @@ void put_octal(std::string& header, std::size_t at, std::size_t length, std::uin
   header.replace(at, digits.size(), digits);
 }
 
-// A long name is cut at a slash; the folder stands in a field of its own.
+// A long name is split at a slash, and the directory goes in the prefix field.
 void put_name(std::string& header, std::string_view name) {
   constexpr std::size_t folder_at = 345;
   if (name.size() > name_bytes) {
@@ -63,13 +63,13 @@ std::string make_tar(const std::vector<TarFile>& files, WallTime made) {
 std::string gzipped(std::string_view plain) {
   z_stream stream{};
   check(deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, with_gzip_header, 8, Z_DEFAULT_STRATEGY) == Z_OK,
-        "zlib begins");
+        "zlib initializes");
   std::string out(deflateBound(&stream, plain.size()), '\0');
   stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(plain.data()));
   stream.avail_in = static_cast<uInt>(plain.size());
   stream.next_out = reinterpret_cast<Bytef*>(out.data());
   stream.avail_out = static_cast<uInt>(out.size());
-  check(deflate(&stream, Z_FINISH) == Z_STREAM_END, "what zlib reserved suffices");
+  check(deflate(&stream, Z_FINISH) == Z_STREAM_END, "the output fits the size that zlib estimated");
   out.resize(stream.total_out);
   deflateEnd(&stream);
   return out;

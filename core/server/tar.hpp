@@ -1,4 +1,4 @@
-// Archives that everybody has tools for: tar (POSIX ustar), and gzip around it.
+// Writes gzip-compressed tar archives (POSIX ustar).
 #pragma once
 
 #include <cstddef>
@@ -14,12 +14,12 @@ namespace core::server {
 inline constexpr std::size_t tar_block = 512;
 
 struct TarFile {
-  std::string name;  // at most 100 bytes, or with a folder of at most 155 before them
+  std::string name;  // at most 100 bytes, plus a directory prefix of at most 155
   std::string bytes;
 };
 
 std::string make_tar(const std::vector<TarFile>& files, WallTime made);
-/// The sum of a header's bytes, its own field taken for blanks.
+/// Returns the header checksum, counting the checksum field as spaces.
 std::uint64_t tar_header_sum(std::string_view header);
 
 std::string gzipped(std::string_view plain);

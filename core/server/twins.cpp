@@ -3,11 +3,11 @@
 namespace core::server {
 namespace {
 
-constexpr Duration one_heartbeat = 20s;  // at the pace of a small cluster; in a large one it takes longer to be found
+constexpr Duration one_heartbeat = 20s;  // the interval in a small cluster; large clusters detect duplicates later
 
 }  // namespace
 
-// A life of zero is an agent of the first release, which has none.
+// Agents of the first release have no run number and send zero.
 Twins::Verdict Twins::registers(Instant now, const std::string& node_id, std::uint64_t life) {
   if (life == 0) return Verdict::fine;
   Node& node = nodes_[node_id];

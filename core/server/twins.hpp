@@ -1,8 +1,8 @@
-// Two agents under one node's ids, told from one that was started again.
+// Distinguishes two agents that share a node ID from one agent that restarted.
 //
-// A client's folder that was copied makes two machines one node, with the same work twice. Each life of an agent has a
-// number, so that the leader sees another register; mostly the one before has ended. It has not if it repeats what it
-// was told after that: the last words of a dead one may come late, but they answer nothing new.
+// Copying a client's data directory makes two machines run the same node's work. Each run of an agent has a number (its
+// `life`), so the leader notices when a new run registers. Usually the previous run has ended. It is still alive if it
+// echoes a stamp issued after that registration, which a delayed message from a dead agent cannot do.
 #pragma once
 
 #include <cstdint>
@@ -18,15 +18,15 @@ class Twins {
  public:
   explicit Twins(Rng& rng) : rng_(rng) {}
 
-  /// Each is told who speaks and, with a heartbeat, the stamp it was last told.
-  enum class Verdict { fine, found, second };  // found: of two that live the other is the second, as of now
+  /// The methods take the caller's run number and, for a heartbeat, the last stamp that it received.
+  enum class Verdict { fine, found, second };  // found: a duplicate was just detected, and it is the other agent
   Verdict registers(Instant now, const std::string& node_id, std::uint64_t life);
   Verdict beats(Instant now, const std::string& node_id, std::uint64_t life, std::uint64_t stamp);
 
-  /// What to tell whoever speaks for the node.
+  /// The values to send in the reply to the node's agent.
   struct Asks {
     std::uint64_t stamp = 0;
-    bool soon = false;  // it should be heard of again before long
+    bool soon = false;  // request an early heartbeat
   };
   Asks asks(Instant now, const std::string& node_id) const;
 
@@ -35,14 +35,14 @@ class Twins {
 
  private:
   struct Node {
-    std::uint64_t life = 0;  // whose node it is
+    std::uint64_t life = 0;  // the run that owns the node
     std::uint64_t second = 0;
-    std::uint64_t stamp = 0;  // told since `life` registered, to another one
-    Instant settled{};        // if the life before were there, it would have been heard by then
+    std::uint64_t stamp = 0;  // sent to another run after `life` registered
+    Instant settled{};        // by this time a surviving previous run would have sent a heartbeat
   };
 
   Rng& rng_;
-  std::unordered_map<std::string, Node> nodes_;  // looked up, never walked
+  std::unordered_map<std::string, Node> nodes_;  // never iterated
 };
 
 }  // namespace core::server

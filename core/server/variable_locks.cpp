@@ -9,7 +9,7 @@ namespace {
 
 using model::VariableChange;
 
-constexpr Duration until_committed = 5s;  // before it is proposed again
+constexpr Duration until_committed = 5s;  // wait before proposing again
 
 }  // namespace
 

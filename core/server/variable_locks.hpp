@@ -1,5 +1,5 @@
-// A leader counts the time of locks on variables. One that its holder does not renew within its ttl expires: it cannot
-// be renewed any more, and after its delay it is free for others. A new leader gives each lock its whole time again.
+// The leader's timers for variable locks. A lock that is not renewed within its TTL expires. It can then no longer be
+// renewed, and is released after its lock delay. A new leader restarts every timer.
 #pragma once
 
 #include <map>

@@ -76,9 +76,9 @@ Apply::Error Apply::on(const RestoreSnapshot& command) {
   const auto& parts = tables_.restore_parts();
   if (command.part != 0) {
     if (parts.empty() || parts.front()->restore_id != command.restore_id)
-      return "another restore has begun, or the leader that began this one is none any more";
+      return "another restore has started, or leadership was lost during the restore";
     if (parts.size() != command.part)
-      return fmt::format("part {} of the snapshot came where part {} belongs", command.part, parts.size());
+      return fmt::format("received part {} of the snapshot, expected part {}", command.part, parts.size());
   } else {
     tables_.drop_restore_parts();
     if (command.restore_id.empty()) return {};
@@ -96,7 +96,7 @@ Apply::Error Apply::replace_all(const RestoreSnapshot& last) {
   const auto add = [&](const std::vector<SnapshotEntry>& entries) -> Error {
     for (const SnapshotEntry& entry : entries) {
       if (auto added = restore.add(as_restored_at(index, entry.record)); !added) return added.error();
-      if (restore.index() > max_restored_index) return "the snapshot's index is beyond what a log can reach";
+      if (restore.index() > max_restored_index) return "the snapshot index is too large";
       index = std::max(index, restore.index() + 1);
     }
     return {};

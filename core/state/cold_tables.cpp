@@ -22,7 +22,8 @@ std::string token_key(const model::Job& job) {
   return token_prefix(job_key(job.namespace_, job.parent_id), job.dispatch_idempotency_token) + job.id;
 }
 
-// What a batch job's current version has done is the record that it is done, and goes only with the job.
+// The allocations of a batch job's current version record that its work is done, so they are collected only with the
+// job.
 std::set<std::string_view> evals_that_go_with_the_job(const JobRows& rows) {
   std::set<std::string_view> out;
   if (!has_ended(*rows.job) || rows.job->stop) return out;
@@ -36,7 +37,7 @@ std::set<std::string_view> evals_that_go_with_the_job(const JobRows& rows) {
   return out;
 }
 
-// The job goes when its newest row is old enough, and evaluations go one by one, each with its allocations.
+// A job is collected when its newest row is old enough. Evaluations are collected individually, with their allocations.
 std::vector<std::string> age_keys(const JobRows& rows, const std::string& key) {
   std::map<Aging, std::int64_t> times;
   std::int64_t newest = rows.job->submit_time;

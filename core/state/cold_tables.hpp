@@ -1,9 +1,9 @@
-// The jobs that have been dead for a while, packed, and the indexes that find their rows. A job's row, its versions,
-// evaluations and allocations are all here or all in the hot tables (tables.hpp). Summaries, sources and deployments
-// stay there.
+// Packed storage and indexes for jobs that have been dead for a while. A job's row, versions, evaluations and
+// allocations are either all here or all in the hot tables (tables.hpp). Summaries, sources and deployments always stay
+// hot.
 //
-// Invariant: all evaluations here have ended, and so have all allocations, on their clients. The evaluation of each
-// allocation is one of its job.
+// Invariant: all evaluations here are terminal, and all allocations are client-terminal. Each allocation's evaluation
+// belongs to the same job.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,7 @@ struct PackedRow {
   std::uint64_t create_index = 0;
 };
 
-/// What garbage collection has a threshold for.
+/// The categories that have their own garbage collection threshold.
 enum class Aging : char { whole_job, batch_evals, other_evals };
 
 class ColdTables {
@@ -35,13 +35,13 @@ class ColdTables {
   ColdTables& operator=(ColdTables&& other) noexcept;
   ~ColdTables();
 
-  /// Whether the rows meet the invariant, and nobody looks for the job among the hot ones.
+  /// Whether the rows meet the invariant and no reader needs the job in the hot tables.
   static bool can_hold(const JobRows& rows);
   void add(const JobRows& rows);
-  /// Removes a job that is here.
+  /// Removes a job, which must be present, and returns its rows.
   JobRows take(std::string_view job_key);
 
-  /// With the keys of the hot tables.
+  /// Uses the same keys as the hot tables.
   const PersistentMap<Ref<PackedJob>>& jobs() const { return jobs_; }
   const PersistentMap<PackedRow>& evals() const { return evals_; }
   const PersistentMap<PackedRow>& allocs() const { return allocs_; }
@@ -49,9 +49,9 @@ class ColdTables {
   const PersistentMap<std::uint64_t>& allocs_by_node() const { return allocs_by_node_; }
 
   using Visit = base::FunctionRef<bool(const PackedJob&)>;
-  /// The jobs of which something of that kind has not changed since `until`, the oldest first.
+  /// Visits jobs with rows of this kind that have not changed since `until`, oldest first.
   void unchanged_since(Aging kind, WallTime until, Visit visit) const;
-  /// Those with this parent and idempotency token.
+  /// Visits the jobs with this parent and idempotency token.
   void dispatched_with(std::string_view parent_key, std::string_view token, Visit visit) const;
 
  private:
@@ -63,7 +63,7 @@ class ColdTables {
   PersistentMap<Ref<PackedJob>> by_token_;  // the parent's key, the token with its length, job key
 };
 
-/// Eight bytes that sort as the numbers do.
+/// Encodes a number as eight bytes that sort in numeric order.
 std::string sortable(std::uint64_t number);
 
 }  // namespace core::state

@@ -6,11 +6,11 @@
 namespace core::state {
 namespace {
 
-constexpr std::size_t least_rows_packed = 64;       // after one command
-constexpr std::size_t max_rows_of_a_packed = 4096;  // a larger job stays hot: it is packed and unpacked in one piece
+constexpr std::size_t least_rows_packed = 64;       // minimum packing budget per command
+constexpr std::size_t max_rows_of_a_packed = 4096;  // larger jobs stay hot, because a job is packed as a whole
 constexpr std::string_view view_of_a_job = "job:";  // watch.hpp
 
-/// The cold jobs whose rows a command reads or writes. What looks only for rows that have not ended needs none.
+/// Finds the cold jobs whose rows a command reads or writes. Commands that use only non-terminal rows need none.
 class ColdJobsNamed {
  public:
   explicit ColdJobsNamed(const Tables& tables) : tables_(tables), cold_(tables.cold()) {}
@@ -110,7 +110,7 @@ class ColdJobsNamed {
 void Cooling::before(const Command& command, std::uint64_t log_index, Tables& tables) {
   if (tables.cold().jobs().empty()) return;
   for (const std::string& key : ColdJobsNamed(tables).by(command)) {
-    if (!tables.cold().jobs().contains(key)) continue;  // it was named twice
+    if (!tables.cold().jobs().contains(key)) continue;  // listed twice and already unpacked
     tables.unpack_job(key);
     note(key, log_index, tables);
   }
@@ -124,7 +124,7 @@ void Cooling::after(const std::vector<Touched>& touched, std::uint64_t log_index
   }
   if (dead_.empty() || log_index < entries_until_packed) return;
   const std::string due = sortable(log_index - entries_until_packed);
-  // In proportion to the command, so that packing keeps up with what ends.
+  // Scale the work with the command's size, so that packing keeps up with jobs ending.
   for (std::size_t rows = 0; rows < least_rows_packed + touched.size() && !dead_.empty(); ++rows) {
     if (dead_.begin()->key.compare(0, due.size(), due) > 0) return;
     const std::string entry = dead_.begin()->key;

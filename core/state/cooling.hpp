@@ -1,4 +1,4 @@
-// When jobs move between the hot tables and the cold ones. No answer and no hash depends on where a job is.
+// Moves jobs between the hot and cold tables. A job's location never affects query results or the state hash.
 //
 // Apply reads and writes hot rows only. So the jobs that a command names are unpacked before it, and a job that is dead
 // after it is packed some entries later.
@@ -14,7 +14,7 @@ namespace core::state {
 
 class Cooling {
  public:
-  /// What has just ended is still read and changed, and the server's event log holds its rows anyway.
+  /// Recently ended jobs are still read and changed, and the server's event log holds their rows anyway.
   static constexpr std::uint64_t entries_until_packed = 500;
 
   void before(const Command& command, std::uint64_t log_index, Tables& tables);

@@ -14,7 +14,7 @@ struct CsiPlugin {
   struct Instances {
     std::map<std::string, Ref<model::CsiInfo>> by_node;  // on nodes that are not down
     std::int64_t healthy = 0;
-    std::int64_t expected = 0;  // by the jobs that run the plugin
+    std::int64_t expected = 0;  // the count expected from the plugin's jobs
   };
 
   std::string id;
@@ -28,7 +28,7 @@ struct CsiPlugin {
   std::int64_t create_time = 0;  // Unix nanoseconds
   std::int64_t modify_time = 0;
 
-  /// The node whose controller gets the calls, and what that can do. Empty: no controller is healthy.
+  /// The node whose controller receives calls, and its capabilities. Empty if no controller is healthy.
   std::string controller_node;
   model::CsiControllerInfo controller;
 

@@ -1,4 +1,4 @@
-// Deployments: they begin with a plan, count what becomes of their allocations, and end (server-internals §17).
+// Deployment state: creation by a plan, allocation counters and completion.
 #include <algorithm>
 #include <utility>
 
@@ -34,7 +34,8 @@ Apply::Error Apply::check_deployment(const std::string& id) const {
 }
 
 void Apply::begin_deployment(const model::Deployment& deployment) {
-  // Another group joins one that is there. Of the others more may be known by now than the plan knew.
+  // A new group joins an existing deployment. Keep the stored state of the other groups, which may be newer than the
+  // plan.
   if (model::Deployment* const known = deployment_of(deployment.id)) {
     for (const auto& [name, group] : deployment.task_groups) known->task_groups.try_emplace(name, group);
     known->status_description = deployment.status_description;
@@ -46,13 +47,13 @@ void Apply::begin_deployment(const model::Deployment& deployment) {
   deployments_.insert_or_assign(deployment.id, ChangedDeployment{std::move(next), true});
 }
 
-// Of a plan, which may have been made before somebody else ended the deployment.
+// The change comes from a plan, which may predate the end of the deployment.
 void Apply::change_deployment(const model::DeploymentChange& change) {
   model::Deployment* const deployment = deployment_of(change.deployment_id);
   if (deployment == nullptr || !deployment->active()) return;
   deployment->status = change.status;
   deployment->status_description = change.status_description;
-  // Who pauses a deployment, or lets it go on, starts its patience anew.
+  // Pausing or resuming a deployment restarts its progress deadline.
   if (change.status == DeploymentStatus::paused || change.status == DeploymentStatus::running)
     for (auto& [name, group] : deployment->task_groups)
       if (group.progress_deadline > Duration{}) group.require_progress_by = after(group.progress_deadline);
@@ -82,7 +83,7 @@ void Apply::mark_changed(model::Deployment& deployment) {
   deployments_.at(deployment.id).changed = true;
 }
 
-// What has become of an allocation counts for its group, and gives the group more time.
+// Updates the group's counters for an allocation change, and extends its progress deadline.
 void Apply::count_in_deployment(const model::Allocation* before, const model::Allocation& alloc) {
   if (alloc.deployment_id.empty()) return;
   const bool placed = before == nullptr || before->deployment_id != alloc.deployment_id;
@@ -125,7 +126,7 @@ Apply::Error Apply::on(const UpdateDeployment& command) {
     const auto* job = tables_.rows<Jobs>().find(job_key(deployment.namespace_, deployment.job_id));
     if (job == nullptr || job->value->create_index != deployment.job_create_index ||
         job->value->version != deployment.job_version)
-      return fmt::format("job \"{}\" has changed since its deployment was to be rolled back", deployment.job_id);
+      return fmt::format("job \"{}\" has changed since the rollback was prepared", deployment.job_id);
   }
   for (const auto* ids : {&command.healthy, &command.unhealthy})
     for (const std::string& id : *ids) {
@@ -144,7 +145,7 @@ Apply::Error Apply::on(const UpdateDeployment& command) {
   for (const std::string& id : command.unhealthy) set_health(id, false);
   if (command.change) change_deployment(*command.change);
   if (command.job != nullptr) {
-    // An older version once more, with the text that it was written as.
+    // Register the older version again, with its original source.
     const auto* source = tables_.rows<JobSources>().find(
         version_key(job_key(command.job->namespace_, command.job->id), command.job->version));
     const Ref<model::JobSource> before = source != nullptr ? source->value : nullptr;

@@ -19,7 +19,7 @@ bool may_run_elsewhere(const State& state, const model::Allocation& alloc) {
   return node != nullptr && node->status == model::NodeStatus::down && node->status_description == node_not_moved;
 }
 
-// A launch or a plan may have been decided before the job was held, and stand behind that in the log.
+// A launch or plan may have been computed before the hold but come after it in the log.
 Apply::Error Apply::check_is_not_held(std::string_view namespace_, std::string_view job_id) const {
   const auto* const summary = tables_.rows<JobSummaries>().find(job_key(namespace_, job_id));
   return summary != nullptr && summary->value->held ? fmt::format("job \"{}\" is held", job_id) : "";
@@ -39,8 +39,8 @@ Apply::Error Apply::on(const HoldJob& command) {
   if (command.held) {
     if (job.is_parameterized()) return fmt::format("job \"{}\" runs only when it is dispatched", job.id);
     if (job.status == model::JobStatus::dead) return fmt::format("job \"{}\" is dead", job.id);
-    // The scheduler could neither replace nor move them.
-    if (tables_.job_use(key).live_allocs > 0) return fmt::format("job \"{}\" has allocations that run", job.id);
+    // The scheduler could not replace or migrate the allocations of a held job.
+    if (tables_.job_use(key).live_allocs > 0) return fmt::format("job \"{}\" has running allocations", job.id);
     for (auto& [name, group] : summary->summary) group.queued = 0;
   } else if (job.is_periodic()) {
     const auto* const last = tables_.rows<PeriodicLaunches>().find(key);

@@ -1,5 +1,5 @@
-// What keeps work from running twice while a cluster moves from HashiCorp's Nomad: jobs that are held, and allocations
-// that were left running there.
+// Prevents work from running twice during a migration from HashiCorp's Nomad, by tracking held jobs and allocations
+// left running in the old cluster.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace core::state {
 
-/// Nothing of a held job is placed or launched (HoldJob).
+/// A held job gets no placements or launches (HoldJob).
 bool is_held(const State& state, const model::Job& job);
 
 /// The `status_description` of an imported node until its client registers here.
@@ -16,7 +16,7 @@ inline constexpr std::string_view node_not_moved = "Its client has not moved to 
 /// The `client_description` of an allocation that had not ended when it was imported. It is lost here.
 inline constexpr std::string_view alloc_not_moved = "It was running in the cluster that this one was imported from";
 
-/// Its tasks may still run in the other cluster, so their identities are still good.
+/// Whether the allocation may still run in the old cluster, which keeps its identities valid.
 bool may_run_elsewhere(const State& state, const model::Allocation& alloc);
 
 }  // namespace core::state

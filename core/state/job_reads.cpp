@@ -7,7 +7,7 @@
 namespace core::state {
 namespace {
 
-/// The job ID in a job's key, or what follows the node ID in a key of the index by node.
+/// Returns the second part of a pair key, such as the job ID in a job key.
 std::string_view second_of(std::string_view key) { return key.substr(key.find('\0') + 1); }
 
 template <class T>
@@ -100,7 +100,7 @@ void State::scan_allocs(std::string_view id_prefix, const WantsCold& wants,
         if (!wants(cold.key, cold.value.create_index)) return true;
         const PackedJob& packed = *cold.value.job;
         const auto alloc = packed.alloc_at(cold.value.row);
-        // A job that several allocations share is held, or it would be unpacked for each of them.
+        // Cache a job that several allocations share, to avoid unpacking it for each.
         const bool is_only_one = packed.allocs().end - packed.allocs().begin == 1;
         if (const auto row = packed.job_of_alloc(cold.value.row))
           alloc->job = is_only_one ? packed.job_at(*row) : unpacked_.job_at(packed, *row);

@@ -1,4 +1,4 @@
-// The versions of a job: which are stable, which have a name, and which go when there are too many.
+// Job versions: stability, tags and pruning.
 #include <memory>
 #include <string>
 #include <utility>
@@ -18,8 +18,8 @@ bool is_kept(const model::Job& version) { return version.version_tag && version.
 
 }  // namespace
 
-// When the newest stable version would be the one to go, its neighbour goes in its place: a revert needs it. Versions
-// that operators have named stay, and do not count.
+// The latest stable version is kept for reverts, and the next version is dropped instead. Tagged versions are kept and
+// do not count toward the limit.
 void Apply::drop_oldest_version(const std::string& key) {
   std::vector<Ref<model::Job>> newest_first;
   for_each_prefixed(tables_.rows<JobVersions>(), pair_key(key, ""), [&](const auto& row) {
@@ -35,7 +35,7 @@ void Apply::drop_oldest_version(const std::string& key) {
   drop_source(version);
 }
 
-// The first one that a version was registered with stays its own.
+// A version keeps the first source that it was registered with.
 void Apply::keep_source(const model::Job& job, const Ref<model::JobSource>& given) {
   if (given == nullptr) return;
   const model::Job& stored = *tables_.rows<Jobs>().find(job_key(job.namespace_, job.id))->value;
@@ -58,7 +58,7 @@ void Apply::drop_source(const std::string& version) {
   touch(watch::row<JobSources>(version));
 }
 
-// The newest version is the job itself, too. It must be there.
+// The version must exist. Changing the latest version also changes the job's own row.
 void Apply::change_version(const std::string& key, std::uint64_t version,
                            const std::function<void(model::Job&)>& change) {
   model::Job job = *tables_.rows<JobVersions>().find(version_key(key, version))->value;

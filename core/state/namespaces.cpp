@@ -1,4 +1,4 @@
-// Namespaces. The default one is there from the start, and nothing is stored of it until somebody describes it.
+// Namespaces. The default namespace always exists, and has no row until an operator updates it.
 #include "core/state/state.hpp"
 
 namespace core::state {

@@ -1,4 +1,4 @@
-// Node pools. A pool begins with the first node that names it: nothing is stored of it until operators describe it.
+// Node pools. A pool exists once a node references it, and has no row until an operator creates or updates it.
 #include <algorithm>
 
 #include <fmt/format.h>

@@ -58,7 +58,7 @@ PackedJob::PackedJob(const JobRows& rows) : job_modify_index_(rows.job->modify_i
   ends_.shrink_to_fit();
 }
 
-// The row of an equal one, if there is one.
+// Returns the job's row, reusing an equal row if there is one.
 std::size_t PackedJob::add_job(const model::Job& job) {
   const std::size_t begin = bytes_.size();
   pack(bytes_, describe::type_of<model::Job>(), &job);

@@ -1,4 +1,4 @@
-// All rows of one dead job as one immutable string of bytes: a small part of what they take as structs.
+// Packs all rows of a dead job into one immutable byte string, which is much smaller than the structs.
 #pragma once
 
 #include <cstddef>
@@ -23,11 +23,11 @@ struct JobRows {
   std::vector<Ref<model::Allocation>> allocs;
 };
 
-/// Whether the job has ended for good. A service that is scaled to zero is dead, too, but is never collected.
+/// Whether the job has ended permanently. A service scaled to zero is also dead, but is never collected.
 bool has_ended(const model::Job& dead_job);
 
-/// Its rows are numbered: the versions, other copies of the job that allocations hold, the evaluations, the
-/// allocations. Each call that returns a row unpacks it anew.
+/// Rows are numbered in this order: versions, other job copies held by allocations, evaluations, allocations. Every
+/// call that returns a row unpacks it again.
 class PackedJob {
  public:
   struct Range {
@@ -42,14 +42,14 @@ class PackedJob {
   Range allocs() const { return {first_alloc_, ends_.size()}; }
 
   Ref<model::Job> job() const;
-  /// The row of a job that has not ended, or has never run, is kept as it is, for lists. Null: job() has to unpack it.
+  /// The row of a job that has not ended or never ran stays unpacked for lists. If this returns null, use job().
   const model::Job* kept_job() const { return kept_job_.get(); }
   /// A version, or the job of an allocation.
   Ref<model::Job> job_at(std::size_t row) const;
   Ref<model::Evaluation> eval_at(std::size_t row) const;
-  /// Without its job.
+  /// Returns the allocation without its job.
   std::shared_ptr<model::Allocation> alloc_at(std::size_t row) const;
-  /// Nothing: the allocation has no job.
+  /// Returns the row of the allocation's job, or nullopt if it has none.
   std::optional<std::size_t> job_of_alloc(std::size_t row) const;
 
  private:
@@ -57,11 +57,11 @@ class PackedJob {
   std::size_t add_job(const model::Job& job);
 
   std::string bytes_;
-  std::vector<std::size_t> ends_;  // of each row in `bytes_`
+  std::vector<std::size_t> ends_;  // end offset of each row in `bytes_`
   std::uint32_t versions_ = 0;
   std::uint32_t first_eval_ = 0;
   std::uint32_t first_alloc_ = 0;
-  // The job itself is kept, or it is that row with this modify index, and dead.
+  // Unless it is kept unpacked, the job is rebuilt from this row with this modify index and status dead.
   std::uint32_t job_row_ = 0;
   std::uint64_t job_modify_index_ = 0;
   Ref<model::Job> kept_job_;

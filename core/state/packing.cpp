@@ -25,7 +25,7 @@ std::string_view unpack_text(std::string_view& in) {
   return text;
 }
 
-// Not as JSON text, which does not give every double back.
+// Avoids JSON text, which does not round-trip every double.
 void pack_json(std::string& out, const json::value& value) {
   pack_number(out, static_cast<std::uint64_t>(value.kind()));
   switch (value.kind()) {
@@ -90,7 +90,7 @@ void unpack_json(std::string_view& in, json::value& value) {
   }
 }
 
-/// All kinds of numbers are packed as the bits that they are made of.
+/// All numeric kinds are packed as their raw bits.
 bool is_number(Kind kind) {
   return kind == Kind::boolean || kind == Kind::integer || kind == Kind::natural || kind == Kind::floating ||
          kind == Kind::duration || kind == Kind::wall_time || kind == Kind::enumeration;
@@ -101,7 +101,7 @@ bool is_empty_field(const describe::Type& type, const void* at) {
   return type.kind != Kind::structure && describe::is_zero(type, at);
 }
 
-// Its default may be another value.
+// A field's default value may not be empty.
 void make_empty(const describe::Type& type, void* at) {
   if (type.kind == Kind::text)
     static_cast<std::string*>(at)->clear();

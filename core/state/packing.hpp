@@ -1,5 +1,5 @@
-// A described value as few bytes, for rows that are kept and seldom read. The bytes never leave the process, so they
-// have no version and are not checked. What is unpacked equals what was packed, bit for bit.
+// A compact encoding of described values, for rarely read rows. The bytes never leave the process, so they are neither
+// versioned nor validated. The round trip is bit-exact.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ std::uint64_t unpack_number(std::string_view& in);
 
 /// Appends the value at `at`. `left_out` may be the address of a member, which is then packed as if it were empty.
 void pack(std::string& out, const describe::Type& type, const void* at, const void* left_out = nullptr);
-/// Reads it from the front of `in` into a default value.
+/// Decodes from the front of `in` into the default-constructed value at `at`.
 void unpack(std::string_view& in, const describe::Type& type, void* at);
 
 }  // namespace core::state

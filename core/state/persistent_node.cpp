@@ -60,7 +60,7 @@ NodePtr::~NodePtr() {
 }
 
 Node& NodePtr::own() {
-  // Acquire: what other holders read before they let go happened before what we write now.
+  // Acquire ordering makes the former holders' reads happen before our writes.
   if (node_->references.load(std::memory_order_acquire) == 1) return *node_;
   NodePtr made = Node::make(node_->height, *node_->type);
   Node& copy = *made.node_;

@@ -63,7 +63,7 @@ NodePtr take_child(Node& inner, std::size_t count, std::size_t at) {
   return taken;
 }
 
-/// The upper half of a node that was full, on its way to the parent.
+/// The upper half of a split node, to be inserted into the parent.
 struct Split {
   std::string separator;
   NodePtr right;
@@ -86,7 +86,7 @@ std::optional<Split> open_in_leaf(Node& leaf, const SoughtKey& key, Tree::Slot& 
   return split;
 }
 
-/// Adds the upper half of child `at` behind it.
+/// Inserts the upper half of child `at` after that child.
 void adopt(Node& inner, std::size_t at, Split split) {
   insert_child(inner, inner.size(), at + 1, std::move(split.right));
   insert_separator(inner, at, std::move(split.separator));
@@ -115,7 +115,7 @@ std::optional<Split> open_below(NodePtr& place, const SoughtKey& key, Tree::Slot
   return split;
 }
 
-/// Makes one node of children `left` and `left + 1`.
+/// Merges children `left` and `left + 1`.
 void merge_children(Node& parent, std::size_t left, Node& a, Node& b) {
   const std::size_t children = parent.size();
   if (a.height == 0) {
@@ -128,8 +128,8 @@ void merge_children(Node& parent, std::size_t left, Node& a, Node& b) {
   take_child(parent, children, left + 1);
 }
 
-/// Evens out children `left` and `left + 1` of `parent` after one of them has become too small: one node of
-/// both when they fit, else an entry moved over.
+/// Rebalances children `left` and `left + 1` after one has become too small. Merges them if they fit in one node, or
+/// else moves one entry.
 void rebalance(Node& parent, std::size_t left) {
   Node& a = parent.children()[left].own();
   Node& b = parent.children()[left + 1].own();
@@ -153,7 +153,7 @@ void rebalance(Node& parent, std::size_t left) {
   }
 }
 
-/// The key is in the subtree.
+/// The key must exist in the subtree.
 void erase_below(NodePtr& place, const SoughtKey& key) {
   Node& node = place.own();
   if (node.height == 0) return node.remove(lower_entry(node, key));
@@ -167,7 +167,7 @@ std::size_t check_node(const Node& node, bool is_root, const std::string* low, c
   check(is_root || node.size() >= min_entries, "a node is at least half full");
   check(node.size() <= max_entries, "a node is not overfull");
   for (std::size_t i = 0; i < node.items; ++i) {
-    check(node.hints[i] == hint_of(node.key(i)), "a hint is of its key");
+    check(node.hints[i] == hint_of(node.key(i)), "each hint matches its key");
     check(i == 0 || node.key(i - 1) < node.key(i), "keys ascend");
     check(low == nullptr || node.key(i) >= *low, "no key is below its separator");
     check(high == nullptr || node.key(i) < *high, "every key is below the next separator");
@@ -176,7 +176,7 @@ std::size_t check_node(const Node& node, bool is_root, const std::string* low, c
   std::size_t counted = 0;
   for (std::size_t i = 0; i < max_entries; ++i) {
     const Node* const child = node.children()[i].get();
-    check((child != nullptr) == (i < node.size()), "a separator between two children");
+    check((child != nullptr) == (i < node.size()), "a node has exactly one more child than separators");
     if (child == nullptr) continue;
     check(child->height + 1 == node.height, "leaves are equally deep");
     counted += check_node(*child, false, i == 0 ? low : &node.key(i - 1), i == node.items ? high : &node.key(i));
@@ -265,7 +265,8 @@ bool Tree::erase(std::string_view key) {
 }
 
 void Tree::check_invariants() const {
-  check((root_ ? check_node(*root_.get(), true, nullptr, nullptr) : 0) == size_, "a map counts its entries");
+  check((root_ ? check_node(*root_.get(), true, nullptr, nullptr) : 0) == size_,
+        "the stored size matches the entry count");
 }
 
 }  // namespace core::state::detail

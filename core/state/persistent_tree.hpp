@@ -20,17 +20,17 @@ class Cursor {
     else
       skip(0);
   }
-  /// When both stand at the first entry of a shared subtree: moves both past the highest such subtree.
+  /// If both cursors are at the first entry of a shared subtree, advances both past the highest such subtree.
   static bool skip_shared(Cursor& a, Cursor& b);
 
  private:
   friend class Tree;
-  // 8 to the 20th is more than there is memory for.
+  // A deeper tree would have at least 8^20 entries, which cannot fit in memory.
   static constexpr std::size_t max_depth = 20;
 
   void push(const Node* node, std::size_t position);
   void descend_first(const Node* node);
-  /// On to the entry after the one it stands at (0), or after the subtree of its last `above` nodes.
+  /// Advances past the current entry if `above` is 0, or else past the subtree of the last `above` nodes on the path.
   void skip(std::size_t above);
 
   std::array<const Node*, max_depth> nodes_;

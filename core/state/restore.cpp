@@ -118,7 +118,7 @@ std::expected<void, std::string> Restore::add(const Record& record) {
     return {};
   }
   const bool begins = std::holds_alternative<SnapshotHead>(record) || std::holds_alternative<SnapshotLevel>(record);
-  if (begins == headed_) return std::unexpected("a snapshot has one head, and it comes first");
+  if (begins == headed_) return std::unexpected("a snapshot must start with exactly one header");
   if (auto error = std::visit([this](const auto& one) { return on(one); }, record); !error.empty())
     return std::unexpected(std::move(error));
   if (keeps_ == Keeps::only_the_hash) state_.tables_.keep_only_the_hash();
@@ -127,7 +127,7 @@ std::expected<void, std::string> Restore::add(const Record& record) {
 
 std::expected<State, std::string> Restore::finish() && {
   if (!headed_) return std::unexpected("the snapshot is empty");
-  if (awaited_ > 0) return std::unexpected("the snapshot ends within a part of a restore");
+  if (awaited_ > 0) return std::unexpected("the snapshot is truncated inside a staged restore part");
   jobs_.clear();
   state_.tables_.pack_dead_jobs();
   return std::move(state_);
@@ -147,7 +147,7 @@ std::string Restore::on(const SnapshotLevel& record) {
 std::string Restore::on(const SnapshotHead& record) {
   // One from a newer server may have more tables than we know: refusing beats forgetting. An older one has fewer.
   const std::size_t tables = record.table_indexes.size();
-  if (tables < oldest_table_count || tables > table_count) return "the snapshot has other tables than this server";
+  if (tables < oldest_table_count || tables > table_count) return "the snapshot has an unsupported number of tables";
   if (record.ahead > record.index) return "the snapshot's index is before the beginning of its log";
   headed_ = true;
   state_.index_ = record.index;
@@ -177,7 +177,7 @@ std::string Restore::on(const EmbeddedJob& record) {
 
 std::string Restore::on(const AllocRecord& record) {
   if (record.alloc == nullptr) return absent;
-  if (record.job > jobs_.size()) return "an allocation names a job that the snapshot has not";
+  if (record.job > jobs_.size()) return "an allocation references a job that is not in the snapshot";
   model::Allocation alloc = *record.alloc;
   alloc.job = record.job == 0 ? nullptr : jobs_[record.job - 1];
   state_.tables_.put(std::make_shared<const model::Allocation>(std::move(alloc)));

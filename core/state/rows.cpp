@@ -1,4 +1,4 @@
-// Rows that are written as they are: namespaces, ACLs, root keys.
+// Rows that are stored verbatim: namespaces, ACLs and root keys.
 #include <concepts>
 #include <optional>
 #include <utility>
@@ -12,7 +12,7 @@
 namespace core::state {
 namespace {
 
-/// Calls use(table, value) for the row of a record, when its table is one of those that are written so.
+/// Calls use(table, value) for the record's row if its table is in WholeTables.
 template <class Use>
 bool for_whole_row(const Record& record, Use&& use) {
   return !WholeTables::for_each([&]<class Of>(Of table) {
@@ -24,8 +24,8 @@ bool for_whole_row(const Record& record, Use&& use) {
   });
 }
 
-/// The leader adds an RSA key to a root key while operators may rotate or delete it, and each writes the row as it has
-/// read it. Neither undoes the other's change. Nothing: the key is gone.
+/// Merges concurrent writes to a root key: the leader may add an RSA key while an operator rotates or deletes it.
+/// Neither undoes the other's change. Returns nullopt if the key was deleted.
 std::optional<model::RootKey> merged_root_key(const model::RootKey* stored, model::RootKey written) {
   if (stored == nullptr && written.create_index != 0) return std::nullopt;
   if (stored == nullptr) return written;
@@ -42,7 +42,7 @@ Apply::Error Apply::on(const PutRows& command) {
   for (const SnapshotEntry& entry : command.rows) {
     Error error;
     const auto check = [&]<class Of>(Of, const typename Of::Value& value) { error = check_id("row", Of::key(value)); };
-    if (!for_whole_row(entry.record, check)) return "a row of this table is not written as it is";
+    if (!for_whole_row(entry.record, check)) return "this table does not support PutRows";
     if (!error.empty()) return error;
   }
   for (const SnapshotEntry& entry : command.rows)
@@ -64,7 +64,7 @@ Apply::Error Apply::on(const DeleteRows& command) {
     const auto check = [&]<class Of>(Of, const typename Of::Value& value) {
       if constexpr (std::same_as<Of, RootKeys>) error = check_is_unused(value.key_id);
     };
-    if (!for_whole_row(entry.record, check)) return "a row of this table is not deleted so";
+    if (!for_whole_row(entry.record, check)) return "this table does not support DeleteRows";
     if (!error.empty()) return error;
   }
   for (const SnapshotEntry& entry : command.rows)

@@ -8,7 +8,7 @@
 
 namespace core::state {
 
-/// Where a record's row stands; an empty key where it is none of WholeTables.
+/// Returns the table and key of a record's row. The key is empty if the table is not in WholeTables.
 std::pair<Table, std::string> row_of(const Record& record);
 
 }  // namespace core::state

@@ -1,6 +1,6 @@
-// The state's plain tables: rows of one type under one key each. A line of PlainTables gives a table its rows, its part
-// of the state's hash, its records in snapshots and its way back from them. What is kept in another way stands in
-// tables.hpp: allocations, which share their jobs, and the one row of autopilot's settings.
+// The state's plain tables, each with one row type and one key per row. An entry in PlainTables provides a table's
+// storage, hashing, snapshots and restore. The special cases are in tables.hpp: allocations, which share their jobs,
+// and the autopilot configuration.
 #pragma once
 
 #include <concepts>
@@ -19,8 +19,8 @@
 
 namespace core::state {
 
-/// All that has an index number of its own (X-Nomad-Index), services too, which are an index over allocations. The
-/// order is the snapshot's: add at the end only.
+/// Everything that has its own X-Nomad-Index, including services, which are derived from allocations. Snapshots depend
+/// on this order, so only append.
 enum class Table {
   nodes,
   jobs,
@@ -43,7 +43,7 @@ enum class Table {
   one_time_tokens,
   auth_methods,
   binding_rules,
-  acl_bootstrap,  // has no rows: when the first token was made
+  acl_bootstrap,  // has no rows; its index records the ACL bootstrap
   variables,
   root_keys,
   job_sources,
@@ -57,7 +57,7 @@ BOOST_DESCRIBE_ENUM(Table, nodes, jobs, job_versions, job_summaries, evals, allo
                     variables, root_keys, job_sources, host_volumes, host_volume_claims, csi_volumes)
 inline constexpr std::size_t table_count = 28;
 
-/// Two parts as one key that sorts by the first part first. Ids hold no NUL (apply.hpp refuses them).
+/// Joins two parts into a key that sorts by `first`, then `second`. IDs contain no NUL (apply.hpp rejects them).
 std::string pair_key(std::string_view first, std::string_view second);
 /// (namespace, job id) as one key that sorts by namespace first.
 std::string job_key(std::string_view namespace_, std::string_view job_id);
@@ -121,7 +121,7 @@ struct ScalingEvents {
   static std::string key(const Value& events) { return job_key(events.namespace_, events.job_id); }
 };
 
-/// Those that operators have described; State::node_pool knows the others.
+/// Explicitly stored pools only. State::node_pool also finds implicit ones.
 struct NodePools {
   static constexpr Table id = Table::node_pools;
   using Value = model::NodePool;
@@ -129,7 +129,7 @@ struct NodePools {
   static std::string key(const Value& pool) { return pool.name; }
 };
 
-/// All but the default one, which is there while nobody has described it.
+/// The default namespace has no row until it is updated.
 struct Namespaces {
   static constexpr Table id = Table::namespaces;
   using Value = model::Namespace;
@@ -185,7 +185,7 @@ struct RootKeys {
   static std::string key(const Value& key) { return key.key_id; }
 };
 
-/// Of the versions that were registered with one, as long as the version is kept.
+/// The submitted source of a job version, kept as long as the version.
 struct JobSources {
   static constexpr Table id = Table::job_sources;
   using Value = model::JobSource;
@@ -218,7 +218,7 @@ struct CsiVolumes {
 
 template <class... Of>
 struct TableList {
-  /// Calls visit(table) for each table, in order, until it returns false. False: it did.
+  /// Calls visit(table) for each table in order. Stops and returns false if `visit` returns false.
   template <class Visit>
   static bool for_each(Visit&& visit) {
     return (visit(Of{}) && ...);
@@ -231,13 +231,13 @@ struct TableList {
       boost::mp11::mp_at<TableList, boost::mp11::mp_find<boost::mp11::mp_list<typename Of::Record...>, Record>>;
 };
 
-/// In the order in which snapshots have them.
+/// The tables in snapshot order.
 using PlainTables =
     TableList<Nodes, Jobs, JobVersions, JobSummaries, Evals, Deployments, PeriodicLaunches, SchedulerConfigs,
               ScalingEvents, NodePools, Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods,
               BindingRules, Variables, RootKeys, JobSources, HostVolumes, HostVolumeClaims, CsiVolumes>;
 
-/// Those whose rows are written and deleted as they are, by PutRows and DeleteRows.
+/// The tables that PutRows and DeleteRows write verbatim.
 using WholeTables =
     TableList<Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods, BindingRules, RootKeys>;
 

@@ -1,11 +1,11 @@
-// When two versions of a job ask for the same.
+// Compares the specifications of two job versions.
 #pragma once
 
 #include "core/model/job.hpp"
 
 namespace core::state {
 
-/// Does `job` ask for something else than `before`? What the servers themselves keep on a job does not count.
+/// Whether `job` differs from `before`, ignoring the fields that servers maintain.
 bool spec_changed(const model::Job& before, model::Job job);
 
 }  // namespace core::state

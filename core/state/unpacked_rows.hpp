@@ -1,7 +1,7 @@
-// The cold rows that were read through one State. It holds them, so that a pointer to a row is good for as long as that
-// State is neither changed nor gone, and the same row is the same pointer, as with hot rows. A copy starts empty.
+// Caches the cold rows read through one State. As with hot rows, a row always has the same pointer, which stays valid
+// until the State is changed or destroyed. A copy starts empty.
 //
-// Threads: any number may read through one.
+// Concurrent reads are safe.
 #pragma once
 
 #include <atomic>
@@ -29,15 +29,15 @@ class UnpackedRows {
   Ref<model::Evaluation> eval_at(const PackedJob& packed, std::size_t row);
   Ref<model::Allocation> alloc_at(const PackedJob& packed, std::size_t row);
 
-  /// Before the packed jobs change.
+  /// Call before the packed jobs change.
   void clear() { rows_.clear(); }
   std::size_t size() const { return rows_.size(); }
 
  private:
   Ref<void> held(const PackedJob& packed, std::size_t row, base::FunctionRef<Ref<void>()> unpack);
 
-  std::map<std::pair<const PackedJob*, std::size_t>, Ref<void>> rows_;  // looked up, never walked
-  std::atomic_flag is_busy_;                                            // for one look-up or insert
+  std::map<std::pair<const PackedJob*, std::size_t>, Ref<void>> rows_;  // never iterated
+  std::atomic_flag is_busy_;                                            // held for one lookup or insert
 };
 
 }  // namespace core::state

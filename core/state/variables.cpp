@@ -1,5 +1,5 @@
-// Variables: written, removed and locked. What is in them is sealed before it comes here, and the root key that sealed
-// it stays as long as it does: so no variable is left that nobody can read.
+// Writes, deletes and locks variables. Their items arrive encrypted, and a root key is kept while any variable uses it,
+// so every variable stays readable.
 #include <utility>
 
 #include <fmt/format.h>
@@ -21,7 +21,7 @@ Apply::Error Apply::check_variable(const ChangeVariable& command, const model::V
     return with_code(ErrorCode::conflict,
                      fmt::format("cas error: requested index {}; found index {}", next.modify_index, stored_index));
   if (!next.key_id.empty() && tables_.rows<RootKeys>().find(next.key_id) == nullptr)
-    return fmt::format("root key {} is not there", next.key_id);
+    return fmt::format("root key {} not found", next.key_id);
 
   const bool is_about_what_is_there = change == VariableChange::release_lock || change == VariableChange::renew_lock ||
                                       change == VariableChange::expire_lock || change == VariableChange::reseal;
@@ -63,7 +63,7 @@ Apply::Error Apply::on(const ChangeVariable& command) {
     tables_.erase<Variables>(key);
     return {};
   }
-  // Who only takes the lock may leave what is in it; who gives it back does.
+  // Acquiring a lock may keep the stored items, and releasing it always does.
   if (before != nullptr && (next.data.data.empty() || change == VariableChange::release_lock)) {
     next.data = before->data;
     next.key_id = before->key_id;

@@ -6,8 +6,8 @@
 
 namespace core::state {
 
-/// A dynamic host volume, new (`create_index` 0) or changed. Refused when its node has another of that name, and when
-/// it is to be `changing` while allocations use it.
+/// Creates (`create_index` 0) or updates a dynamic host volume. Rejected if its node has another volume with that name,
+/// or if it sets `changing` while allocations use the volume.
 struct PutHostVolume {
   model::DynamicHostVolume volume;
   WallTime time;
@@ -29,7 +29,7 @@ struct DeleteHostVolumeClaim {
 };
 BOOST_DESCRIBE_STRUCT(DeleteHostVolumeClaim, (), (namespace_, id, time))
 
-/// A CSI volume, new or changed. Its stored claims stay as they are.
+/// Creates or updates a CSI volume, keeping its stored claims.
 struct PutCsiVolume {
   model::CsiVolume volume;
   WallTime time;

@@ -1,5 +1,4 @@
-// Volumes and their claims. What only the order of the log can decide is decided here: who gets a name, and who a
-// claim.
+// Volumes and their claims. Conflicts over names and claims are resolved here, in log order.
 #include <fmt/format.h>
 #include "core/base/rng.hpp"
 #include "core/model/volume_use.hpp"
@@ -67,7 +66,7 @@ Apply::Error Apply::on(const PutHostVolume& command) {
 Apply::Error Apply::on(const DeleteHostVolume& command) {
   const auto* const row = tables_.rows<HostVolumes>().find(pair_key(command.namespace_, command.id));
   if (row == nullptr) return "no such volume: " + command.id;
-  // While it is changing, whoever uses its name uses a volume of the node's configuration.
+  // While the volume is changing, allocations that use its name are using a static volume of the node.
   if (!row->value->changing)
     if (auto error = check_is_unused(*row->value); !error.empty()) return error;
   erase_host_volume(*row->value);
@@ -110,7 +109,7 @@ void Apply::claim_sticky_volumes(const model::Allocation& alloc) {
     model::HostVolumeClaim claim{"",       alloc.namespace_, alloc.job_id,  alloc.task_group,
                                  alloc.id, (*volume)->id,    request.source};
     const auto* const before = tables_.rows<HostVolumeClaims>().find(HostVolumeClaims::key(claim));
-    // Every server has to come to the same ID.
+    // Every server must derive the same ID.
     claim.id = before != nullptr ? before->value->id : base::Rng(describe::hash_of(alloc.id + claim.volume_id)).uuid();
     put_row<HostVolumeClaims>(std::move(claim));
   }
@@ -169,7 +168,7 @@ Apply::Error Apply::on(const ChangeCsiClaim& command) {
   if (const auto before = volume.claims.find(claim.alloc_id); before != volume.claims.end()) {
     if (claim.state <= before->second.state) return {};
   } else {
-    if (claim.state != model::CsiClaimState::taken) return "volume has no claim of allocation " + claim.alloc_id;
+    if (claim.state != model::CsiClaimState::taken) return "volume has no claim for allocation " + claim.alloc_id;
     if (auto error = model::claim_refusal(volume, claim); !error.empty()) return error;
   }
 

@@ -32,7 +32,7 @@ Replayed replay_hard_state(std::string_view in, Replay& onto) {
   raft::HardState& state = onto.state.hard_state;
   if (in.size() < 9) return std::unexpected("a hard state is too short");
   const raft::Term term{get<std::uint64_t>(in, 0)};
-  if (term < state.term) return std::unexpected("the term goes back");
+  if (term < state.term) return std::unexpected("the term is lower than before");
   state.term = term;
   state.vote.reset();
   if (in[8] != 0) state.vote = std::string(in.substr(9));
@@ -40,13 +40,13 @@ Replayed replay_hard_state(std::string_view in, Replay& onto) {
 }
 
 Replayed replay_base(std::string_view in, Replay& onto) {
-  if (in.size() != 16) return std::unexpected("a base has the wrong size");
+  if (in.size() != 16) return std::unexpected("a log base record has the wrong size");
   raft::Restored& state = onto.state;
   const raft::LogBase base{{get<std::uint64_t>(in, 0)}, {get<std::uint64_t>(in, 8)}};
   if (base.index < state.base.index) {
     // From when the segments that are gone were still wanted; a later one let them go.
     if (onto.provisional_base) return {};
-    return std::unexpected("the log's beginning goes back");
+    return std::unexpected("the log's first index is lower than before");
   }
   const auto gone = std::min(base.index.value - state.base.index.value, state.entries.size());
   state.entries.erase(state.entries.begin(), state.entries.begin() + static_cast<std::ptrdiff_t>(gone));
@@ -76,14 +76,14 @@ Replayed replay_entry(std::string_view in, Replay& onto) {
   if (index != onto.last_index().next())
     return std::unexpected(fmt::format("entry {} follows entry {}", index.value, onto.last_index().value));
   if (term < (state.entries.empty() ? state.base.term : state.entries.back().term))
-    return std::unexpected("the terms of entries go back");
-  if (term > state.hard_state.term) return std::unexpected("an entry is newer than the term");
+    return std::unexpected("an entry has a lower term than the previous entry");
+  if (term > state.hard_state.term) return std::unexpected("an entry's term is higher than the current term");
   if (kind > static_cast<std::uint8_t>(raft::last_entry_kind)) return std::unexpected("an entry is of an unknown kind");
   raft::Entry entry{term, index, static_cast<raft::EntryKind>(kind), {}};
   const auto payload = in.substr(entry_fixed);
   if (entry.kind == raft::EntryKind::configuration)
     if (const auto read = raft::decode_configuration(payload); !read)
-      return std::unexpected(fmt::format("the configuration at {} is refused: {}", index.value, read.error()));
+      return std::unexpected(fmt::format("invalid configuration at index {}: {}", index.value, read.error()));
   if (!payload.empty() && onto.keeps_payloads) entry.payload = std::make_shared<const std::string>(payload);
   state.entries.push_back(std::move(entry));
   return {};
@@ -201,7 +201,7 @@ std::uint64_t frame_extent(std::uint64_t body_length) {
 
 Replayed replay(std::string_view body, std::uint32_t records, Replay& onto) {
   for (std::uint32_t i = 0; i < records; ++i) {
-    if (body.size() < record_header) return std::unexpected("a record is cut off");
+    if (body.size() < record_header) return std::unexpected("a record is truncated");
     const auto type = static_cast<std::uint8_t>(body[0]);
     const auto length = get<std::uint32_t>(body, 1);
     body.remove_prefix(record_header);
@@ -209,7 +209,7 @@ Replayed replay(std::string_view body, std::uint32_t records, Replay& onto) {
     if (Replayed done = replay_record(type, body.substr(0, length), onto); !done) return done;
     body.remove_prefix(length);
   }
-  if (!body.empty()) return std::unexpected("bytes follow the last record");
+  if (!body.empty()) return std::unexpected("unexpected data after the last record");
   return {};
 }
 

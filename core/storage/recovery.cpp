@@ -80,8 +80,7 @@ std::string WalError::text(const std::string& directory) const {
       break;
   }
   return place +
-         "Entries that were acknowledged may be lost, so this server does not start with it. Restore the file from a "
-         "backup, or move " +
+         "The server cannot start, because acknowledged entries may be lost. Restore the file from a backup, or move " +
          directory.substr(0, directory.rfind('/')) + " away and let the server join again as a new one.";
 }
 
@@ -112,9 +111,10 @@ std::expected<Wal::Recovered, WalError> Wal::recover(const world::DirectoryRead&
   repairs_ = std::move(reading.repairs);
   raft::Restored& state = reading.log.state;
   if (reading.log.provisional_base)
-    return refuse(WalError::Reason::segment_missing, config_.directory, 0,
-                  fmt::format("the log begins with entry {}, and nothing says that a snapshot holds what came before",
-                              state.base.index.next().value));
+    return refuse(
+        WalError::Reason::segment_missing, config_.directory, 0,
+        fmt::format("the log begins with entry {}, but has no record of a snapshot covering the earlier entries",
+                    state.base.index.next().value));
   hard_state_ = state.hard_state;
   last_index_ = reading.log.last_index();
   last_term_ = state.entries.empty() ? state.base.term : state.entries.back().term;
@@ -138,10 +138,12 @@ Wal::Read Wal::read_segment(Reading& reading, std::uint64_t number, const world:
     return {};
   }
   if (header->version > wal_version)
-    return refuse(WalError::Reason::newer_version, file.name, 8,
-                  fmt::format("the log has format {}, this program knows {}", header->version, wal_version));
+    return refuse(
+        WalError::Reason::newer_version, file.name, 8,
+        fmt::format("the log has format {}, but this release supports format {}", header->version, wal_version));
   if (header->number != number)
-    return refuse(WalError::Reason::misplaced, file.name, 16, fmt::format("this is segment {}", header->number));
+    return refuse(WalError::Reason::misplaced, file.name, 16,
+                  fmt::format("the header belongs to segment {}", header->number));
   if (reading.segments.empty() && number > 1) {
     // The front of the log went when a snapshot held it; further on stands how far that snapshot goes.
     reading.log.state.base = {{header->first_index - 1}, {header->previous_term}};
@@ -150,9 +152,10 @@ Wal::Read Wal::read_segment(Reading& reading, std::uint64_t number, const world:
   }
   const std::uint64_t last_index = reading.log.last_index().value;
   if (header->first_frame != reading.frame || header->first_index != last_index + 1)
-    return refuse(WalError::Reason::corrupt, file.name, 24,
-                  fmt::format("the segment goes on from frame {} and entry {}, but the one before ends with {} and {}",
-                              header->first_frame - 1, header->first_index - 1, reading.frame - 1, last_index));
+    return refuse(
+        WalError::Reason::corrupt, file.name, 24,
+        fmt::format("the segment continues from frame {} and entry {}, but the previous segment ends with {} and {}",
+                    header->first_frame - 1, header->first_index - 1, reading.frame - 1, last_index));
   reading.segments.push_back({number, {header->first_index}});
   reading.segment = number;
   reading.offset = segment_header_size;
@@ -168,7 +171,7 @@ Wal::Read Wal::read_frames(Reading& reading, const world::FileContents& file, bo
     if (crc32c(body) != header->body_crc) break;
     if (header->number != reading.frame)
       return refuse(WalError::Reason::corrupt, file.name, reading.offset,
-                    fmt::format("frame {} stands where {} belongs", header->number, reading.frame));
+                    fmt::format("found frame {}, expected frame {}", header->number, reading.frame));
     if (auto done = replay(body, header->records, reading.log); !done)
       return refuse(WalError::Reason::corrupt, file.name, reading.offset, done.error());
     ++reading.frame;
@@ -188,13 +191,13 @@ Wal::Read Wal::judge_tail(Reading& reading, const world::FileContents& file, boo
   };
   if (!last) return damaged("a frame is damaged, and later segments follow");
   if (const auto newer = find_newer(bytes, at, reading.segment, reading.frame))
-    return damaged(fmt::format("a frame is damaged, and a later one stands at offset {}", *newer));
+    return damaged(fmt::format("a frame is damaged, and a later frame exists at offset {}", *newer));
   const auto header = decode_frame_header(tail, reading.segment, at);
   const bool torn = header ? lacks_a_sector(bytes, at, at + frame_header_size + header->body_length)
                            : all_zero(tail.substr(0, frame_header_size));
-  if (!torn) return damaged("a frame is damaged, and not by a write that was cut short");
+  if (!torn) return damaged("a frame is damaged, and the damage is not a torn write");
   reading.notes.push_back(
-      fmt::format("cutting {} at offset {}: a write that was never acknowledged was torn", file.name, at));
+      fmt::format("truncating {} at offset {} to remove a torn, unacknowledged write", file.name, at));
   const std::string name = path(reading.segment);
   reading.repairs.push_back(world::Truncate{name, at});
   reading.repairs.push_back(world::Preallocate{name, std::max(config_.segment_bytes, at)});

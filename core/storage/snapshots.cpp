@@ -44,7 +44,7 @@ enum class Chunks { keep, drop };
 
 std::expected<raft::Snapshot, std::string> read_snapshot(std::uint64_t size, ReadAt read, Chunks then) {
   std::string header = read(0, std::min<std::uint64_t>(size, fixed_header));
-  if (size < fixed_header || !header.starts_with(magic)) return std::unexpected("this is no snapshot");
+  if (size < fixed_header || !header.starts_with(magic)) return std::unexpected("not a snapshot file");
   const std::size_t end = fixed_header + get<std::uint32_t>(header, fixed_header - 4);
   if (end > size || size - end < 4) return std::unexpected("its header is damaged");
   header = read(0, end + 4);
@@ -52,11 +52,11 @@ std::expected<raft::Snapshot, std::string> read_snapshot(std::uint64_t size, Rea
   if (get<std::uint32_t>(header, end) != crc32c(checked)) return std::unexpected("its header is damaged");
   // Every format keeps these places: who finds a newer one must know that it was not damage that made it so.
   if (const auto version = get<std::uint32_t>(header, 8); version > snapshot_version)
-    return std::unexpected(
-        fmt::format("it has format {}, this program knows {}: start the version that wrote it, or a newer one", version,
-                    snapshot_version));
+    return std::unexpected(fmt::format(
+        "it has format {}, but this release supports format {}: start the version that wrote it, or a newer one",
+        version, snapshot_version));
   auto configuration = raft::decode_configuration(checked.substr(fixed_header));
-  if (!configuration) return std::unexpected("its configuration is refused: " + configuration.error());
+  if (!configuration) return std::unexpected("invalid Raft configuration: " + configuration.error());
   raft::Snapshot out;
   out.meta = {{get<std::uint64_t>(header, 16)},
               {get<std::uint64_t>(header, 24)},
@@ -74,7 +74,7 @@ std::expected<raft::Snapshot, std::string> read_snapshot(std::uint64_t size, Rea
     if (then == Chunks::keep) out.chunks.push_back(std::make_shared<const std::string>(std::move(sealed)));
     at += length;
   }
-  if (at != size || chunks == 0) return std::unexpected("its length is not what its header says");
+  if (at != size || chunks == 0) return std::unexpected("its length does not match its header");
   return out;
 }
 
@@ -149,8 +149,8 @@ std::expected<SnapshotStore::Recovered, std::string> SnapshotStore::recover(cons
   auto snapshot = decode_snapshot(newest->bytes);
   if (!snapshot)
     return std::unexpected(fmt::format(
-        "snapshot {}: {}. The log before it is gone, so this server does not start without it. Restore the file from a "
-        "backup, or move {} away and let the server join again as a new one.",
+        "snapshot {}: {}. The server cannot start without it, because the earlier log entries were compacted. Restore "
+        "the file from a backup, or move {} away and let the server join again as a new one.",
         path(newest->name), snapshot.error(), config_.directory.substr(0, config_.directory.rfind('/'))));
   current_ = newest->name;
   out.snapshot = std::make_shared<const raft::Snapshot>(std::move(*snapshot));

@@ -9,7 +9,7 @@ namespace {
 
 using clouds::Search;
 
-// The host reports a request's own timeout. This is for a host that does not.
+// A fallback in case the host fails to report the request's timeout.
 constexpr Duration query_timeout_margin = 30s;
 constexpr Duration query_name_timeout = 2min;
 

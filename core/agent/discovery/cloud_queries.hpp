@@ -17,13 +17,13 @@ class CloudQueries {
 
   CloudQueries(const clouds::Environment& environment, Calls& calls) : environment_(environment), calls_(calls) {}
 
-  /// `then` runs once; at once if the query is incomplete.
+  /// Calls `then` once, immediately if the query is incomplete.
   void run(Turn& turn, const std::string& query, Then then);
 
  private:
-  // Its one open call holds it.
+  // Owned by the query's pending call.
   struct Query {
-    std::shared_ptr<clouds::Search> search;  // while a computation runs, only that touches it
+    std::shared_ptr<clouds::Search> search;  // a running computation has exclusive access
     Then then;
   };
 

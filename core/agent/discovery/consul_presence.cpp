@@ -15,7 +15,7 @@ ConsulPresence::ConsulPresence(const Config& config, Rng& rng, Calls& calls)
       }) {}
 
 consul::Connection& ConsulPresence::connection() {
-  check(consul_.has_value(), "Consul is asked only where one is configured, and after the start");
+  check(consul_.has_value(), "Consul is configured and the agent has started");
   return consul_->connection();
 }
 
@@ -41,7 +41,7 @@ bool ConsulPresence::deregister(Turn& turn) {
 }
 
 bool ConsulPresence::continue_deregistering(Turn& turn, const world::Event& event) {
-  check(consul_.has_value(), "only an agent that has registered deregisters");
+  check(consul_.has_value(), "deregistering requires a Consul connection");
   if (const auto* answer = std::get_if<world::HttpAnswered>(&event);
       answer != nullptr && tokens_.owns({answer->token.value}))
     table_.deliver(turn, {answer->token.value}, *answer);

@@ -1,5 +1,5 @@
-// The agent's own services in the Consul beside it: registered from its start, and removed before it exits. Without a
-// Consul in the configuration it does nothing.
+// Registers the agent's services with the local Consul at startup and deregisters them before exit. Does nothing unless
+// Consul is configured.
 #pragma once
 
 #include <optional>
@@ -14,14 +14,15 @@ class ConsulPresence {
  public:
   ConsulPresence(const Config& config, Rng& rng, Calls& calls);
 
-  /// Whether Consul answered when it was asked last.
+  /// Whether Consul responded to the last request.
   bool is_there() const { return consul_ && consul_->is_there(); }
-  /// For other requests to the same Consul. Only with one, and after Started.
+  /// The connection for other requests to Consul. Valid only after Started, and if Consul is configured.
   consul::Connection& connection();
 
-  /// Begins to remove the services. False: there is nothing to wait for.
+  /// Starts deregistering the services. Returns false if there is nothing to wait for.
   bool deregister(Turn& turn);
-  /// After deregister(), for each event instead of the list of parts. True once Consul has heard all, or is gone.
+  /// After deregister(), pass each event here instead of to the parts. Returns true once deregistration is complete or
+  /// Consul is unreachable.
   bool continue_deregistering(Turn& turn, const world::Event& event);
 
   void on(Turn& turn, const Started& event);

@@ -7,7 +7,7 @@
 namespace core::agent {
 namespace {
 
-constexpr Duration search_interval = 3s;        // of servers without a leader
+constexpr Duration search_interval = 3s;        // while a server has no leader
 constexpr Duration search_again_interval = 9s;  // after a failure
 constexpr std::size_t datacenters_of_servers = 25;
 constexpr std::size_t datacenters_of_clients = 9;
@@ -67,7 +67,7 @@ void ConsulSearch::found_for_server(Turn& turn, consul::Discovery::Found& found)
     if (count > 0)
       later.log(world::LogLevel::info, "nomad", "joined servers found by Consul", {{"servers", std::to_string(count)}});
     else
-      later.log(world::LogLevel::warn, "nomad", "servers found by Consul do not answer", {{"error", error}});
+      later.log(world::LogLevel::warn, "nomad", "failed to join servers found by Consul", {{"error", error}});
   });
 }
 

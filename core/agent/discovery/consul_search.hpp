@@ -1,5 +1,5 @@
-// Finds servers in Consul's catalogue (`auto_join`), one search at a time. A server searches while its region has no
-// leader and it knows nobody. A client searches at its start if no servers are configured, and when none answers.
+// Finds servers in Consul's catalog (`auto_join`), one search at a time. A server searches while it has no leader and
+// no peers. A client searches at startup if no servers are configured, and when no server responds.
 #pragma once
 
 #include "core/agent/discovery/consul_presence.hpp"

@@ -12,18 +12,16 @@ namespace {
 
 constexpr Duration lookup_interval = 15s;  // between lookups of a client's servers
 
-// Whoever names the HTTP or the RPC port instead hears only that the bytes which came back are none of gossip's.
+// Joining on the HTTP or RPC port by mistake only gives a decoding error, so add a hint.
 std::string_view port_hint(const std::vector<std::string>& servers) {
   const auto is_other_port = [](const std::string& server) {
     const auto parts = host_port(server, default_serf_port);
     return parts && (parts->port == default_rpc_port || parts->port == default_http_port);
   };
-  return std::ranges::any_of(servers, is_other_port)
-             ? ". Servers join each other at the port of their gossip, 4648 unless configured"
-             : "";
+  return std::ranges::any_of(servers, is_other_port) ? ". Use the gossip port (4648 by default) to join servers" : "";
 }
 
-// What a name means may change; an address is what it is.
+// Unlike an IP address, a host name may resolve differently later.
 bool is_name(const std::string& server) { return !Address::parse(server, default_rpc_port); }
 
 }  // namespace
@@ -32,7 +30,7 @@ void Joiner::join(Turn& turn, const std::vector<std::string>& servers, Then then
   names_.resolve(turn, servers, default_serf_port, [this, then = std::move(then)](Turn& resolved, Names::Found& found) {
     if (found.addresses.empty()) return then(resolved, 0, found.error);
     // Gossip has a timeout for each address.
-    server_.ask<server::Joined>(resolved, calls_, parts::Wait::without_limit("the servers that are being joined"),
+    server_.ask<server::Joined>(resolved, calls_, parts::Wait::without_limit("responses from the servers being joined"),
                                 server::JoinRequested{{}, std::move(found.addresses)},
                                 [then](Turn& later, OrRefused<server::Joined>& joined) {
                                   if (joined) return then(later, joined->count, joined->error);
@@ -65,8 +63,8 @@ void Joiner::on(Turn& turn, const Routed<api::UseServers>& routed) {
 void Joiner::warn_of_no_servers(Turn& turn) {
   if (!config_.client_servers.empty() || !config_.retry_join.empty() || std::exchange(has_warned_, true)) return;
   turn.log(world::LogLevel::warn, "client",
-           "no servers are configured: this client joins no cluster. Name them in `client { servers = [...] }`, by the "
-           "addresses of their RPC (port 4647)");
+           "no servers are configured, so this client cannot join a cluster. List their RPC addresses (port 4647) in "
+           "`client { servers = [...] }`");
 }
 
 void Joiner::on(Turn& turn, const Started&) {
@@ -121,8 +119,8 @@ void Joiner::retry_ended(Turn& turn, int count, const std::string& error) {
   retry_join_at_ = turn.now.instant + config_.retry_interval;
 }
 
-// A join that has succeeded may have reached this server alone, because the name did not list the others yet; or they
-// have all moved since. So the names are looked up again for as long as there is no leader.
+// A successful join may have reached only this server because DNS did not list the others yet, or the others may have
+// moved. So resolve the names again while there is no leader.
 void Joiner::rejoin(Turn& turn) {
   const auto look_again = [this](Turn& later, int, const std::string&) {
     retry_join_at_ = later.now.instant + config_.retry_interval;
@@ -135,7 +133,7 @@ void Joiner::rejoin(Turn& turn) {
 void Joiner::find_servers(Turn& turn) {
   find_servers_at_ = Instant::never();
   std::vector<std::string> servers = config_.client_servers;
-  // At first, and while it is being retried, `retry_join` gives the client its servers itself.
+  // `retry_join` sets the client's servers itself on the first attempt and while it retries.
   if (last_lookup_ && retry_join_at_ == Instant::never())
     servers.insert(servers.end(), config_.retry_join.begin(), config_.retry_join.end());
   last_lookup_ = turn.now.instant;

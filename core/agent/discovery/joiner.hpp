@@ -1,10 +1,10 @@
-// Finds the other agents from the configuration: a server joins their gossip, and a client is told whom to talk to.
+// Joins the configured servers: a server joins their gossip pool, and a client receives their addresses.
 //
 //   start_join      tried once; if it fails, the agent exits
 //   retry_join      tried until it succeeds. A server looks its names up again for as long as it has no leader
 //   client_servers  looked up at the start, and again when they gave no address or no known server answers
 //
-// Addresses are never looked up again, because only names can come to mean something else.
+// Only host names are resolved again, because IP addresses cannot change.
 #pragma once
 
 #include <algorithm>
@@ -28,13 +28,13 @@ class Joiner {
   Joiner(const Config& config, Calls& calls, ServerHalf& server, ClientHalf& client, Replies& replies, Names& names)
       : config_(config), calls_(calls), server_(server), client_(client), replies_(replies), names_(names) {}
 
-  /// Joins the gossip of these servers. Only with a server.
+  /// Joins the gossip pool of these servers. Requires server mode.
   void join(Turn& turn, const std::vector<std::string>& servers, Then then);
-  /// Gives the client these servers, if any has an address. Only with a client.
+  /// Sets the client's servers if at least one resolves. Requires client mode.
   void use_servers(Turn& turn, const std::vector<std::string>& servers, Then then);
-  /// Logs once that the client has nobody to talk to, unless servers are configured.
+  /// Warns once if the client has no servers configured.
   void warn_of_no_servers(Turn& turn);
-  /// `start_join` is under way.
+  /// Whether `start_join` is in progress.
   bool is_starting() const { return is_starting_; }
 
   void on(Turn& turn, const Started& event);
@@ -59,11 +59,11 @@ class Joiner {
   ClientHalf& client_;
   Replies& replies_;
   Names& names_;
-  Instant retry_join_at_ = Instant::never();  // never while an attempt is under way
+  Instant retry_join_at_ = Instant::never();  // never() during an attempt
   std::uint32_t failed_attempts_ = 0;
   bool has_joined_ = false;  // `retry_join` has succeeded once
   Instant find_servers_at_ = Instant::never();
-  std::optional<Instant> last_lookup_;  // of the client's servers
+  std::optional<Instant> last_lookup_;  // when the client's servers were last resolved
   bool has_warned_ = false;
   bool is_starting_ = false;
   bool is_stopping_ = false;

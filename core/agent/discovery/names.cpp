@@ -45,8 +45,8 @@ void Names::look_up(Turn& turn, std::uint64_t id, const std::string& entry, std:
       looked_up(later, id, resolved.addresses, port, resolved.error);
     };
   };
-  // A query runs a program or uses this machine's credentials. So it has to be one of the configuration's, and not what
-  // a request or Consul has made up.
+  // A query runs a program or uses this machine's credentials, so it must come from the configuration, never from a
+  // request or from Consul.
   if (base::is_discovery_query(entry) && std::ranges::count(config_.retry_join, entry) > 0)
     queries_.run(turn, entry, then(default_port));
   else if (const auto name = host_port(entry, default_port))

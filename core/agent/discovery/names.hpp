@@ -19,31 +19,31 @@ struct HostPort {
   std::string host;
   std::uint16_t port = 0;
 };
-/// Of "host" or "host:port". Nothing if it is neither.
+/// Parses "host" or "host:port". Returns nullopt for other input.
 std::optional<HostPort> host_port(const std::string& text, std::uint16_t default_port);
 
 class Names {
  public:
   struct Found {
     std::vector<Address> addresses;
-    std::string error;  // of the entries that gave none, with "; " between them
+    std::string error;  // errors of the unresolved entries, joined with "; "
   };
   using Then = std::function<void(Turn&, Found&)>;
 
   Names(const Config& config, Calls& calls)
       : config_(config), calls_(calls), queries_(config.discovery_environment, calls) {}
 
-  /// Looks all entries up side by side. `then` runs once, when the last has ended; at once if all are addresses.
+  /// Resolves all entries concurrently and calls `then` once at the end, immediately if all are IP addresses.
   void resolve(Turn& turn, const std::vector<std::string>& entries, std::uint16_t default_port, Then then);
 
  private:
   struct Search {
     Then then;
     Found found{};
-    std::size_t open = 1;  // lookups, and one for resolve() itself
+    std::size_t open = 1;  // pending lookups, plus one for resolve() itself
   };
 
-  /// Begins the lookup of one entry that is no address. It ends in looked_up().
+  /// Starts resolving an entry that is not an IP address. The result goes to looked_up().
   void look_up(Turn& turn, std::uint64_t id, const std::string& entry, std::uint16_t default_port);
   /// Addresses without a port get `port`.
   void looked_up(Turn& turn, std::uint64_t id, const std::vector<Address>& addresses, std::uint16_t port,

@@ -24,7 +24,7 @@ void ClientCalls::ask_own_server(Turn& turn, client::Call& call) {
   auto* const read = std::get_if<wire::rpc::ApiForward>(&call.body);
   if (read == nullptr) return server_.feed(turn, server::Asked{{}, call.call, std::move(call.body)});
   const Caller caller = local_caller(
-      turn, calls_, "an answer from this agent's own server",
+      turn, calls_, "a response from the local server",
       [this, id = call.call](Turn&, LocalAnswer& answer) { answers_.push({id, std::move(answer.reply)}); });
   ApiRequest request{
       .caller = caller,

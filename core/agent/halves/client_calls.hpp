@@ -1,5 +1,5 @@
-// Carries the client's calls to a server: this agent's own if it has one, else another over RPC. Each comes back to the
-// client as one Replied.
+// Sends the client's calls to the local server, or over RPC if there is none. The client gets one Replied event per
+// call.
 #pragma once
 
 #include "core/agent/halves/client_half.hpp"
@@ -24,7 +24,7 @@ class ClientCalls {
   ServerHalf& server_;
   ClientHalf& client_;
   Rpc& rpc_;
-  base::Queue<client::Replied> answers_;  // of this agent's own API; they wait until the client's calls are taken
+  base::Queue<client::Replied> answers_;  // local API responses, queued until the client's calls are drained
 };
 
 }  // namespace core::agent

@@ -15,25 +15,25 @@ ClientHalf::ClientHalf(const Config& config, Rng& rng, Calls& calls)
                   if constexpr (base::AlternativeOf<T, client::EventKinds>)
                     feed(turn, std::move(answer));
                   else
-                    check(false, "the client takes the answers to its own calls");
+                    check(false, "the client accepts the responses to its calls");
                 },
                 event);
           },
           /*is_listed=*/false) {
   if (!config.client) return;
   client::Config own = *config.client;
-  // A client beside a server reaches it in-process, whatever addresses it may hear of.
+  // A client always uses an in-process server if there is one, regardless of the addresses it learns.
   if (config.server) own.in_process_server = true;
   client_.emplace(std::move(own), rng.fork());
 }
 
 const client::Client* ClientHalf::operator->() const {
-  check(client_.has_value(), "only an agent with a client reads it");
+  check(client_.has_value(), "the agent has a client");
   return &*client_;
 }
 
 void ClientHalf::feed(Turn& turn, const client::Event& event) {
-  check(client_.has_value(), "only an agent with a client feeds it");
+  check(client_.has_value(), "the agent has a client");
   const std::size_t from = turn.out.size();
   client::Effects effects{turn.out, calls_.back_end()};
   client_->handle(turn.now, event, effects);
@@ -42,7 +42,8 @@ void ClientHalf::feed(Turn& turn, const client::Event& event) {
   left_ = left_ || effects.left;
   if (!effects.broken.empty()) failure_ = std::move(effects.broken);
   if (effects.no_server_answers) turn.notify(NoServerAnswers{});
-  // Before its calls go out: servers reach the node by the connections that it opens.
+  // Announce the node ID before sending the client's calls, because servers reach the node over the connections it
+  // opens.
   if (client_->node().id == node_id_) return;
   node_id_ = client_->node().id;
   turn.notify(NodeIdChanged{node_id_});

@@ -1,7 +1,7 @@
 // The agent's client, if it has one. Parts read it through `->`, and change it only by feed() and the two setters.
 //
-// Its calls to servers are queued for ClientCalls, and its end for Lifecycle. Its answers to the agent's own questions
-// (a task's usage, metadata, volumes) go to their owners before feed() returns.
+// Its calls to servers are queued for ClientCalls, and its exit is queued for Lifecycle. Responses to the agent's own
+// requests (task usage, metadata, volumes) are delivered before feed() returns.
 #pragma once
 
 #include <map>
@@ -27,7 +27,7 @@ class ClientHalf {
   /// Null without a client, or if it has no such allocation.
   const model::Allocation* alloc(const std::string& id) const { return client_ ? client_->alloc(id) : nullptr; }
 
-  /// Only with a client.
+  /// Requires client mode.
   void feed(Turn& turn, const client::Event& event);
   // These do nothing without a client.
   void set_api_tls(const world::ClientTls& tls);
@@ -35,13 +35,13 @@ class ClientHalf {
 
   bool has_call() const { return !calls_.empty(); }
   client::Call take_call() { return calls_.take(); }
-  /// Why the client cannot go on; empty if it can. It is told once.
+  /// Whether the client has a fatal error. The error is reported once.
   bool has_failed() const { return !failure_.empty(); }
   std::string take_failure() { return std::exchange(failure_, {}); }
-  /// Whether it has finished leaving or shutting down. It is told once.
+  /// Returns true once, when the client has finished leaving or shutting down.
   bool take_left() { return std::exchange(left_, false); }
 
-  /// The world's events without a token that the client takes: those of tasks, their directories and the engine.
+  /// Passes the client the events that have no token: task, task directory and container engine events.
   template <class Event>
     requires base::AlternativeOf<Event, client::EventKinds>
   void on(Turn& turn, const Event& event) {
@@ -57,7 +57,7 @@ class ClientHalf {
   std::optional<client::Client> client_;
   TokenMap tokens_;
   base::Queue<client::Call> calls_;
-  std::string node_id_;  // as announced last
+  std::string node_id_;  // the last ID announced
   std::string failure_;
   bool left_ = false;
 };

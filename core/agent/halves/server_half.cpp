@@ -9,7 +9,7 @@ ServerHalf::ServerHalf(const Config& config, Rng& rng, Calls& calls)
               if constexpr (base::AlternativeOf<T, server::EventKinds>)
                 feed(turn, std::move(answer));
               else
-                check(false, "the server takes the answers to its own calls");
+                check(false, "the server accepts the responses to its calls");
             },
             event);
       }) {
@@ -17,7 +17,7 @@ ServerHalf::ServerHalf(const Config& config, Rng& rng, Calls& calls)
 }
 
 const server::Server* ServerHalf::operator->() const {
-  check(server_.has_value(), "only an agent with a server reads it");
+  check(server_.has_value(), "the agent has a server");
   return &*server_;
 }
 
@@ -26,7 +26,7 @@ bool ServerHalf::is_client_of(const model::Node& node, std::string_view shown, W
 }
 
 void ServerHalf::feed(Turn& turn, const server::Event& event) {
-  check(server_.has_value(), "only an agent with a server feeds it");
+  check(server_.has_value(), "the agent has a server");
   const std::size_t from = turn.out.size();
   server::Effects effects{turn.out, outputs_.back_end(), touched_};
   server_->handle(turn.now, event, effects);
@@ -36,7 +36,7 @@ void ServerHalf::feed(Turn& turn, const server::Event& event) {
     if (const auto* close = std::get_if<world::CloseStream>(&turn.out[at])) accepted_.erase(close->stream);
 }
 
-// Of the even ids, which core chooses, Rpc has the multiples of four and gossip the others.
+// Core assigns the even stream IDs. Rpc uses multiples of four and gossip uses the rest.
 bool ServerHalf::is_gossip(world::StreamId stream) const {
   return server_ && (stream.value % 4 == 2 || accepted_.contains(stream));
 }

@@ -1,7 +1,7 @@
 // The agent's server, if it has one. Parts read it through `->`, and change it only by feed() and ask().
 //
-// What the server says is queued, so that it is never fed while it handles an event. ServerOutputs and ChangedRows
-// empty the queues before the turn ends.
+// The server's outputs are queued so that it is never re-entered. ServerOutputs and ChangedRows drain the queues before
+// the turn ends.
 #pragma once
 
 #include <expected>
@@ -43,15 +43,15 @@ class ServerHalf {
   /// Null without a server.
   const server::Server* get() const { return server_ ? &*server_ : nullptr; }
   const server::Server* operator->() const;
-  /// Nothing without a server, or while it knows no leader.
+  /// Returns nullopt if there is no local server or no known leader.
   std::optional<Address> leader_address() const { return server_ ? server_->leader_address() : std::nullopt; }
-  /// Server::is_client_of, which remembers the identities that it has checked.
+  /// Calls Server::is_client_of, which caches verified identities.
   bool is_client_of(const model::Node& node, std::string_view shown, WallTime now);
 
-  /// Only with a server.
+  /// Requires server mode.
   void feed(Turn& turn, const server::Event& event);
-  /// Feeds a question with a ticket as its tag. `then(Turn&, OrRefused<Answer>&)` hears the answer, later in this turn
-  /// at the earliest. A timeout is a refusal, so a question that changes something must have no limit.
+  /// Sends the server a request tagged with a ticket. `then(Turn&, OrRefused<Answer>&)` receives the response, later in
+  /// this turn at the earliest. A timeout is reported as a refusal, so writes must not have a timeout.
   template <class Answer, class Question, class Then>
   void ask(Turn& turn, Calls::Owner& owner, parts::Wait wait, Question question, Then then) {
     auto heard = [then = std::move(then)](Turn& later, ServerAnswer& answer) mutable {
@@ -69,7 +69,7 @@ class ServerHalf {
   bool has_touched() const { return !touched_.empty(); }
   std::vector<state::Touched> take_touched() { return std::exchange(touched_, {}); }
 
-  // Gossip's packets and streams. Other streams are Rpc's.
+  // Handles gossip packets and streams. Rpc handles all other streams.
   void on(Turn& turn, const world::DatagramReceived& event);
   void on(Turn& turn, const world::StreamAccepted& event);
   void on(Turn& turn, const world::StreamConnected& event);
@@ -85,7 +85,7 @@ class ServerHalf {
   TokenMap tokens_;
   base::Queue<server::Output> outputs_;
   std::vector<state::Touched> touched_;
-  std::set<world::StreamId> accepted_;  // on the Serf port
+  std::set<world::StreamId> accepted_;  // streams accepted on the Serf port
 };
 
 }  // namespace core::agent

@@ -60,7 +60,7 @@ void ServerOutputs::take(Turn& turn, server::Reply& reply) {
 }
 
 void ServerOutputs::take(Turn& turn, server::Broken& broken) {
-  turn.log(world::LogLevel::error, "nomad", "the server stops", {{"error", broken.reason}});
+  turn.log(world::LogLevel::error, "nomad", "stopping the server after a fatal error", {{"error", broken.reason}});
   turn.notify(ExitWanted{1, broken.reason});
 }
 

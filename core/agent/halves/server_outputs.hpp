@@ -1,4 +1,4 @@
-// The parts that carry on what the server has said: its calls and answers, the rows that it changed, its leader.
+// The parts that dispatch the server's outputs: calls, responses, changed rows and leader changes.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,7 @@
 
 namespace core::agent {
 
-/// Takes the server's outputs one at a time, in the order in which it said them.
+/// Dispatches the server's outputs one at a time, in order.
 class ServerOutputs {
  public:
   ServerOutputs(Calls& calls, ServerHalf& server, ClientHalf& client, Rpc& rpc)
@@ -31,10 +31,10 @@ class ServerOutputs {
   ServerHalf& server_;
   ClientHalf& client_;
   Rpc& rpc_;
-  std::vector<server::Answered> answers_;  // to its RegionCalls; they wait until its outputs are taken
+  std::vector<server::Answered> answers_;  // responses to RegionCalls, queued until the outputs are drained
 };
 
-/// Announces RowsChanged. It stands after the other queues, so that many commands wake a blocking query once.
+/// Announces RowsChanged. Runs after the other queues, so that a batch of commands wakes a blocking query only once.
 class ChangedRows {
  public:
   explicit ChangedRows(ServerHalf& server) : server_(server) {}

@@ -8,7 +8,7 @@
 namespace core::agent {
 namespace {
 
-// These carry a ticket that a part of the agent has made. The client's drivers pass MeasureTask on unchanged.
+// These effects already carry an agent ticket. The client's drivers forward MeasureTask unchanged.
 template <class Effect>
 constexpr bool has_agents_ticket =
     std::same_as<Effect, world::MeasureTask> || std::same_as<Effect, world::ContinueInspection> ||

@@ -1,8 +1,8 @@
-// The calls of a component that numbers its own tokens: the server, the client, Consul. Outside, each has a ticket of
-// the agent's table; inside, the component sees its own token again.
+// Translates between the agent's tickets and the call tokens of a component that assigns its own: the server, the
+// client or Consul.
 //
-// The map sets no deadline. The component knows what a late answer means, and a write to disk is never taken for done
-// or failed because time has passed.
+// The map sets no deadlines. The component handles late responses, and a disk write must never be considered done or
+// failed because of a timeout.
 #pragma once
 
 #include <cstddef>
@@ -15,17 +15,17 @@ namespace core::agent {
 
 class TokenMap {
  public:
-  /// Hears each answer, with the component's token in it. It may move from the event.
+  /// Receives each response with the component's token restored. It may move from the event.
   using Receiver = std::function<void(Turn&, world::Event&)>;
 
-  /// Not `is_listed`: the component lists its waits itself.
+  /// Pass false for `is_listed` if the component lists its own waits.
   TokenMap(Calls& calls, Receiver receiver, bool is_listed = true)
       : calls_(calls), receiver_(std::move(receiver)), is_listed_(is_listed) {}
   TokenMap(const TokenMap&) = delete;
   TokenMap& operator=(const TokenMap&) = delete;
 
-  /// Replaces the tokens in the effects from `from` on, which the component has just appended. An EndWork for work that
-  /// is over is removed: outside, its number may be another call's.
+  /// Replaces the tokens in the effects that the component appended, starting at `from`. Drops an EndWork for finished
+  /// work, because its token could match another call's ticket.
   void map(Turn& turn, std::size_t from);
   /// Whether an open call of this component has that ticket.
   bool owns(parts::Ticket ticket) const { return calls_.owns(ticket); }
@@ -33,13 +33,13 @@ class TokenMap {
  private:
   template <class Effect>
   void open(Turn& turn, Effect& effect);
-  /// The ticket of work that ends or is taken over; zero if there is none.
+  /// Returns the ticket of work that is ending or being taken over, or zero if there is none.
   world::WorkToken release(world::WorkToken token);
 
   Calls::Owner calls_;
   Receiver receiver_;
   bool is_listed_;
-  // What EndWork may name: open work, and staged artifacts, which keep their token after the answer.
+  // Valid targets of EndWork: running work, and staged artifacts, which keep their token after the response.
   std::map<world::WorkToken, parts::Ticket> work_;
 };
 

@@ -48,7 +48,7 @@ void write_moment(Moment moment, SegmentWriter& writer, const std::function<void
 }
 
 std::string Rebuilt::take(const wire::Checkpoint& checkpoint) {
-  if (chunks_.size() != coming_.chunks) return "a state ends before its last chunk";
+  if (chunks_.size() != coming_.chunks) return "a state snapshot is missing its last chunk";
   coming_ = checkpoint;
   chunks_.clear();
   if (!state_ || commit_.value != checkpoint.commit_index || state_->hash() == checkpoint.state_hash) return {};
@@ -57,13 +57,13 @@ std::string Rebuilt::take(const wire::Checkpoint& checkpoint) {
 }
 
 std::string Rebuilt::take(const Chunk& chunk) {
-  if (chunks_.size() == coming_.chunks) return "a chunk belongs to no state";
+  if (chunks_.size() == coming_.chunks) return "found a chunk outside a state snapshot";
   chunks_.push_back(chunk.bytes);
   if (chunks_.size() < coming_.chunks || (state_ && commit_.value == coming_.commit_index)) return {};
   auto opened = server::open_snapshot({{{coming_.commit_index}, {}, {}, {}}, chunks_});
   if (!opened) return fmt::format("the state at index {}: {}", coming_.commit_index, opened.error());
   if (opened->hash() != coming_.state_hash)
-    return fmt::format("the state at index {} has hash {:016x}, wanted {:016x}", coming_.commit_index, opened->hash(),
+    return fmt::format("the state at index {} has hash {:016x}, expected {:016x}", coming_.commit_index, opened->hash(),
                        coming_.state_hash);
   state_ = std::move(*opened);
   commit_ = {coming_.commit_index};
@@ -73,7 +73,7 @@ std::string Rebuilt::take(const Chunk& chunk) {
 std::string Rebuilt::take(const raft::Entry& entry) {
   if (!state_) return {};  // its moment is in a segment that is gone
   if (entry.index != commit_.next())
-    return fmt::format("found entry {} after entry {}, wanted the next one", entry.index.value, commit_.value);
+    return fmt::format("found entry {} after entry {}, expected consecutive entries", entry.index.value, commit_.value);
   commit_ = entry.index;
   ++entries_;
   if (!server::is_command(entry)) return {};

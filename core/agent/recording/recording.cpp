@@ -161,7 +161,7 @@ std::string SegmentWriter::finish_block() {
   ZSTD_outBuffer out{packed.data(), packed.size(), 0};
   for (;;) {
     const std::size_t left = ZSTD_compressStream2(zstd_.get(), &out, &in, ZSTD_e_flush);
-    check(ZSTD_isError(left) == 0, "compressing takes any bytes");
+    check(ZSTD_isError(left) == 0, "compression succeeds for any input");
     if (left == 0) break;
     packed.resize(packed.size() * 2);
     out.dst = packed.data();
@@ -182,21 +182,21 @@ std::expected<SegmentReader, std::string> SegmentReader::open(std::string_view b
   reader.whole_ = bytes;
   reader.offset_ = magic.size();
   if (bytes.size() < reader.offset_ + block_head_bytes)
-    return std::unexpected("not a recording: it ends before its header does");
+    return std::unexpected("not a recording: the header is truncated");
   const std::size_t length = number_at(bytes, reader.offset_);
   const std::string_view payload = bytes.substr(reader.offset_ + block_head_bytes, length);
-  if (payload.size() < length) return std::unexpected("not a recording: it ends before its header does");
+  if (payload.size() < length) return std::unexpected("not a recording: the header is truncated");
   if (storage::crc32c(payload) != number_at(bytes, reader.offset_ + 4))
     return std::unexpected("not a recording: its header is damaged");
   auto header = wire::protobuf::decode<wire::RecordingHeader>(payload);
   if (!header) return std::unexpected("not a recording: " + header.error().text());
   if (header->version != format_version)
     return std::unexpected(
-        fmt::format("a recording of format {}: this program reads {}", header->version, format_version));
+        fmt::format("unsupported recording format {}: this release reads format {}", header->version, format_version));
   boost::json::error_code error;
   const boost::json::value json = boost::json::parse(header->config, error);
   auto config = error ? std::unexpected(describe::JsonError{"", error.message()}) : describe::from_json<Config>(json);
-  if (!config) return std::unexpected("the recording's configuration: " + config.error().text());
+  if (!config) return std::unexpected("invalid configuration in the recording: " + config.error().text());
   reader.header_ = std::move(*header);
   reader.config_ = std::move(*config);
   reader.offset_ += block_head_bytes + length;
@@ -216,12 +216,12 @@ std::expected<bool, std::string> SegmentReader::read_block() {
   const auto damaged = [&](std::string_view how) {
     return std::unexpected(fmt::format("the block at byte {} is damaged: {}", offset_, how));
   };
-  if (storage::crc32c(payload) != number_at(whole_, offset_ + 4)) return damaged("its checksum differs");
+  if (storage::crc32c(payload) != number_at(whole_, offset_ + 4)) return damaged("checksum mismatch");
   ZSTD_inBuffer in{payload.data(), payload.size(), 0};
   for (bool more = true; more;) {
     const std::size_t had = raw_.size();
     const std::size_t room = ZSTD_DStreamOutSize();
-    if (had + room > most_block_bytes) return damaged("it unpacks to too much");
+    if (had + room > most_block_bytes) return damaged("the decompressed size exceeds the limit");
     raw_.resize(had + room);
     ZSTD_outBuffer out{raw_.data() + had, room, 0};
     const std::size_t result = ZSTD_decompressStream(zstd_.get(), &out, &in);
@@ -245,10 +245,10 @@ std::expected<std::optional<SegmentReader::Frame>, std::string> SegmentReader::n
   std::string_view rest = std::string_view(raw_).substr(at_);
   const auto length = take_varint(rest);
   const auto what = length ? take_varint(rest) : std::nullopt;
-  if (!what || *what > entry_frame) return damaged("no frame begins there");
+  if (!what || *what > entry_frame) return damaged("invalid frame type");
   Event event;
-  if (*what == event_frame && !take_times(rest, event)) return damaged("it is cut short");
-  if (rest.size() < *length) return damaged("it is cut short");
+  if (*what == event_frame && !take_times(rest, event)) return damaged("it is truncated");
+  if (rest.size() < *length) return damaged("it is truncated");
   const std::string_view body = rest.substr(0, *length);
   at_ = raw_.size() - rest.size() + *length;
   const auto framed = [&](auto decoded) -> std::expected<std::optional<Frame>, std::string> {

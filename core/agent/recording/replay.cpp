@@ -54,7 +54,7 @@ class Life {
     if (found && *found == recorded) return;
     if (!recorded_by_.empty()) return leave_agent(fmt::format("event {}", out_.events));
     out_.divergence = fmt::format("after event {}: the server was {} when recorded, and is {} now", out_.events,
-                                  describe::text_of(recorded), found ? describe::text_of(*found) : "not there");
+                                  describe::text_of(recorded), found ? describe::text_of(*found) : "absent");
   }
 
   void take(const wire::Checkpoint& checkpoint) {
@@ -91,7 +91,7 @@ class Life {
   // What follows was an answer to what the other release had decided.
   void leave_agent(const std::string& where) {
     out_.other_release =
-        fmt::format("{} recorded it; {} decides otherwise from {} on", recorded_by_, NOMAD_VERSION, where);
+        fmt::format("recorded by {}; {} behaves differently starting at {}", recorded_by_, NOMAD_VERSION, where);
     agent_.reset();
   }
   void differs(std::string how) {
@@ -128,12 +128,13 @@ std::expected<Replayed, std::string> replay(const std::vector<std::string_view>&
       const bool is_same_life = after.began_unix_ns == before.began_unix_ns &&
                                 (after.seed == before.seed || after.seed == 0);  // see next_header
       if (!is_same_life || after.segment != before.segment + 1)
-        return std::unexpected(fmt::format("found segment {} after segment {}, wanted the next one of the same life",
-                                           reader->header().segment, before.segment));
+        return std::unexpected(
+            fmt::format("found segment {} after segment {}, expected consecutive segments from one run of the agent",
+                        reader->header().segment, before.segment));
     }
     readers.push_back(std::move(*reader));
   }
-  if (readers.empty()) return std::unexpected("no segment of a recording");
+  if (readers.empty()) return std::unexpected("no recording segments found");
   Life life(readers.front(), watcher);
   for (SegmentReader& reader : readers) {
     for (;;) {

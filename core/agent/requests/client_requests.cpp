@@ -95,7 +95,7 @@ void ClientRequests::on(Turn& turn, const Routed<api::RenewNodeIdentity>& routed
   replies_.answer(turn, routed.request.caller, empty_object());
 }
 
-// No limit, because it is a write to disk.
+// Disk writes have no timeout.
 void ClientRequests::on(Turn& turn, const Routed<api::ChangeMetadata>& routed) {
   const Caller caller = routed.request.caller;
   const parts::Ticket ticket = replies_.calls_for(caller).open<client::MetadataKept>(
@@ -108,7 +108,7 @@ void ClientRequests::on(Turn& turn, const Routed<api::ChangeMetadata>& routed) {
   client_.feed(turn, client::MetadataChanged{{ticket.value}, std::move(routed.what.values)});
 }
 
-// The client limits each call of a plugin itself.
+// The client applies its own timeout to each plugin call.
 void ClientRequests::serve_volume_call(Turn& turn, ApiRequest& request) {
   const Caller caller = request.caller;
   const parts::Ticket ticket = replies_.calls_for(caller).open<client::VolumeAnswered>(

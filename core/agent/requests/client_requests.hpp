@@ -1,5 +1,5 @@
-// What is asked of this client and answered once: about its tasks, its allocations' files, its node, its volumes.
-// Whatever is still open for a caller is cancelled when the caller leaves; a change that has begun goes on.
+// Serves non-streaming requests for this client's tasks, allocation files, node and volumes. Pending work is cancelled
+// when the caller disconnects, but a change that has started continues.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -9,14 +9,14 @@
 
 namespace core::agent {
 
-/// As /v1/client/metadata shows it.
+/// Formats metadata for /v1/client/metadata.
 boost::json::value metadata_json(const client::Metadata& metadata);
 
 class ClientRequests {
  public:
   ClientRequests(ClientHalf& client, Replies& replies) : client_(client), replies_(replies) {}
 
-  /// A call of the leader about a volume. It has no route; the client checks its signature.
+  /// Serves a volume call from the leader. It has no route; the client verifies its signature.
   void serve_volume_call(Turn& turn, ApiRequest& request);
 
   void on(Turn& turn, const Routed<api::ReadFile>& routed);

@@ -26,7 +26,7 @@ bool Computations::has_place(Lane lane) const {
 
 world::Compute Computations::start(world::ComputeToken token, Lane lane, std::string group,
                                    std::vector<Admitted> requests, const api::View& view, Now now, Rng rng) {
-  check(has_place(lane) && !requests.empty(), "a computation starts only in a free place, and for somebody");
+  check(has_place(lane) && !requests.empty(), "a computation has a free slot and at least one request");
   ++queue_of(lane).running;
   const bool is_large = lane == Lane::large;
   Running& running = running_.emplace(token, Running{lane, std::move(group)}).first->second;

@@ -1,11 +1,11 @@
-// API requests whose handlers run off the event loop (api::Computation), and those that wait for a turn to.
+// Queues API requests and runs their handlers off the event loop (api::Computation).
 //
-// Each kind of request has its own places, so that writes never wait for a place behind reads, and many watchers keep
-// only one thread busy. A request is tried with the small budget first, in a pool where each turn is short. One that
-// needs more is computed again in the pool for large requests, one at a time, so that memory is bounded and ordinary
-// requests never wait for expensive ones. Callers take turns by their token: one who sends many waits behind his own.
+// Each kind of request has its own lane of slots, so writes never queue behind reads and watchers use at most one
+// thread. A request first runs with a small budget in the pool for short work. If it exceeds the budget, it runs again
+// in the pool for large requests, one at a time. This bounds memory and keeps expensive requests from delaying ordinary
+// ones. Queues are round-robin by token, so a busy caller delays only itself.
 //
-// Invariant: requests wait in a lane only while all its places are taken, or until take_next() is called.
+// Invariant: requests wait in a lane only while all its slots are in use, or until take_next() is called.
 #pragma once
 
 #include <array>
@@ -26,7 +26,7 @@ namespace core::agent {
 
 class Computations {
  public:
-  /// In the order in which they are served.
+  /// Lanes are served in this order.
   enum class Lane : std::uint8_t { writes, reads, watchers, large };
   static constexpr std::size_t max_waiting_small = 20'000;
   static constexpr std::size_t max_waiting_large = 1'000;
@@ -38,41 +38,41 @@ class Computations {
     ApiRequest request;
     api::Admitted admitted;
   };
-  /// One request, or the members of the `group` of watchers. Only if the lane has a place.
+  /// Starts one request or a `group` of watchers. The lane must have a free slot.
   world::Compute start(world::ComputeToken token, Lane lane, std::string group, std::vector<Admitted> requests,
                        const api::View& view, Now now, Rng rng);
-  /// False if too many wait: then the request is left as it is.
+  /// Returns false and leaves the request unchanged if the queue is full.
   bool enqueue(ApiRequest& request);
-  /// Watchers bounds their number.
+  /// The Watchers class limits the number of groups.
   void enqueue(Watchers::Ready group);
 
   struct Next {
     Lane lane;
-    std::string group;   // of watchers, which is to be started in that lane
-    ApiRequest request;  // where there is no group; it is to be routed again
+    std::string group;   // the watcher group to start in the lane
+    ApiRequest request;  // the request to route again, if there is no group
   };
-  /// The next for which there is a place now.
+  /// Dequeues the next item whose lane has a free slot.
   std::optional<Next> take_next();
 
   struct Done {
     ApiRequest request;
-    /// Nothing: route it again. It needs the large budget, what it is to wait for has changed meanwhile, or there was
-    /// no room for it in its group's computation.
+    /// Unset if the request must be routed again: it needs the large budget, its watched rows have changed, or it did
+    /// not fit in its group's computation.
     std::optional<api::Outcome> outcome;
   };
   struct Finished {
     std::string group;
-    std::uint64_t answer_steps = 0;  // what it has cost, if anybody gets an answer
-    std::vector<Done> requests;      // without those whose callers have left
+    std::uint64_t answer_steps = 0;  // the cost, if any caller gets a response
+    std::vector<Done> requests;      // excludes disconnected callers
   };
-  /// `state_index` is that of the state as it is now.
+  /// `state_index` is the current index of the state.
   Finished finish(world::ComputeToken token, std::uint64_t state_index);
 
   /// Rows that a command has changed. A blocking query that is being computed must not miss them.
   void touched(const std::vector<state::Touched>& rows);
   void cancel(const CallersLeft& left);
 
-  /// `watchers`: how many wait in groups.
+  /// `watchers` is the number of requests waiting in groups.
   void add_metrics(std::size_t watchers, std::vector<base::Metric>& out) const;
 
  private:
@@ -80,14 +80,14 @@ class Computations {
     Lane lane;
     std::string group;
     std::vector<std::optional<ApiRequest>>
-        requests{};  // their `request` is with the work; nothing: its caller has left
+        requests{};  // the work holds each `request`; nullopt if the caller disconnected
     std::shared_ptr<api::Computation> work{};
     std::uint64_t state_index = 0;
-    std::optional<std::vector<state::Touched>> touched{};  // since; nothing: not noted
+    std::optional<std::vector<state::Touched>> touched{};  // rows changed since the start, if tracked
   };
   struct Queue {
     std::size_t running = 0;
-    std::size_t requests = 0;  // that wait outside of groups
+    std::size_t requests = 0;  // queued requests that are not in a group
     std::map<std::string, std::deque<Next>> by_token;
     std::string served_last;
   };

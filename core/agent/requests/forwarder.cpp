@@ -11,8 +11,8 @@
 namespace core::agent {
 namespace {
 
-constexpr Duration answer_grace = 1s;       // for a former leader to tell what became of a write
-constexpr std::size_t frame_overhead = 64;  // of a frame, and of each header in it
+constexpr Duration answer_grace = 1s;       // time for a former leader to report a write's result
+constexpr std::size_t frame_overhead = 64;  // bytes per frame and per header
 
 std::size_t frame_bytes_of(const api::Request& request) {
   std::size_t bytes = frame_overhead + request.method.size() + request.target.size() + request.body.size();
@@ -28,19 +28,19 @@ wire::rpc::ApiForward forward_of(const ApiRequest& request, api::Waits waits) {
   return out;
 }
 
-// How long a node may take on purpose. A client gives a plugin two minutes, and one request may make several calls.
+// How long a node may legitimately take. Each plugin call has two minutes, and one request may make several calls.
 Duration time_at_node(const ApiRequest& request, api::Waits waits) {
   if (is_volume_call(request)) return 3min;
   if (waits == api::Waits::for_a_profile) return api::longest_profile;
   return waits == api::Waits::for_a_plugin ? 10min : Duration{};
 }
 
-// The same for a server. Meanwhile Transport asks whether the other side lives.
+// How long a server may legitimately take. Transport checks the peer's liveness in the meantime.
 Duration time_at_server(const ApiRequest& request, api::Waits waits) {
   Duration time = time_at_node(request, waits);
   if (waits == api::Waits::for_the_state) time += longest_archive_call;
   if (waits == api::Waits::for_a_change) time += longest_blocking_query;
-  // Whoever forwards it to another region has to find a server there.
+  // Allow extra time to find a server in the other region.
   return request.region.empty() ? time : time + region_patience;
 }
 
@@ -79,7 +79,7 @@ bool Forwarder::forward(Turn& turn, ApiRequest request, const Target& target, Fa
   return true;
 }
 
-// Each write has a ping of its own: the reply to an earlier one may have left before the server died.
+// Each write needs its own ping, because the server may have died after replying to an earlier one.
 void Forwarder::ping(Turn& turn, Forwarded forwarded, const Target& target) {
   const auto then = [this, target](Turn& later, RpcAnswer& answer) {
     Forwarded write = take_back(later, answer.call);
@@ -115,7 +115,7 @@ void Forwarder::answered(Turn& turn, RpcAnswer& answer) {
   if (is_answer && answer.more) return relay(turn, forwarded, *reply);
   Forwarded ended = take_back(turn, answer.call);
   if (is_answer) return relay(turn, ended, *reply);
-  // A local caller takes whole answers, so it has had nothing yet.
+  // Responses to local callers are buffered, so such a caller has received nothing yet.
   if (ended.has_begun && !ended.request.caller.is_local())
     return replies_.stream(turn, ended.request.caller, "", false);
   const auto* const failure = std::get_if<wire::rpc::Failure>(&answer.body);
@@ -161,8 +161,8 @@ void Forwarder::on(Turn& turn, const CallersLeft& left) {
   for (const wire::rpc::CallId call : unwanted) take_back(turn, call);
 }
 
-// A frozen leader closes no connection. Reads, and writes that wait for its answer to the ping, go to the new leader.
-// Other writes it may have carried out: it gets a moment to say so, and they are not sent twice.
+// A frozen leader does not close its connections. Reads, and writes still waiting for the ping, go to the new leader.
+// Other writes may have been applied, so they get a short grace period and are never resent.
 void Forwarder::on(Turn& turn, const LeaderChanged&) {
   const auto leader = server_.leader_address();
   std::vector<wire::rpc::CallId> again;
@@ -193,7 +193,7 @@ void Forwarder::wake(Turn& turn) {
     const Forwarded write = take_back(turn, call);
     replies_.fail(
         turn, write.request.caller, 500,
-        fmt::format("rpc error: {} leads no more and does not answer: whether it carried the request out is not known",
+        fmt::format("rpc error: {} lost leadership and is not responding; the request may or may not have been applied",
                     write.leader->text()));
   }
 }

@@ -1,11 +1,11 @@
-// Requests that another agent answers. Each is sent whole, as ApiForward, and its answer is relayed to the caller part
-// by part. Whom to ask, and whom to ask next, is decided by NextHop and Regions.
+// Forwards requests to other agents. Each is sent as one ApiForward, and the response is relayed to the caller in
+// parts. NextHop and Regions choose the target and the retries.
 //
-// A write is sent to a server only after that server has answered a ping. A connection looks open for a while after its
-// other side has died, and a write that went into it could not be sent again: nobody can tell that it never arrived.
+// A write is sent only after the server has answered a ping. A connection looks open for a while after its peer dies,
+// and a write sent on it could not be retried, because it might have arrived.
 //
-// A forwarded request ends in one of four ways: its answer is relayed; `failed` gets it back, if no part of an answer
-// has reached the caller; its caller leaves; or it went to a leader that was replaced (on(LeaderChanged)).
+// A forwarded request ends in one of four ways: the response is relayed; `failed` is called, if the caller has received
+// nothing yet; the caller disconnects; or the leader it was sent to is replaced (on(LeaderChanged)).
 #pragma once
 
 #include <cstdint>
@@ -20,25 +20,24 @@ namespace core::agent {
 /// After this time no further server of another region is tried.
 inline constexpr Duration region_patience = 10s;
 
-/// Whether it is the leader's call to a node about a volume (core/wire/rpc/volume_call.hpp).
+/// Whether the request is a volume call from the leader to a node (core/wire/rpc/volume_call.hpp).
 bool is_volume_call(const ApiRequest& request);
-/// Whether the request may be sent again after this failure: it has not arrived, or it does no harm if it arrives
-/// twice.
+/// Whether the request can be retried after this failure, because it did not arrive or is idempotent.
 bool may_send_again(const ApiRequest& request, const wire::rpc::Failure& failure);
 
 class Forwarder {
  public:
   struct Target {
     std::optional<Address> server{};
-    ConnectionId node{};  // without `server`: an open connection that the request's node has made
+    ConnectionId node{};  // if `server` is unset, an open connection from the target node
     bool is_leader = false;
   };
-  /// It owes the caller an answer from then on.
+  /// The callback becomes responsible for replying to the caller.
   using Failed = std::function<void(Turn&, ApiRequest&, const wire::rpc::Failure&)>;
 
   Forwarder(const ServerHalf& server, Rpc& rpc, Replies& replies) : server_(server), rpc_(rpc), replies_(replies) {}
 
-  /// False if the request does not fit in one frame; its caller has been told so.
+  /// Replies with an error and returns false if the request does not fit in one frame.
   bool forward(Turn& turn, ApiRequest request, const Target& target, Failed failed);
 
   void on(Turn& turn, const CallerSent& sent);
@@ -51,12 +50,12 @@ class Forwarder {
   struct Forwarded {
     ApiRequest request;
     Failed failed;
-    std::optional<Address> leader{};        // to whom it went as the leader
-    Instant give_up_at = Instant::never();  // another leads, and the answer is not waited for any longer
-    bool is_sent = false;                   // otherwise its call is the ping
-    bool has_begun = false;                 // a part of the answer has come
+    std::optional<Address> leader{};        // the leader that the request was sent to
+    Instant give_up_at = Instant::never();  // response deadline after a leader change
+    bool is_sent = false;                   // false while the ping is pending
+    bool has_begun = false;                 // part of the response has arrived
     bool is_paced = false;                  // the other side waits for the caller's messages
-    api::Answer gathered{};                 // for a local caller
+    api::Answer gathered{};                 // the buffered response for a local caller
   };
 
   void ping(Turn& turn, Forwarded forwarded, const Target& target);
@@ -70,7 +69,7 @@ class Forwarder {
   Rpc& rpc_;
   Replies& replies_;
   std::map<wire::rpc::CallId, Forwarded> forwarded_;
-  Instant give_up_at_ = Instant::never();  // no later than the first of them
+  Instant give_up_at_ = Instant::never();  // no later than the earliest give_up_at
 };
 
 }  // namespace core::agent

@@ -6,7 +6,7 @@
 namespace core::agent {
 
 void Held::until_leader(Now now, ApiRequest request) {
-  check(can_hold(now, request), "a request is held only within its time, and while there is room");
+  check(can_hold(now, request), "a request is held only before its deadline and if the queue has room");
   held_.push_back({std::move(request)});
 }
 

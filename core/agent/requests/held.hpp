@@ -1,6 +1,6 @@
-// Requests that wait for a leader: for any, for another than the one that failed them, or for this server to catch up.
-// Each is routed again as soon as it may go on, and at the latest five seconds after it came in. Whoever held it then
-// sees that it cannot be held again, and answers it.
+// Holds requests until a leader is elected, a failed leader is replaced, or this server catches up. Each is routed
+// again as soon as it can proceed, and at most five seconds after it arrived. After that it cannot be held again and
+// must be answered.
 #pragma once
 
 #include <optional>
@@ -25,11 +25,11 @@ class Held {
   bool can_hold(Now now, const ApiRequest& request) const {
     return server_ && !is_full() && now.instant < request.asked + timeout;
   }
-  /// Until a leader is known and ready. Only if can_hold().
+  /// Holds the request until a leader is known and ready. Requires can_hold().
   void until_leader(Now now, ApiRequest request);
-  /// For `pause`, or until another server leads. Only if can_hold().
+  /// Holds the request for `pause` or until the leader changes. Requires can_hold().
   void retry_after(Now now, ApiRequest request, Duration pause);
-  /// For a token that this server cannot judge yet: retries, or answers that the server is not ready.
+  /// Handles a token that this server cannot validate yet: retries, or replies that the server is not ready.
   void until_caught_up(Turn& turn, ApiRequest request);
 
   void on(Turn& turn, const CallersLeft& left);
@@ -41,7 +41,7 @@ class Held {
   struct Entry {
     ApiRequest request;
     std::optional<Instant> not_before{};
-    std::optional<Address> avoid{};  // the leader that failed it, until `not_before`
+    std::optional<Address> avoid{};  // the failed leader, avoided until `not_before`
   };
 
   const ServerHalf& server_;

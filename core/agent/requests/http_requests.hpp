@@ -1,4 +1,4 @@
-// What callers of this agent's HTTP API do: ask, send a message, hang up. Inbox is the same for other agents.
+// Handles requests, messages and disconnects from HTTP clients. Inbox does the same for other agents.
 #pragma once
 
 #include "core/agent/requests/request_log.hpp"

@@ -10,18 +10,18 @@ namespace core::agent {
 namespace {
 
 constexpr std::size_t most_told = 1024;
-// A refusal is not kept for long: a server without a leader does not know a token that was just created.
+// Rejections are cached only briefly, because a server without a leader may lack a newly created token.
 constexpr Duration refused_for = 1s;
-constexpr const char* token_question = "the check of a token by the server";
+constexpr const char* token_question = "token validation by the server";
 
-// Of a workload identity, whose signature a server has checked.
+// Checks the expiry of a workload identity. A server has already verified its signature.
 bool has_expired(const std::string& secret, WallTime now) {
   const auto token = crypto::parse_token(secret);
   const boost::json::value* const ends = token ? token->claims.if_contains("exp") : nullptr;
   return ends != nullptr && ends->is_int64() && ends->get_int64() <= now.unix_ns / 1'000'000'000;
 }
 
-// Otherwise nobody has said that the token is bad.
+// Whether the failure means that a server rejected the token.
 bool is_verdict(const wire::rpc::Failure& failure) {
   const wire::rpc::FailureCode code = code_of(failure);
   return code == wire::rpc::FailureCode::refused || code == wire::rpc::FailureCode::unspecified;
@@ -52,7 +52,7 @@ void Identities::remember(const std::string& secret, Who who, Instant until) {
   told_.insert_or_assign(secret, Told{std::move(who), until});
 }
 
-// A server uses an answer for this request alone: its own state will tell it when the token is deleted.
+// A server does not cache the result, so that it sees the token's deletion in its own state.
 Instant Identities::valid_until(Now now) const { return now.instant + (server_ ? Duration{1} : config_.acl.token_ttl); }
 
 void Identities::on(Turn& turn, const Routed<api::AskIdentity>& routed) {
@@ -80,7 +80,7 @@ void Identities::answered(Turn& turn, Lookup& lookup, const wire::rpc::Body& bod
   } else {
     std::string why = server_              ? "ACL token not found"
                       : failure != nullptr ? failure->message
-                                           : "the server does not know who may do what";
+                                           : "the server could not resolve the ACL token";
     remember(lookup.secret, std::unexpected(std::move(why)),
              std::min(valid_until(turn.now), turn.now.instant + refused_for));
   }
@@ -108,13 +108,13 @@ void Identities::serve(Turn& turn, const Caller& caller, const wire::rpc::TokenW
     for (const auto& policy : holder->policies) found.policies.push_back(*policy);
     return reply(turn, std::move(found));
   }
-  // This ends: each server passes it on to the leader of a later term than the one before did.
+  // This cannot loop, because each hop goes to the leader of a later term.
   if (const auto leader = leader_to_ask(wanted.secret_id)) {
     rpc_.call(turn, *leader, {token_question, wanted},
               [reply](Turn& later, RpcAnswer& answer) { reply(later, std::move(answer.body)); });
     return;
   }
-  // The client asks the next server then. Earlier releases go by the first two words.
+  // The client then tries the next server. Earlier releases match on the "rpc error" prefix.
   if (!server_->has_caught_up())
     return reply(turn, wire::rpc::Failure{std::string("rpc error: ") + not_ready_text, Code::unavailable});
   reply(turn, wire::rpc::Failure{holder.error(), Code::refused});

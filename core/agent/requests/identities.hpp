@@ -1,8 +1,8 @@
-// Who holds which secret: what a server knows from its state, and a client from its servers.
+// Resolves token secrets to identities. A server reads its state, and a client queries its servers.
 //
-// A follower asks the leader about a token that it does not know, because the token may be newer than its state. A
-// client keeps what it was told for `acl.token_ttl`, and longer while no server answers. A token is refused only when a
-// server has refused it, never because none could be reached.
+// A follower sends unknown tokens to the leader, because they may be newer than its state. A client caches results for
+// `acl.token_ttl`, and longer while no server responds. A token is rejected only if a server rejected it, never because
+// no server was reachable.
 #pragma once
 
 #include <cstddef>
@@ -25,18 +25,18 @@ class Identities {
              Replies& replies, Held& held)
       : config_(config), server_(server), rpc_(rpc), known_servers_(known_servers), replies_(replies), held_(held) {}
 
-  /// For api::View::identity. Nothing: a server has to be asked (api::AskIdentity).
+  /// Implements api::View::identity. Returns nullopt if a server must be queried (api::AskIdentity).
   std::optional<Who> find(const std::string& secret, Now now);
-  /// By this server's state alone.
+  /// Resolves the secret from the local state only.
   Who in_state(const std::string& secret, WallTime now) { return made_.of(server_->state(), secret, now); }
-  /// Answers another agent's question.
+  /// Serves another agent's token lookup.
   void serve(Turn& turn, const Caller& caller, const wire::rpc::TokenWanted& wanted);
 
   void on(Turn& turn, const Routed<api::AskIdentity>& routed);
 
  private:
   struct Lookup {
-    ApiRequest request;  // that waits for it
+    ApiRequest request;  // the request waiting for the lookup
     std::string secret;
     std::size_t attempt = 0;
   };

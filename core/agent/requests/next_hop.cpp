@@ -41,11 +41,11 @@ void NextHop::on(Turn& turn, const Routed<api::ToLeader>& routed) {
 
 void NextHop::on(Turn& turn, const Routed<api::ToNode>& routed) {
   ApiRequest& request = routed.request;
-  const bool is_searched_for = !request.node_id.empty();  // by the server that forwarded it
+  const bool is_searched_for = !request.node_id.empty();  // the forwarding server is searching for the node
   request.node_id = routed.what.node_id;
   if (const auto path = node_paths_.find(request.node_id, turn.now.wall); path && rpc_.connections().is_open(*path))
     return send(turn, std::move(request), {.node = *path}, max_servers_tried);
-  // Another server may have the node's connection. A server that is being asked for it does not ask others.
+  // Another server may hold the node's connection. A server that receives such a search does not forward it.
   const bool may_ask_on = request.hops == 0 || (server_ && (!is_searched_for || !request.request.forwarded));
   if (!may_ask_on) return replies_.no_path_to_node(turn, request.caller);
   if (const auto likely = node_paths_.server_of(request.node_id))
@@ -64,7 +64,7 @@ void NextHop::on(Turn& turn, const Routed<api::ToServer>& routed) {
 }
 
 void NextHop::failed(Turn& turn, ApiRequest& request, const wire::rpc::Failure& failure, std::size_t next) {
-  // Not "No path to node" either: whoever hears that tries another server.
+  // Do not reply "No path to node", because the caller would retry on another server.
   if (!may_send_again(request, failure)) return replies_.fail(turn, request.caller, 500, failure.message);
   const bool is_for_node = !request.node_id.empty();
   // A leader that cannot be reached is soon replaced.

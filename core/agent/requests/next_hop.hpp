@@ -1,6 +1,5 @@
-// Whom a request is forwarded to within the region, and what happens when no answer comes: a server waits for another
-// leader, and a client, or whoever looks for a node, tries the next server. A write that may have arrived is not sent
-// twice.
+// Chooses where to forward a request within the region, and handles failures. A server waits for a new leader. A
+// client, or an agent searching for a node, tries the next server. A write that may have arrived is never resent.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +23,7 @@ class NextHop {
         held_(held),
         forwarder_(forwarder) {}
 
-  /// To this server first.
+  /// Forwards the request, trying `server` first.
   void to_server(Turn& turn, ApiRequest request, const Address& server);
 
   void on(Turn& turn, const Routed<api::ToLeader>& routed);
@@ -32,7 +31,7 @@ class NextHop {
   void on(Turn& turn, const Routed<api::ToServer>& routed);
 
  private:
-  /// `next`: the attempt of KnownServers that follows if this one fails.
+  /// `next` is the KnownServers attempt to use if this one fails.
   void send(Turn& turn, ApiRequest request, const Forwarder::Target& target, std::size_t next);
   void failed(Turn& turn, ApiRequest& request, const wire::rpc::Failure& failure, std::size_t next);
 

@@ -11,7 +11,7 @@ namespace core::agent {
 namespace {
 
 constexpr std::size_t max_reply_part_bytes = 4 << 20;
-// What waits to be sent on a connection is bounded, and past that bound the connection ends. This is below it.
+// Must stay below the send buffer limit, at which the connection is closed.
 constexpr std::size_t max_forwarded_answer_bytes = 48 << 20;
 static_assert(world::max_alloc_file_read <= max_forwarded_answer_bytes);
 
@@ -43,12 +43,12 @@ void Replies::no_path_to_node(Turn& turn, const Caller& caller) {
 // Other agents do not know a server's HTTP port.
 void Replies::too_large(Turn& turn, const Caller& caller, const char* what, std::size_t bytes, std::size_t limit) {
   const auto leader = server_.leader_address();
-  const std::string where = leader ? fmt::format("-address=http://{} if its HTTP API has the usual port",
+  const std::string where = leader ? fmt::format("with -address=http://{} if it uses the default HTTP port",
                                                  Address{leader->ip, default_http_port}.text())
-                                   : "by -address (`nomad server members` shows which server leads, and its address)";
+                                   : "with -address (`nomad server members` shows the leader's address)";
   fail(turn, caller, 413,
-       fmt::format("{} of {} bytes cannot be handed on, at most {} can: ask the leader itself, {}", what, bytes, limit,
-                   where));
+       fmt::format("{} of {} bytes exceeds the forwarding limit of {} bytes: contact the leader directly, {}", what,
+                   bytes, limit, where));
 }
 
 void Replies::send(Turn& turn, const Caller& caller, wire::rpc::ApiReply reply) {
@@ -64,11 +64,11 @@ void Replies::send(Turn& turn, const Caller& caller, wire::rpc::ApiReply reply) 
   }
 }
 
-// What does not fit in the first frame follows like a stream.
+// Data that does not fit in the first frame is streamed.
 void Replies::send_in_frames(Turn& turn, const Caller& caller, wire::rpc::ApiReply reply) {
   const std::string body = std::move(reply.body.data);
   if (body.size() > max_forwarded_answer_bytes)
-    return too_large(turn, caller, "an answer", body.size(), max_forwarded_answer_bytes);
+    return too_large(turn, caller, "a response", body.size(), max_forwarded_answer_bytes);
   const auto more_after = [&body, more = reply.more](std::size_t at) {
     return more || at + max_reply_part_bytes < body.size();
   };

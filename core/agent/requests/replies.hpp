@@ -1,7 +1,7 @@
-// The way back to a caller: over HTTP, over RPC, or to a part of this agent.
+// Sends responses to callers over HTTP, over RPC or within this agent.
 //
-// Each request gets one answer(). If that has `more`, stream() follows until one without. Answers to a caller who has
-// left are dropped outside. A local caller's continuation runs before answer() returns.
+// Each request gets one answer(). If `more` is set, stream() calls follow until `more` is false. Responses to
+// disconnected callers are dropped downstream. A local caller's continuation runs before answer() returns.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,8 @@ struct LocalAnswer {
   wire::rpc::ApiReply reply;
 };
 
-/// The caller of a request that a part of this agent makes; `then` hears the whole answer. The call has no limit of its
-/// own, because each place where the request can wait has one.
+/// Creates the caller for an internal request; `then` receives the complete response. The call needs no timeout,
+/// because every stage in which the request can wait has one.
 Caller local_caller(Turn& turn, Calls::Owner& owner, std::string what, std::function<void(Turn&, LocalAnswer&)> then);
 
 class Replies {
@@ -33,10 +33,11 @@ class Replies {
   void fail(Turn& turn, const Caller& caller, std::uint16_t status, std::string text);
   /// Status 500, with a code that lets a forwarding agent try another server.
   void no_path_to_node(Turn& turn, const Caller& caller);
-  /// Status 413 for what cannot pass between agents. It tells the operator to ask the leader directly.
+  /// Replies with status 413 if a message is too large to forward, and advises contacting the leader directly.
   void too_large(Turn& turn, const Caller& caller, const char* what, std::size_t bytes, std::size_t limit);
 
-  /// For calls that only serve this caller. They are cancelled when it is answered or leaves.
+  /// Returns the owner for calls made on behalf of this caller. They are cancelled when the caller is answered or
+  /// disconnects.
   Calls::Owner& calls_for(const Caller& caller);
 
   void on(Turn& turn, const Routed<api::Answer>& routed);

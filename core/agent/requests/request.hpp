@@ -1,4 +1,4 @@
-// A request to the API while it is under way, whoever is to have its answer, and the limits that several parts share.
+// An API request in flight, its caller, and the limits that several parts share.
 #pragma once
 
 #include <compare>
@@ -12,22 +12,23 @@
 
 namespace core::agent {
 
-inline constexpr std::size_t max_waiting_requests = 10'000;  // in each place where requests wait
-inline constexpr std::uint32_t max_hops = 3;                 // of a request that is forwarded between agents
+inline constexpr std::size_t max_waiting_requests = 10'000;  // per queue
+inline constexpr std::uint32_t max_hops = 3;                 // how often a request may be forwarded
 inline constexpr Duration longest_blocking_query = 10min;
-inline constexpr Duration longest_archive_call = 1h;  // to save or restore a state
-/// Between agents. In a request: the forwarder will acknowledge each part of the answer. In an answer: it has to.
+inline constexpr Duration longest_archive_call = 1h;  // timeout of a snapshot save or restore
+/// An agent-to-agent header. In a request, the forwarder offers to acknowledge each part of the response. In a
+/// response, it is required to.
 inline constexpr const char* paced_header = "x-nomad-paced";
-/// Between agents, in place of PUT, for a request whose body is yet to come. Release 0.2.0 answers it with 405.
+/// Replaces PUT between agents when the request body has not been sent yet. Release 0.2.0 responds with 405.
 inline constexpr const char* admit_method = "ADMIT";
 
-/// Whoever an answer goes to. One of these is set: `http`; `connection` with `call`; `local`.
+/// The recipient of a response. Exactly one of these is set: `http`, `connection` with `call`, or `local`.
 struct Caller {
   world::RequestId http;
   ConnectionId connection;
   wire::rpc::CallId call;
   parts::Ticket local{};  // a part of this agent (local_caller)
-  /// It takes the whole answer at once.
+  /// Local callers receive the complete response at once.
   bool is_local() const { return local != parts::Ticket{}; }
   bool is_another_agent() const { return connection != ConnectionId{}; }
   friend auto operator<=>(const Caller&, const Caller&) = default;
@@ -36,12 +37,12 @@ struct Caller {
 struct ApiRequest {
   Caller caller;
   api::Request request;
-  std::string node_id;  // for this client only
+  std::string node_id;  // the target node, if any
   std::uint32_t hops = 0;
   Instant asked;
-  std::string region{};      // that it was forwarded to; empty: it stays in this one
-  std::uint32_t writes = 0;  // of its kind that were refused because something had changed
-  bool timed_out = false;    // a blocking query that waits no longer
+  std::string region{};      // the region it was forwarded to; empty if local
+  std::uint32_t writes = 0;  // write attempts rejected because of a conflict
+  bool timed_out = false;    // the blocking query's wait has expired
   bool is_large = false;     // the small budget was not enough (computations.hpp)
 
   /// Whether the caller acknowledges each part of a streamed answer. Agents of release 0.1 do not.

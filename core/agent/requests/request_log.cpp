@@ -12,7 +12,7 @@ void RequestLog::asked(Now now, const world::ApiRequested& request) {
     open_[request.request] = {request.method, api::without_secrets(request.target), now.instant};
 }
 
-// What was answered within one event took no time that the agent knows of.
+// A request that is answered within one event has a duration of zero.
 void RequestLog::ended(Turn& turn, world::RequestId request) {
   const auto entry = open_.extract(request);
   if (entry.empty()) return;

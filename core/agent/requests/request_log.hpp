@@ -1,4 +1,4 @@
-// Nomad's line for each HTTP request, at DEBUG. Requests are remembered only while somebody reads that level.
+// Logs each HTTP request at DEBUG, as Nomad does. Requests are tracked only while that level is enabled.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@ namespace core::agent {
 class RequestLog {
  public:
   void asked(Now now, const world::ApiRequested& request);
-  /// Logs the line, if the request was remembered.
+  /// Logs the request if it was tracked.
   void ended(Turn& turn, world::RequestId request);
 
  private:

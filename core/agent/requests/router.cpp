@@ -25,7 +25,7 @@ void Router::route(Turn& turn, ApiRequest request, bool timed_out) {
   turn.carry_out(request, std::move(outcome));
 }
 
-// The state of a server that has not caught up is that of its last snapshot, or empty, so a refusal would be a guess.
+// Until a server has caught up, its state is empty or as old as its last snapshot, so a rejection could be wrong.
 bool Router::is_premature_refusal(const api::Outcome& outcome) const {
   const auto* const refusal = std::get_if<api::Answer>(&outcome);
   return refusal != nullptr && refusal->status == 403 && config_.acl.enabled && server_ && !server_->has_caught_up();
@@ -34,7 +34,7 @@ bool Router::is_premature_refusal(const api::Outcome& outcome) const {
 void Router::compute(Turn& turn, ApiRequest& request, api::Admitted admitted, const api::View& view) {
   const Computations::Lane lane = Computations::lane_of(request);
   if (std::string key = api::answer_key(request.request, admitted); !key.empty()) {
-    // Started by work(), when all that this event wakes have joined.
+    // work() starts the group after all queries woken by this event have joined it.
     if (!watchers_.is_full()) return watchers_.add(std::move(key), std::move(request));
   } else if (computations_.has_place(lane)) {
     std::vector<Computations::Admitted> alone;
@@ -43,10 +43,10 @@ void Router::compute(Turn& turn, ApiRequest& request, api::Admitted admitted, co
   } else if (computations_.enqueue(request)) {
     return;
   }
-  replies_.fail(turn, request.caller, 429, "too many requests wait to be computed");
+  replies_.fail(turn, request.caller, 429, "too many queued requests");
 }
 
-// No time limit and no cancellation: the budget bounds the work, and its place is taken until it has ended.
+// There is no timeout or cancellation: the budget bounds the work, which holds its slot until it finishes.
 void Router::start(Turn& turn, Computations::Lane lane, std::string group, std::vector<Computations::Admitted> requests,
                    const api::View& view) {
   const parts::Ticket ticket =
@@ -56,7 +56,7 @@ void Router::start(Turn& turn, Computations::Lane lane, std::string group, std::
       computations_.start({ticket.value}, lane, std::move(group), std::move(requests), view, turn.now, rng_.fork()));
 }
 
-// Each is admitted anew: its token may have lost its rights, or this server its leadership.
+// Each request is admitted again, because its token may have lost rights or this server may have lost leadership.
 void Router::start_group(Turn& turn, Computations::Lane lane, const std::string& key) {
   const auto view = turn.view();
   std::vector<Computations::Admitted> together;
@@ -87,12 +87,12 @@ void Router::computed(Turn& turn, world::ComputeToken token) {
 
 void Router::carry_out(Turn& turn, Computations::Done& done) {
   ApiRequest& request = done.request;
-  // Nothing was written yet, so whoever leads now can take it.
+  // Nothing has been written yet, so the request can go to the current leader.
   if (done.outcome && std::holds_alternative<api::Write>(*done.outcome) && !server_->is_established())
     done.outcome.reset();
   if (!done.outcome) return route_again(turn, std::move(request));
   if (server_) rates_.count(*turn.view(), request.request, *done.outcome);
-  // A blocking query that has to wait starts small again: waiting costs little.
+  // A blocking query that has to wait returns to the small budget, because waiting is cheap.
   if (std::holds_alternative<api::Wait>(*done.outcome)) request.is_large = false;
   turn.carry_out(request, std::move(*done.outcome));
 }

@@ -1,8 +1,8 @@
-// Asks the API (core/api/admission.hpp) what to do about a request, and has the outcome carried out. Each request comes
-// here when it arrives, and again after each wait.
+// Passes each request to the API (core/api/admission.hpp) and dispatches the outcome. A request is routed when it
+// arrives and again after each wait.
 //
-// A handler that a caller can make expensive runs off the event loop; Computations keeps its place and its turn.
-// Blocking queries for the same answer are computed together (Watchers).
+// Potentially expensive handlers run off the event loop, queued by Computations. Identical blocking queries are
+// computed together (Watchers).
 #pragma once
 
 #include <string>
@@ -28,12 +28,12 @@ class Router {
         held_(held),
         client_requests_(client_requests) {}
 
-  /// `timed_out`: it is a blocking query whose time is over.
+  /// `timed_out` is true for a blocking query whose wait has expired.
   void route(Turn& turn, ApiRequest request, bool timed_out);
 
   void on(Turn& turn, const RowsChanged& changed);
   void on(Turn& turn, const CallersLeft& left);
-  /// Starts the next computation for which there is a place.
+  /// Starts the next computation that has a free slot.
   bool work(Turn& turn);
   void wake(Turn& turn) { watchers_.wake(turn.now.instant); }
   Instant deadline() const { return watchers_.deadline(); }

@@ -47,7 +47,7 @@ void ServerRequests::on(Turn& turn, const Routed<api::GossipKeys>& routed) {
   api::GossipKeys& what = routed.what;
   const Caller& caller = routed.request.caller;
   ask<server::KeysDone>(
-      turn, caller, replies_.calls_for(caller), parts::Wait::without_limit("the servers' answers about gossip keys"),
+      turn, caller, replies_.calls_for(caller), parts::Wait::without_limit("responses to a gossip keyring query"),
       server::KeysRequested{{}, operation_of(what.operation), std::move(what.key), what.relay_factor},
       [reply = std::move(what.answer)](server::KeysDone& done) {
         return reply({done.tally.nodes, std::move(done.tally.messages), std::move(done.tally.keys)}, done.error);

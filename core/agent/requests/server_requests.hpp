@@ -1,6 +1,6 @@
-// What operators ask of this server itself: about its peers, its gossip keys, its schedulers, snapshots of its state.
+// Serves operator requests for this server: Raft peers, gossip keys, schedulers and snapshots.
 //
-// What changes Raft's configuration or the state has no time limit here, and goes on when its caller leaves.
+// Changes to the Raft configuration or the state have no timeout here, and continue if the caller disconnects.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ class ServerRequests {
   void on(Turn& turn, const Routed<api::RestoreArchive>& routed);
 
  private:
-  /// Asks, and answers the caller with `reply(answer)` or with the refusal.
+  /// Sends the request to the server, and replies to the caller with `reply(answer)` or the error.
   template <class Answer, class Question, class Reply>
   void ask(Turn& turn, const Caller& caller, Calls::Owner& owner, parts::Wait wait, Question question, Reply reply);
 

@@ -11,14 +11,14 @@ namespace {
 
 constexpr const char* reset_file = "acl-bootstrap-reset";
 
-// 0 if there is no such file, or no number in it.
+// Returns 0 if the reset file is missing or does not contain a number.
 std::uint64_t reset_index_in(Turn& turn, const world::DirectoryRead& read) {
   std::uint64_t index = 0;
   for (const world::FileContents& file : read.files) {
     if (file.name != reset_file) continue;
     const char* const end = file.bytes.data() + file.bytes.size();
     if (std::from_chars(file.bytes.data(), end, index).ec != std::errc{}) index = 0;
-    turn.log(world::LogLevel::warn, "acl", "there is a file that allows another first token",
+    turn.log(world::LogLevel::warn, "acl", "found an ACL bootstrap reset file",
              {{"file", std::string("server/") + reset_file}, {"reset_index", std::to_string(index)}});
   }
   return index;
@@ -45,7 +45,7 @@ void Steps::on(Turn& turn, const Routed<api::ReadInRegion>& routed) {
 void Steps::ask_agent(Turn& turn, ApiRequest& request, std::shared_ptr<const api::NextStep> next, std::string what,
                       ApiRequest question) {
   if (open_questions_ >= max_waiting_requests)
-    return replies_.fail(turn, request.caller, 429, "too many operations wait for other agents");
+    return replies_.fail(turn, request.caller, 429, "too many operations are waiting for other agents");
   ++open_questions_;
   request.request.next = std::move(next);
   question.asked = turn.now.instant;
@@ -60,7 +60,7 @@ void Steps::ask_agent(Turn& turn, ApiRequest& request, std::shared_ptr<const api
   turn.route(std::move(question));
 }
 
-// The call's own timeout comes first, and its error says more.
+// Let the HTTP call time out first, because its error is more specific.
 void Steps::on(Turn& turn, const Routed<api::FetchDocument>& routed) {
   const Duration limit = routed.what.call.timeout + host_timeout;
   ask(turn, calls_, std::move(routed.what.call), limit,
@@ -74,9 +74,9 @@ void Steps::on(Turn& turn, const Routed<api::FetchDocument>& routed) {
 void Steps::on(Turn& turn, const Routed<api::ReadResetIndex>& routed) {
   ask(turn, calls_, world::ReadDirectory{{}, "server"}, host_timeout,
       [this, waiting = std::move(routed.request)](Turn& later, const world::DirectoryRead& read) mutable {
-        // A failed read does not show that there is no such file.
+        // A failed read does not mean that the file is absent.
         if (!read.error.empty())
-          return replies_.fail(later, waiting.caller, 500, "cannot look for the ACL reset file: " + read.error);
+          return replies_.fail(later, waiting.caller, 500, "failed to check for the ACL reset file: " + read.error);
         waiting.request.reset_index = reset_index_in(later, read);
         later.route(std::move(waiting));
       });

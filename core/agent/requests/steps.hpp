@@ -1,7 +1,7 @@
-// Requests of several steps, while one step waits for something outside: a node, another region, an identity provider,
-// a file. The request is routed again with what came of it.
+// Holds multi-step requests while a step waits for a node, another region, an identity provider or a file. The request
+// is then routed again with the result.
 //
-// It goes on when its caller hangs up, because what a node has done has to be stored.
+// A request continues if its caller disconnects, because changes already made on a node must be stored.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@ class Steps {
   void on(Turn& turn, const Routed<api::ReadResetIndex>& routed);
 
  private:
-  /// Routes `question` as a request of this agent's own. `request` goes on with `next` when that is answered.
+  /// Routes `question` as an internal request. When it is answered, `request` continues with `next`.
   void ask_agent(Turn& turn, ApiRequest& request, std::shared_ptr<const api::NextStep> next, std::string what,
                  ApiRequest question);
 

@@ -1,5 +1,4 @@
-// What the API may read of the agent (api::View), gathered from its parts. A view copies nothing, and is valid for one
-// turn.
+// Implements api::View, the API's read access to the agent's parts. A view copies nothing and is valid for one turn.
 #pragma once
 
 #include <memory>

@@ -1,10 +1,10 @@
-// Blocking queries that are due to be computed, in groups that want the same answer (api::answer_key).
+// Groups the pending blocking queries that will get the same response (api::answer_key).
 //
-// A group is computed once for all its members, and never twice at the same time. After an expensive answer it rests
-// for a few times as long as that took. So a burst of writes is answered once, and most of the time is left to others.
+// A group is computed once for all its members, and never concurrently with itself. After an expensive response it
+// pauses for a multiple of the time taken. This coalesces bursts of writes and leaves most of the time to other
+// requests.
 //
-// Invariant: a group is in exactly one of three states: ready; with the caller, from take_ready() until done();
-// resting.
+// Invariant: a group is either ready, held by the caller (from take_ready() until done()), or paused.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +24,7 @@ namespace core::agent {
 class Watchers {
  public:
   static constexpr std::size_t max_waiting = 20'000;  // all blocking queries may wake at once
-  static constexpr std::size_t max_together = 128;    // their answers are handed out in one turn of the loop
+  static constexpr std::size_t max_together = 128;    // responses sent in one turn of the loop
   static constexpr Duration longest_rest = 200ms;
 
   bool is_full() const { return waiting_ >= max_waiting; }
@@ -33,15 +33,15 @@ class Watchers {
 
   struct Ready {
     std::string key;
-    std::string token;      // of its first member, in whose turn it is computed
+    std::string token;      // the first member's token, used for fair queueing
     bool is_large = false;  // the small budget was not enough
-    bool is_busy = false;   // it has several members, or has just had to rest
+    bool is_busy = false;   // the group has several members or was just paused
   };
-  /// A group that is to get a place among the computations.
+  /// Returns the next group to queue for computation.
   std::optional<Ready> take_ready();
-  /// When it has one: the members to compute, which may have left meanwhile.
+  /// Call when the group has a slot. Returns the members to compute, which may be none if they have disconnected.
   std::vector<ApiRequest> take_members(const std::string& key);
-  /// `steps`: what its answers have cost; 0 if there were none.
+  /// `steps` is the cost of the group's responses, or 0 if there were none.
   void done(const std::string& key, Instant now, std::uint64_t steps);
 
   void wake(Instant now);
@@ -52,7 +52,7 @@ class Watchers {
   struct Group {
     std::vector<ApiRequest> members;
     bool has_rested = false;
-    bool has_left_some_out = false;  // of its last computation
+    bool has_left_some_out = false;  // some members did not fit in the last computation
   };
 
   std::map<std::string, Group> groups_;

@@ -6,9 +6,9 @@
 namespace core::agent {
 namespace {
 
-constexpr std::uint32_t max_writes = 32;    // of one request, each refused because something had changed
-constexpr Duration transfer_pause = 100ms;  // before a write is retried that came during a leadership transfer
-// Raft refuses a read much earlier when it loses its quorum. This is for a leader whose own disk hangs.
+constexpr std::uint32_t max_writes = 32;    // attempts per request when writes conflict
+constexpr Duration transfer_pause = 100ms;  // retry delay during a leadership transfer
+// Covers a leader whose own disk hangs. Raft rejects a read much earlier if it loses quorum.
 constexpr Duration read_timeout = 1min;
 
 }  // namespace
@@ -58,7 +58,7 @@ void Writes::on(Turn& turn, const Routed<api::VerifyLeader>& routed) {
                                  server::ReadRequested{}, [this, id](Turn& later, OrRefused<server::ReadReady>& ready) {
                                    ApiRequest request = std::move(reads_.at(id).request);
                                    reads_.erase(id);
-                                   // Another may lead by now, or this server in a moment.
+                                   // There may be a new leader, or this server may be re-elected shortly.
                                    if (!ready) return later.carry_out(request, api::ToLeader{});
                                    request.request.verified = true;
                                    later.route(std::move(request));

@@ -1,7 +1,7 @@
 // Requests that go through Raft on the leader: writes, and reads that first confirm the leadership.
 //
-// A write has no time limit and goes on when its caller leaves. Only Raft knows what became of it, and Raft ends it at
-// the latest when this server loses its leadership.
+// A write has no timeout and continues if its caller disconnects. Only Raft knows the result, and it completes the
+// write at the latest when this server loses leadership.
 #pragma once
 
 #include <cstddef>

@@ -25,11 +25,11 @@ std::optional<world::Logged> CertificateEnd::wake(Now now) {
   if (left <= Duration{})
     return world::Logged{world::LogLevel::error,
                          "agent",
-                         "the TLS certificate has expired: other agents refuse this one",
+                         "the TLS certificate has expired: other agents will reject this agent's connections",
                          {{"ended", ends}}};
   return world::Logged{world::LogLevel::warn,
                        "agent",
-                       "the TLS certificate expires soon: put a new one in its place and send SIGHUP",
+                       "the TLS certificate expires soon: replace it and send SIGHUP",
                        {{"ends", ends}, {"days_left", std::to_string(left / day)}}};
 }
 

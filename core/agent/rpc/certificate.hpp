@@ -1,5 +1,5 @@
-// The end of the TLS certificate that this agent shows: a metric always, and a line in the log once a day in its last
-// month. An agent whose certificate has ended is refused by all others.
+// Reports the expiry of the agent's TLS certificate as a metric, and logs it daily during the last month. Other agents
+// reject an expired certificate.
 #pragma once
 
 #include <optional>
@@ -15,13 +15,13 @@ namespace core::agent {
 
 class CertificateEnd {
  public:
-  /// Not set: the agent shows none.
+  /// `ends` is unset if the agent has no certificate.
   explicit CertificateEnd(WallTime ends) : ends_(ends) {}
-  /// Another certificate has been read.
+  /// Call when a new certificate is loaded.
   void change(WallTime ends) { *this = CertificateEnd(ends); }
 
   Instant deadline() const { return ends_.is_set() ? look_at_ : Instant::never(); }
-  /// What the operator is to be told, if it is time for that.
+  /// Returns the warning to log, if one is due.
   std::optional<world::Logged> wake(Now now);
   void add_metrics(WallTime now, std::vector<base::Metric>& out) const;
 

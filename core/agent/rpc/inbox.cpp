@@ -62,8 +62,8 @@ void Inbox::take_request(Turn& turn, const Caller& caller, wire::rpc::ApiForward
                      .node_id = std::move(forwarded.node_id),
                      .hops = forwarded.hops,
                      .asked = turn.now.instant};
-  // A request from another region is treated like a user's, because nobody here has looked at it yet. The exception is
-  // a stream for an agent of release 0.1, which does not acknowledge parts as users do.
+  // A request from another region is treated as a user request, because this region has not checked it yet. The
+  // exception is a stream for a release 0.1 agent, which does not acknowledge parts.
   const std::string region = rpc_.connections().region_of(caller.connection);
   const bool is_a_users =
       server_ && !region.empty() && region != config_.region &&
@@ -80,12 +80,13 @@ bool Inbox::refuse_other_region(Turn& turn, const Transport::Asked& asked) {
   if (region.empty() || region == config_.region) return false;
   if (std::holds_alternative<wire::rpc::RaftPeersWanted>(asked.body)) return false;
   const std::string why =
-      fmt::format("this agent is of region \"{}\", and the one that asks is of region \"{}\"", config_.region, region);
-  // Not `refused`: the caller may know another server that is of its region.
+      fmt::format("this agent is in region \"{}\", but the caller is in region \"{}\"", config_.region, region);
+  // Do not use `refused`, because the caller may know another server in its own region.
   if (asked.call != wire::rpc::CallId{})
     rpc_.reply(turn, asked.connection, asked.call,
                wire::rpc::Failure{"rpc error: " + why, wire::rpc::FailureCode::unavailable});
-  wrong_region_.log(turn, {world::LogLevel::error, "nomad.rpc", "refusing what is asked", {{"error", why}}});
+  wrong_region_.log(turn,
+                    {world::LogLevel::error, "nomad.rpc", "rejecting an RPC from another region", {{"error", why}}});
   return true;
 }
 

@@ -1,5 +1,5 @@
-// What arrives on RPC connections, taken one thing at a time: replies go to their calls, API requests to the router,
-// questions about tokens to Identities, and the rest to the server. A lost connection ends what its callers asked for.
+// Dispatches incoming RPC messages one at a time: replies to their calls, API requests to the router, token lookups to
+// Identities, and the rest to the server. Losing a connection cancels its requests.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// The other servers of this region that the agent can ask: those that gossip knows, or those that the client talks to.
+// The other servers in this region, taken from gossip or from the client's server list.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@ class KnownServers {
   KnownServers(const Config& config, const ServerHalf& server, const ClientHalf& client)
       : config_(config), server_(server), client_(client) {}
 
-  /// The server for this attempt, counted from 0. Nothing once all were tried.
+  /// Returns the server for this attempt (counted from 0), or nullopt once all have been tried.
   std::optional<Address> at(std::size_t attempt) const;
 
  private:

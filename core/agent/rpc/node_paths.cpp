@@ -10,7 +10,7 @@
 namespace core::agent {
 namespace {
 
-// The node that a call speaks for, and what it shows; empty for other calls.
+// Returns the node ID and credential in a call, or empty strings if it has none.
 std::pair<std::string_view, std::string_view> credential_in(const wire::rpc::Body& call) {
   return std::visit(
       []<class T>(const T& body) -> std::pair<std::string_view, std::string_view> {
@@ -32,14 +32,14 @@ void NodePaths::claimed(ConnectionId connection, const wire::rpc::Hello& hello) 
   by_node_[hello.node_id].push_back(connection);
 }
 
-// A server that hands a client's call on to the leader shows that client's secret, but has not claimed its ID.
+// A server that forwards a client's call to the leader presents that client's secret, but has not claimed its ID.
 void NodePaths::heard(ConnectionId connection, const wire::rpc::Body& call, WallTime now) {
   const auto [node_id, shown] = credential_in(call);
   if (shown.empty() || shown.size() > crypto::longest_token) return;
   const auto found = claims_.find(connection);
   if (found == claims_.end() || found->second.node_id != node_id || found->second.shown == shown) return;
   found->second.shown = shown;
-  // Now, while an identity is valid. If this server does not know the node yet, find() tries again.
+  // Verify now, before the identity expires. If this server does not know the node yet, find() tries again.
   is_proved(found->second, now);
 }
 

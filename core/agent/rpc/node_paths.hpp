@@ -1,6 +1,5 @@
-// Which connection leads to which node. Requests for a node carry its operator's token, so the node ID that a
-// connection names in its Hello is only a claim. It becomes a path when the node's secret or identity was shown on that
-// same connection, in any of the calls that clients make all the time.
+// Maps nodes to connections. Requests for a node carry an operator's token, so the node ID in a Hello is not trusted on
+// its own. A connection is used only after a regular client call on it has presented the node's secret or identity.
 #pragma once
 
 #include <map>
@@ -17,22 +16,22 @@ class NodePaths {
   explicit NodePaths(ServerHalf& server) : server_(server) {}
 
   void claimed(ConnectionId connection, const wire::rpc::Hello& hello);
-  /// A call came on the connection.
+  /// Records the credential in a call received on the connection.
   void heard(ConnectionId connection, const wire::rpc::Body& call, WallTime now);
   void lost(ConnectionId connection);
 
-  /// The newest connection that is proved to be the node's. Nothing without a server.
+  /// Returns the node's newest authenticated connection. Returns nullopt if this agent is not a server.
   std::optional<ConnectionId> find(const std::string& node_id, WallTime now);
-  /// The address of a server that says it is this node, too. Such a server need not show the node's secret to others.
-  /// The request goes to its own RPC address, so a false claim misleads nobody.
+  /// Returns the address of a server that claims to run this node. It need not present the node's secret: the request
+  /// goes to a server's RPC address, so a false claim is harmless.
   std::optional<Address> server_of(const std::string& node_id) const;
 
  private:
   struct Claim {
     std::string node_id;
     std::string member_name;
-    std::string shown;   // last, as the node's secret or identity
-    std::string proved;  // the secret that the node had when `shown` was found good
+    std::string shown;   // the last node secret or identity presented
+    std::string proved;  // the node's secret when `shown` was verified
   };
   bool is_proved(Claim& claim, WallTime now);
 

@@ -14,7 +14,7 @@ bool has(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-// Names are the other side's words: no more of them goes into a log than helps.
+// The names come from the peer, so limit how much is logged.
 std::string listed(const std::vector<std::string>& names) {
   constexpr std::size_t most_names = 8;
   constexpr std::size_t most_bytes = 128;
@@ -48,7 +48,8 @@ std::string not_a_server_of(const std::string& region, const std::vector<std::st
 
 std::string may_not_say(PeerRole role, const wire::rpc::Body& body) {
   if (role != PeerRole::client || !std::holds_alternative<wire::rpc::RaftCarried>(body)) return {};
-  return "unauthorized raft connection: the certificate is a client's, and only servers take part in Raft";
+  return "unauthorized raft connection: the peer presented a client certificate, but Raft requires a server "
+         "certificate";
 }
 
 }  // namespace core::agent

@@ -1,5 +1,5 @@
-// Who may say what on the RPC port, by the names in the other side's certificate: "server.global.nomad" is a server of
-// region "global", "client.global.nomad" one of its clients.
+// Authorizes RPC peers by the names in their certificates: "server.global.nomad" is a server in region "global", and
+// "client.global.nomad" is a client in that region.
 #pragma once
 
 #include <expected>
@@ -11,20 +11,20 @@
 namespace core::agent {
 
 enum class PeerRole {
-  any,     // names are not verified: it may say everything
-  client,  // of our region
-  server,  // of any region
+  any,     // names are not verified, so all RPCs are allowed
+  client,  // a client in the local region
+  server,  // a server in any region
 };
 
-/// The role of whoever connected, is of `region` by its own words, and showed a certificate with `names`; or why it has
-/// none here. Clients talk to servers of their own region only, servers to those of all regions.
+/// Returns the role of a peer that claims `region` and presented a certificate with `names`, or an error. Clients may
+/// connect only within their region; servers may connect across regions.
 std::expected<PeerRole, std::string> role_of(const std::vector<std::string>& names, const std::string& region,
                                              const std::string& our_region);
 
-/// Why this is no server of `region`; empty: it is one.
+/// Returns an error unless `names` identify a server of `region`. Empty means success.
 std::string not_a_server_of(const std::string& region, const std::vector<std::string>& names);
 
-/// Why this role may not say that; empty: it may.
+/// Returns an error if the role may not send `body`. Empty means allowed.
 std::string may_not_say(PeerRole role, const wire::rpc::Body& body);
 
 }  // namespace core::agent

@@ -1,5 +1,5 @@
-// Peers that have refused this agent's connections, or that it has refused. Raft would dial them again at each
-// heartbeat: each refusal in a row makes the pause before the next attempt longer, up to a limit.
+// Backoff for peers after either side rejected a connection. Without it, Raft would redial at every heartbeat. Each
+// consecutive rejection increases the delay, up to a limit.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,7 @@ namespace core::agent {
 class RefusedBy {
  public:
   static constexpr Duration first_pause = 250ms;
-  static constexpr Duration longest_pause = 10s;  // so long an operator waits at most after a certificate was replaced
+  static constexpr Duration longest_pause = 10s;  // bounds recovery after a certificate is replaced
 
   void refused(Now now, const Address& peer, std::string why) {
     if (peers_.size() >= most_kept) peers_.clear();
@@ -25,12 +25,12 @@ class RefusedBy {
     one.until = now.instant + one.pause;
     one.why = std::move(why);
   }
-  /// It speaks with us.
+  /// Resets the backoff after a successful connection.
   void accepted(const Address& peer) { peers_.erase(peer); }
-  /// This agent shows another certificate: all may think otherwise.
+  /// Resets all backoffs. Call when this agent's certificate changes.
   void clear() { peers_.clear(); }
 
-  /// Why it is not dialled yet; empty: it may be.
+  /// Returns the reason for the backoff, or an empty string if the peer may be dialed.
   std::string why_not_yet(Now now, const Address& peer) const {
     const auto found = peers_.find(peer);
     return found == peers_.end() || found->second.until <= now.instant ? std::string{} : found->second.why;

@@ -11,8 +11,8 @@
 namespace core::agent {
 namespace {
 
-// Between agents: from how many regions a request was handed on. A server that is asked for what another region writes
-// hands it on once more, and two regions that each take the other for the authoritative one would do so for ever.
+// An agent-to-agent header that counts cross-region hops. Some writes are forwarded again to the authoritative region,
+// which would loop if two regions each considered the other authoritative.
 constexpr const char* regions_passed_header = "x-nomad-regions-passed";
 constexpr std::uint32_t most_regions_passed = 2;
 constexpr Duration avoided_for = 10s;
@@ -71,13 +71,14 @@ void Regions::on(Turn& turn, const Routed<api::ToRegion>& routed) {
   }
   const std::uint32_t passed = regions_passed(request.request);
   if (passed >= most_regions_passed)
-    return replies_.fail(turn, request.caller, 500,
-                         fmt::format("region \"{}\" hands on to region \"{}\" what came from a region: they do not "
-                                     "agree on server.authoritative_region",
-                                     config_.region, region));
+    return replies_.fail(
+        turn, request.caller, 500,
+        fmt::format(
+            "forwarding loop between regions \"{}\" and \"{}\": set the same server.authoritative_region in both",
+            config_.region, region));
   request.request.headers[regions_passed_header] = std::to_string(passed + 1);
   request.request.target = api::target_in_region(request.request.target, region);
-  request.hops = 0;  // the other region counts its own
+  request.hops = 0;  // hops are counted per region
   ask_next(turn, std::move(request), {}, "No path to region");
 }
 
@@ -89,7 +90,7 @@ void Regions::ask_next(Turn& turn, ApiRequest request, std::vector<Address> trie
     failures_.log(turn,
                   {world::LogLevel::error,
                    "nomad.rpc",
-                   "a region does not answer",
+                   "remote region is not responding",
                    {{"region", request.region}, {"servers-tried", std::to_string(tried.size())}, {"error", error}}});
     return replies_.fail(turn, request.caller, 500, error);
   }

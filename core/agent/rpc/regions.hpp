@@ -1,5 +1,5 @@
-// Requests that another region answers (docs/operating/federation.md). A server forwards them to a server of that region, which
-// gossip knows; a client to its own servers first. A write that may have arrived is never sent twice.
+// Forwards requests to other regions (docs/operating/federation.md). A server finds a remote server through gossip; a
+// client goes through its own servers. A write that may have arrived is never resent.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,14 @@
 
 namespace core::agent {
 
-/// Which server of another region is asked. They take turns, and one that gave no answer a moment ago is asked only
-/// where there is no other to begin with. So few requests wait for a server that hangs, and each waits only once for a
-/// region that is cut off.
+/// Picks servers in another region round-robin. A server that failed recently is tried only as a first attempt, and
+/// only if there is no other. So few requests wait for a hung server, and each waits only once for a partitioned
+/// region.
 class RegionServers {
  public:
-  /// The next of `alive` after those that were `tried`. Nothing: there is none that may answer.
+  /// Returns the next server in `alive` that was not `tried`, or nullopt if no candidate is left.
   std::optional<Address> next(const std::vector<Address>& alive, const std::vector<Address>& tried, Instant now);
-  /// It gave no answer.
+  /// Records that the server did not respond.
   void failed(const Address& server, Instant now);
 
  private:
@@ -46,7 +46,7 @@ class Regions {
   void add_metrics(Now now, std::vector<base::Metric>& out) const;
 
  private:
-  /// `error` is what became of the servers that were tried.
+  /// `error` is the failure from the earlier attempts.
   void ask_next(Turn& turn, ApiRequest request, std::vector<Address> tried, const std::string& error);
   std::vector<Address> servers_of(const std::string& region) const;
 

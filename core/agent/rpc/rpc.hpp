@@ -1,8 +1,8 @@
 // The agent's RPC connections (Transport), with each outgoing call entered in the table of calls.
 //
-// A call's continuation hears its reply or a Failure, and never before call() has returned. Transport keeps the
-// deadlines, because a call that times out on a silent connection also closes that connection.
-// What arrives is queued; Inbox takes it from here.
+// A call's continuation receives the reply or a Failure, always after call() has returned. Transport tracks the
+// deadlines, because a timeout on a silent connection also closes that connection. Incoming messages are queued for
+// Inbox.
 #pragma once
 
 #include <functional>
@@ -30,19 +30,19 @@ class Rpc {
   struct Question {
     std::string_view what;  // completes "waiting for ...", before " at ADDRESS"
     wire::rpc::Body body;
-    Duration wait{};        // how long the other side may take on purpose
-    bool in_parts = false;  // the continuation hears all parts of a streamed reply, not only the first
+    Duration wait{};        // how long the peer may block
+    bool in_parts = false;  // deliver all parts of a streamed reply, not only the first
   };
   using Then = std::function<void(Turn&, RpcAnswer&)>;
 
   Rpc(const Config& config, Calls& calls);
 
   wire::rpc::CallId call(Turn& turn, const Address& to, Question question, Then then);
-  /// Calls the other side of a connection that it has opened. The connection must be open.
+  /// Calls the peer over an inbound connection, which must be open.
   wire::rpc::CallId call_back(Turn& turn, ConnectionId connection, Question question, Then then);
-  /// Sends more of a call that is being answered.
+  /// Sends an additional message on a streaming call.
   void add(Turn& turn, wire::rpc::CallId call, const std::string& message);
-  /// Its continuation hears nothing more, and the other side is told.
+  /// Cancels the call and notifies the peer. The continuation is not called again.
   void cancel(Turn& turn, wire::rpc::CallId call);
   /// Sends a message that has no reply. It may be lost.
   void tell(Turn& turn, const Address& to, wire::rpc::Body&& body);
@@ -55,10 +55,10 @@ class Rpc {
 
   bool has_output() const { return !outputs_.empty(); }
   Transport::Output take_output() { return outputs_.take(); }
-  /// Hands a reply that was taken from the queue to the continuation of its call.
+  /// Passes a dequeued reply to its call's continuation.
   void deliver(Turn& turn, RpcAnswer&& answer);
 
-  // Streams that are not Transport's are gossip's, and are ignored here.
+  // These handlers ignore gossip streams.
   void on(Turn& turn, const world::StreamAccepted& event);
   void on(Turn& turn, const world::StreamConnected& event);
   void on(Turn& turn, const world::StreamSecured& event);

@@ -25,10 +25,9 @@ void Transport::accepted(Now now, world::StreamId stream, const Address& peer) {
 
 std::string Transport::greet(ConnectionId id, Connection& connection, const Envelope& first) {
   const auto* hello = std::get_if<wire::rpc::Hello>(&first.body);
-  if (hello == nullptr) return "the first frame is no Hello";
+  if (hello == nullptr) return "the first frame is not a Hello";
   if (hello->version != config_.hello.version)
-    return fmt::format("found version {} of the RPC protocol, wanted {}: the two agents do not work together",
-                       hello->version, config_.hello.version);
+    return fmt::format("incompatible RPC protocol version {}, expected {}", hello->version, config_.hello.version);
   if (connection.tls && config_.tls.verify_names) {
     const auto role = role_of(connection.names, hello->region, config_.hello.region);
     if (!role) return role.error();
@@ -67,7 +66,8 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
   auto read = found->second.reader.read(bytes, envelopes);
   held_bytes_ += found->second.reader.held();
   // All connections together hold too much: the one that went over the limit pays.
-  if (read && held_bytes_ > config_.max_held_bytes) read = std::unexpected(std::string("too much is being received"));
+  if (read && held_bytes_ > config_.max_held_bytes)
+    read = std::unexpected(std::string("receive buffer limit exceeded"));
   for (Envelope& envelope : envelopes) {
     const auto* failure = std::get_if<Failure>(&envelope.body);
     const bool is_refusal = failure != nullptr && envelope.reply && envelope.call == CallId{};
@@ -221,8 +221,7 @@ void Transport::wake(Now now, std::vector<Output>& out, world::Effects& effects)
   }
   while (!greetings_.empty() && greetings_.begin()->first <= now.instant) {
     ++silent_;
-    refuse(now, greetings_.begin()->second, "it has not said who it is in time (limits.rpc_handshake_timeout)", out,
-           effects);
+    refuse(now, greetings_.begin()->second, "no Hello received within limits.rpc_handshake_timeout", out, effects);
   }
   if (awaits_anybody()) ping_the_silent(now, out, effects);
   if (retired_.empty()) return;
@@ -287,7 +286,7 @@ std::optional<Failure> Transport::send(ConnectionId id, const Envelope& envelope
   if (frame.size() > wire::rpc::max_frame_bytes) {
     // The other side would close a connection that others use as well.
     if (!envelope.reply)
-      return Failure{fmt::format("rpc error: the call is too large for one frame: {} bytes, at most {} are taken",
+      return Failure{fmt::format("rpc error: the call is too large for one frame: {} bytes, the limit is {}",
                                  frame.size(), wire::rpc::max_frame_bytes),
                      FailureCode::too_large};
     frame = encode_frame(Envelope{envelope.call, true, Failure{wire::rpc::too_large_text, FailureCode::too_large}});
@@ -298,7 +297,7 @@ std::optional<Failure> Transport::send(ConnectionId id, const Envelope& envelope
   }
   // Past the limit a message is lost, as it would be on a network: a call fails, Raft sends again.
   if (connection.waiting.size() + frame.size() > config_.max_waiting_bytes)
-    return Failure{fmt::format("rpc error: connect: too much waits for the connection to {}", connection.peer.text()),
+    return Failure{fmt::format("rpc error: connect: too much data is queued for {}", connection.peer.text()),
                    FailureCode::not_sent};
   connection.waiting += frame;
   return {};
@@ -336,7 +335,7 @@ CallId Transport::fail_at_once(Now now, std::string why) {
 CallId Transport::call(Now now, const Address& to, Body body, Duration wait, world::StreamId& next_stream,
                        world::Effects& effects) {
   if (const std::string why = why_not_dialled(now, to); !why.empty())
-    return fail_at_once(now, fmt::format("rpc error: connect: {} is not tried again yet: {}", to.text(), why));
+    return fail_at_once(now, fmt::format("rpc error: connect: waiting before retrying {}: {}", to.text(), why));
   return start(now, connection_to(to, next_stream, effects), std::move(body), wait, effects);
 }
 

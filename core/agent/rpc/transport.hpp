@@ -1,8 +1,8 @@
 // RPC connections and the calls on them: one connection to each address, opened when first needed and kept;
 // either side of a connection may call the other.
 //
-// Invariant: every call that is made ends exactly once, by its reply or by a Failure (the connection broke, its time
-// ran out, or it could not be sent at all). The Failure has the code `not_sent` only if no byte of the call has left.
+// Invariant: every call ends exactly once, with a reply or a Failure (connection lost, timed out, or not sent). The
+// code is `not_sent` only if no byte of the call was sent.
 #pragma once
 
 #include <cstdint>
@@ -23,52 +23,51 @@
 
 namespace core::agent {
 
-/// A connection, by the stream that carries it; zero is this agent itself.
+/// Identifies a connection by its stream. Zero means this agent.
 using ConnectionId = world::StreamId;
 
 class Transport {
  public:
   struct Config {
-    wire::rpc::Hello hello;  // who we are
+    wire::rpc::Hello hello;  // identifies this agent
     Duration call_timeout = 10s;
     world::RpcTls tls;
-    /// Whoever connects has said who it is by then (limits.rpc_handshake_timeout); zero: there is no such time.
+    /// Time allowed for a peer's Hello (limits.rpc_handshake_timeout). Zero disables the timeout.
     Duration handshake_timeout = 5s;
-    Duration keepalive =
-        30s;  // of silence, while an answer is awaited, before the other side is asked whether it lives
-    /// With a server of another region: until it is reached, and of silence after a call, before it is asked whether it
-    /// lives, and until it says so. Regions are cut off from each other more often than servers of one are.
+    Duration keepalive = 30s;  // idle time with a call pending before the peer is pinged
+    /// For servers in other regions: the connect timeout, the idle time before a ping, and the ping timeout. Partitions
+    /// are more common between regions than within one.
     Duration region_patience = 3s;
-    std::size_t max_held_bytes = 256 * 1024 * 1024;  // of frames that are not whole yet, of all connections
-    // What may wait for a connection that is being made: one frame of the longest, and what else there is.
+    std::size_t max_held_bytes = 256 * 1024 * 1024;  // incomplete frames across all connections
+    // The send buffer limit while connecting: one maximum-size frame plus headroom.
     std::size_t max_waiting_bytes = wire::rpc::max_frame_bytes + 8 * 1024 * 1024;
   };
 
-  /// Somebody asks us. To be answered with reply().
+  /// An incoming call. Respond with reply().
   struct Asked {
     ConnectionId connection;
     wire::rpc::CallId call;
     wire::rpc::Body body;
   };
-  /// A call of ours is answered. With `more`, further answers follow.
+  /// A reply to an outgoing call. If `more` is set, further replies follow.
   struct Answered {
     wire::rpc::CallId call;
     wire::rpc::Body body;
     bool more = false;
   };
-  /// The other side of an accepted connection said who it is.
+  /// The peer of an inbound connection has identified itself.
   struct Identified {
     ConnectionId connection;
     wire::rpc::Hello hello;
   };
-  /// A connection is gone; `address` is where we had opened it to.
+  /// A connection was closed. `address` is the dialed address of an outbound connection.
   struct Lost {
     ConnectionId connection;
     std::optional<Address> address;
     std::string reason;
     bool accepted = false;
   };
-  /// Another connection to this address is to take an older one's place: open() makes it.
+  /// The connection to this address must be replaced. Call open() to do so.
   struct Replaced {
     Address address;
   };
@@ -76,57 +75,57 @@ class Transport {
 
   explicit Transport(Config config) : config_(std::move(config)) {}
 
-  // What happened on the network. A stream that was not accepted or opened here is left alone (false).
+  // Network events. These return false for streams that this Transport does not own.
   void accepted(Now now, world::StreamId stream, const Address& peer);
   bool connected(world::StreamId stream, world::Effects& effects);
   bool received(Now now, world::StreamId stream, std::string_view bytes, std::vector<Output>& out,
                 world::Effects& effects);
   bool closed(Now now, world::StreamId stream, const std::string& reason, std::vector<Output>& out);
-  /// TLS is spoken from here on: the other side is believed by its certificate's names, or turned away.
+  /// Handles a completed TLS handshake: accepts or rejects the peer based on its certificate names.
   bool secured(Now now, const world::StreamSecured& what, std::vector<Output>& out, world::Effects& effects);
-  /// In upgrade mode, a stream whose other side does not speak TLS is opened again without, and what was to be sent on
-  /// it goes there. To be asked before closed(); false: it was another end.
+  /// In upgrade mode, reconnects in plaintext if the peer does not support TLS, and keeps the queued data. Call before
+  /// closed(). Returns false if the stream closed for another reason.
   bool speaks_plain(const world::StreamClosed& what, world::StreamId& next_stream, world::Effects& effects);
-  /// How connections are protected from now on. Those that would not be made any more are replaced, without a call
-  /// lost: new calls take a new connection, and the old one ends with its last answer.
+  /// Changes the TLS settings. Connections that no longer match are replaced without losing calls: new calls use a new
+  /// connection, and the old one closes after its last reply.
   void set_tls(Now now, const world::RpcTls& tls, std::vector<Output>& out, world::Effects& effects);
-  /// Servers at `to` are of that region, and show so by their certificate. Our own, unless it is said.
+  /// Requires the server at `to` to present a certificate for `region`. The default is the local region.
   void expect_region(const Address& to, const std::string& region);
-  /// The client's node has its id: told on all connections of ours, now and later.
+  /// Announces the client's node ID on all current and future outbound connections.
   void introduce(const std::string& node_id, world::Effects& effects);
-  /// Ends calls whose time has run out.
+  /// Fails calls that have timed out.
   void wake(Now now, std::vector<Output>& out, world::Effects& effects);
   Instant deadline() const;
 
-  /// Asks; `wait` is how long the other side may take on purpose (blocking queries). `next_stream`
-  /// is the id for a connection that must be opened; it moves on by 4 then (gossip has the even ids between).
+  /// Sends a call. `wait` is how long the peer may block (blocking queries). If a connection must be opened, it uses
+  /// `next_stream`, which then advances by 4 (gossip uses the even IDs in between).
   wire::rpc::CallId call(Now now, const Address& to, wire::rpc::Body body, Duration wait, world::StreamId& next_stream,
                          world::Effects& effects);
-  /// Asks the other side of a connection that it opened to us. The connection must be open.
+  /// Calls the peer over an inbound connection, which must be open.
   wire::rpc::CallId call_back(Now now, ConnectionId connection, wire::rpc::Body body, Duration wait,
                               world::Effects& effects);
   /// Makes a connection, unless there is one, so that the other side can call us.
   void open(const Address& to, world::StreamId& next_stream, world::Effects& effects) {
     connection_to(to, next_stream, effects);
   }
-  /// Says without waiting for an answer. Lost where the other side has just refused us, as on a broken network.
+  /// Sends a one-way message. The message is dropped if the peer recently rejected this agent.
   void tell(Now now, const Address& to, wire::rpc::Body&& body, world::StreamId& next_stream, world::Effects& effects);
   /// Answers a call; nothing happens when the connection is gone.
   void reply(ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more, world::Effects& effects);
-  /// More of what a call asked, while it is being answered.
+  /// Sends an additional message on a streaming call.
   void add(wire::rpc::CallId call, wire::rpc::ApiMore more, world::Effects& effects);
-  /// Forgets a call, and tells the other side that nobody waits any more.
+  /// Cancels a call and notifies the peer.
   void cancel(wire::rpc::CallId call, world::Effects& effects);
 
   /// How long a call may take beyond its `wait`.
   Duration call_timeout() const { return config_.call_timeout; }
-  /// By Nomad's names, without the "nomad." before them.
+  /// Returns metrics with Nomad's names, without the "nomad." prefix.
   std::vector<base::Metric> metrics() const;
 
-  /// What whoever made that connection says of itself; empty where it has said nothing.
+  /// Returns the value from the dialing side's Hello, or an empty string if there was none.
   const std::string& region_of(ConnectionId connection) const;
   bool is_open(ConnectionId connection) const { return connections_.contains(connection); }
-  /// Whether this agent has made the connection.
+  /// Whether the connection is outbound.
   bool is_ours(ConnectionId connection) const {
     const auto found = connections_.find(connection);
     return found != connections_.end() && !found->second.accepted;
@@ -136,50 +135,50 @@ class Transport {
   struct Connection {
     bool accepted = false;
     bool ready = false;
-    std::string node_id{};  // of who connected
+    std::string node_id{};  // node ID of the dialing side
     bool greeted = false;
     Instant greet_by = Instant::never();
-    std::string region{};  // of whoever made it
+    std::string region{};  // region of the dialing side
     Address peer;
     wire::rpc::FrameReader reader;
     std::string waiting;  // to be sent once connected
     std::set<wire::rpc::CallId> calls;
     Instant last_heard{};
     Instant last_sent{};                      // when a call was last made on it
-    std::optional<wire::rpc::CallId> ping{};  // is unanswered
-    bool tls = false;                         // it speaks TLS, or is to
-    Instant reach_by = Instant::never();      // a server of another region, or it is given up
-    bool reached = false;                     // somebody listens there; the handshake is under way
-    std::vector<std::string> names{};         // of the other side's certificate
+    std::optional<wire::rpc::CallId> ping{};  // the outstanding ping
+    bool tls = false;                         // TLS is in use or being negotiated
+    Instant reach_by = Instant::never();      // connect deadline for another region's server
+    bool reached = false;                     // TCP is connected; the handshake is in progress
+    std::vector<std::string> names{};         // names in the peer's certificate
     PeerRole role = PeerRole::any;
-    // Another has taken its place: it ends with the last answer, but not before this.
+    // Set once the connection is replaced. It closes after its last reply, but not before this time.
     std::optional<Instant> retired_until{};
-    std::set<wire::rpc::CallId> answering{};  // the other side's calls, on connections of ours
-    Instant plain_until = Instant::never();   // from then on nothing new is taken without TLS
+    std::set<wire::rpc::CallId> answering{};  // the peer's pending calls on an outbound connection
+    Instant plain_until = Instant::never();   // new plaintext calls are rejected after this time
   };
   struct Pending {
     ConnectionId connection;
     Instant made;
     Instant deadline;
     bool streaming = false;
-    std::optional<wire::rpc::Failure> unsent{};  // why it never left; told at the deadline, which is at once
+    std::optional<wire::rpc::Failure> unsent{};  // the send error, reported at the next wake-up
   };
 
   ConnectionId connection_to(const Address& to, world::StreamId& next_stream, world::Effects& effects);
-  /// Why it cannot be sent; nothing when it is, or waits for its connection.
+  /// Returns a failure, or nullopt if the envelope was sent or queued.
   std::optional<wire::rpc::Failure> send(ConnectionId id, const wire::rpc::Envelope& envelope, world::Effects& effects);
   wire::rpc::CallId start(Now now, ConnectionId id, wire::rpc::Body&& body, Duration wait, world::Effects& effects);
-  /// Why no connection to it is made now; empty: there is one, or may be.
+  /// Returns why `to` cannot be dialed now, or an empty string if it is connected or may be dialed.
   std::string why_not_dialled(Now now, const Address& to) const;
-  /// A call that ends at once, with this error.
+  /// Creates a call that fails immediately with `why`.
   wire::rpc::CallId fail_at_once(Now now, std::string why);
   void take(Now now, ConnectionId id, Connection& connection, wire::rpc::Envelope&& envelope, std::vector<Output>& out);
   void end_call(wire::rpc::CallId call);
-  /// Why the first that came on an accepted connection is no greeting of ours; empty: it is one.
+  /// Validates the Hello on an inbound connection. Returns an error or an empty string.
   std::string greet(ConnectionId id, Connection& connection, const wire::rpc::Envelope& first);
   void refuse(Now now, ConnectionId id, const std::string& why, std::vector<Output>& out, world::Effects& effects);
   Instant look_at(const Connection& connection) const;
-  /// False if look_at() gives no time for any connection.
+  /// Returns false only if no connection has a look_at() deadline.
   bool awaits_anybody() const { return !pending_.empty() || !regions_.empty(); }
   void ping_the_silent(Now now, std::vector<Output>& out, world::Effects& effects);
   bool is_in_another_region(const Connection& connection) const {
@@ -187,11 +186,11 @@ class Transport {
   }
   void drop(ConnectionId id, const std::string& reason, std::vector<Output>& out);
   world::Effect opening(ConnectionId id, const Connection& connection) const;
-  /// Why what comes on this connection is not heard; empty: it is.
+  /// Returns an error if the connection violates the TLS settings, or else an empty string.
   std::string not_protected(const Connection& connection) const;
-  /// The same of one thing that it says.
+  /// Like not_protected(), for a single message.
   std::string why_not_heard(Now now, const Connection& connection, const wire::rpc::Envelope& what) const;
-  /// Whether the operator has not been told of this for a while: who is refused comes again at once.
+  /// Whether this rejection was not logged recently. Rejected peers reconnect immediately, so logging is rate-limited.
   bool is_news(Now now, const Connection& connection, const std::string& what);
   void retire(Now now, ConnectionId id, std::vector<Output>& out);
   void close_when_done(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);
@@ -201,16 +200,16 @@ class Transport {
 
   Config config_;
   std::map<ConnectionId, Connection> connections_;
-  std::map<Address, ConnectionId> opened_;  // ours, by where they go
+  std::map<Address, ConnectionId> opened_;  // outbound connections by address
   std::map<wire::rpc::CallId, Pending> pending_;
   std::set<std::pair<Instant, wire::rpc::CallId>> deadlines_;
-  std::set<std::pair<Instant, ConnectionId>> greetings_;  // that are awaited
+  std::set<std::pair<Instant, ConnectionId>> greetings_;  // deadlines of pending Hellos
   wire::rpc::CallId last_call_;
-  std::size_t held_bytes_ = 0;              // by the readers
-  std::map<Address, std::string> regions_;  // of servers of other regions
+  std::size_t held_bytes_ = 0;              // bytes buffered by the frame readers
+  std::map<Address, std::string> regions_;  // the region of each remote server
   std::set<ConnectionId> retired_;
   RefusedBy refused_by_;
-  std::map<std::string, Instant> told_;  // of refusals, and when they are told again
+  std::map<std::string, Instant> told_;  // when each rejection may be logged again
   std::uint64_t accepted_ = 0, requests_ = 0, refused_ = 0, silent_ = 0;
 };
 

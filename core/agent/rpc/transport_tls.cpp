@@ -1,4 +1,4 @@
-// Connections that speak TLS, those that do not yet, and the way from the one to the other while calls are under way.
+// TLS and plaintext connections, and switching between them while calls are in flight.
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,9 +13,9 @@ using wire::rpc::FailureCode;
 
 namespace {
 
-// Whoever is asked for another connection has sent what it was about to by then.
+// Time for a peer to finish sending after it is asked to reconnect.
 constexpr Duration time_to_reconnect = 10s;
-// The other side may call us by the old connection until it knows the new one.
+// The peer may keep calling on the old connection until it sees the new one.
 constexpr Duration time_to_replace = 5s;
 constexpr Duration retell_interval = 10s;
 constexpr std::size_t most_refusals_told = 64;
@@ -47,7 +47,7 @@ bool Transport::secured(Now now, const world::StreamSecured& what, std::vector<O
   }
   if (!why.empty()) {
     if (!connection.accepted) refused_by_.refused(now, connection.peer, why);
-    // The other side's operator hears it, too; nothing else is said to whoever that is.
+    // Send the peer the reason, so that it can log it, and nothing else.
     effects.push_back(
         world::SendStream{what.stream, (connection.accepted ? "" : std::string(1, wire::rpc::protocol_byte)) +
                                            encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
@@ -73,7 +73,7 @@ bool Transport::speaks_plain(const world::StreamClosed& what, world::StreamId& n
   opened_[connection.peer] = id;
   effects.push_back(world::Logged{world::LogLevel::info,
                                   "nomad.rpc",
-                                  "no TLS with this server yet: speaking without (tls.rpc_upgrade_mode)",
+                                  "server does not support TLS yet, falling back to plaintext (tls.rpc_upgrade_mode)",
                                   {{"server", connection.peer.text()}, {"error", what.reason}}});
   effects.push_back(opening(id, connection));
   connections_.emplace(id, std::move(connection));
@@ -82,8 +82,8 @@ bool Transport::speaks_plain(const world::StreamClosed& what, world::StreamId& n
 
 std::string Transport::not_protected(const Connection& connection) const {
   if (connection.tls || !connection.accepted || !config_.tls.enabled || config_.tls.upgrade) return {};
-  // From before TLS was asked of all: what is under way on it goes on.
-  return connection.greeted ? "" : "non-TLS connection attempted: this agent takes TLS only (tls.rpc)";
+  // A connection opened before TLS was required may finish its calls.
+  return connection.greeted ? "" : "non-TLS connection attempted: this agent requires TLS (tls.rpc)";
 }
 
 std::string Transport::why_not_heard(Now now, const Connection& connection, const Envelope& what) const {
@@ -91,7 +91,7 @@ std::string Transport::why_not_heard(Now now, const Connection& connection, cons
   const bool belongs_to_older =
       std::holds_alternative<wire::rpc::Cancel>(what.body) || std::holds_alternative<wire::rpc::ApiMore>(what.body);
   if (now.instant >= connection.plain_until && !belongs_to_older)
-    return "this agent takes TLS only by now (tls.rpc), and had asked for another connection";
+    return "this agent now requires TLS (tls.rpc), and the peer did not reconnect in time";
   return may_not_say(connection.role, what.body);
 }
 

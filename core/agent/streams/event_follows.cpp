@@ -10,10 +10,10 @@ namespace core::agent {
 namespace {
 
 constexpr Duration event_heartbeat = 30s;
-// Nomad's words, behind the last event.
+// Nomad's message, sent after the last event.
 constexpr const char* closed_by_server = "subscription closed by server, client should resubscribe\n";
 
-/// Whether somebody may have other rights by it.
+/// Whether these changes can affect any token's rights.
 bool changes_rights(const server::Changes& changes) {
   return std::ranges::any_of(changes.rows, [](const server::Change& change) {
     return std::holds_alternative<state::Ref<model::AclToken>>(change.row) ||
@@ -28,7 +28,7 @@ void EventFollows::on(Turn& turn, const Routed<api::FollowEvents>& routed) {
   const Caller& caller = routed.request.caller;
   replies_.answer(turn, caller, {200, {{"Content-Type", "application/json"}, {"Cache-Control", "no-cache"}}, ""}, true);
   Follow& follow = follows_.emplace(caller, Follow{std::move(routed.what), turn.now.instant}).first->second;
-  refresh_rights(turn.now, follow);  // for the time at which its token ends
+  refresh_rights(turn.now, follow);  // sets the token's expiry time
   send_events(turn);
 }
 
@@ -38,7 +38,7 @@ bool EventFollows::refresh_rights(Now now, Follow& follow) {
   if (!identity) return false;
   follow.what.rights = identity->rights;
   follow.token_ends = Instant::never();
-  if (identity->workload) follow.token_ends = now.instant + event_heartbeat;  // it ends with its allocation, too
+  if (identity->workload) follow.token_ends = now.instant + event_heartbeat;  // also expires with its allocation
   if (identity->token != nullptr && identity->token->expiration_time.is_set())
     follow.token_ends = now.instant + (identity->token->expiration_time - now.wall);
   return api::may_follow(follow.what);
@@ -84,7 +84,7 @@ void EventFollows::on(Turn& turn, const Exiting&) {
   for (const auto& [caller, follow] : std::exchange(follows_, {})) replies_.stream(turn, caller, "", false);
 }
 
-// A caller who has gone is noticed when the heartbeat cannot be sent.
+// A failed heartbeat detects a disconnected caller.
 void EventFollows::wake(Turn& turn) {
   const Instant now = turn.now.instant;
   if (std::ranges::any_of(follows_, [&](const auto& one) { return one.second.token_ends <= now; }))

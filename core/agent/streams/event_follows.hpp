@@ -1,8 +1,8 @@
-// Callers of /v1/event/stream. Each is sent the events of the server's event log from its index on, and a heartbeat
-// when there was none for 30 seconds.
+// Serves /v1/event/stream. Each subscriber receives events starting at its index, and a heartbeat after 30 seconds
+// without events.
 //
-// A follower's rights are checked again when tokens, policies or roles change, and when its token expires. Its stream
-// ends before it is sent an event that it may no longer see.
+// A subscriber's rights are checked again when tokens, policies or roles change, and when its token expires. The stream
+// closes before it would deliver an event that the subscriber may no longer see.
 #pragma once
 
 #include <cstdint>
@@ -26,13 +26,13 @@ class EventFollows {
 
  private:
   struct Follow {
-    api::FollowEvents what;  // its index is that of the next event to send
+    api::FollowEvents what;  // its index is the next event to send
     Instant last_sent;
     Instant token_ends = Instant::never();
   };
 
   void send_events(Turn& turn);
-  /// Takes up the rights that the token has by now. False: they are not enough.
+  /// Reloads the token's rights. Returns false if they are no longer sufficient.
   bool refresh_rights(Now now, Follow& follow);
   void end_unauthorised(Turn& turn);
 
@@ -41,7 +41,7 @@ class EventFollows {
   Replies& replies_;
   Identities& identities_;
   std::map<Caller, Follow> follows_;
-  std::uint64_t rights_checked_at_ = 0;  // the index of the last command that is taken into account
+  std::uint64_t rights_checked_at_ = 0;  // index of the last command checked
 };
 
 }  // namespace core::agent

@@ -20,9 +20,9 @@ namespace json = boost::json;
 
 constexpr std::uint16_t close_policy_violation = 1008;
 constexpr std::uint16_t close_internal_error = 1011;
-constexpr std::size_t max_close_reason = 123;  // bytes that the protocol leaves for it
+constexpr std::size_t max_close_reason = 123;  // the websocket protocol's limit, in bytes
 
-/// What the last message of a websocket says: why it is closed. Empty: all went well.
+/// Builds the websocket close message with its reason. An empty message means a normal close.
 std::string closing(std::uint16_t code, std::string why) {
   if (why.size() > max_close_reason) why = base::valid_utf8(why.substr(0, max_close_reason - 2));
   return {std::string{static_cast<char>(code >> 8), static_cast<char>(code & 255)} + why.substr(0, max_close_reason)};
@@ -46,7 +46,7 @@ std::uint16_t size_in(const json::value& value, std::string_view name) {
              : 0;
 }
 
-// The message that closes the websocket, with Nomad's code, if the command is not to run.
+// Returns a close message with Nomad's code if the exec request is rejected.
 std::optional<std::string> exec_refusal(const Config& config, const ClientHalf& client, const api::TalkToTask& what) {
   if (!what.refusal.empty()) return closing(close_policy_violation, what.refusal);
   if (!config.client || !config.client->remote_exec) return closing(close_internal_error, "Permission denied");
@@ -97,7 +97,7 @@ void ExecSessions::on(Turn& turn, const CallerSent& sent) {
   const json::value* const input = member_of(said, "stdin");
   const auto bytes = input == nullptr ? std::nullopt : base::from_base64(text_in(*input, "data"));
   if (error || !said.is_object() || (input != nullptr && !bytes)) {
-    replies_.stream(turn, sent.caller, closing(close_internal_error, "a message is not understood"), false);
+    replies_.stream(turn, sent.caller, closing(close_internal_error, "invalid exec message"), false);
     return close(turn, id);
   }
   if (const json::value* const size = member_of(said, "tty_size"))

@@ -1,10 +1,10 @@
-// Commands inside tasks that operators talk to over a websocket (`nomad alloc exec`), in Nomad's messages.
+// Serves `nomad alloc exec` sessions over a websocket, using Nomad's message format.
 //
-// Nothing runs ahead of its reader. Each message of the caller is acknowledged by an empty one when it has gone to the
-// command, and each of the command's by an empty one of the caller's. The two ends know how many they may send
-// meanwhile (io-real/host/programs/sessions.hpp, io-real/net/http/websocket.hpp); here they are only passed on.
+// Both directions have flow control. An empty message acknowledges each input message once the command has it, and the
+// caller acknowledges output the same way. The endpoints enforce the window (io-real/host/programs/sessions.hpp,
+// io-real/net/http/websocket.hpp); this class only relays messages.
 //
-// A session is a stream and no call: it has no deadline, and ends with its command or its caller.
+// A session has no deadline. It ends when the command exits or the caller disconnects.
 #pragma once
 
 #include <map>

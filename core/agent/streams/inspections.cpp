@@ -11,7 +11,7 @@
 namespace core::agent {
 namespace {
 
-constexpr std::size_t max_inspections = 16;  // each takes a thread of the shell
+constexpr std::size_t max_inspections = 16;  // each uses one shell thread
 
 }  // namespace
 
@@ -20,7 +20,7 @@ void Inspections::on(Turn& turn, const Routed<api::Inspect>& routed) {
         {.caller = routed.request.caller, .answer = std::move(routed.what.answer)});
 }
 
-// No limit: the reader sets the pace, and a journal that is followed has no end.
+// No timeout, because the reader sets the pace and a followed journal never ends.
 void Inspections::on(Turn& turn, const Routed<api::ExportLogs>& routed) {
   start(turn, routed.what.what, no_limit,
         {.caller = routed.request.caller, .plain = routed.what.plain, .is_paced = routed.request.is_paced()});

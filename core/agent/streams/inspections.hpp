@@ -1,5 +1,5 @@
-// Profiles, host reports and exported logs, from the request to the last byte. The shell produces them, each on a
-// thread of its own, and is told when the caller leaves.
+// Serves profiles, host reports and log exports. The shell produces each on its own thread, and is notified if the
+// caller disconnects.
 //
 // The next part of an export is read when the caller has acknowledged the last one, so a large log is never in memory.
 #pragma once

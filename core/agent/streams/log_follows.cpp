@@ -82,9 +82,9 @@ void LogFollows::on(Turn& turn, const Routed<api::FollowLog>& routed) {
   look(turn, follows_.emplace(id, std::move(follow)).first->second);
 }
 
-// The continuations may refer to the follow, because its calls end with it.
+// The continuations may reference `follow`, because destroying it cancels its calls.
 void LogFollows::look(Turn& turn, Follow& follow) {
-  check(!follow.calls.has_open(), "a follow asks the host one thing at a time");
+  check(!follow.calls.has_open(), "a log stream has at most one pending host call");
   if (!follow.what.path.empty()) return read_next(turn, follow);
   follow.state = AtHost{};
   ask(turn, follow.calls, world::ListAllocDir{{}, follow.what.alloc_id, logs_folder}, host_timeout,
@@ -113,7 +113,7 @@ void LogFollows::listed(Turn& turn, Follow& follow, const world::AllocDirListed&
 }
 
 void LogFollows::read_next(Turn& turn, Follow& follow) {
-  check(!follow.calls.has_open(), "a follow asks the host one thing at a time");
+  check(!follow.calls.has_open(), "a log stream has at most one pending host call");
   if (follow.is_paced && follow.credit == 0) {
     follow.state = AtReader{};
     return;
@@ -128,7 +128,7 @@ void LogFollows::read_next(Turn& turn, Follow& follow) {
       });
 }
 
-// Of a file that is no log: it shows that the file is there, and its size.
+// For files other than logs, the first read checks that the file exists and gets its size.
 void LogFollows::first_read(Turn& turn, Follow& follow, const world::AllocFileRead& read) {
   if (!read.error.empty()) return fail(turn, follow, read.code, read.error);
   const auto offset = static_cast<std::uint64_t>(follow.what.offset);
@@ -143,7 +143,7 @@ void LogFollows::chunk_read(Turn& turn, Follow& follow, const world::AllocFileRe
     follow.state = Paused{turn.now.instant + log_poll_interval};
     return;
   }
-  if (read.file_size < follow.offset) follow.offset = 0;  // it was truncated, and is written again
+  if (read.file_size < follow.offset) follow.offset = 0;  // the file was truncated
   if (read.bytes.empty()) return at_end_of_file(turn, follow);
   follow.offset += read.bytes.size();
   follow.last_sent = turn.now.instant;
@@ -167,10 +167,10 @@ void LogFollows::at_end_of_file(Turn& turn, Follow& follow) {
 void LogFollows::wait_for_more(Turn& turn, Follow& follow) {
   const model::Allocation* const alloc = client_.alloc(follow.what.alloc_id);
   const bool has_ended = alloc != nullptr && alloc->client_terminal();
-  // Nothing is written after the end of an allocation's tasks, so one more look is enough.
+  // Nothing is written after the tasks have exited, so one final poll is enough.
   if (has_ended && !std::exchange(follow.is_last_look, true)) return look(turn, follow);
   if (follow.is_last_look && (alloc == nullptr || follow.what.until_task_ends)) return end(turn, follow);
-  // A caller who has gone is noticed when this cannot be sent.
+  // A failed heartbeat detects a disconnected caller.
   if (!follow.what.plain && turn.now.instant - follow.last_sent >= heartbeat_frame_interval) {
     follow.last_sent = turn.now.instant;
     replies_.stream(turn, follow.caller, "{}", true);
@@ -179,7 +179,7 @@ void LogFollows::wait_for_more(Turn& turn, Follow& follow) {
 }
 
 void LogFollows::begin(Turn& turn, Follow& follow) {
-  check(!std::exchange(follow.has_begun, true), "the head of an answer is sent once");
+  check(!std::exchange(follow.has_begun, true), "response headers are sent once");
   api::Answer head{200, {{"Content-Type", follow.what.plain ? "text/plain" : "application/json"}}, ""};
   if (follow.is_paced && follow.caller.is_another_agent()) head.headers[paced_header] = "true";
   replies_.answer(turn, follow.caller, std::move(head), true);
@@ -208,7 +208,7 @@ void LogFollows::on(Turn&, const CallersLeft& left) {
   std::erase_if(follows_, [&](const auto& entry) { return left.includes(entry.second.caller); });
 }
 
-// look() only asks, so no follow ends during the loop.
+// look() only starts a call, so no stream is removed during the loop.
 void LogFollows::wake(Turn& turn) {
   for (auto& [id, follow] : follows_)
     if (const auto* paused = std::get_if<Paused>(&follow.state); paused != nullptr && paused->until <= turn.now.instant)

@@ -1,8 +1,8 @@
-// Callers who follow a task's log across its rotated files, or one file of an allocation.
+// Streams a task's log across rotations, or a single file of an allocation.
 //
-// A follow does one thing at a time: it lists the logs, reads a chunk, waits for the reader, or pauses at the end of
-// the file. It is never more than 16 chunks ahead of a reader that acknowledges them. When the allocation has
-// ended, the stream stays open until the client forgets the allocation, unless the caller asked `until_task_ends`.
+// Each stream does one thing at a time: list the logs, read a chunk, wait for the reader, or pause at EOF. It stays at
+// most 16 chunks ahead of a reader that acknowledges them. After the allocation ends, the stream stays open until the
+// client removes the allocation, unless `until_task_ends` is set.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +39,7 @@ class LogFollows {
     bool is_paced = true;
     Instant last_sent;
     std::variant<AtHost, AtReader, Paused> state{};
-    bool has_begun = false;     // the head of the answer is sent
+    bool has_begun = false;     // the response headers have been sent
     bool is_last_look = false;  // the allocation has ended
     std::uint32_t file = 0;     // the number at the end of the file's name
     std::uint32_t newest = 0;
@@ -47,7 +47,7 @@ class LogFollows {
     std::uint32_t credit = 16;  // chunks that may be sent before the reader has to acknowledge one
   };
 
-  // Each of these may end the follow.
+  // Each of these may close the stream.
   void look(Turn& turn, Follow& follow);
   void listed(Turn& turn, Follow& follow, const world::AllocDirListed& listing);
   void read_next(Turn& turn, Follow& follow);

@@ -40,7 +40,7 @@ std::string monitor_frame(const api::MonitorLogs& monitor, const world::Logged& 
 void Monitors::filter_lines(Turn& turn, std::size_t from) {
   for (std::size_t at = from; at < turn.out.size() && !monitors_.empty(); ++at) {
     if (!std::holds_alternative<world::Logged>(turn.out[at])) continue;
-    const world::Logged line = std::get<world::Logged>(turn.out[at]);  // a copy, because the effects grow
+    const world::Logged line = std::get<world::Logged>(turn.out[at]);  // copied, because `turn.out` may grow
     for (const auto& [caller, monitor] : monitors_)
       if (line.level >= monitor.level) replies_.stream(turn, caller, monitor_frame(monitor, line, turn.now.wall), true);
   }

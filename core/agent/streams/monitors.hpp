@@ -1,5 +1,5 @@
-// Who reads the agent's log: the shell, at the configured level, and callers of /v1/agent/monitor, each at its own.
-// Parts log at all levels; the lines are sorted out at the end of each turn.
+// Distributes log lines to the shell and to callers of /v1/agent/monitor, each at its own level. Parts log at all
+// levels, and the lines are filtered at the end of each turn.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@ class Monitors {
   Monitors(const Config& config, Replies& replies) : replies_(replies), level_(config.log_level) {}
 
   bool may_read_debug() const { return level_ <= world::LogLevel::debug || !monitors_.empty(); }
-  /// Sends the lines among the effects from `from` on to the monitors, and removes those below the configured level.
+  /// Sends the log effects starting at `from` to the monitors, and removes lines below the configured level.
   void filter_lines(Turn& turn, std::size_t from);
 
   void on(Turn& turn, const Routed<api::MonitorLogs>& routed);

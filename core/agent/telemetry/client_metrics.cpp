@@ -62,7 +62,7 @@ void add_task_counters(const client::TaskCounts& counts, const base::Metric::Lab
   add("failed", counts.failures);
 }
 
-// The steps of a task's start are what Nomad calls its prestart hooks.
+// Maps a task start step to the name of Nomad's prestart hook.
 std::string hook_name(std::string_view step) {
   if (step == "identities") return "identity";
   if (step == "payload") return "dispatch_payload";

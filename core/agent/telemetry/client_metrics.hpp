@@ -1,4 +1,4 @@
-// What a client knows of its allocations without measuring anything, as metrics of Nomad's names.
+// Client allocation metrics that need no measurement. They use Nomad's names.
 #pragma once
 
 #include <vector>

@@ -12,7 +12,7 @@ void Incidents::on(Turn& turn, const world::ConnectionRefused& event) {
   std::vector<world::LogField> fields{{"error", event.reason}};
   if (event.peer.is_set()) fields.insert(fields.begin(), {"from", event.peer.ip_text()});
   refused_.at(listener).log(
-      turn, {world::LogLevel::error, modules.at(listener), "cannot take a connection", std::move(fields)});
+      turn, {world::LogLevel::error, modules.at(listener), "failed to accept a connection", std::move(fields)});
 }
 
 // A busy machine makes any event slow. That is counted, but it is not the agent's fault and gets no warning.

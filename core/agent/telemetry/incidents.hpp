@@ -1,5 +1,4 @@
-// Trouble that the agent only reports: refused connections, slow events, calls that timed out. Each is counted, and
-// logged at a limited rate.
+// Counts and logs refused connections, slow events and timed-out calls. Logging is rate-limited.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// For what others can make happen as often as they like: it is counted each time, and logged once in ten seconds.
+// Rate-limits log lines that peers can trigger: every occurrence is counted, and one is logged per ten seconds.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ class LogRateLimit {
  public:
   static constexpr Duration interval = 10s;
 
-  /// The next line that is logged says how many were left out.
+  /// The next logged line includes the number of suppressed lines.
   void log(Turn& turn, world::Logged line) {
     ++count_;
     if (turn.now.instant < next_line_at_) return;

@@ -1,5 +1,5 @@
-// Metrics that nobody asked for over HTTP: those for the sinks, at their intervals, and those that SIGUSR1 prints.
-// Without sinks and in-memory intervals it keeps nothing and is never woken.
+// Publishes metrics to the sinks at their intervals, and prints them on SIGUSR1. Without sinks or in-memory intervals
+// it stores nothing and sets no timer.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@ class Publishing {
  public:
   Publishing(const Config& config, Usage& usage) : config_(config.telemetry), usage_(usage) {}
 
-  /// How long the agent has run, and so counted.
+  /// The agent's uptime, which is the period that the counters cover.
   Duration age(Instant now) const { return now - began_; }
   /// Null if no interval is kept, or none has ended yet.
   const telemetry::Summary* last_interval() const;
@@ -32,7 +32,7 @@ class Publishing {
   Usage& usage_;
   Instant began_;
   std::unique_ptr<telemetry::Publisher> publisher_;
-  Instant publish_at_ = Instant::never();  // never while a reading is under way: a slow host delays the next one
+  Instant publish_at_ = Instant::never();  // never() during a reading, so a slow host delays the next one
 };
 
 }  // namespace core::agent

@@ -18,7 +18,7 @@ class RequestRates {
   /// Beyond this many, new callers are counted under the identity "other".
   static constexpr std::size_t max_series = 1024;
 
-  /// Call after each routing. A request counts when it is answered or written, not while it waits or is handed on.
+  /// Call after each routing. A request is counted when it is answered or written, not when it waits or is forwarded.
   void count(const api::View& view, const api::Request& request, const api::Outcome& outcome);
   void add_metrics(std::vector<base::Metric>& out) const;
 

@@ -11,7 +11,7 @@ namespace core::agent {
 namespace {
 
 constexpr Duration least_between = 250ms;
-constexpr Duration most_between = 2min;  // older readings tell nothing of now
+constexpr Duration most_between = 2min;  // older readings are stale
 
 }  // namespace
 
@@ -61,7 +61,7 @@ void Usage::read(Turn& turn, std::uint64_t id) {
   std::erase_if(tasks_, [&](const auto& entry) {
     return !entry.second.now || turn.now.instant - entry.second.now->first > most_between;
   });
-  // One more for this function, because drivers may answer at once.
+  // Count one extra for this function, because drivers may respond synchronously.
   measurement.open = 1 + measurement.tasks.size() + (measurement.of_host ? 1 : 0) + (measurement.of_process ? 1 : 0);
   if (measurement.of_host)
     ask(turn, measurement.calls, world::MeasureHost{}, host_timeout,
@@ -79,7 +79,7 @@ void Usage::read(Turn& turn, std::uint64_t id) {
   one_less(turn, id);
 }
 
-// The task's driver knows whom to ask.
+// The measurement goes through the task's driver.
 void Usage::read_task(Turn& turn, std::uint64_t id, const world::TaskKey& key) {
   const parts::Ticket ticket = measurements_.at(id).calls.open<world::TaskMeasured>(
       turn.now.instant,
@@ -88,7 +88,7 @@ void Usage::read_task(Turn& turn, std::uint64_t id, const world::TaskKey& key) {
         if (task.error.empty())
           tasks_[key].add(later.now.instant, task);
         else
-          tasks_.erase(key);  // it has ended: nobody is to wait for its second reading
+          tasks_.erase(key);  // the task has exited, so there will be no second reading
         one_less(later, id);
       });
   client_.feed(turn, world::MeasureTask{{ticket.value}, key});
@@ -116,7 +116,7 @@ std::optional<api::Usage> Usage::usage_of(const Measurement& measurement) const 
   for (const world::TaskKey& key : measurement.tasks) {
     const auto counters = tasks_.find(key);
     const model::Allocation* const alloc = client_.alloc(key.alloc_id);
-    if (counters == tasks_.end() || alloc == nullptr) continue;  // it has ended, or its driver cannot tell
+    if (counters == tasks_.end() || alloc == nullptr) continue;  // the task exited or has no statistics
     if (!counters->second.before) return std::nullopt;
     out.tasks.push_back({alloc, key.task, counters->second.readings()});
   }

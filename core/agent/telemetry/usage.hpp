@@ -1,5 +1,5 @@
-// What this client's host and tasks use. The kernel only counts, so a share is made of two readings some time apart.
-// The last readings are kept for whoever asks next, and only the first has to wait for a second one.
+// Measures the resource usage of the host and its tasks. The kernel provides only counters, so a percentage needs two
+// readings. The latest readings are cached, so only the first request waits for a second reading.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,8 @@ class Usage {
 
   Usage(Calls& calls, ClientHalf& client, Replies& replies) : table_(calls), client_(client), replies_(replies) {}
 
-  /// `then` hears the usage, perhaps at once, unless the caller leaves first. The agent itself is an empty Caller.
+  /// Calls `then` with the usage, possibly immediately, unless the caller disconnects first. Internal requests pass an
+  /// empty Caller.
   void measure(Turn& turn, const Caller& caller, const api::Measure& what, Then then);
 
   void on(Turn& turn, const Routed<api::Measure>& routed);
@@ -46,14 +47,14 @@ class Usage {
     bool of_process = false;
     std::vector<world::TaskKey> tasks{};
     std::map<std::string, double> process{};
-    std::size_t open = 0;              // readings that are awaited
+    std::size_t open = 0;              // pending readings
     Instant again = Instant::never();  // when a second reading is taken
   };
 
   void read(Turn& turn, std::uint64_t id);
   void read_task(Turn& turn, std::uint64_t id, const world::TaskKey& key);
   void one_less(Turn& turn, std::uint64_t id);
-  /// Nothing if something that is wanted has only one reading.
+  /// Returns nullopt if a requested counter has only one reading.
   std::optional<api::Usage> usage_of(const Measurement& measurement) const;
 
   Calls& table_;

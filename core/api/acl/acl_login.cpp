@@ -1,8 +1,8 @@
-// The routes by which people log in: with a JSON web token, or by way of an OpenID provider.
+// Login routes for JWT and OIDC.
 //
-// What others have to be asked for over HTTP is an outcome (FetchDocument): the request is routed again with it.
-// Nothing is kept between the two halves of an OpenID login: what must not be guessed is made of the client's nonce and
-// of what only this server knows.
+// An outbound HTTP request is returned as a FetchDocument outcome, and the request is routed again with the result. No
+// state is kept between the two OIDC steps: the secrets are derived from the client's nonce and a secret of this
+// server.
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -39,7 +39,7 @@ std::string text_in(const json::object& object, std::string_view name) {
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
-/// What a call gives: an outcome as long as it is not here. `key` tells it from the request's other calls.
+/// Returns the HTTP response, or an outcome that fetches it. `key` identifies the fetch within the request.
 Known<const world::HttpAnswered*> answer_to(const Call& call, world::CallHttp wanted, std::string key) {
   if (const auto found = call.request.fetched.find(key); found != call.request.fetched.end()) return &found->second;
   wanted.timeout = fetch_timeout;
@@ -49,7 +49,7 @@ Known<const world::HttpAnswered*> answer_to(const Call& call, world::CallHttp wa
   return std::unexpected(FetchDocument{std::move(wanted), std::move(key)});
 }
 
-/// The JSON object that a call gives: an outcome as long as it is not here, and where there is none.
+/// Returns the fetched JSON object, or an outcome that fetches it or reports an error.
 Known<json::object> document(const Call& call, const world::CallHttp& wanted, const std::string& way = "") {
   auto found = answer_to(call, wanted, way + wanted.url);
   if (!found) return std::unexpected(std::move(found.error()));
@@ -61,7 +61,7 @@ Known<json::object> document(const Call& call, const world::CallHttp& wanted, co
   if (answer.status != 200) return failed(fmt::format("{} {}", answer.status, answer.body.substr(0, 200)));
   boost::system::error_code error;
   json::value value = json::parse(answer.body, error);
-  if (error || !value.is_object()) return failed("it is no JSON object");
+  if (error || !value.is_object()) return failed("the response is not a JSON object");
   return std::move(value.get_object());
 }
 
@@ -115,7 +115,7 @@ Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::
   auto method = call.state().row<state::AuthMethods>(name);
   if (method == nullptr)
     return std::unexpected(Outcome{failure(400, fmt::format("auth-method \"{}\" not found", name))});
-  // Nomad stores any names, and tools rely on that. So the first login is where a mistake in them is reported.
+  // Nomad stores algorithm names without validation, and tools rely on that, so errors are reported at login.
   const std::vector<std::string>& algorithms = method->config.signing_algs;
   if (!algorithms.empty() && std::ranges::none_of(algorithms, &crypto::is_known_algorithm))
     return std::unexpected(
@@ -123,7 +123,7 @@ Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::
   return method;
 }
 
-/// Makes the token that the claims are good for.
+/// Creates the ACL token that the claims grant.
 Outcome let_in(Call& call, const model::AuthMethod& method, const json::object& claims) {
   const auto seen = mapped(claims, method.config);
   if (!seen) return failure(500, seen.error());
@@ -152,7 +152,7 @@ std::string parameter(std::string_view name, std::string_view value) {
   return fmt::format("{}={}", name, base::url_escaped(value));
 }
 
-// A provider takes the client's secret in a header or in the form, and need not say which. The header is tried first.
+// Providers accept the client secret in a header or in the form, and may not advertise which. Try the header first.
 Known<json::object> exchange_code(const Call& call, const model::AuthMethodConfig& config, const std::string& endpoint,
                                   const json::object& body, const Secrets& secrets) {
   world::CallHttp in_form = get(endpoint, all_of(config.discovery_ca_pem));
@@ -247,7 +247,7 @@ Outcome acl_oidc_complete(Call& call) {
   if (!claims) return refused(claims.error());
   if (const std::string why = why_not_for_client(*claims, config.oidc_client_id); !why.empty()) return refused(why);
   if (text_in(*claims, "sub").empty()) return refused("the token has no subject (sub) claim");
-  if (text_in(*claims, "nonce") != secrets.nonce) return refused("the token has another nonce");
+  if (text_in(*claims, "nonce") != secrets.nonce) return refused("the token's nonce does not match");
   const std::string about_user = text_in(*provider, "userinfo_endpoint");
   if (!config.oidc_disable_user_info && !about_user.empty()) {
     world::CallHttp ask = get(about_user, authorities);
@@ -256,7 +256,7 @@ Outcome acl_oidc_complete(Call& call) {
     if (!user) return std::move(user.error());
     // OpenID Connect Core 5.3.2: the access token may have been swapped for another user's.
     if (text_in(*user, "sub") != text_in(*claims, "sub"))
-      return failure(500, "failed to retrieve the user info claims: their subject (sub) is not that of the ID token");
+      return failure(500, "failed to retrieve the user info claims: the subject (sub) does not match the ID token");
     for (const auto& [name, value] : *user)
       if (name != "iss" && name != "sub") (*claims)[name] = value;
   }

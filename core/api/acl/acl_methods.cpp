@@ -1,4 +1,4 @@
-// Auth methods and binding rules: how people log in, and what they get.
+// Routes for ACL auth methods and binding rules.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -72,7 +72,7 @@ std::vector<std::string> errors_of(const Call& call, const model::BindingRule& r
   return errors;
 }
 
-/// A method that is the default, and another than this one.
+/// Returns the default auth method, unless that is `method` itself.
 state::Ref<model::AuthMethod> other_default(const state::State& state, const model::AuthMethod& method) {
   state::Ref<model::AuthMethod> out;
   state.rows<state::AuthMethods>("", [&](const auto& one) {
@@ -82,7 +82,7 @@ state::Ref<model::AuthMethod> other_default(const state::State& state, const mod
   return out;
 }
 
-/// What a request leaves out stays as it is.
+/// Keeps the stored value of a field that the request omits.
 template <class Text>
 void keep(Text& now, const Text& before) {
   if (now == Text{}) now = before;
@@ -129,7 +129,7 @@ Outcome acl_auth_method_write(Call& call) {
     keep(method->token_name_format, before->token_name_format);
     keep(method->max_token_ttl, before->max_token_ttl);
     if (member(*body, "Config") == nullptr) method->config = before->config;
-    // Whoever writes back what was shown does not know it.
+    // A client that writes back what it read sends the redacted secret. Keep the stored one.
     if (method->config.oidc_client_secret == hidden_secret)
       method->config.oidc_client_secret = before->config.oidc_client_secret;
   }
@@ -151,7 +151,7 @@ Outcome acl_auth_method_write(Call& call) {
                std::move(answer)};
 }
 
-// Its binding rules go with it.
+// Also deletes the method's binding rules.
 Outcome acl_auth_method_delete(Call& call) {
   if (call.state().row<state::AuthMethods>(call.id) == nullptr)
     return failure(404, fmt::format("ACL auth method {} does not exist", call.id));

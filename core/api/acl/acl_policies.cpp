@@ -1,4 +1,4 @@
-// Policies and roles: what tokens may do.
+// Routes for ACL policies and roles.
 #include <algorithm>
 #include <memory>
 #include <optional>
@@ -40,7 +40,7 @@ std::string why_no_policy(const model::AclPolicy& policy) {
   return errors.empty() ? "" : errors_text(errors);
 }
 
-/// Nothing: all of them.
+/// Returns the names of the caller's policies, or nullopt if the caller may see all policies.
 std::optional<std::set<std::string>> own_policies(const Call& call) {
   if (call.identity.rights->is_management()) return std::nullopt;
   std::set<std::string> out;

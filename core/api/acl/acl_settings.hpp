@@ -1,4 +1,4 @@
-// What operators set of ACLs.
+// The agent's ACL configuration.
 #pragma once
 
 #include <string>
@@ -11,12 +11,12 @@ namespace core::api {
 
 struct AclSettings {
   bool enabled = false;
-  /// How long a client goes by what servers have told it of a token.
+  /// How long a client caches an ACL token.
   Duration token_ttl = 30s;
-  // How long tokens that end may live.
+  // The allowed TTL range for expiring tokens.
   Duration token_min_expiration_ttl = 1min;
   Duration token_max_expiration_ttl = 24h;
-  /// Where what all regions share is written; empty: in the own region. Only servers know.
+  /// The region that owns global objects; empty means the local region. Set only on servers.
   std::string authoritative_region{};
 };
 BOOST_DESCRIBE_STRUCT(AclSettings, (),

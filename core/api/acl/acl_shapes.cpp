@@ -30,7 +30,7 @@ std::string link_member(const json::value& link, std::string_view key) {
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
-// As Go's clients write "no duration".
+// Go clients send an empty string for an unset duration.
 void drop_empty_text(json::object& object, std::string_view name) {
   if (const json::value* const found = member(object, name); found != nullptr && found->is_string())
     if (found->get_string().empty()) object.erase(name);

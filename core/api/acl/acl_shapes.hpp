@@ -1,4 +1,4 @@
-// Policies, roles, tokens and how to log in, as the API shows and takes them. The folder's own.
+// JSON encoding and decoding of policies, roles, tokens, auth methods and binding rules. Internal to this folder.
 #pragma once
 
 #include <expected>
@@ -15,22 +15,22 @@
 
 namespace core::api {
 
-/// In lists without what is long or secret.
+/// Lists omit long and secret fields.
 enum class Shown { whole, in_list };
 
-/// Stands where a secret is that nobody gets to see again.
+/// Replaces write-only secrets in responses.
 inline constexpr std::string_view hidden_secret = "redacted";
 
 boost::json::value policy_json(const model::AclPolicy& policy, Shown shown);
 boost::json::value role_json(const model::AclRole& role);
-/// Its roles have the names that they have now.
+/// Shows the token's roles with their current names.
 boost::json::value token_json(const state::State& state, const model::AclToken& token, Shown shown);
-/// The answer to a write that makes or changes a token.
+/// The response to a token create or update.
 WriteAnswer shows_token(std::string accessor_id, bool pretty);
 boost::json::value auth_method_json(const model::AuthMethod& method, Shown shown);
 boost::json::value binding_rule_json(const model::BindingRule& rule, Shown shown);
 
-// The errors name the member.
+// Errors name the invalid JSON field.
 std::expected<model::AclPolicy, std::string> policy_of_json(const boost::json::object& given);
 std::expected<model::AclRole, std::string> role_of_json(const boost::json::object& given);
 struct GivenToken {

@@ -1,4 +1,4 @@
-// Tokens: made, read, exchanged, and the first of them.
+// Routes that create, read, exchange and bootstrap ACL tokens.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -24,7 +24,7 @@ using state::Table;
 constexpr std::size_t longest_token_name = 256;
 constexpr Duration one_time_ttl = 10min;
 
-/// What is wrong with a token as it would be stored. `before`: the one that it takes the place of.
+/// Validates a token before it is stored. `before` is the token being replaced, if any.
 std::vector<std::string> errors_of(const Call& call, const model::AclToken& token, const model::AclToken* before) {
   std::vector<std::string> errors;
   if (token.name.size() > longest_token_name) errors.emplace_back("token name too long");
@@ -61,7 +61,7 @@ std::vector<std::string> errors_of(const Call& call, const model::AclToken& toke
   return errors;
 }
 
-/// The IDs of its roles, each once. The error names the role that is not there.
+/// Returns the token's distinct role IDs. The error names a role that does not exist.
 std::expected<std::vector<std::string>, std::string> roles_of(const state::State& state, const GivenToken& given) {
   std::vector<std::string> out;
   const auto add = [&](const std::string& id) {
@@ -83,7 +83,7 @@ std::expected<std::vector<std::string>, std::string> roles_of(const state::State
   return out;
 }
 
-// What a caller without a token holds. The web UI asks for it.
+// Returns the token shown to unauthenticated callers. The web UI requests it.
 Outcome anonymous_token(const Call& call) {
   model::AclToken token;
   token.accessor_id = "anonymous";
@@ -155,7 +155,7 @@ Outcome acl_token_self(Call& call) {
 
 Outcome acl_token_read(Call& call) {
   const auto token = call.state().row<state::AclTokens>(call.id);
-  // Who holds a token may read it.
+  // A caller may always read its own token.
   const bool is_own =
       token != nullptr && call.identity.token != nullptr && call.identity.token->accessor_id == token->accessor_id;
   if (!is_own && !call.identity.rights->is_management()) return permission_denied();
@@ -175,7 +175,7 @@ Outcome acl_token_write(Call& call) {
   if (!call.id.empty() && token.accessor_id != call.id)
     return failure(400, "ACL token accessor does not match request path");
   const auto before = token.accessor_id.empty() ? nullptr : call.state().row<state::AclTokens>(token.accessor_id);
-  // One with both IDs may be brought along from another region.
+  // A token with both IDs set may be imported from another region.
   if (before == nullptr && !token.accessor_id.empty() &&
       (!is_uuid(token.accessor_id) || !is_uuid(token.secret_id) || token.is_management()))
     return failure(400, fmt::format("cannot find token {}", token.accessor_id));
@@ -242,7 +242,7 @@ Outcome acl_exchange_token(Call& call) {
                [shown = std::move(shown), pretty = call.query.pretty()](
                    std::uint64_t index, const state::Applied& applied, const state::State&) {
                  if (!applied.error.empty()) return failure(500, applied.error);
-                 if (applied.touched.empty()) return permission_denied();  // somebody else was first
+                 if (applied.touched.empty()) return permission_denied();  // a concurrent request won
                  return written({{"Token", shown}, {"Index", index}}, index, pretty);
                }};
 }

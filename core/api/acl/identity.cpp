@@ -9,7 +9,7 @@
 namespace core::api {
 namespace {
 
-// Each is a few kilobytes.
+// Each cache entry takes a few kilobytes.
 constexpr std::size_t most_kept = 512;
 constexpr std::string_view anonymous_policy = "anonymous";
 // What else a client may read depends on the allocations that it has (needs.cpp).
@@ -23,7 +23,7 @@ std::shared_ptr<const acl::Rights> rights_of_nodes() {
   return rights;
 }
 
-// Those that are gone are left out.
+// Skips policies and roles that have been deleted.
 std::vector<state::Ref<model::AclPolicy>> policies_of(const state::State& state, const model::AclToken& token) {
   std::set<std::string> names(token.policies.begin(), token.policies.end());
   for (const std::string& id : token.roles)
@@ -101,7 +101,7 @@ Identity Identities::of(Holder holder) {
   for (const auto& policy : holder.policies) key += policy->name + "@" + std::to_string(policy->modify_index) + " ";
   if (const auto known = by_policies_.find(key); known != by_policies_.end()) return made(known->second);
   std::vector<acl::Policy> rules;
-  // What was stored was read before. Another release may read less: then the policy allows nothing.
+  // Stored policies were valid when written, but another release may fail to parse one. Such a policy allows nothing.
   for (const auto& policy : holder.policies)
     if (auto read = acl::parse(policy->rules)) rules.push_back(std::move(*read));
   auto rights = std::make_shared<const acl::Rights>(acl::Rights::of(rules));

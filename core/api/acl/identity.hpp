@@ -1,4 +1,4 @@
-// Who calls the API, and what they may do.
+// The identity and rights of an API caller.
 #pragma once
 
 #include <expected>
@@ -14,28 +14,28 @@
 
 namespace core::api {
 
-/// Where ACLs are off, everybody may do everything.
+/// The rights of every caller when ACLs are disabled.
 std::shared_ptr<const acl::Rights> all_rights();
 
 struct Identity {
   std::shared_ptr<const acl::Rights> rights = all_rights();
-  state::Ref<model::AclToken> token;      // null: nobody has shown one, or there are no ACLs
-  std::optional<acl::Workload> workload;  // a task that shows its workload identity
-  std::string node_id{};                  // a client that shows its node's identity or secret
+  state::Ref<model::AclToken> token;      // null if no token was presented or ACLs are disabled
+  std::optional<acl::Workload> workload;  // set if a task presented its workload identity
+  std::string node_id{};                  // set if a client presented its node identity or secret
 };
 
-/// What is known of whoever shows a secret.
+/// The owner of a secret and its policies.
 struct Holder {
   state::Ref<model::AclToken> token;
   std::optional<acl::Workload> workload;
-  std::vector<state::Ref<model::AclPolicy>> policies;  // that are theirs by any way, each once
+  std::vector<state::Ref<model::AclPolicy>> policies;  // all policies that apply, without duplicates
 };
-/// An empty secret is everybody's: the policy "anonymous" says what it allows. The error is Nomad's.
+/// Resolves a secret. An empty secret gets the "anonymous" policy. Errors use Nomad's text.
 std::expected<Holder, std::string> holder_of(const state::State& state, std::string_view secret, WallTime now);
-/// Whether the secret has the form of an ACL token's, and the state has no such token.
+/// Whether the secret looks like an ACL token but is not in the state.
 bool is_unknown_token(const state::State& state, std::string_view secret);
 
-/// Finds out who calls. What the same policies allow is worked out once.
+/// Resolves callers to identities, and caches the rights of each set of policies.
 class Identities {
  public:
   std::expected<Identity, std::string> of(const state::State& state, std::string_view secret, WallTime now);

@@ -28,14 +28,14 @@ std::int64_t leeway(Duration wanted, Duration usual) {
       .count();
 }
 
-// Seconds since 1970. Some mean "never" by a number that none can be added to.
+// Returns Unix seconds, clamped because some issuers express "never" with a value that would overflow.
 std::int64_t time_in(const json::object& claims, std::string_view name) {
   constexpr std::int64_t latest = std::int64_t{1} << 40;
   const json::value* const found = claims.if_contains(name);
   if (found == nullptr) return 0;
   if (found->is_double())
     return static_cast<std::int64_t>(std::clamp(found->get_double(), -double{latest}, double{latest}));
-  if (found->is_uint64()) return latest;  // past what int64 holds
+  if (found->is_uint64()) return latest;  // too large for int64
   return found->is_int64() ? std::clamp(found->get_int64(), -latest, latest) : 0;
 }
 
@@ -52,7 +52,7 @@ bool is_for(const std::vector<std::string>& audiences, const json::value* claim)
          });
 }
 
-// Nothing: it is of now.
+// Returns an error if the token is expired or not yet valid.
 std::optional<std::string> wrong_time(const json::object& claims, const ExpectedToken& expected, WallTime now) {
   const std::int64_t issued = time_in(claims, "iat");
   std::int64_t ends = time_in(claims, "exp");
@@ -78,7 +78,7 @@ bool signs(const json::value& key, const crypto::Token& token) {
   return public_key && crypto::is_signature_by(token.algorithm, *public_key, token.signed_text, token.signature);
 }
 
-// What begins with a slash is a JSON pointer (RFC 6901), anything else is a name.
+// `where` is a JSON pointer (RFC 6901) if it starts with a slash, and a claim name otherwise.
 const json::value* claim_at(const json::value& claims, std::string_view where) {
   if (!where.starts_with('/')) return claims.get_object().if_contains(where);
   boost::system::error_code missing;
@@ -108,7 +108,7 @@ ExpectedToken expected_of(const model::AuthMethodConfig& config) {
 std::expected<json::object, std::string> claims_of(std::string_view text, const json::array& keys,
                                                    const ExpectedToken& expected, WallTime now) {
   auto token = crypto::parse_token(text);
-  if (!token) return std::unexpected("it is no JSON web token");
+  if (!token) return std::unexpected("not a valid JWT");
   const auto algorithms = expected.algorithms.empty() ? std::vector<std::string>{"RS256"} : expected.algorithms;
   if (!is_one_of(algorithms, token->algorithm))
     return std::unexpected(fmt::format("invalid algorithm (alg) header parameter: {}", token->algorithm));
@@ -121,7 +121,7 @@ std::expected<json::object, std::string> claims_of(std::string_view text, const 
     const json::value* const issuer = token->claims.if_contains("iss");
     if (issuer == nullptr || !issuer->is_string() || !is_one_of(expected.issuers, issuer->get_string()))
       return std::unexpected(
-          fmt::format("invalid JWT issuer: {}", issuer == nullptr ? "it names none" : json::serialize(*issuer)));
+          fmt::format("invalid JWT issuer: {}", issuer == nullptr ? "missing iss claim" : json::serialize(*issuer)));
   }
   return std::move(token->claims);
 }
@@ -131,12 +131,11 @@ std::string why_not_for_client(const json::object& claims, const std::string& cl
   const json::value* const party = claims.if_contains("azp");
   const bool is_audience = is_for({client_id}, audience);
   const bool has_several = audience != nullptr && audience->is_array() && audience->get_array().size() > 1;
-  if (has_several && !is_audience)
-    return "invalid audience (aud) claim: it has several values, and none is the client ID";
+  if (has_several && !is_audience) return "invalid audience (aud) claim: no value matches the client ID";
   if (party != nullptr)
     return party->is_string() && party->get_string() == client_id
                ? ""
-               : "invalid authorized party (azp) claim: it is not the client ID";
+               : "invalid authorized party (azp) claim: does not match the client ID";
   if (has_several)
     return "invalid authorized party (azp) claim: a token with several audiences must name the client ID";
   return is_audience ? "" : "invalid audience (aud) claim: audience claim does not match any expected audience";
@@ -167,7 +166,7 @@ std::expected<json::object, std::string> mapped(const json::object& given, const
       for (const json::value& one : claim->get_array()) is_list = add(one) && is_list;
     else
       is_list = add(*claim);
-    if (!is_list) return std::unexpected(fmt::format("error converting claim '{}' to a list of texts", source));
+    if (!is_list) return std::unexpected(fmt::format("error converting claim '{}' to a list of strings", source));
     lists[target] = std::move(list);
   }
   return json::object{{"value", std::move(values)}, {"list", std::move(lists)}};
@@ -181,7 +180,7 @@ std::expected<std::string, std::string> filled_in(std::string_view text,
     out += text.substr(0, begin);
     if (begin == std::string_view::npos) return out;
     const auto end = text.find('}', begin);
-    if (end == std::string_view::npos) return std::unexpected("a \"${\" has no \"}\"");
+    if (end == std::string_view::npos) return std::unexpected("\"${\" is missing its closing \"}\"");
     std::string_view name = text.substr(begin + 2, end - begin - 2);
     const auto from = name.find_first_not_of(' ');
     name = from == std::string_view::npos ? "" : name.substr(from, name.find_last_not_of(' ') + 1 - from);

@@ -1,4 +1,4 @@
-// Logins: what another has said of a user becomes a token of ours. The folder's own.
+// Validates an identity provider's claims and converts them to an ACL token. Internal to this folder.
 #pragma once
 
 #include <expected>
@@ -16,34 +16,35 @@
 
 namespace core::api {
 
-/// What a token has to say of itself, whoever made it.
+/// The requirements that a JWT must meet.
 struct ExpectedToken {
-  std::vector<std::string> audiences;   // one of them; empty: any
-  std::vector<std::string> issuers;     // the same
+  std::vector<std::string> audiences;   // one must match; empty accepts any
+  std::vector<std::string> issuers;     // one must match; empty accepts any
   std::vector<std::string> algorithms;  // empty: RS256
-  // Zero: as other programs have them by default. Negative: none.
+  // Zero selects the default leeway, and a negative value disables it.
   Duration expiration_leeway{};
   Duration not_before_leeway{};
   Duration clock_skew_leeway{};
 };
 ExpectedToken expected_of(const model::AuthMethodConfig& config);
 
-/// The claims of a JSON web token that one of these keys has signed. `keys`: PEM texts, or the members of a key set.
+/// Verifies a JWT against `keys` and returns its claims. `keys` holds PEM strings or JWKS entries.
 std::expected<boost::json::object, std::string> claims_of(std::string_view token, const boost::json::array& keys,
                                                           const ExpectedToken& expected, WallTime now);
 
-/// Why an ID token is not meant for this client (OpenID Connect Core 3.1.3.7, steps 3 to 5). Empty: it is.
+/// Checks that an ID token is meant for this client (OpenID Connect Core 3.1.3.7, steps 3 to 5). Returns an error or an
+/// empty string.
 std::string why_not_for_client(const boost::json::object& claims, const std::string& client_id);
 
-/// Claims as selectors and names see them: {"value": {"name": "ada"}, "list": {"teams": ["ops"]}}.
+/// Maps claims to the form used by selectors and bind names: {"value": {"name": "ada"}, "list": {"teams": ["ops"]}}.
 std::expected<boost::json::object, std::string> mapped(const boost::json::object& given,
                                                        const model::AuthMethodConfig& config);
 
-/// Puts values of the claims into "${value.name}". The error names what there is none of.
+/// Interpolates claims into "${value.name}". The error names the unknown variable.
 std::expected<std::string, std::string> filled_in(std::string_view text,
                                                   const std::map<std::string, std::string>& values);
 
-/// The token that whoever has these mapped claims gets by the binding rules of the method, but for its IDs.
+/// Builds a token, without IDs, by applying the method's binding rules to the mapped claims.
 std::expected<model::AclToken, std::string> token_by_rules(const state::State& state, const model::AuthMethod& method,
                                                            const boost::json::object& mapped, WallTime now,
                                                            base::Budget& budget);

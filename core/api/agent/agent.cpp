@@ -158,7 +158,7 @@ Outcome agent_use_servers(Call& call) {
   if (addresses.size() > max_join_addresses)
     return failure(400, fmt::format("more than {} server addresses", max_join_addresses));
   return UseServers{std::move(addresses), [](int found, const std::string& error) {
-                      return found > 0 ? Answer{} : failure(500, "no server address can be used: " + error);
+                      return found > 0 ? Answer{} : failure(500, "no usable server address: " + error);
                     }};
 }
 
@@ -205,7 +205,7 @@ Outcome agent_health(Call& call) {
     } else if (!knows_leader(call.view)) {
       add("server", {false, "no leader"});
     } else if (call.view.is_awaited_as_third_voter()) {
-      add("server", {false, "not a voter yet: the cluster survives no failure without this server"});
+      add("server", {false, "not a voter yet: without this server the cluster cannot tolerate a failure"});
     } else {
       add("server", {true, "ok"});
     }

@@ -29,7 +29,7 @@ struct Told {
   std::string_view topic;
   std::string key;
   std::string namespace_;
-  std::vector<std::string> related;  // that a subscription may name as well
+  std::vector<std::string> related;  // additional keys that a subscription can match
 };
 
 Told about(const model::Node& node) { return {"Node", node.id, "", {}}; }
@@ -80,7 +80,7 @@ json::value shown(const model::AclToken& token) {
 }
 json::value shown(const model::NodePool& pool) { return describe::to_json(pool); }
 json::value shown(const model::Deployment& deployment) { return describe::to_json(deployment); }
-// Without its job, which is large.
+// Omits the allocation's job, which is large.
 json::value shown(const model::Allocation& alloc) {
   json::value out = alloc_json(alloc);
   out.as_object()["Job"] = nullptr;
@@ -101,7 +101,7 @@ json::object event_payload(const model::Allocation& alloc, std::string_view topi
   }
   return out;
 }
-// Never the items, and not the lock, whose ID lets its holder write.
+// Omits the items and the lock, because the lock ID allows writing the variable.
 json::object event_payload(const model::Variable& variable, std::string_view, bool deleted) {
   json::object metadata = variable_stub(variable);
   metadata.erase("Lock");
@@ -118,7 +118,7 @@ json::object event_payload(const state::CsiPlugin& plugin, std::string_view, boo
   return {{"Plugin", volumes::plugin_json(plugin)}};
 }
 
-/// What a topic asks for in a namespace.
+/// Returns the namespace capability that a topic requires.
 acl::NamespaceCapability capability_for(std::string_view topic) {
   if (topic == "HostVolume") return "host-volume-read";
   if (topic == "CSIVolume") return "csi-read-volume";

@@ -1,4 +1,4 @@
-// The event stream as text.
+// Authorizes and formats the event stream.
 #pragma once
 
 #include <string>
@@ -8,11 +8,12 @@
 
 namespace core::api {
 
-/// Whether those rights are enough for what is asked for. Whoever names a topic that there is nothing of for them is
-/// told so; "*" is what there is.
+/// Whether the caller's rights cover the subscription. Naming a topic without access to it is rejected; "*" selects the
+/// topics that the caller may read.
 bool may_follow(const FollowEvents& wanted);
 
-/// A line of JSON with those of the changes that are wanted, or one for each updated evaluation; empty when none is.
+/// Formats the matching changes as one line of JSON, or one line per updated evaluation. Returns an empty string if
+/// none match.
 std::string line_of(const server::Changes& changes, const FollowEvents& wanted);
 
 }  // namespace core::api

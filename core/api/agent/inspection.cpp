@@ -19,7 +19,7 @@ struct ProfileRow {
   std::string_view name;
   Inspection what;
 };
-// Go's profiles, and the nearest that this program has to each.
+// Maps Go's profile names to their closest equivalents here.
 constexpr auto profile_rows = std::to_array<ProfileRow>({{"profile", Inspection::cpu},
                                                          {"trace", Inspection::trace},
                                                          {"cmdline", Inspection::command_line},
@@ -30,7 +30,7 @@ constexpr auto profile_rows = std::to_array<ProfileRow>({{"profile", Inspection:
                                                          {"block", Inspection::threads},
                                                          {"mutex", Inspection::threads}});
 
-// With ACLs, the route's row has checked the token.
+// With ACLs enabled, the router has already checked the token.
 bool may_debug(const Call& call) { return call.view.acl().enabled || call.view.debug_enabled(); }
 
 std::optional<Outcome> other_server(const Call& call, const std::string& wanted) {
@@ -49,7 +49,7 @@ std::optional<Outcome> other_server(const Call& call, const std::string& wanted)
   return failure(500, "unknown Nomad server " + wanted);
 }
 
-// The agent may run as root, so the journal of other services stays closed. There are no patterns either.
+// The agent may run as root, so reject patterns and the journals of other services.
 std::string problem_with_unit(const std::string& name) {
   constexpr std::size_t longest = 255;
   static const RE2 suffix(R"([^.]*|.*\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope))");

@@ -1,4 +1,4 @@
-// Routes that look into one agent: profiles, the host report, and its stored logs. The folder's own.
+// Routes that inspect one agent: profiles, the host report and stored logs. Internal to this folder.
 #pragma once
 
 #include <optional>
@@ -7,7 +7,7 @@
 
 namespace core::api {
 
-/// Where a request has to go by its `node_id` or `server_id`; nothing: this agent is meant.
+/// Forwards the request according to `node_id` or `server_id`. Returns nullopt if it is for this agent.
 std::optional<Outcome> other_agent(const Call& call);
 
 Outcome agent_profile(Call& call);

@@ -7,7 +7,7 @@
 namespace core::api {
 namespace {
 
-// Labels that are there already stay: a job cannot pass itself off as another by its metadata.
+// Existing labels win, so that a job cannot impersonate another through its metadata.
 void add_metadata_labels(const std::map<std::string, std::string>& meta, const std::vector<std::string>& allowed,
                          base::Metric::Labels& labels) {
   for (const auto& [key, value] : meta) {

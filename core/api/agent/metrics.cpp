@@ -15,7 +15,7 @@
 namespace core::api {
 namespace {
 
-// A plain number, or a duration in milliseconds, as Nomad measures.
+// Parses a number or a duration. Durations are converted to milliseconds, as in Nomad.
 std::optional<double> number_of(const std::string& text) {
   double out = 0;
   const char* const end = text.data() + text.size();
@@ -25,7 +25,7 @@ std::optional<double> number_of(const std::string& text) {
   return std::nullopt;
 }
 
-// The numbers of `nomad agent-info`. Nomad has no such metrics; dashboards for release 0.1 use them.
+// Exports the values of `nomad agent-info`. Nomad has no such metrics, but dashboards for release 0.1 use them.
 void add_info_gauges(const View& view, std::vector<Metric>& out) {
   for (const auto& [section, values] : view.stats()) {
     const std::string family = section == "broker" ? "nomad.broker." : section + ".";
@@ -76,14 +76,14 @@ std::vector<Metric> counted_metrics(const View& view) {
   out.push_back(Metric::gauge_of("state.snapshotIndex", static_cast<double>(view.state()->index())));
   if (!view.is_leader()) return out;
   const AutopilotHealth health = view.autopilot_health();
-  for (const std::string family : {"nomad.autopilot.", "autopilot."}) {  // Nomad's name, and that of release 0.1
+  for (const std::string family : {"nomad.autopilot.", "autopilot."}) {  // Nomad's and release 0.1's prefix
     out.push_back(Metric::gauge_of(family + "healthy", health.healthy ? 1 : 0));
     out.push_back(Metric::gauge_of(family + "failure_tolerance", static_cast<double>(health.failure_tolerance)));
   }
   return out;
 }
 
-// The nearest that this process has to the figures of Go's runtime.
+// Exports the closest equivalents of Go's runtime metrics.
 void add_runtime_gauges(const Usage& usage, std::vector<Metric>& out) {
   for (const auto& [name, figure] : {std::pair{"runtime.alloc_bytes", "process_anonymous_memory_bytes"},
                                      std::pair{"runtime.sys_bytes", "process_resident_memory_bytes"},
@@ -134,7 +134,7 @@ bool asks_for_metrics(const Request& request) {
 }
 
 std::shared_ptr<const NextStep> answering_metrics(std::function<Answer(const Usage&)> answer, Usage usage) {
-  // The client's own allocations may change or go meanwhile.
+  // Copy the allocations, because the client may change or remove them in the meantime.
   std::vector<std::shared_ptr<const model::Allocation>> allocs;
   for (TaskUsage& task : usage.tasks)
     task.alloc = allocs.emplace_back(std::make_shared<const model::Allocation>(*task.alloc)).get();

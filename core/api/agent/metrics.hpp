@@ -1,4 +1,4 @@
-// A reading of all of an agent's metrics: for /v1/metrics, and for the sinks.
+// Collects all of an agent's metrics for /v1/metrics and the sinks.
 #pragma once
 
 #include <functional>
@@ -10,16 +10,16 @@
 namespace core::api {
 
 struct MetricsReading {
-  /// What has to be measured first; it has no `answer`.
+  /// The measurements to take first. Its `answer` is unset.
   Measure needs;
-  /// The metrics, under their published names. It does not refer to the view.
+  /// Returns the metrics under their published names. Holds no reference to the view.
   std::function<std::vector<Metric>(const Usage& usage)> finish;
 };
 MetricsReading read_metrics(const View& view);
 
 bool asks_for_metrics(const Request& request);
-/// The last step of such a request, once all is measured. The answer grows with the number of jobs, so this step is
-/// computed off the event loop.
+/// The last step of a metrics request, after measuring. It runs off the event loop, because the response grows with the
+/// number of jobs.
 std::shared_ptr<const NextStep> answering_metrics(std::function<Answer(const Usage&)> answer, Usage usage);
 
 }  // namespace core::api

@@ -1,4 +1,4 @@
-// The schedulers of the server that is asked: how many there are, and which kinds of jobs they place.
+// Routes for a server's scheduler workers: their number and the job types they handle.
 #include "core/server/scheduler_workers.hpp"
 
 #include <algorithm>
@@ -34,7 +34,7 @@ Answer configuration(const Call& call, const server::SchedulerWorkers& workers) 
                                         {"enabled_schedulers", kinds_json(workers)}});
 }
 
-// Nothing: it makes no sense.
+// Returns nullopt if the body is invalid.
 std::optional<server::SchedulerWorkers> workers_in(const json::object& body) {
   const auto count = number_member(body, "num_schedulers");
   if (!count || *count < 0 || *count > most_schedulers) return std::nullopt;
@@ -61,7 +61,7 @@ Outcome schedulers_list(Call& call) {
   started.unix_ns -= call.view.age().count();
   json::array out;
   for (std::uint32_t i = 0; i < workers.count; ++i) {
-    // Evaluations are worked on by the leader's schedulers alone.
+    // Only the leader's schedulers process evaluations.
     const bool leads = call.view.is_leader();
     out.push_back(json::object{{"id", fmt::format("scheduler-{}", i + 1)},
                                {"enabled_schedulers", kinds_json(workers)},

@@ -1,4 +1,4 @@
-// What a browser gets. The daemon serves the web UI itself, so these pages are seen only where it is disabled.
+// Fallback pages for browsers. The daemon serves the web UI itself, so these appear only if the UI is disabled.
 #include "core/api/routes.hpp"
 
 namespace core::api {

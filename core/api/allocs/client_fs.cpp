@@ -1,4 +1,4 @@
-// Files of allocations: wherever the allocation runs, there they are read (http-api.md §5).
+// Routes for allocation files. They are served by the client that runs the allocation.
 #include <algorithm>
 #include <limits>
 
@@ -19,7 +19,7 @@ namespace json = boost::json;
 
 constexpr std::uint64_t to_the_end = std::numeric_limits<std::uint64_t>::max();
 
-// `path` without what leads nowhere; nothing when it leads out of the allocation's directory.
+// Normalizes `path`. Returns nullopt if it escapes the allocation directory.
 std::optional<std::string> clean_path(std::string_view path) {
   if (path.find('\0') != std::string_view::npos) return std::nullopt;
   std::vector<std::string_view> parts;
@@ -46,13 +46,14 @@ Answer host_failure(world::ErrorCode code, const std::string& error) {
   return failure(code == world::ErrorCode::not_found ? 404 : 500, error);
 }
 
-// JSON holds text only: a name that is none is told in base64 as well, for it could not be asked for otherwise.
+// JSON strings must be UTF-8, so other file names are also sent in base64. They could not be requested otherwise.
 void put_path(json::object& out, const std::string& key, const std::string& path) {
   out[key] = path;
   if (!base::is_utf8(path)) out[key + "Bytes"] = base::to_base64(path);
 }
 
-// Owner and link are not Nomad's: with them a folder can be copied as it is (core/client/alloc/migration.hpp).
+// Owner and link are extensions to Nomad's API that allow an exact copy of a directory
+// (core/client/alloc/migration.hpp).
 json::object file_json(const world::AllocFile& file) {
   json::object out{{"Name", ""},
                    {"IsDir", file.is_dir},
@@ -77,7 +78,7 @@ Answer too_much_at_once(std::uint64_t file_size) {
                                   file_size, world::max_alloc_file_read));
 }
 
-// The answer has all that was asked for, or is an error.
+// Returns the whole requested range or an error.
 Outcome read_file(const Call& call, std::uint64_t offset, std::uint64_t limit) {
   const std::string given = call.query.get("path");
   if (given.empty()) return failure(400, "must provide a file name");
@@ -102,7 +103,7 @@ Answer not_boolean(std::string_view name) {
   return failure(400, fmt::format("Failed to parse {} field to boolean", name));
 }
 
-/// What a log and any other file have in common when they are read as they grow.
+/// Shared code for streaming logs and other files.
 Outcome stream(Call& call, FollowLog what) {
   const auto plain = call.query.boolean("plain", false);
   if (!plain) return not_boolean("plain");
@@ -148,7 +149,7 @@ Outcome fs_cat(Call& call) { return read_file(call, 0, to_the_end); }
 Outcome fs_read_at(Call& call) {
   const auto offset = call.query.number("offset", 0);
   if (!offset || !call.query.has("offset")) return failure(400, "error parsing offset");
-  // Without a limit, or with 0 or -1, the rest of the file.
+  // A limit of 0 or -1, or no limit, reads to the end of the file.
   std::uint64_t limit = to_the_end;
   if (const std::string given = call.query.get("limit"); !given.empty() && given != "-1") {
     const auto parsed = call.query.number("limit", 0);
@@ -177,8 +178,8 @@ Outcome fs_stat(Call& call) {
   if (!path) return escapes();
   if (auto there = other_client(call)) return std::move(*there);
   const bool pretty = call.query.pretty();
-  // A file is told of by the directory it is in. The allocation's own directory is in none that can be listed:
-  // of that one it is known only that it is there, and a directory.
+  // A file's attributes come from listing its parent. The allocation directory has no listable parent, so it is only
+  // reported as an existing directory.
   const auto slash = path->rfind('/');
   const std::string folder = slash == std::string::npos ? "" : path->substr(0, slash);
   const std::string name = slash == std::string::npos ? *path : path->substr(slash + 1);

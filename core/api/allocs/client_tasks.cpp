@@ -1,4 +1,4 @@
-// Tasks on this agent's client, at an operator's word, and how their services do.
+// Routes that control the tasks on this client and report their service checks.
 #include <algorithm>
 
 #include <boost/json/array.hpp>
@@ -18,25 +18,25 @@ std::string header(const Request& request, const std::string& name) {
   return found == request.headers.end() ? "" : found->second;
 }
 
-/// Why no websocket can be made of the request; nothing: it can. A page of another site must not reach into tasks by
-/// the browser of somebody who may.
+/// Returns an error if the request cannot be upgraded to a websocket. Cross-site requests are rejected, so that a web
+/// page cannot reach tasks through an operator's browser.
 std::optional<Answer> no_websocket(const Call& call) {
   const Request& request = call.request;
   if (header(request, "upgrade").empty() || header(request, "sec-websocket-key").empty())
     return failure(400,
                    "Bad Request\nfailed to upgrade connection: websocket: the client is not using the websocket "
                    "protocol: 'upgrade' token not found in 'Connection' header");
-  // The agent that was asked first knows which pages are welcome.
+  // The agent that first received the request checks the origin.
   if (!request.forwarded && is_cross_site(request, call.view.allowed_origin()))
     return failure(403, "Forbidden\nfailed to upgrade connection: websocket: request origin not allowed");
   return std::nullopt;
 }
 
-/// Who talks to a task that its driver does not part from the host talks to the host.
+/// Exec into a task without driver isolation gives access to the host.
 bool may_talk(const Call& call, const std::string& task) {
   const auto stored = call.view.state() != nullptr ? call.state().alloc(call.id) : nullptr;
   const model::Allocation* const alloc = stored != nullptr ? stored.get() : call.view.alloc(call.id);
-  if (alloc == nullptr || alloc->job == nullptr) return true;  // nobody will talk
+  if (alloc == nullptr || alloc->job == nullptr) return true;  // the request fails later
   const model::TaskGroup* const group = alloc->job->find_group(alloc->task_group);
   if (group == nullptr) return true;
   const bool is_on_host = std::ranges::any_of(
@@ -44,7 +44,7 @@ bool may_talk(const Call& call, const std::string& task) {
   return !is_on_host || call.may("alloc-node-exec", alloc->namespace_);
 }
 
-/// Garbage is collected by GET, too, which the router lets every page send.
+/// Garbage collection also accepts GET, which the router does not check for cross-site requests.
 std::optional<Answer> collection_refused(const Call& call) {
   if (call.request.forwarded) return std::nullopt;
   return refused_as_cross_site_write(call.request, call.view.allowed_origin());
@@ -84,7 +84,7 @@ Outcome client_signal(Call& call) {
   return TellTasks{.alloc_id = call.id, .task = *task, .signal = *signal};
 }
 
-// Task schedules belong to Nomad's enterprise edition. This is what its open edition answers.
+// Task schedules are a Nomad Enterprise feature. Respond as the community edition does.
 Outcome client_pause(Call& call) {
   if (call.request.method != "GET") {
     const auto body = body_object(call.request, true);
@@ -118,7 +118,7 @@ Outcome talk_to(Call& call, TalkToTask what) {
   if (auto refused = no_websocket(call)) return std::move(*refused);
   if (!may_talk(call, what.task)) return permission_denied();
   if (auto there = other_client(call)) {
-    // Nomad's programs read it from the websocket.
+    // Nomad's clients expect the error on the websocket.
     const auto* const refused = std::get_if<Answer>(&*there);
     if (refused == nullptr) return std::move(*there);
     what.refusal = refused->body;
@@ -132,9 +132,10 @@ Outcome client_exec(Call& call) {
   TalkToTask out{.alloc_id = call.id, .task = call.query.get("task")};
   if (error || !given.is_array())
     return failure(500, fmt::format("failed to marshal command into json: {}",
-                                    error ? error.message() : "it is no list of words"));
+                                    error ? error.message() : "command must be a list of strings"));
   for (const boost::json::value& word : given.get_array()) {
-    if (!word.is_string()) return failure(500, "failed to marshal command into json: a word of it is no text");
+    if (!word.is_string())
+      return failure(500, "failed to marshal command into json: command arguments must be strings");
     out.command.emplace_back(word.get_string());
   }
   return talk_to(call, std::move(out));

@@ -1,4 +1,4 @@
-// The media type of a file, by its name and its first bytes. The folder's own.
+// Detects a file's media type from its name and first bytes. Internal to this folder.
 #pragma once
 
 #include <cstddef>
@@ -6,11 +6,11 @@
 
 namespace core::api {
 
-/// So many bytes at the beginning of a file decide.
+/// The number of leading bytes that are examined.
 inline constexpr std::size_t sniffed_bytes = 512;
 
-/// By the WHATWG's MIME sniffing rules, for text and the common images and archives. `head` is empty for a folder and
-/// for a file that cannot be read.
+/// Applies the WHATWG MIME sniffing rules for text, common images and archives. `head` is empty for directories and
+/// unreadable files.
 std::string_view content_type(std::string_view name, std::string_view head);
 
 }  // namespace core::api

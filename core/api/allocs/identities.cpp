@@ -1,5 +1,5 @@
-// The workload identities of a task or a service, signed for the client that runs it. This is between clients and
-// servers: Nomad has an RPC for it. The client shows its node's identity, or its secret.
+// Signs the workload identities of a task or service for its client. This route is internal; Nomad uses an RPC for it.
+// The client authenticates with its node identity or secret.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -19,7 +19,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration until_rsa_is_there = 10s;  // on a slow machine; then the other key signs
+constexpr Duration until_rsa_is_there = 10s;  // wait for RSA key generation, then sign with the other key
 
 const model::Task* task_named(const model::Allocation& alloc, const std::string& name) {
   if (alloc.job == nullptr) return nullptr;
@@ -32,7 +32,7 @@ const model::Task* task_named(const model::Allocation& alloc, const std::string&
 
 struct OwnedService {
   const model::Service* service = nullptr;
-  const model::Task* task = nullptr;  // null: it is the group's
+  const model::Task* task = nullptr;  // null for a group-level identity
 };
 
 OwnedService service_with_identity(const model::Allocation& alloc, const std::string& name) {
@@ -52,7 +52,7 @@ std::string header_or_empty(const Request& request, const char* name) {
   return found != request.headers.end() ? found->second : "";
 }
 
-// Binding rules of Consul's read these. Only the client knows what references in the name of a service stand for.
+// Consul's binding rules use these claims. Only the client can interpolate the service name.
 void add_claims_for_consul(const Call& call, const model::Allocation& alloc, const model::Task* task,
                            const model::Service* service, json::object& claims) {
   const auto& block = task != nullptr && task->consul ? task->consul : alloc.job->find_group(alloc.task_group)->consul;
@@ -63,8 +63,8 @@ void add_claims_for_consul(const Call& call, const model::Allocation& alloc, con
       service->name.contains("${") ? header_or_empty(call.request, "x-nomad-service") : service->name;
 }
 
-// Tokens without an end are not renewed with others, which have one: the same comes again, as long as the root key is
-// the same, and no task is restarted for a new one.
+// A token without an expiry gets a deterministic ID. It then stays identical when other tokens are renewed, unless the
+// root key changed, so no task restarts because of it.
 std::string lasting_token_id(const model::Allocation& alloc, const std::string& task, const std::string& identity) {
   const std::string whose = fmt::format("{}/{}/{}", alloc.id, task, identity);
   return base::uuid_of(describe::hash_of(whose), describe::hash_of(whose + '/'));
@@ -124,7 +124,7 @@ Outcome task_identities(Call& call) {
     return Wait{{everything(state::Table::root_keys)}, patience};
   const keyring::Issuer issuer{call.view.region(), call.view.issuer()};
   json::object tokens;
-  Duration shortest{};  // zero: they have no end
+  Duration shortest{};  // zero if no token expires
   const auto add = [&](const model::WorkloadIdentity& identity) {
     if (identity.ttl > Duration{} && (shortest == Duration{} || identity.ttl < shortest)) shortest = identity.ttl;
     const bool ends = identity.ttl > Duration{};

@@ -1,5 +1,5 @@
-// Nomad deletes a job's allocations when the job is purged. Here they stay while they stop, so that they hold their
-// room. Tools that purge a job and delete its namespace or volume straight away must not fail because of them.
+// Nomad deletes a job's allocations when the job is purged. Here they remain while stopping, to keep their resources
+// reserved. They must not block tools that purge a job and immediately delete its namespace or volume.
 #pragma once
 
 #include "core/model/allocation.hpp"

@@ -1,4 +1,4 @@
-// Deployments: read, and what operators do to them.
+// Routes that read and update deployments.
 #include <optional>
 #include <string>
 #include <utility>
@@ -30,7 +30,7 @@ struct Wanted {
   state::Ref<model::Job> job;
 };
 
-/// `done_to_it` is in the sentence that refuses one that is over: "can't ... terminal deployment".
+/// `done_to_it` is the verb in the error "can't ... terminal deployment".
 std::expected<Wanted, Answer> wanted(const Call& call, bool is_named, std::string_view done_to_it) {
   auto body = body_object(call.request, !is_named);
   if (!body) return std::unexpected(body.error());
@@ -72,15 +72,15 @@ std::expected<std::vector<std::string>, Answer> texts_member(const json::object&
   if (given == nullptr) return out;
   if (const auto* list = given->if_array(); list != nullptr) {
     for (const json::value& one : *list) {
-      if (!one.is_string()) return std::unexpected(failure(400, fmt::format("{}: wanted a list of strings", name)));
+      if (!one.is_string()) return std::unexpected(failure(400, fmt::format("{}: expected a list of strings", name)));
       out.emplace_back(one.get_string());
     }
     return out;
   }
-  return std::unexpected(failure(400, fmt::format("{}: wanted a list of strings", name)));
+  return std::unexpected(failure(400, fmt::format("{}: expected a list of strings", name)));
 }
 
-/// It fails: an older version of the job comes back where `rolls_back`.
+/// Fails the deployment. If `rolls_back` is set, also reverts the job to an earlier version.
 Outcome fail(Call& call, const Wanted& wanted, state::UpdateDeployment command, std::string_view why, bool rolls_back) {
   auto rollback = server::rollback_of(call.state(), *wanted.deployment, why, rolls_back, call.now.wall);
   std::optional<std::uint64_t> reverted;
@@ -162,7 +162,7 @@ Outcome deployment_promote(Call& call) {
   if (!all) return all.error();
   auto groups = texts_member(what->body, "Groups");
   if (!groups) return groups.error();
-  if (!*all && groups->empty()) return failure(400, "wanted the groups to promote, or All");
+  if (!*all && groups->empty()) return failure(400, "specify the groups to promote, or set All");
   if (*all) groups->clear();
   state::PromoteDeployment command{what->deployment->id, std::move(*groups),
                                    server::evaluation_of(*what->deployment, *what->job, call.now, call.rng),
@@ -171,7 +171,7 @@ Outcome deployment_promote(Call& call) {
   return Write{std::move(command), std::move(answer)};
 }
 
-// Deployments over several regions, which wait for each other, are not made here.
+// Multi-region deployments are not supported.
 Outcome deployment_unblock(Call& call) {
   const auto what = wanted(call, true, "unblock");
   if (!what) return what.error();

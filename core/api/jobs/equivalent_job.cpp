@@ -20,7 +20,7 @@ model::Job in_effect(const model::Job& job) {
   return out;
 }
 
-// What most updates change. Both programs store it as it was written.
+// Compares the fields that most updates change. Nomad and this agent both store them as written.
 bool has_same_tasks(const model::TaskGroup& one, const model::TaskGroup& other) {
   return one.count == other.count &&
          std::ranges::equal(one.tasks, other.tasks, [](const model::Task& a, const model::Task& b) {

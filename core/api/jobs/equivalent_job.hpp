@@ -1,4 +1,4 @@
-// A job file that is registered again after an import.
+// Recognizes an unchanged job file that is registered again after an import.
 #pragma once
 
 #include "core/model/job.hpp"

@@ -1,4 +1,4 @@
-// Evaluations, read.
+// Routes that read evaluations.
 #include <deque>
 #include <set>
 
@@ -18,7 +18,7 @@ using state::Table;
 
 constexpr std::size_t max_related_evals = 100;
 
-// Those that the evaluation follows from, is followed by or waits for, and theirs in turn.
+// Returns all evaluations reachable through the previous, next and blocked links.
 json::array related_evals(const state::State& state, const model::Evaluation& of) {
   json::array out;
   std::set<std::string> seen{of.id};
@@ -35,7 +35,7 @@ json::array related_evals(const state::State& state, const model::Evaluation& of
   return out;
 }
 
-// The evaluations that a list's `prefix`, `job` and `status` ask for, until `visit` returns false.
+// Visits the evaluations that match `prefix`, `job` and `status` until `visit` returns false.
 void for_each_eval(const Call& call, const state::State::WantsCold& wants,
                    const state::State::Scan<model::Evaluation>& visit) {
   const std::string job = call.query.get("job");

@@ -1,4 +1,4 @@
-// Evaluations, deleted by operators while the schedulers stand still: to get rid of thousands that would do nothing.
+// Deletes evaluations while the eval broker is paused, so that operators can clear a large backlog.
 #include <algorithm>
 #include <expected>
 #include <string>
@@ -17,10 +17,10 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t most_evals_at_once = 7281;  // as many as Nomad takes
-constexpr std::size_t most_by_filter = 50'000;    // in one entry of the Raft log; who wants more asks again
+constexpr std::size_t most_evals_at_once = 7281;  // Nomad's limit
+constexpr std::size_t most_by_filter = 50'000;    // per Raft entry; repeat the request for more
 
-// Nothing runs for it any more, and nothing is to be placed anew for which it would be asked.
+// An evaluation is safe to delete if none of its allocations is running or may be rescheduled.
 bool may_go(const state::State& state, const model::Evaluation& eval) {
   const auto job = state.job(eval.namespace_, eval.job_id);
   if (job == nullptr || job->stop || job->status == model::JobStatus::dead) return true;
@@ -43,9 +43,9 @@ std::expected<std::vector<std::string>, Answer> ids_in(const json::object& body)
   std::vector<std::string> out;
   const json::value* const given = member(body, "EvalIDs");
   if (given == nullptr) return out;
-  if (!given->is_array()) return std::unexpected(failure(400, "EvalIDs: wanted a list"));
+  if (!given->is_array()) return std::unexpected(failure(400, "EvalIDs: expected a list"));
   for (const json::value& id : given->get_array()) {
-    if (!id.is_string()) return std::unexpected(failure(400, "EvalIDs: wanted texts"));
+    if (!id.is_string()) return std::unexpected(failure(400, "EvalIDs: expected strings"));
     out.push_back(stored_id(id.get_string()));
   }
   if (out.size() > most_evals_at_once)
@@ -54,7 +54,7 @@ std::expected<std::vector<std::string>, Answer> ids_in(const json::object& body)
   return out;
 }
 
-// Those that a filter takes and that may go.
+// Returns the evaluations that match the filter and are safe to delete.
 std::expected<std::vector<std::string>, Answer> ids_by(RowFilter& filter, const Call& call) {
   const state::State& state = call.state();
   std::vector<std::string> out;

@@ -10,10 +10,11 @@
 namespace core::api {
 namespace {
 
-constexpr std::size_t max_gateway_entries = 100;  // of one job: it is read again after each write
+constexpr std::size_t max_gateway_entries = 100;  // per job, which is parsed again after each write
 constexpr Duration gateway_entries_timeout = 30s;
 
-// Older releases of Consul refuse keys that they do not know, even empty ones. False: nothing is left of it.
+// Removes empty values, because older Consul releases reject unknown keys even if empty. Returns false if nothing
+// remains.
 bool keep_what_is_set(boost::json::value& value) {
   if (boost::json::array* const list = value.if_array()) {
     for (boost::json::value& item : *list) keep_what_is_set(item);
@@ -30,7 +31,7 @@ bool keep_what_is_set(boost::json::value& value) {
   return !value.get_object().empty();
 }
 
-// The blocks of job files have the names that Consul has for them.
+// Gateway blocks use the same field names as Consul.
 std::optional<std::string> gateway_entry_of(const model::Service& service) {
   const boost::json::object& gateway = service.connect.at("Gateway").as_object();
   for (const auto& [block, kind] :
@@ -58,9 +59,9 @@ std::optional<Outcome> write_gateway_entry(const Call& call, const model::TaskGr
     if (why.empty()) return std::nullopt;
     return refusal(why);
   }
-  if (call.view.consul() == nullptr) return refusal("this server has no Consul");
+  if (call.view.consul() == nullptr) return refusal("Consul is not configured on this server");
   if (call.request.fetched.size() >= max_gateway_entries)
-    return refusal(fmt::format("a job may have {} gateways", max_gateway_entries));
+    return refusal(fmt::format("a job may have at most {} gateways", max_gateway_entries));
   if (call.now.instant > call.first_asked + gateway_entries_timeout) return refusal("timed out after 30s");
   const bool has_partition = group.consul && !group.consul->partition.empty();
   const std::string path =

@@ -1,5 +1,5 @@
-// The configuration entries of ingress and terminating gateways, which servers write to Consul before they store a job.
-// As in Nomad, nothing removes them. The folder's own.
+// Writes the config entries of ingress and terminating gateways to Consul before a job is stored. As in Nomad, they are
+// never removed. Internal to this folder.
 #pragma once
 
 #include <optional>
@@ -8,8 +8,8 @@
 
 namespace core::api {
 
-/// Nothing: Consul has them all, and the request goes on. Otherwise the next write, after which the request is routed
-/// again, or why the job is refused.
+/// Returns nullopt once all entries are written. Otherwise returns an error, or the next write, after which the request
+/// is routed again.
 std::optional<Outcome> write_gateway_entries(const Call& call, const model::Job& job);
 
 }  // namespace core::api

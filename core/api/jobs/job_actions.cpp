@@ -1,4 +1,4 @@
-// The commands that job files name for their operators.
+// Routes for job actions.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -45,7 +45,7 @@ Outcome job_run_action(Call& call) {
   const std::string name = call.query.get("action");
   const auto stored = call.view.state() != nullptr ? call.state().alloc(call.id) : nullptr;
   const model::Allocation* const alloc = stored != nullptr ? stored.get() : call.view.alloc(call.id);
-  // Who knows nothing of it asks those who do.
+  // Forward the request if this agent does not know the allocation.
   if (alloc == nullptr) {
     if (auto there = other_client(call)) return std::move(*there);
     return failure(404, fmt::format("Unknown allocation \"{}\"", call.id));

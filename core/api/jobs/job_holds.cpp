@@ -32,7 +32,7 @@ Outcome job_release(Call& call) {
   if (job == nullptr) return failure(404, "job not found");
   const auto since = call.query.has("since") ? describe::parse_wall_time(call.query.get("since")) : call.now.wall;
   if (!since || !since->is_set())
-    return failure(400, fmt::format("since: found \"{}\", wanted a time in RFC 3339", call.query.get("since")));
+    return failure(400, fmt::format("since: found \"{}\", expected an RFC 3339 time", call.query.get("since")));
   state::HoldJob command{
       .namespace_ = job->namespace_, .job_id = job->id, .launched_until = *since, .time = call.now.wall};
   if (!job->is_periodic() && !job->is_parameterized() && !job->stop)
@@ -42,7 +42,7 @@ Outcome job_release(Call& call) {
 
 std::optional<std::string> held_warning(const state::State& state, const model::Job& job) {
   if (!state::is_held(state, job)) return std::nullopt;
-  return fmt::format("job \"{}\" is held: nothing of it starts until \"nomad job release\"", job.id);
+  return fmt::format("job \"{}\" is held: no allocations will start until you run \"nomad job release\"", job.id);
 }
 
 }  // namespace core::api

@@ -1,4 +1,4 @@
-// Routes that hold a job back and release it.
+// Routes that hold and release jobs.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@ namespace core::api {
 Outcome job_hold(Call& call);
 Outcome job_release(Call& call);
 
-/// For whoever registers or plans a job that is held.
+/// Returns the warning for registering or planning a held job.
 std::optional<std::string> held_warning(const state::State& state, const model::Job& job);
 
 }  // namespace core::api

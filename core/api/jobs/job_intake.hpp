@@ -1,4 +1,4 @@
-// A job on its way in, and the answer once it is registered. The folder's own.
+// Job admission and the registration response. Internal to this folder.
 #pragma once
 
 #include <expected>
@@ -10,19 +10,18 @@
 
 namespace core::api {
 
-/// Operators have the region take no jobs: what to answer then.
+/// Returns an error if operators have disabled job registration.
 std::optional<Answer> refused_by_operators(const Call& call);
 
-/// Whether the region takes this complete job as a new version: the warnings if it does, or else the answer. Each route
-/// by which a user chooses a job's specification asks this: register, plan and revert. Scaling, dispatching, launching
-/// and automatic rollbacks go on with a specification that was admitted before.
+/// Validates a complete job as a new version, and returns its warnings or an error. Register, plan and revert call
+/// this. Scaling, dispatch, periodic launches and automatic rollbacks reuse a specification that was already admitted.
 std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, const model::Job& job);
 
-/// What a registration, an evaluation or a scaling answers: the evaluation, and the job's index as it is then.
+/// The response to register, evaluate and scale: the evaluation and the job's resulting index.
 WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty);
 
-/// Sets `nomad_token_id` to the caller's token. A job that changes nothing of `stored` keeps the one that it has, so
-/// that another token alone makes no new version.
+/// Sets `nomad_token_id` to the caller's token. An otherwise unchanged job keeps the stored value, so that a different
+/// token alone does not create a version.
 void note_submitter(const Call& call, const model::Job* stored, model::Job& job);
 
 }  // namespace core::api

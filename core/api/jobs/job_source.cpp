@@ -17,7 +17,7 @@ namespace {
 
 namespace json = boost::json;
 
-// Earlier versions that are compared with a job. Servers keep six, besides tagged ones.
+// How many earlier versions to compare. Servers keep six, plus tagged versions.
 constexpr int max_compared_versions = 6;
 
 std::string source_key(const std::string& namespace_, const std::string& id, std::uint64_t version) {
@@ -31,7 +31,7 @@ bool says_the_same(const model::Job& stored, model::Job job) {
   return !state::spec_changed(stored, std::move(job));
 }
 
-// "1.5 MB", as people read it.
+// Formats a size such as "1.5 MB".
 std::string size_of_source(std::uint64_t bytes) {
   static constexpr std::array units{"B", "kB", "MB", "GB"};
   double size = static_cast<double>(bytes);
@@ -50,7 +50,7 @@ std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const C
                                                                          std::vector<std::string>& warnings) {
   const json::value* const given = member(body, "Submission");
   if (given == nullptr) return nullptr;
-  if (!given->is_object()) return std::unexpected(failure(400, "Submission: wanted an object"));
+  if (!given->is_object()) return std::unexpected(failure(400, "Submission: expected an object"));
   const json::object& submission = given->get_object();
   auto out = std::make_shared<model::JobSource>();
   std::uint64_t size = 0;
@@ -62,9 +62,9 @@ std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const C
     size += to->size();
   }
   if (const json::value* const flags = member(submission, "VariableFlags")) {
-    if (!flags->is_object()) return std::unexpected(failure(400, "VariableFlags: wanted an object"));
+    if (!flags->is_object()) return std::unexpected(failure(400, "VariableFlags: expected an object"));
     for (const auto& [name, value] : flags->get_object()) {
-      if (!value.is_string()) return std::unexpected(failure(400, "VariableFlags: wanted texts"));
+      if (!value.is_string()) return std::unexpected(failure(400, "VariableFlags: expected string values"));
       size += name.size() + value.get_string().size();
       out->variable_flags.emplace(name, value.get_string());
     }

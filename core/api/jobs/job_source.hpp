@@ -1,4 +1,4 @@
-// The text that a job was written as. The folder's own.
+// Job submissions: the original source of a job. Internal to this folder.
 #pragma once
 
 #include <expected>
@@ -13,13 +13,12 @@
 
 namespace core::api {
 
-/// What a registration brings of it; null: nothing. One that is too long is dropped with a warning.
+/// Returns the source in a register request, or null. An oversized source is dropped with a warning.
 std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const Call& call,
                                                                          const boost::json::object& body,
                                                                          std::vector<std::string>& warnings);
-/// The source of a stored version that says the same as `job`, stopped or not: of `version`, or else of one shortly
-/// before it. So a version that a stop, a start or a rollback made has the source of the one that it copies. Null:
-/// there is none.
+/// Returns the source of `version`, or of a recent earlier version, that equals `job` apart from being stopped. A
+/// version created by a stop, start or rollback thus shares the source of its original. Returns null if there is none.
 state::Ref<model::JobSource> source_of(const state::State& state, const model::Job& job, std::uint64_t version);
 
 }  // namespace core::api

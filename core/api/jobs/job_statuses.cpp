@@ -44,7 +44,7 @@ std::expected<StatusSelection, Answer> status_selection(const Call& call) {
   if (jobs == nullptr || !jobs->is_array() || jobs->get_array().empty())
     return std::unexpected(failure(400, "no jobs in request"));
   for (const json::value& job : jobs->get_array()) {
-    if (!job.is_object()) return std::unexpected(failure(400, "Jobs: wanted objects with ID and Namespace"));
+    if (!job.is_object()) return std::unexpected(failure(400, "Jobs: expected objects with ID and Namespace"));
     const auto id = text_member(job.get_object(), "ID");
     const auto in = text_member(job.get_object(), "Namespace");
     if (!id || !in) return std::unexpected(id ? in.error() : id.error());
@@ -133,7 +133,7 @@ describe::JsonShape make_job_status_shape() {
   out.add(describe::computed("ChildStatuses", describe::pointers_to(plain_shape<model::JobStatus>()), child_statuses));
   pick_members(out, job, {"ParentID"});
   out.add(found_member<Job>("LatestDeployment", deployment_status_shape(), [](const Job& row, const auto& scratch) {
-    return state_in(scratch).latest_deployment(row.namespace_, row.id).get();  // the state keeps it
+    return state_in(scratch).latest_deployment(row.namespace_, row.id).get();  // owned by the state
   }));
   pick_members(out, job, {"Stop"});
   out.add(built_member<Job>("IsPack", [](const Job& row) { return row.meta.contains("pack.name"); }));
@@ -158,7 +158,7 @@ Outcome job_statuses(Call& call) {
   }
   return read(call, index, std::move(watched), [&] {
     const Page::Shapes shapes{made_once<make_job_status_shape>(), job_shape()};
-    std::string seen;  // jobs come by namespace
+    std::string seen;  // jobs are ordered by namespace
     bool may_read = false;
     const auto scan = [&](const auto& offer) { state.scan_jobs(wanted->namespace_, "", offer); };
     read_ahead<model::Job>(scan, [&](const model::Job& job, state::Ref<model::Job> owner) {

@@ -1,4 +1,4 @@
-// The versions of a job, what each changed, and the names that operators give them so that they can go back to them.
+// Routes for job versions, their diffs and their tags.
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -24,7 +24,7 @@ struct Named {
   std::string tag;
 };
 
-// Of "web/versions/golden", as the path has it.
+// Parses a path such as "web/versions/golden".
 std::optional<Named> named_in(std::string_view id) {
   constexpr std::string_view between = "/versions/";
   const auto at = id.rfind(between);
@@ -47,7 +47,7 @@ Write tag_version(const Call& call, const Named& named, std::uint64_t version,
 
 using Versions = std::vector<state::Ref<model::Job>>;  // newest first
 
-/// What all versions are compared with: nothing, where each is compared with the one before it.
+/// Returns the base version for diffs, or null to compare each version with its predecessor.
 std::expected<state::Ref<model::Job>, Answer> compared_with(const Call& call, const Versions& versions) {
   const std::string tag = call.query.get("diff_tag");
   if (tag.empty() && call.query.get("diff_version").empty()) return nullptr;
@@ -74,7 +74,7 @@ json::array diffs_of(const Versions& versions, const state::Ref<model::Job>& wit
 
 Outcome job_versions(Call& call) {
   Versions versions;
-  std::uint64_t newest_change = 0;  // an old version may get a name later
+  std::uint64_t newest_change = 0;  // an old version may be tagged later
   call.state().job_versions(call.namespace_(), call.id, [&](const auto& job) {
     versions.push_back(job);
     newest_change = std::max(newest_change, job->modify_index);
@@ -92,7 +92,7 @@ Outcome job_versions(Call& call) {
     json::array shown;
     for (const auto& job : versions) {
       shown.push_back(job_json(*job));
-      // Twice: its differences are of the same size.
+      // Charge twice, because the diff is about as large as the version.
       for (int times = 0; times < 2; ++times)
         if (!spend_on_json(call.budget, shown.back(), true)) return over_budget(call.budget);
     }
@@ -115,7 +115,7 @@ Outcome job_tag(Call& call) {
   if (!latest) return latest.error();
   auto description = text_member(*body, "Description");
   if (!description) return description.error();
-  if (*version < 0) return failure(400, "Version: wanted a whole number");
+  if (*version < 0) return failure(400, "Version: expected a whole number");
   if (*latest && *version > 0)
     return failure(400, fmt::format("version must be zero when tagging latest, got: {}", *version));
   const auto job = call.state().job(call.namespace_(), named->job);

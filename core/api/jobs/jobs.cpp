@@ -1,4 +1,4 @@
-// Jobs and what belongs to them, read.
+// Routes that read jobs and their related objects.
 #include <algorithm>
 #include <utility>
 
@@ -18,7 +18,7 @@ using state::Table;
 Answer job_not_found() { return failure(404, "job not found"); }
 
 std::vector<state::Ref<model::Deployment>> deployments_of(const Call& call) {
-  // All deployments of the job as it is; of earlier jobs by that name only where asked for.
+  // Deployments of earlier jobs with the same ID are included only with `all`.
   const auto job = call.state().job(call.namespace_(), call.id);
   const bool all = call.query.flag("all");
   std::vector<state::Ref<model::Deployment>> out;
@@ -40,13 +40,13 @@ Outcome list_jobs(Call& call, std::optional<std::string_view> pool) {
   return read(call, index, {std::move(jobs), everything(Table::job_summaries)}, [&] {
     const bool is_filtered = call.query.has("filter");
     const bool of_all = namespace_ == "*";
-    std::string seen;  // jobs come by namespace
+    std::string seen;  // jobs are ordered by namespace
     const describe::JsonShape* filtered = &shown;
     const std::string from = of_all ? page->first_key() : state::job_key(namespace_, page->first_id());
     const auto scan = [&](const auto& offer) { state.scan_jobs(namespace_, call.query.get("prefix"), offer, from); };
     read_ahead<model::Job>(scan, [&](const model::Job& job, state::Ref<model::Job> owner) {
       if (pool && model::pool_named(job.node_pool) != *pool) return spend_on_row(call.budget);
-      // A filter tells what it looks at, letter by letter. Who may only list jobs filters by what the list shows.
+      // A filter can leak a field one character at a time, so callers with only list-jobs filter on the list stub.
       if (is_filtered && seen != job.namespace_) {
         seen = job.namespace_;
         filtered = call.may("read-job", seen) ? &job_shape() : &job_stub_shape(true);

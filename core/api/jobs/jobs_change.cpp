@@ -1,4 +1,4 @@
-// Jobs that are there, changed: stopped, looked at again, taken back.
+// Routes that stop, re-evaluate and revert existing jobs.
 #include <optional>
 #include <utility>
 
@@ -17,7 +17,7 @@ namespace {
 
 namespace json = boost::json;
 
-// A parameter without a value says yes; one with a wrong value must not pass for no.
+// A parameter without a value is true. An invalid value is an error, not false.
 std::expected<bool, Answer> switch_of(const Call& call, std::string_view name) {
   const auto said = call.query.boolean(name, call.query.has(name));
   if (said) return *said;
@@ -37,7 +37,7 @@ Outcome job_deregister(Call& call) {
   const auto no_shutdown_delay = switch_of(call, "no_shutdown_delay");
   if (!no_shutdown_delay) return no_shutdown_delay.error();
   const auto job = call.state().job(call.namespace_(), call.id);
-  // What is not there need not be stopped: programs that clean up do not ask before.
+  // Stopping a missing job succeeds, because cleanup tools do not check first.
   if (job == nullptr)
     return written(
         {{"EvalID", ""}, {"EvalCreateIndex", 0}, {"JobModifyIndex", 0}, {"VolumeEvalID", ""}, {"VolumeEvalIndex", 0}},
@@ -90,7 +90,7 @@ Outcome job_evaluate(Call& call) {
   const model::Evaluation eval = new_eval(call, *job, model::EvalTrigger::job_register);
   auto answer = registered(eval.id, "", call.query.pretty());
   if (!force) return Write{state::UpdateEvals{{eval}, call.now.wall}, std::move(answer)};
-  // Failed allocations that nothing has replaced are placed again at once, also without attempts left.
+  // Reschedule failed allocations that have no replacement immediately, even if no attempts are left.
   state::UpdateDesiredTransition command{{}, {eval}, call.now.wall};
   call.state().allocs_of_job(job->namespace_, job->id, [&](const auto& alloc) {
     if (scheduler::counts_as_failed(*alloc) && !alloc->server_terminal() && alloc->next_allocation.empty() &&
@@ -104,7 +104,7 @@ Outcome job_evaluate(Call& call) {
   return Write{std::move(command), std::move(answer)};
 }
 
-// The job that a body names, and its version.
+// Returns the job version named in the body.
 std::expected<state::Ref<model::Job>, Answer> version_in(const Call& call, const json::object& body) {
   const auto named = text_member(body, "JobID");
   if (!named) return std::unexpected(named.error());
@@ -119,7 +119,7 @@ std::expected<state::Ref<model::Job>, Answer> version_in(const Call& call, const
                                                   call.namespace_(), *version)));
 }
 
-// An older version is registered again, and so is the newest one.
+// Registers an older version as the newest version.
 Outcome job_revert(Call& call) {
   if (auto refused = refused_by_operators(call)) return std::move(*refused);
   const auto body = body_object(call.request);
@@ -141,13 +141,13 @@ Outcome job_revert(Call& call) {
   if (auto writing = write_gateway_entries(call, **wanted)) return std::move(*writing);
   model::Job job = **wanted;
   job.version_tag.reset();
-  job.stable = false;  // until a deployment of it has gone well
+  job.stable = false;  // until a deployment succeeds
   note_submitter(call, current.get(), job);
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
   std::optional<model::Evaluation> eval;
   if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
   auto answer = registered(eval ? eval->id : "", warnings_text(*warnings), call.query.pretty());
-  // Refused when somebody else has registered it in between: their change would be lost.
+  // Enforce the index so that a concurrent registration is not overwritten.
   return Write{state::RegisterJob{std::move(job),
                                   current->job_modify_index,
                                   std::move(eval),

@@ -1,4 +1,4 @@
-// Jobs that are made of others: dispatched with a payload, or launched though their time has not come.
+// Routes that create child jobs: dispatch and periodic force.
 #include <algorithm>
 #include <set>
 
@@ -20,7 +20,7 @@ namespace json = boost::json;
 constexpr std::size_t largest_payload = 16 * 1024;
 constexpr std::int64_t second = 1'000'000'000;
 
-/// What a job is dispatched with.
+/// The parameters of a dispatch request.
 struct Order {
   std::string payload;
   std::map<std::string, std::string> meta;
@@ -33,13 +33,13 @@ std::expected<Order, Answer> order_in(const json::object& body, std::int32_t max
   const auto payload = text_member(body, "Payload");
   if (!payload) return std::unexpected(payload.error());
   const auto bytes = base::from_base64(*payload);
-  if (!bytes) return std::unexpected(failure(400, "Payload: wanted base64"));
+  if (!bytes) return std::unexpected(failure(400, "Payload: expected base64"));
   out.payload = *bytes;
   if (const json::value* const meta = member(body, "Meta"); meta != nullptr) {
-    if (!meta->is_object()) return std::unexpected(failure(400, "Meta: wanted an object"));
+    if (!meta->is_object()) return std::unexpected(failure(400, "Meta: expected an object"));
     for (const auto& [key, value] : meta->get_object()) {
       if (!value.is_string())
-        return std::unexpected(failure(400, fmt::format("Meta.{}: wanted a string", std::string_view(key))));
+        return std::unexpected(failure(400, fmt::format("Meta.{}: expected a string", std::string_view(key))));
       out.meta.emplace(key, value.get_string());
     }
   }
@@ -53,7 +53,7 @@ std::expected<Order, Answer> order_in(const json::object& body, std::int32_t max
   return out;
 }
 
-/// Why the job does not take it; empty when it does.
+/// Validates a dispatch request. Returns an error or an empty string.
 std::string mistake_in(const model::ParameterizedJobConfig& wants, const Order& order) {
   if (wants.payload == "required" && order.payload.empty())
     return "Payload is not provided but required by parameterized job";
@@ -94,7 +94,7 @@ Outcome dispatch_order(Call& call, const Order& order) {
 
   const bool pretty = call.query.pretty();
   const std::string token = call.query.get("idempotency_token");
-  // Who asks again with the same token gets the job that the first request has made.
+  // A retry with the same idempotency token returns the job that the first request created.
   const auto repeated = [namespace_ = parent->namespace_, parent_id = parent->id, token,
                          pretty](const state::State& state) -> std::optional<Answer> {
     const auto made = state::dispatched_with(state, namespace_, parent_id, token);
@@ -152,7 +152,7 @@ Outcome job_periodic_force(Call& call) {
   if (!job->is_periodic()) return failure(500, "can't force launch non-periodic job");
   if (!job->periodic->enabled || job->stop || job->is_parameterized())
     return failure(500, fmt::format("can't force run non-tracked job \"{}\" ({})", call.id, call.namespace_()));
-  // Its children are named by the second of their launch, and this one may have one already.
+  // Child IDs contain the launch time in seconds, and the current second may already be in use.
   WallTime launch = call.now.wall;
   while (call.state().job(job->namespace_, server::child_id(*job, launch)) != nullptr) launch = launch + -1s;
   state::LaunchJob command = server::launch_of(*job, launch, true, call.now, call.rng);
@@ -160,7 +160,7 @@ Outcome job_periodic_force(Call& call) {
   auto answer = [eval = *command.eval, pretty = call.query.pretty()](std::uint64_t index, const state::Applied& applied,
                                                                      const state::State& state) {
     if (!applied.error.empty()) return failure(500, applied.error);
-    // Another launch for the same second may have come first: the answer names its evaluation then.
+    // If another launch for the same second came first, return its evaluation.
     auto stored = state.eval(eval.id);
     if (stored == nullptr)
       state.evals_of_job(eval.namespace_, eval.job_id, [&](const state::Ref<model::Evaluation>& other) {

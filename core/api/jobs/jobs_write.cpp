@@ -1,4 +1,4 @@
-// Jobs that come in: parsed, checked, registered, planned.
+// Routes that parse, validate, register and plan jobs.
 #include <algorithm>
 #include <optional>
 
@@ -33,7 +33,7 @@ namespace {
 
 namespace json = boost::json;
 
-// The region that job files name when they name none: any region's own.
+// The default region in job files. Every region treats it as its own name.
 constexpr std::string_view any_region = "global";
 
 struct Intake {
@@ -41,19 +41,20 @@ struct Intake {
   std::vector<std::string> warnings;
 };
 
-// A job's JSON has hundreds of small values, which are freed at once. None may outlive its handler: assigning one to a
-// value of the model copies it.
+// A job's JSON has hundreds of small values, so an arena frees them together. None may outlive the handler; assigning
+// one to a model value copies it.
 std::size_t arena_bytes(const Request& request) {
   return std::min<std::size_t>(4096 + 4 * request.body.size(), 1 << 20);
 }
 
-// The first that says anything: the query, the request, the job, as Nomad ranks them.
+// Returns the first non-empty value in Nomad's order of precedence: query, request, job.
 std::string first_named(std::string in_query, const std::string& in_request, const std::string& in_job) {
   if (!in_query.empty()) return in_query;
   return !in_request.empty() ? in_request : in_job;
 }
 
-// These strings are copied to each part below them, as a default or into a message, so a long one would be multiplied.
+// These strings are copied into every nested block, as defaults or in messages, so a long one would multiply memory
+// use.
 std::optional<Answer> refusal_of_names(const model::Job& job) {
   constexpr std::size_t max_name_bytes = 1024;
   std::size_t longest = std::max({job.id.size(), job.name.size(), job.namespace_.size(), job.type.size(),
@@ -72,15 +73,15 @@ std::optional<Answer> refusal_of_names(const model::Job& job) {
                                   max_name_bytes));
 }
 
-// What a registration would be refused with.
+// Returns the size error that registering the job would produce, if any.
 std::string refusal_of_size(const model::Job& job) {
   state::RegisterJob command;
   command.job = job;
   return server::refusal_of_rows(std::move(command));
 }
 
-// The body's Job, complete and for this region; an outcome where that is the end of it. `needed`: in its namespace.
-// The job is moved out of the body.
+// Moves the Job out of the body and fills in its defaults. Returns an outcome if the job is rejected or belongs to
+// another region. The caller must have `needed` in the job's namespace.
 std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, acl::NamespaceCapability needed) {
   const json::value* given = member(body, "Job");
   if (given == nullptr) return std::unexpected(failure(400, "Job must be specified"));
@@ -88,7 +89,7 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   if (!asked_region) return std::unexpected(asked_region.error());
   const auto asked_namespace = text_member(body, "Namespace");
   if (!asked_namespace) return std::unexpected(asked_namespace.error());
-  // The router has brought the request to the region that its query names.
+  // The router has already forwarded the request to the region in its query.
   const auto in_job = [&](std::string_view name) {
     return given->is_object() ? text_member(given->get_object(), name).value_or("") : "";
   };
@@ -106,7 +107,7 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   if (auto refusal = refusal_of_names(*job)) return std::unexpected(std::move(*refusal));
   const auto stored = call.view.state() != nullptr ? call.state().job(job->namespace_, job->id) : nullptr;
   reset_server_fields(*job, stored.get());
-  // A client knows of none.
+  // A client has no namespace state.
   const auto in = call.view.state() != nullptr ? call.state().find_namespace(job->namespace_) : nullptr;
   if (in != nullptr) take_default_pool(*in, *job);
   if (job->priority == 0) job->priority = call.view.job_limits().default_priority;
@@ -118,7 +119,7 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   return std::move(*job);
 }
 
-// Jobs are run without a Consul, too, but then nobody finds their services there.
+// Jobs also run without Consul, but their Consul services are then not registered.
 std::optional<std::string> consul_warning(const model::Job& job, const state::State& state) {
   std::string groups;
   for (const model::TaskGroup& group : job.task_groups)
@@ -132,13 +133,11 @@ std::optional<std::string> consul_warning(const model::Job& job, const state::St
   });
   if (found) return std::nullopt;
   return fmt::format(
-      "no client has a Consul, so services of the provider consul are not registered: the provider nomad has them "
-      "listed "
-      "(group {})",
+      "no client has Consul, so Consul services will not be registered; use provider = \"nomad\" instead (group {})",
       groups);
 }
 
-// It begins with Nomad's words, which scripts match.
+// The warning starts with Nomad's text, which scripts match.
 void warn_of_memory_max(const state::State& state, const model::Job& job, std::vector<std::string>& warnings) {
   if (server::settings_of_pool(state, job.node_pool).memory_oversubscription_enabled) return;
   for (const model::TaskGroup& group : job.task_groups)
@@ -162,17 +161,17 @@ std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body,
   return Intake{std::move(*job), std::move(*warnings)};
 }
 
-// "EnforceIndex" and "JobModifyIndex" together; an error names the member.
+// Reads "EnforceIndex" and "JobModifyIndex". Errors name the invalid field.
 std::expected<std::optional<std::uint64_t>, Answer> enforced_index(const json::object& body) {
   const auto enforce = bool_member(body, "EnforceIndex");
   if (!enforce) return std::unexpected(enforce.error());
   if (!*enforce) return std::nullopt;
   const auto index = number_member(body, "JobModifyIndex");
-  if (!index || *index < 0) return std::unexpected(failure(400, "JobModifyIndex: wanted a whole number"));
+  if (!index || *index < 0) return std::unexpected(failure(400, "JobModifyIndex: expected a whole number"));
   return static_cast<std::uint64_t>(*index);
 }
 
-// What a registration wants to stay as it is on the servers, where the job has it already.
+// The values of the stored job that a registration preserves.
 struct Preserved {
   bool counts = false;
   bool resources = false;
@@ -206,7 +205,8 @@ json::value metrics_json(const std::map<std::string, model::AllocMetric>& metric
   return out;
 }
 
-// In advance, for the scheduler cannot be stopped halfway: each group looks at each node, and each placement is built.
+// Charges in advance, because the scheduler cannot be interrupted. Assumes that every group visits every node and every
+// placement is built.
 bool spend_on_planning(const Call& call, const model::Job& job) {
   const std::uint64_t nodes = call.state().node_count();
   const bool on_all_nodes = job.type == "system" || job.type == "sysbatch";
@@ -248,7 +248,7 @@ std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, cons
   if (const std::string why = refusal_of(job, *in); !why.empty()) return std::unexpected(failure(500, why));
   if (const std::string why = refusal_of(job); !why.empty()) return std::unexpected(failure(400, why));
   const auto before = call.state().job(job.namespace_, job.id);
-  // One whose last node is gone is no mistake of who registers its job again.
+  // An existing job may keep its node pool even if the pool disappeared with its last node.
   if (call.state().node_pool(job.node_pool) == nullptr && (before == nullptr || before->node_pool != job.node_pool))
     return std::unexpected(
         failure(500, fmt::format("job \"{}\" is in nonexistent node pool \"{}\"", job.id, job.node_pool)));
@@ -262,7 +262,7 @@ WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty) {
   return [eval_id = std::move(eval_id), warnings = std::move(warnings), pretty](
              std::uint64_t index, const state::Applied& applied, const state::State& state) {
     if (!applied.error.empty()) return failure(500, applied.error);
-    // As the evaluation was told: the job itself may have been registered once more by now.
+    // Use the index from the evaluation, because the job may have been registered again since.
     const auto eval = state.eval(eval_id);
     return written({{"EvalID", eval_id},
                     {"EvalCreateIndex", eval_id.empty() ? 0 : index},
@@ -274,7 +274,7 @@ WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty) {
 
 std::optional<Answer> refused_by_operators(const Call& call) {
   if (!call.state().scheduler_config().reject_job_registration) return std::nullopt;
-  // Who may do everything may do this still, where ACLs tell them from others.
+  // With ACLs enabled, management tokens are exempt.
   if (call.view.acl().enabled && call.identity.rights->is_management()) return std::nullopt;
   return failure(403, "Job registration, dispatch, and scale are disabled by the scheduler configuration");
 }
@@ -298,7 +298,7 @@ Outcome job_register(Call& call) {
   const auto priority = number_member(*body, "EvalPriority");
   const std::int32_t max_priority = call.view.job_limits().max_priority;
   if (!priority || *priority < 0 || *priority > max_priority)
-    return failure(400, fmt::format("EvalPriority: wanted a whole number between 1 and {}", max_priority));
+    return failure(400, fmt::format("EvalPriority: expected a whole number between 1 and {}", max_priority));
   auto intake = checked_job(call, *body, "register-job");
   if (!intake) return std::move(intake.error());
 
@@ -309,15 +309,15 @@ Outcome job_register(Call& call) {
   // A registration that the state is going to refuse must not change Consul.
   if (!enforced->has_value() || **enforced == (stored != nullptr ? stored->job_modify_index : 0))
     if (auto writing = write_gateway_entries(call, job)) return std::move(*writing);
-  // What is preserved is the stored job's only for as long as nobody registers another. And a job that is new may be
-  // registered meanwhile with another type, which this one must then not replace.
+  // Guard against concurrent registrations. They would make the preserved values stale, or could create the job with
+  // another type, which this request must not replace.
   const bool rests_on_stored = preserved->counts || preserved->resources;
   const bool again = (rests_on_stored || stored == nullptr) && !enforced->has_value();
   if (again) *enforced = stored != nullptr ? stored->job_modify_index : 0;
   if (rests_on_stored && stored != nullptr) preserve(*preserved, *stored, job);
   note_submitter(call, stored.get(), job);
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
-  // What is launched or dispatched is a job of its own, with an evaluation of its own.
+  // Periodic and parameterized jobs get no evaluation. Their children do.
   std::optional<model::Evaluation> eval;
   if (!job.is_periodic() && !job.is_parameterized()) {
     eval = new_eval(call, job, model::EvalTrigger::job_register);
@@ -325,7 +325,7 @@ Outcome job_register(Call& call) {
   }
   auto source = source_in(call, *body, intake->warnings);
   if (!source) return std::move(source.error());
-  // Copied, for the version that has it is dropped in time.
+  // Copy the source, because the version that holds it is eventually deleted.
   if (stored != nullptr && member(*body, "Submission") == nullptr)
     *source = source_of(call.state(), job, stored->version);
   auto answer = registered(eval ? eval->id : "", warnings_text(intake->warnings), call.query.pretty());
@@ -355,10 +355,10 @@ Outcome jobs_parse(Call& call) {
   complete_job(*job);
   json::value shown = job_json(*job);
   json::object& out = shown.as_object();
-  // Not known before a server has the job.
+  // These fields are set only on registration.
   out["Status"] = "";
   out["SubmitTime"] = nullptr;
-  // Of the whole job in the API's form; groups have them.
+  // The API has these fields at job level, but their values are in the groups.
   out["Migrate"] = nullptr;
   out["Reschedule"] = nullptr;
   return json_answer(call, shown);
@@ -375,7 +375,7 @@ Outcome job_validate(Call& call) {
   if (std::string why = refusal_of_size(*job); !why.empty()) verdict.errors.push_back(std::move(why));
   if (const state::State* const state = call.view.state()) {
     warn_of_memory_max(*state, *job, verdict.warnings);
-    // A job may be checked before its namespace is made.
+    // A job may be validated before its namespace exists.
     if (const auto in = state->find_namespace(job->namespace_))
       if (std::string why = refusal_of(*job, *in); !why.empty()) verdict.errors.push_back(std::move(why));
   }
@@ -410,12 +410,12 @@ Outcome job_plan(Call& call) {
 
   const auto stored = call.state().job(job.namespace_, job.id);
   const std::uint64_t job_index = stored != nullptr ? stored->job_modify_index : 0;
-  // Of the job where there is one: what a registration that enforces the plan's index gives back.
+  // For an existing job, return its modify index, which a later registration can enforce.
   const std::uint64_t index = stored != nullptr ? job_index : call.state().index();
   const auto next = server::next_launch(job, call.now.wall, call.view.job_limits().time_zones.get());
   json::object groups;
   for (const auto& [group, updates] : plan.annotations) groups[group] = describe::to_json(updates);
-  // Evaluations that a registration would leave behind, waiting for capacity or for their time.
+  // The blocked and delayed evaluations that a registration would create.
   json::array created;
   for (const model::Evaluation& one : scheduled->follow_ups) created.push_back(eval_json(one));
   if (scheduled->blocked) created.push_back(eval_json(*scheduled->blocked));

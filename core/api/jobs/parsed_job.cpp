@@ -36,8 +36,8 @@ std::pair<std::string, json::value> new_block() {
   return {describe::type_of<Block>().name, describe::to_json(Block{})};
 }
 
-// In these blocks a string, number or boolean that is left out is zero. Where the model's default is another, it is
-// null as elsewhere, because a zero would replace that default when the job is registered.
+// In these blocks an omitted string, number or boolean is zero. Fields with a non-zero default stay null, because a
+// zero would override the default on registration.
 json::value unwritten(const describe::Type& type, const describe::Field& field) {
   static const auto& blocks = *new std::map<std::string, json::value>{
       new_block<model::Action>(), new_block<model::Constraint>(),      new_block<model::Affinity>(),
@@ -50,7 +50,7 @@ json::value unwritten(const describe::Type& type, const describe::Field& field) 
   return usual == nullptr || *usual == zero ? zero : json::value();
 }
 
-// The API reads names in any case. A null beside a member that is spelt differently would erase it.
+// The API matches field names case-insensitively, so adding a null under another spelling would erase the value.
 void respell(json::object& block, const std::string& name) {
   if (block.contains(name)) return;
   const json::value* const written = member(block, name);
@@ -85,7 +85,7 @@ json::object parsed_job_json(json::object written) {
   add_unwritten(describe::type_of<model::Job>(), job);
   json::object& out = job.get_object();
   out["Dispatched"] = false;
-  // A file may have these for the whole job; the model has them in groups.
+  // A job file may set these at job level, but the model has them only in groups.
   add_unwritten(describe::type_of<model::MigrateStrategy>(), out["Migrate"]);
   add_unwritten(describe::type_of<model::ReschedulePolicy>(), out["Reschedule"]);
   return std::move(out);

@@ -7,7 +7,7 @@
 
 namespace core::api {
 
-/// Gives `job` itself if it has no payload, or one that is not compressed. `job` may be null.
+/// Returns the job with its payload decompressed, or `job` itself if there is no compressed payload. `job` may be null.
 state::Ref<model::Job> with_plain_payload(const state::Ref<model::Job>& job);
 
 }  // namespace core::api

@@ -1,4 +1,4 @@
-// Groups that are given another count, and the policies by which an autoscaler does it.
+// Routes that scale task groups and read scaling policies.
 #include "core/api/jobs/scaling.hpp"
 
 #include <algorithm>
@@ -26,7 +26,7 @@ namespace json = boost::json;
 namespace watch = state::watch;
 using state::Table;
 
-/// A policy is a part of its job and has no row of its own: its id is made of what it scales, and stays the same.
+/// A policy is stored in its job, not in its own row. Its ID is derived from its target, so it is stable.
 std::string policy_id(const model::Job& job, const model::TaskGroup& group) {
   describe::Hasher hasher;
   for (const std::string_view part : {std::string_view(job.namespace_), std::string_view(job.id),
@@ -39,7 +39,7 @@ std::string policy_id(const model::Job& job, const model::TaskGroup& group) {
 json::object policy_stub(const model::Job& job, const model::TaskGroup& group) {
   const model::ScalingPolicy& policy = *group.scaling;
   return {{"ID", policy_id(job, group)},
-          {"Enabled", policy.enabled && !job.stop},  // an autoscaler is to leave a stopped job alone
+          {"Enabled", policy.enabled && !job.stop},  // autoscalers must skip stopped jobs
           {"Type", policy.type},
           {"Target", {{"Namespace", job.namespace_}, {"Job", job.id}, {"Group", group.name}}},
           {"CreateIndex", job.create_index},
@@ -75,7 +75,7 @@ json::object event_json(const model::ScalingEvent& event) {
           {"CreateIndex", event.create_index}};
 }
 
-/// Null where there are none.
+/// Returns the group's scaling events, or null if there are none.
 json::value events_of(const model::JobScalingEvents* events, const std::string& group) {
   json::array out;
   if (events != nullptr)
@@ -86,7 +86,7 @@ json::value events_of(const model::JobScalingEvents* events, const std::string& 
 
 struct ScalingOrder {
   std::string group;
-  std::int64_t job_modify_index = 0;  // 0: whichever it has
+  std::int64_t job_modify_index = 0;  // 0 disables the check
   model::ScalingEvent event;
 };
 
@@ -125,7 +125,7 @@ std::expected<ScalingOrder, Answer> order_in(const Call& call) {
   return out;
 }
 
-/// Why the group cannot have this count.
+/// Returns an error if the group cannot be scaled to this count.
 std::optional<Answer> why_not(const Call& call, const model::Job& job, const model::TaskGroup& group,
                               const ScalingOrder& order) {
   const std::int64_t count = *order.event.count;
@@ -150,7 +150,7 @@ std::optional<Answer> why_not(const Call& call, const model::Job& job, const mod
   return std::nullopt;
 }
 
-/// What is answered where nothing but the event was noted.
+/// The response when only a scaling event was recorded.
 WriteAnswer noted(std::uint64_t job_modify_index, bool pretty) {
   return [=](std::uint64_t index, const state::Applied& applied, const state::State&) {
     if (!applied.error.empty()) return failure(500, applied.error);
@@ -201,7 +201,7 @@ Outcome job_scale(Call& call) {
     warnings.push_back(std::move(warning));
   auto answer = order->event.count ? registered(order->event.eval_id, warnings_text(warnings), call.query.pretty())
                                    : noted(stored->job_modify_index, call.query.pretty());
-  // Refused when somebody else has registered it in between: their change would be lost.
+  // Enforce the index so that a concurrent registration is not overwritten.
   const auto events = call.state().scaling_events(job.namespace_, job.id);
   const std::uint64_t dropped = events != nullptr ? server::events_to_drop(*events, order->event) : 0;
   auto source = order->event.count ? source_of(call.state(), *stored, stored->version) : nullptr;
@@ -259,7 +259,7 @@ Outcome scaling_policies(Call& call) {
   const std::string type = call.query.get("type");
   const std::string id = id_prefix(call);
   return read(call, call.state().table_index(Table::jobs), {prefix(watch::all(Table::jobs))}, [&] {
-    // A page wants its rows in the order of their IDs, which is not that of the jobs.
+    // Page needs the rows sorted by policy ID, which differs from the job order.
     std::map<std::string, std::pair<state::Ref<model::Job>, const model::TaskGroup*>> by_id;
     for_each_policy(call.state(), call.namespace_(), [&](const auto& job, const model::TaskGroup& group) {
       if (!call.is_listed(job->namespace_)) return;

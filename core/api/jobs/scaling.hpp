@@ -1,4 +1,4 @@
-// Scaling policies for the two searches.
+// Finds scaling policies for prefix and fuzzy search.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 namespace core::api {
 
 bool may_search_scaling_policies(const Call& call);
-/// The IDs that begin so, sorted, of the policies that the caller may see in the namespace of the request.
+/// Returns the sorted IDs with this prefix of the policies visible to the caller in the request's namespace.
 std::vector<std::string> find_scaling_policies(const Call& call, const std::string& prefix);
 
 }  // namespace core::api

@@ -1,5 +1,4 @@
-// The fields of a job that only servers set. Whatever a request says of them is dropped here, before the job is
-// validated or stored. The folder's own.
+// Resets the job fields that only servers may set, before the job is validated or stored. Internal to this folder.
 #pragma once
 
 #include "core/model/job.hpp"
@@ -16,8 +15,7 @@ inline void reset_server_fields(model::Job& job, const model::Job* stored) {
   job.submit_time = 0;
   job.nomad_token_id = stored != nullptr ? stored->nomad_token_id : "";
   job.create_index = job.modify_index = job.job_modify_index = 0;
-  // Where the job comes from decides whose identity and variables its tasks get. A child that is registered again
-  // stays what the servers made it.
+  // The parent determines which identity and variables the tasks get, so a re-registered child keeps its stored origin.
   job.parent_id = stored != nullptr ? stored->parent_id : "";
   job.dispatched = stored != nullptr && stored->dispatched;
   if (stored != nullptr && stored->dispatched) job.payload = stored->payload;

@@ -1,5 +1,5 @@
-// Services that jobs offer each other (provider "nomad"). There is no book of them that could be wrong: an instance is
-// what the client of a live allocation tells of it.
+// Routes for Nomad service discovery. There is no separate registry to get out of sync: instances are derived from the
+// clients' reports on live allocations.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -43,7 +43,7 @@ void add_all(const Call& call, const state::Ref<model::Allocation>& alloc, const
                [&call, alloc, &instance] { return registration(call, *alloc, instance); });
 }
 
-// "3|key": three of them, for this key the same ones as long as they are there.
+// The `choose` parameter. "3|key" selects three instances, and the selection is stable for that key.
 struct Choice {
   std::size_t count = 0;
   std::string key;
@@ -58,7 +58,7 @@ std::optional<Choice> choice_of(const std::string& text) {
   return out;
 }
 
-// Each instance has its own rank for each key, so that one more or less changes no other's place.
+// Uses rendezvous hashing, so adding or removing an instance does not reorder the others.
 json::array chosen(const Call& call, const std::string& name, const Choice& choice) {
   std::map<std::pair<std::uint64_t, std::string>, json::value> ranked;
   call.state().allocs_of_service(call.namespace_(), name, [&](const auto& alloc) {
@@ -131,7 +131,8 @@ Outcome service_delete(Call& call) {
     return !there;
   });
   if (!there) return failure(404, "service registration not found");
-  return failure(400, "this instance runs: it leaves the list when its allocation ends (`nomad alloc stop`)");
+  return failure(400,
+                 "cannot delete the registration of a running service: stop its allocation with `nomad alloc stop`");
 }
 
 Outcome job_services(Call& call) {

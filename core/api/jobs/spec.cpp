@@ -8,7 +8,7 @@
 namespace core::api {
 
 std::expected<model::Job, std::string> job_of_json(boost::json::value value) {
-  if (!value.is_object()) return std::unexpected("Job: wanted an object");
+  if (!value.is_object()) return std::unexpected("Job: expected an object");
   return jobspec::job_from_json(std::move(value.get_object()));
 }
 

@@ -17,7 +17,7 @@ bool is_about_global_token(const Call& call) {
     const auto token = call.state().row<state::AclTokens>(call.id);
     return token != nullptr && token->global;
   }
-  // What is no good body is refused by the handler.
+  // The handler rejects invalid bodies.
   const auto body = body_object(call.request);
   if (!body) return false;
   if (bool_member(*body, "Global").value_or(false)) return true;
@@ -29,7 +29,7 @@ Outcome shared_rows(Call& call) {
   if (!call.view.acl().enabled) return failure(400, "ACL support disabled");
   const server::SharedIndexes indexes = server::shared_indexes(call.state());
   const auto seen = server::shared_indexes_in(call.query.get("seen"));
-  // Another state may have been restored, with smaller indexes: what counts is that they are others.
+  // A snapshot restore can lower the indexes, so any difference counts as a change.
   const std::uint64_t index = std::max(std::uint64_t{1}, *std::ranges::max_element(indexes));
   call.min_index = seen == indexes ? index : 0;
   std::vector<state::Touched> on;

@@ -1,4 +1,4 @@
-// What all regions share is written in one of them: the authoritative region. The folder's own.
+// Global objects are written only in the authoritative region. Internal to this folder.
 #pragma once
 
 #include <string>
@@ -7,13 +7,13 @@
 
 namespace core::api {
 
-/// Whose leader writes what all regions share; empty: that of this region.
+/// Returns the authoritative region, or an empty string if it is the local region.
 std::string authoritative_region(const View& view);
 
-/// Whether a token that is written or deleted, or that a login makes, is one of all regions.
+/// Whether the request writes or deletes a global token, including by login.
 bool is_about_global_token(const Call& call);
 
-/// For servers of other regions: all that regions share (core/server/shared_rows.hpp).
+/// Serves all global objects to servers in other regions (core/server/shared_rows.hpp).
 Outcome shared_rows(Call& call);
 
 }  // namespace core::api

@@ -1,4 +1,4 @@
-// Namespaces: read, written, and what they allow of jobs.
+// Routes for namespaces, and their restrictions on jobs.
 #include "core/api/namespaces/namespaces.hpp"
 
 #include <algorithm>
@@ -54,14 +54,14 @@ std::string why_no_namespace(const model::Namespace& namespace_) {
     return fmt::format("invalid name \"{}\". Must match regex ^[a-zA-Z0-9-]{{1,128}}$", namespace_.name);
   if (namespace_.description.size() > longest_description)
     return fmt::format("description longer than {}", longest_description);
-  if (!namespace_.quota.empty()) return "quotas are of Nomad's enterprise edition";
+  if (!namespace_.quota.empty()) return "quotas are a Nomad Enterprise feature and are not supported";
   if (const auto& pools = namespace_.node_pool_configuration)
     if (!pools->allowed.empty() && !pools->denied.empty())
       return "invalid node pool configuration: allowed and denied cannot be both set";
   return {};
 }
 
-/// What is still in a namespace that is to go, as Nomad says it; "" when there is nothing.
+/// Returns Nomad's error listing the objects that block deleting the namespace, or an empty string.
 std::string uses_of(const Call& call, const std::string& name) {
   std::vector<std::string> errors;
   const auto add = [&](std::string_view what) {

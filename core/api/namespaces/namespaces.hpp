@@ -1,4 +1,4 @@
-// What a namespace allows of jobs. The folder's own.
+// The restrictions that a namespace puts on jobs. Internal to this folder.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace core::api {
 
-/// Puts a job that names no node pool into the namespace's.
+/// Applies the namespace's default node pool if the job sets none.
 void take_default_pool(const model::Namespace& namespace_, model::Job& job);
 
-/// Why a job may not be in it; "" when it may.
+/// Returns an error if the namespace does not allow the job, or else an empty string.
 std::string refusal_of(const model::Job& job, const model::Namespace& namespace_);
 
 }  // namespace core::api

@@ -14,7 +14,7 @@ struct RegionalUse {
   Deletion::Use use;
 };
 
-/// Asks about the last of `open`, and goes on with the others.
+/// Checks the last entry of `open`, then continues with the rest.
 Outcome ask_about_uses(Call& call, Deletion deletion, std::vector<RegionalUse> open) {
   if (open.empty()) return deletion.carry_out(call);
   RegionalUse asked = std::move(open.back());
@@ -26,7 +26,7 @@ Outcome ask_about_uses(Call& call, Deletion deletion, std::vector<RegionalUse> o
     if (list && list->contains('{'))
       return failure(500, fmt::format("{} has {} in regions: [{}]", deletion.subject, asked.use.what, asked.region));
     if (list || status == 403 || status == 404) return ask_about_uses(later, deletion, open);
-    return failure(500, fmt::format("cannot ask region \"{}\" whether it uses {}: {}", asked.region, deletion.subject,
+    return failure(500, fmt::format("failed to check whether region \"{}\" uses {}: {}", asked.region, deletion.subject,
                                     status == 500 ? list.error() : fmt::format("status {}", status)));
   };
   return ReadInRegion{std::move(target), secret_of(call.request),

@@ -1,4 +1,4 @@
-// Namespaces and node pools are copied to other regions. Before one is deleted, those are asked whether they use it.
+// Namespaces and node pools are replicated, so deleting one first checks that no other region uses it.
 #pragma once
 
 #include <string>
@@ -8,20 +8,20 @@
 
 namespace core::api {
 
-/// Something that is to be deleted, and the lists that show its uses.
+/// An object to delete, and the list queries that find its uses.
 struct Deletion {
   struct Use {
     std::string what;  // "non-terminal jobs"
-    std::string list;  // a target with a query, whose answer is empty where there is no such use
+    std::string list;  // path and query; an empty result means unused
   };
   std::string subject;  // `namespace "web"`
   std::vector<Use> uses;
-  Outcome (*carry_out)(Call&) = nullptr;  // deletes it, unless this region uses it
+  Outcome (*carry_out)(Call&) = nullptr;  // deletes the object unless this region uses it
 };
 
-/// Reads each list in each other region with the caller's token. Fails if one is not empty, or a region does not
-/// answer. A region that refuses the token is passed over: it need not copy from this one. Without ACLs no region
-/// copies.
+/// Runs each list query in every other region with the caller's token. Fails if a list is not empty or a region does
+/// not respond. Skips regions that reject the token, because they may not replicate from this one. Without ACLs nothing
+/// is replicated.
 Outcome delete_unless_used_elsewhere(Call& call, Deletion deletion);
 
 }  // namespace core::api

@@ -1,4 +1,4 @@
-// The identity of a client's node: shown without its signature, and renewed at an operator's wish.
+// Routes that read a node identity (without its signature) and renew it.
 #include <boost/json/object.hpp>
 
 #include "core/api/routes.hpp"

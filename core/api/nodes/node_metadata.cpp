@@ -1,4 +1,4 @@
-// The metadata of a node, which operators may change while it runs.
+// Routes for dynamic node metadata.
 #include <fmt/format.h>
 
 #include "core/api/routes.hpp"
@@ -24,12 +24,13 @@ Outcome client_change_metadata(Call& call) {
   if (meta == nullptr || !meta->is_object() || meta->as_object().empty())
     return failure(400, "missing required Meta object");
   if (meta->as_object().size() > most_changes)
-    return failure(400, fmt::format("more than {} keys of metadata at once", most_changes));
+    return failure(400, fmt::format("cannot change more than {} metadata keys in one request", most_changes));
   ChangeMetadata out;
   for (const auto& [key, value] : meta->as_object()) {
     if (key.empty()) return failure(400, "metadata keys must not be empty");
     if (!value.is_string() && !value.is_null())
-      return failure(400, fmt::format("the value of the metadata key \"{}\" is no text", std::string_view(key)));
+      return failure(400,
+                     fmt::format("the value of metadata key \"{}\" must be a string or null", std::string_view(key)));
     out.values[std::string(key)] =
         value.is_null() ? std::nullopt : std::optional<std::string>(std::string(value.as_string()));
   }

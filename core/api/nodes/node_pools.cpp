@@ -1,4 +1,4 @@
-// Node pools: read, and described by operators. What is in one stands in nodes.cpp and jobs.cpp.
+// Routes for node pools. Listing a pool's nodes and jobs is in nodes.cpp and jobs.cpp.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -18,7 +18,7 @@ namespace watch = state::watch;
 using state::Table;
 
 constexpr std::size_t longest_name = 128;
-constexpr Duration least_identity_ttl = 10s;  // clients ask for another with a heartbeat
+constexpr Duration least_identity_ttl = 10s;  // clients renew their identity with a heartbeat
 
 bool is_name(std::string_view name) {
   return !name.empty() && name.size() <= longest_name && std::ranges::all_of(name, [](char c) {
@@ -26,7 +26,7 @@ bool is_name(std::string_view name) {
   });
 }
 
-// Empty: it may be stored.
+// Validates the pool. Returns an error or an empty string.
 std::string refusal_of(const model::NodePool& pool) {
   if (!is_name(pool.name))
     return fmt::format("invalid name \"{}\", must match regex ^[a-zA-Z0-9-_]{{1,{}}}$", pool.name, longest_name);
@@ -40,7 +40,7 @@ std::string refusal_of(const model::NodePool& pool) {
   return {};
 }
 
-/// A pool begins with the first node that names it.
+/// Includes the nodes table, because registering a node can create a pool.
 std::uint64_t index_of_pools(const state::State& state) {
   return std::max({std::uint64_t{1}, state.table_index(Table::node_pools), state.table_index(Table::nodes)});
 }
@@ -93,7 +93,7 @@ Outcome node_pool_read(Call& call) {
 Outcome node_pool_write(Call& call) {
   auto body = body_object(call.request);
   if (!body) return body.error();
-  // Go's client writes "" for no time at all.
+  // The Go client sends "" for an unset TTL.
   const json::value* const ttl = member(*body, "NodeIdentityTTL");
   const bool has_ttl = ttl != nullptr && *ttl != "" && *ttl != 0;
   if (!has_ttl) body->erase("NodeIdentityTTL");

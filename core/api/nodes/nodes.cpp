@@ -138,7 +138,7 @@ std::expected<std::optional<model::DrainStrategy>, Answer> drain_in(const json::
                                                                     WallTime now) {
   const json::value* const spec = member(body, "DrainSpec");
   if (spec == nullptr) return std::nullopt;
-  if (!spec->is_object()) return std::unexpected(failure(400, "DrainSpec: wanted an object"));
+  if (!spec->is_object()) return std::unexpected(failure(400, "DrainSpec: expected an object"));
   const auto deadline = number_member(spec->get_object(), "Deadline");
   if (!deadline) return std::unexpected(deadline.error());
   const auto ignore_system = bool_member(spec->get_object(), "IgnoreSystemJobs");
@@ -166,9 +166,9 @@ Outcome node_drain(Call& call) {
   state::DrainNode command{.node_id = node->id, .drain = *drain, .mark_eligible = *mark_eligible, .meta = {}};
   command.time = call.now.wall;
   if (const json::value* const meta = member(*body, "Meta"); meta != nullptr) {
-    if (!meta->is_object()) return failure(400, "Meta: wanted an object");
+    if (!meta->is_object()) return failure(400, "Meta: expected an object");
     for (const auto& [key, value] : meta->get_object()) {
-      if (!value.is_string()) return failure(400, fmt::format("Meta.{}: wanted a string", std::string_view(key)));
+      if (!value.is_string()) return failure(400, fmt::format("Meta.{}: expected a string", std::string_view(key)));
       command.meta.emplace(key, value.get_string());
     }
   }

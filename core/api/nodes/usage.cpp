@@ -1,4 +1,4 @@
-// What a client's host and its tasks use, in the form that Nomad gives it.
+// Reports host and task resource usage in Nomad's format.
 #include <algorithm>
 #include <array>
 #include <string>
@@ -15,7 +15,7 @@ namespace {
 
 namespace json = boost::json;
 
-/// What counters have grown by; they begin anew with the machine.
+/// Returns a counter's increase, or 0 if the counter was reset.
 std::uint64_t grown(std::uint64_t before, std::uint64_t now) { return now > before ? now - before : 0; }
 double percent(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : 100.0 * static_cast<double>(part) / static_cast<double>(whole);
@@ -31,7 +31,7 @@ json::object disk_json(const world::DiskUse& disk) {
           {"UsedPercent", percent(disk.used, disk.used + disk.available)}};
 }
 
-/// `ticks` is what the host's processors do together, in MHz.
+/// `ticks` is the host's total CPU capacity in MHz.
 json::object host_json(const Readings<world::HostMeasured>& host, double ticks, WallTime at) {
   json::array cpus;
   double consumed = 0;
@@ -66,7 +66,7 @@ json::object host_json(const Readings<world::HostMeasured>& host, double ticks, 
           {"Uptime", now.uptime_seconds}};
 }
 
-/// A figure of a task's memory, how it is called among those that were measured, and among the metrics.
+/// A task memory statistic, with its name in the "Measured" list and its metric name.
 struct MemoryFigure {
   std::string_view name;
   std::string_view measured;
@@ -81,7 +81,7 @@ constexpr std::array memory_figures{MemoryFigure{"RSS", "RSS", "rss"},
                                     MemoryFigure{"KernelUsage", "Kernel Usage", "kernel_usage"},
                                     MemoryFigure{"KernelMaxUsage", "Kernel Max Usage", "kernel_max_usage"}};
 
-/// What a task uses, or several together.
+/// The resource usage of one task, or the sum over several.
 struct Use {
   double user = 0;  // percent of one processor
   double system = 0;
@@ -107,7 +107,7 @@ Use use_of(const Readings<world::TaskMeasured>& task) {
           .memory = task.now.memory};
 }
 
-/// `ticks_a_cpu` in MHz.
+/// `ticks_a_cpu` is the speed of one CPU in MHz.
 json::object usage_json(const Use& usage, double ticks_a_cpu, bool measured) {
   json::object memory;
   json::array of_memory;
@@ -130,7 +130,7 @@ json::object usage_json(const Use& usage, double ticks_a_cpu, bool measured) {
           {"MemoryStats", std::move(memory)}};
 }
 
-/// What a node's processors do together, in MHz, and how many there are.
+/// A node's total CPU capacity in MHz, and its CPU count.
 struct Processors {
   double ticks = 0;
   double count = 1;

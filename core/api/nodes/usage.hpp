@@ -1,4 +1,4 @@
-// What a client's host and tasks use, as metrics of Nomad's names. The folder's own.
+// Host and task resource usage as metrics with Nomad's names. Internal to this folder.
 #pragma once
 
 #include <vector>

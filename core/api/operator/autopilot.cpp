@@ -36,7 +36,7 @@ WallTime rounded(WallTime time) {
 }
 
 Answer unreadable(std::string_view name, const json::value& found, std::string_view wanted) {
-  return failure(400, fmt::format("Error parsing autopilot config: {}: found {}, wanted {}", name,
+  return failure(400, fmt::format("Error parsing autopilot config: {}: found {}, expected {}", name,
                                   json_text(found, false), wanted));
 }
 
@@ -64,7 +64,7 @@ class Reader {
     std::optional<Duration> read;
     if (value->is_string()) read = describe::parse_duration(value->get_string());
     if (value->is_int64()) read = Duration{value->get_int64()};
-    if (!read || *read < Duration{}) return refuse(name, *value, "a duration such as \"200ms\", not negative");
+    if (!read || *read < Duration{}) return refuse(name, *value, "a non-negative duration such as \"200ms\"");
     into = *read;
   }
   /// After all members that there may be.

@@ -1,4 +1,4 @@
-// Root keys for operators, and the public ones for everybody who checks a workload identity.
+// Routes that manage root keys and publish the public keys for verifying workload identities.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -20,7 +20,7 @@ constexpr Duration shortest_cached = 15min;
 constexpr Duration first_key_within = 1s;
 constexpr std::uint64_t entries_of_a_beginning = 16;
 
-// Nothing of its secrets.
+// Omits the key material.
 json::object shown_key(const model::RootKey& key) {
   return {{"Algorithm", key.algorithm},
           {"CreateIndex", key.create_index},
@@ -34,7 +34,7 @@ json::object shown_key(const model::RootKey& key) {
 }  // namespace
 
 Outcome root_keys_list(Call& call) {
-  // A region that has just begun has its first key in a moment.
+  // A new region creates its first key shortly after it starts.
   const std::uint64_t began = call.state().table_index(Table::cluster_meta);
   const Instant soon = call.first_asked + first_key_within;
   if (began > 0 && call.state().table_index(Table::root_keys) == 0 &&
@@ -76,7 +76,7 @@ Outcome root_key_rotate(Call& call) {
                }};
 }
 
-// With `force` variables are first sealed anew, where Nomad would lose them.
+// With `force`, variables are re-encrypted first. Nomad would lose them.
 Outcome root_key_delete(Call& call) {
   const auto force = call.query.boolean("force", false);
   if (!force) return failure(422, "invalid force parameter");
@@ -102,7 +102,7 @@ Outcome root_key_delete(Call& call) {
 Outcome public_keys(Call& call) {
   return read(call, call.state().table_index(Table::root_keys), {everything(Table::root_keys)}, [&] {
     const auto active = keyring::active_key(call.state());
-    // Whoever checks a token would take an empty set for an answer, and keep it.
+    // Do not return an empty key set, because verifiers would cache it.
     if (active == nullptr) return failure(500, "the region has no root key yet");
     Answer out = json_answer(call, json::object{{"keys", keyring::public_keys(call.state())}});
     // The set changes when the next key is published, half a rotation before it becomes active.

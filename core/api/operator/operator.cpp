@@ -39,8 +39,7 @@ Outcome raft_transfer_leadership(Call& call) {
   const std::string id = call.query.get("id");
   const std::string address = call.query.get("address");
   if (id.empty() && address.empty())
-    return failure(400,
-                   "Must specify either ?id with the server's ID or ?address with IP:port of the peer that is to lead");
+    return failure(400, "Must specify either ?id with the server's ID or ?address with IP:port of the new leader");
   if (!id.empty() && !address.empty()) return failure(400, "Must specify only one of ?id or ?address");
   RaftPeer from;
   std::optional<RaftPeer> to;
@@ -76,7 +75,7 @@ Outcome snapshot_save(Call& call) {
 }
 
 Outcome snapshot_restore(Call& call) {
-  if (call.request.body.empty()) return failure(400, "found an empty body, wanted a snapshot archive");
+  if (call.request.body.empty()) return failure(400, "the request body is empty, expected a snapshot archive");
   return RestoreArchive{call.request.body};
 }
 

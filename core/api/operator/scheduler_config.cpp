@@ -1,4 +1,4 @@
-// How the schedulers of the region work.
+// Routes for the region's scheduler configuration.
 #include <algorithm>
 #include <utility>
 
@@ -23,7 +23,7 @@ Outcome scheduler_configuration(Call& call) {
   });
 }
 
-// The whole configuration: what the body leaves out is off, as in Nomad.
+// Replaces the whole configuration. Omitted options are disabled, as in Nomad.
 Outcome scheduler_configure(Call& call) {
   const auto body = body_object(call.request);
   if (!body) return body.error();

@@ -1,4 +1,4 @@
-// /v1/operator/upgrade-check: what keeps a cluster from using workload identities with Vault.
+// /v1/operator/upgrade-check: lists the jobs and nodes that are not ready for Vault workload identities.
 #include <algorithm>
 
 #include <boost/json/array.hpp>

@@ -1,5 +1,5 @@
-// The latest things that happened, read from the times in the state. Nothing is stored for it, so it reaches back as
-// far as garbage collection allows.
+// Recent activity, derived from timestamps in the state. Nothing extra is stored, so garbage collection limits the
+// history.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ class ActivityFeed {
  public:
   explicit ActivityFeed(const Call& call) : call_(call) {}
 
-  /// The caller may see what is added.
+  /// Add only objects that the API caller may see.
   void add(const model::Job& job);
   void add(const model::Node& node);
   /// Newest first.

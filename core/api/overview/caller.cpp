@@ -1,4 +1,4 @@
-// /v1/acl/capabilities and /v1/agent/ui: what a page must know before it offers anything to its user.
+// /v1/acl/capabilities and /v1/agent/ui: the permissions and settings that the web UI needs at startup.
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -63,7 +63,7 @@ Outcome agent_ui_settings(Call& call) {
   const boost::json::value config = call.view.config();
   const boost::json::value* const block = config.is_object() ? config.get_object().if_contains("UI") : nullptr;
   boost::json::object out = block != nullptr && block->is_object() ? block->get_object() : boost::json::object();
-  // The label is for the sign-in page, too. The addresses of other systems are not.
+  // The sign-in page needs the label, but must not reveal the addresses of other systems.
   if (call.identity.token == nullptr && !call.identity.rights->on_agents().may("read")) {
     out.erase("Consul");
     out.erase("Vault");

@@ -47,11 +47,11 @@ bool is_start_failure(const model::TaskEvent& event) {
 std::string exit_text(const model::TaskEvent& exit) {
   const auto oom = exit.details.find("oom_killed");
   if (oom != exit.details.end() && oom->second == "true") return "ran out of memory";
-  if (exit.signal != 0) return fmt::format("was ended by signal {}", exit.signal);
+  if (exit.signal != 0) return fmt::format("was terminated by signal {}", exit.signal);
   return fmt::format("exited with code {}", exit.exit_code);
 }
 
-/// The cause that an exit stands for. Nothing if an operator, a template or the scheduler asked for it.
+/// Returns the cause of a task exit, or nullopt if an operator, a template or the scheduler requested it.
 std::optional<TaskCause> exit_cause(const std::string& task, const model::TaskState& state, std::size_t exit_at) {
   const model::TaskEvent& exit = state.events[exit_at];
   std::string what = exit_text(exit);
@@ -125,7 +125,7 @@ std::string placement_cause(const model::Job& job, const model::TaskGroup& group
 std::optional<TaskCause> task_cause(const model::Allocation& alloc, WallTime now) {
   for (const auto& [task, state] : alloc.task_states) {
     const bool runs = state.state == model::TaskRunState::running;
-    // One restart is no loop.
+    // A single restart is not a crash loop.
     if (runs && (state.restarts < 2 || state.started_at + recovery_time < now)) continue;
     if (state.state == model::TaskRunState::dead && !state.failed) continue;
     if (auto cause = cause_in_events(task, state)) return cause;

@@ -18,13 +18,13 @@ std::string placement_cause(const model::Job& job, const model::TaskGroup& group
 
 struct TaskCause {
   std::string_view kind;   // "start-failure", "crash-loop", "task-failed" or "template-blocked"
-  std::string_view title;  // the kind in words
+  std::string_view title;  // display name of `kind`
   std::string task;
   std::string text;
   std::int64_t time = 0;  // Unix nanoseconds
 };
 
-/// What is wrong with a task of this allocation now. Nothing if its tasks run steadily, or are starting normally.
+/// Returns the current problem of a task in this allocation, or nullopt if all tasks are running or starting normally.
 std::optional<TaskCause> task_cause(const model::Allocation& alloc, WallTime now);
 
 /// A task that has run for this long since its last failure is considered to have recovered.

@@ -75,7 +75,7 @@ class Diagnosis {
       if (alloc->job != nullptr && alloc->job->create_index == job_.create_index) current.push_back(alloc.get());
       return spend_on_row(call_.budget);
     });
-    // A failed allocation counts until another takes its place, which is not always recorded as its successor.
+    // A failed allocation counts until it is replaced. The replacement is not always linked to it.
     std::map<std::pair<std::string_view, std::string_view>, std::uint64_t> newest;
     const auto place_of = [&](const model::Allocation& alloc) {
       return std::pair<std::string_view, std::string_view>(alloc.name,
@@ -123,8 +123,8 @@ class Diagnosis {
     const std::optional<bool> healthy = alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
     if (healthy == true) return std::nullopt;
     const WallTime started = last_start(alloc);
-    // A replacement keeps the problem of its predecessor until it has proved itself. Otherwise a job that fails again
-    // and again would look healthy in between.
+    // A replacement inherits its predecessor's problem until it has run for recovery_time. Otherwise a repeatedly
+    // failing job would look healthy between failures.
     if (!alloc.previous_allocation.empty() && (!started.is_set() || now < started + recovery_time)) {
       const auto before = call_.state().alloc(alloc.previous_allocation);
       if (before != nullptr && before->client_status == model::ClientStatus::failed && before->job != nullptr &&
@@ -214,7 +214,7 @@ class Diagnosis {
       add("deployment-paused", "Deployment is paused", "the deployment does not continue until it is resumed");
     else if (is_deploying() && deployment_->requires_promotion() && !deployment_->promotes_itself() &&
              std::ranges::all_of(deployment_->task_groups, is_done))
-      add("needs-promotion", "Waiting for promotion", "the canaries are healthy and wait to be promoted");
+      add("needs-promotion", "Waiting for promotion", "the canaries are healthy and ready to be promoted");
   }
 
   std::string_view verdict() const {
@@ -232,7 +232,7 @@ class Diagnosis {
   JobHealth out_;
 };
 
-// Of the children that have ended only the last counts: a later success makes up for an earlier failure.
+// Only the latest finished child counts, so a success clears an earlier failure.
 JobHealth parent_health(const Call& call, const model::Job& parent) {
   JobHealth out;
   const auto add_child = [&](const model::Job& child) {
@@ -284,7 +284,7 @@ JobHealth job_health(const Call& call, const model::Job& job) {
   out.problems.push_back({.kind = "held",
                           .title = "Job is held",
                           .is_critical = false,
-                          .cause = "Nothing of it is placed or launched until it is released.",
+                          .cause = "No allocations or child jobs start until the job is released.",
                           .time = job.submit_time,
                           .namespace_ = job.namespace_,
                           .job_id = job.id});

@@ -19,7 +19,7 @@ struct Problem {
   bool is_critical = true;  // otherwise it is a warning
   std::string cause;
   std::int64_t time = 0;   // Unix nanoseconds
-  std::int64_t count = 1;  // of allocations
+  std::int64_t count = 1;  // number of affected allocations
   std::string namespace_{};
   std::string job_id{};
   std::string group{};
@@ -40,11 +40,11 @@ struct JobHealth {
   std::int64_t failing = 0;
   std::int64_t complete = 0;
   std::int64_t unplaced = 0;
-  /// One for each kind and group. A periodic or parameterized job has those of its children.
+  /// One problem per kind and group. Periodic and parameterized jobs report their children's problems.
   std::vector<Problem> problems;
 };
 
-/// Pays from the call's budget for each row that it reads.
+/// Charges the call's budget for each row read.
 JobHealth job_health(const Call& call, const model::Job& job);
 
 }  // namespace core::api

@@ -69,7 +69,7 @@ Answer overview_answer(const Call& call) {
   call.state().jobs(call.namespace_(), "", [&](const state::Ref<model::Job>& job) {
     if (!call.is_listed(job->namespace_)) return !call.budget.is_used_up();
     activity.add(*job);
-    // A parent answers for its children.
+    // Child jobs are reported through their parent.
     if (!job->parent_id.empty()) {
       const auto parent = call.state().job(job->namespace_, job->parent_id);
       if (parent != nullptr && !parent->stop) return true;
@@ -91,7 +91,7 @@ Answer overview_answer(const Call& call) {
       if (auto problem = node_problem(*node)) problems.push_back(std::move(*problem));
       return spend_on_row(call.budget);
     });
-  // Not by time: the list would change its order under the reader's eyes.
+  // Do not sort by time, because the list would keep reordering on screen.
   std::ranges::stable_sort(problems, {},
                            [](const Problem& one) { return std::pair(!one.is_critical, !one.job_id.empty()); });
   const auto counts = [](const std::map<std::string_view, std::int64_t>& all) {

@@ -1,4 +1,4 @@
-// Routes that Nomad does not have: they answer the web UI's questions in one small reply each (docs/operating/ui.md).
+// Extensions to Nomad's API that give the web UI compact summaries (docs/operating/ui.md).
 #pragma once
 
 #include "core/api/call.hpp"

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t most_jobs_on_node = 12;
 
-/// What the live allocations of one job, or of all, have reserved on a node.
+/// The resources reserved on a node by the live allocations of one job, or of all jobs.
 struct NodeShare {
   std::string_view namespace_;
   std::string_view job_id;
@@ -86,7 +86,7 @@ Outcome nodes_topology(Call& call) {
   if (!page) return page.error();
   const std::uint64_t index = std::max(index_of(call, state::Table::nodes), index_of(call, state::Table::allocs));
   return read(call, index, {everything(state::Table::nodes), everything(state::Table::allocs)}, [&] {
-    // By datacenter and name, as people look for them.
+    // Sort by datacenter and name.
     std::vector<std::pair<std::string, state::Ref<model::Node>>> nodes;
     call.state().nodes("", [&](const state::Ref<model::Node>& node) {
       nodes.emplace_back(node->datacenter + " " + node->name + " " + node->id, node);

@@ -23,7 +23,7 @@ using Error = std::unexpected<std::string>;
 using Operator = FilterOperator;
 using Judgement = std::expected<bool, std::string>;
 
-/// Names that `any` and `all` give to what they go over.
+/// A variable bound by `any` or `all`.
 struct Binding {
   std::string_view name;
   describe::JsonView value;
@@ -52,10 +52,11 @@ Judgement equal(const FilterValue& given, const std::string& wanted) {
   } else if (const auto parsed = as_number<double>(wanted)) {
     return *parsed == value.get_double();
   }
-  return Error(fmt::format("error getting match value in expression: \"{}\" is no {}", wanted, given.type_name()));
+  return Error(
+      fmt::format("error getting match value in expression: \"{}\" is not a valid {}", wanted, given.type_name()));
 }
 
-// At the worst. A pattern that RE2's automaton does not hold is tried state by state.
+// Returns the worst-case cost. RE2 falls back to NFA simulation if a pattern does not fit its DFA.
 std::uint64_t steps_of(const Filter::Expression& match, const FilterValue& value) {
   if (match.op != Operator::matches && match.op != Operator::in) return match.value.size() / 16;
   const std::uint64_t size = value.is_list() ? value.size() : value.text().value_or("").size();
@@ -75,7 +76,7 @@ class Evaluation {
     for (const std::string& part : one.selector) name_bytes += 16 + part.size();
     if (!budget_.spend(8 + name_bytes / 4)) return Error(too_expensive);
     if (one.kind == Kind::all_of || one.kind == Kind::any_of) {
-      const bool ends = one.kind == Kind::any_of;  // the answer that needs no further look
+      const bool ends = one.kind == Kind::any_of;  // the result that short-circuits
       for (const Filter::Expression& part : one.parts)
         if (auto said = evaluate(part, bindings); !said || *said == ends) return said;
       return !ends;
@@ -86,7 +87,8 @@ class Evaluation {
   }
 
  private:
-  // Goes down the selector from its `part` on, and judges what it finds. A computed value lives in its level's frame.
+  // Follows the selector from `part` and evaluates the value found. Computed values live in the stack frame of their
+  // level.
   Judgement follow(const Filter::Expression& one, std::size_t part, describe::JsonView view,
                    const Binding* bindings) const {
     const bool is_match = one.kind == Filter::Expression::Kind::match;
@@ -104,7 +106,7 @@ class Evaluation {
     }
     if (next.shape != nullptr) return follow(one, part + 1, next, bindings);
     if (part == 0) return Error(fmt::format("error finding value in datum: there is no field \"{}\"", name));
-    // What a map does not have equals nothing, contains nothing, and is empty.
+    // A missing map key is empty, and never equals or contains a value.
     if (is_match) return (one.op == Operator::is_empty || one.op == Operator::is_nil) != one.negated;
     return one.kind == Filter::Expression::Kind::every;
   }
@@ -129,7 +131,7 @@ class Evaluation {
     return {};
   }
 
-  // Of a map or a tree.
+  // Looks up a key in a map or a JSON tree.
   describe::JsonView entry_named(const FilterValue& value, std::string_view name) const {
     describe::JsonView found;
     if (value.tree() != nullptr) {
@@ -144,7 +146,7 @@ class Evaluation {
     return found;
   }
 
-  // A described map is walked to its end, whatever `visit` says.
+  // A described map is always iterated to the end, even if `visit` returns false.
   void each_member(const FilterValue& value,
                    base::FunctionRef<bool(std::string_view, describe::JsonView)> visit) const {
     const describe::JsonView view = value.view();
@@ -210,7 +212,7 @@ class Evaluation {
     const auto goes_on_after = [&](const json::value& key, describe::JsonView element) {
       const std::size_t key_bytes = key.is_string() ? key.get_string().size() : 0;
       budget_.spend((key_bytes + one.key_name.size() + one.value_name.size()) / 16);
-      // One name is that of a list's element, or of a map's key.
+      // A single variable binds the list element or the map key.
       const bool is_element = one.value_name.empty() && !key.is_string();
       const Binding first{one.key_name, is_element ? element : describe::view_of(key), bindings};
       const Binding second{one.value_name, element, &first};

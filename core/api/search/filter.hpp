@@ -1,7 +1,6 @@
-// What a list is to hold, as its caller says: `Status == "running" and "web" in Name`.
+// Filter expressions for lists: `Status == "running" and "web" in Name`.
 //
-// The language is that of HashiCorp's go-bexpr, which Nomad's lists understand. Selectors name members of the JSON that
-// the API shows of a whole object.
+// The syntax is HashiCorp's go-bexpr, as in Nomad. Selectors refer to fields in the object's full API JSON.
 #pragma once
 
 #include <expected>
@@ -16,11 +15,11 @@ namespace core::api {
 
 class Filter {
  public:
-  /// The error says where the text stops to make sense.
+  /// Syntax errors include their position.
   static std::expected<Filter, std::string> parse(std::string_view text, base::Budget& budget);
 
-  /// Whether the object is in the list. The error: it has no such member, or one that cannot be compared so; or the
-  /// budget is used up.
+  /// Whether the object matches. Fails if a field is missing or does not support the operator, or if the budget is
+  /// exhausted.
   std::expected<bool, std::string> matches(const boost::json::value& object, base::Budget& budget) const;
 
   struct Expression;

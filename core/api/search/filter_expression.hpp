@@ -1,4 +1,4 @@
-// A filter as it was parsed. The folder's own.
+// The syntax tree of a filter. Internal to this folder.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ enum class FilterOperator : std::uint8_t { equal, in, matches, is_empty, is_nil 
 struct Filter::Expression {
   enum class Kind : std::uint8_t { all_of, any_of, match, some, every };
   Kind kind = Kind::match;
-  std::vector<Expression> parts;  // of all_of and any_of; what some and every ask of each element
+  std::vector<Expression> parts;  // operands of all_of and any_of, or the body of some and every
 
   std::vector<std::string> selector;  // ["TaskStates", "web", "State"]
   FilterOperator op = FilterOperator::equal;
@@ -31,16 +31,16 @@ struct Filter::Expression {
   std::string value;
   std::shared_ptr<const re2::RE2> pattern;
 
-  // What some and every call a list's element or a map's key; with two names, the key and the value.
+  // The variables of `some` and `every`. One name binds the list element or map key; two bind the key and the value.
   std::string key_name;
   std::string value_name;
 
-  /// The members that a part of the selector names in the shape that it met last.
+  /// Caches the members that a selector part matched in the most recent shape.
   struct Resolved {
     const describe::JsonShape* in = nullptr;
     std::vector<const describe::JsonShape*> members;
   };
-  /// By part. Only a RowFilter, which has its expression to itself, meets shapes.
+  /// One entry per selector part. Used only by RowFilter, which does not share its expression.
   mutable std::vector<Resolved> resolved{};
 
   std::string selector_text() const {

@@ -1,4 +1,4 @@
-// From a filter's text to its expression.
+// The parser for filter expressions.
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -24,7 +24,7 @@ bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 bool is_in_a_name(char c) { return is_letter(c) || is_digit(c) || c == '_' || c == '/'; }
 
-// De Morgan: only what compares is ever negated.
+// Applies De Morgan's laws, so that only comparisons are negated.
 Expression negation(Expression one) {
   switch (one.kind) {
     case FilterKind::match:
@@ -55,7 +55,7 @@ class FilterParser {
     auto out = alternatives(0);
     spaces();
     if (out && at_ == text_.size()) return std::move(*out);
-    if (out) note("wanted `and`, `or` or the end");
+    if (out) note("expected `and`, `or` or the end of the filter");
     return std::unexpected(fmt::format("at character {}: {}", farthest_ + 1, wanted_));
   }
 
@@ -80,7 +80,7 @@ class FilterParser {
 
   std::optional<Expression> unary(int depth) {
     spaces();
-    if (depth > deepest) return fail("it is nested too deeply");
+    if (depth > deepest) return fail("the filter is nested too deeply");
     const std::size_t start = at_;
     if (word("not") && spaces()) {
       if (auto one = unary(depth + 1)) return negation(std::move(*one));
@@ -90,7 +90,7 @@ class FilterParser {
     if (take('(')) {
       auto inside = alternatives(depth + 1);
       spaces();
-      if (inside && !take(')')) return fail("wanted a closing parenthesis");
+      if (inside && !take(')')) return fail("expected a closing parenthesis");
       return inside;
     }
     if (auto one = over_elements(depth)) return one;
@@ -112,20 +112,20 @@ class FilterParser {
     if (!path || !spaced_word("as")) return std::nullopt;
     out.selector = std::move(*path);
     const auto first = bound_name();
-    if (!first) return fail("wanted a name");
+    if (!first) return fail("expected a name");
     out.key_name = *first;
     spaces();
     if (take(',')) {
       spaces();
       const auto second = bound_name();
-      if (!second) return fail("wanted a second name");
+      if (!second) return fail("expected a second name");
       out.value_name = *second;
     }
     spaces();
-    if (!take('{')) return fail("wanted {");
+    if (!take('{')) return fail("expected {");
     auto inside = alternatives(depth + 1);
     spaces();
-    if (inside && !take('}')) return fail("wanted }");
+    if (inside && !take('}')) return fail("expected }");
     if (!inside) return std::nullopt;
     out.parts.push_back(std::move(*inside));
     return out;
@@ -138,19 +138,19 @@ class FilterParser {
       if (unary_operator(out)) return out;
       if (binary_operator(out)) {
         auto wanted = value();
-        if (!wanted) return fail("wanted a value");
+        if (!wanted) return fail("expected a value");
         out.value = std::move(*wanted);
         return with_pattern(std::move(out));
       }
     }
     at_ = start;
     auto wanted = value();
-    if (!wanted) return fail("wanted a field, such as Name");
+    if (!wanted) return fail("expected a field, such as Name");
     const bool negated = spaced_words({"not", "in"});
     if (!negated && !spaced_word("in"))
-      return fail("wanted an operator: ==, !=, in, contains, matches, is empty, is nil, or one of them with `not`");
+      return fail("expected an operator: ==, !=, in, contains, matches, is empty, is nil, or one of them with `not`");
     auto path = selector();
-    if (!path) return fail("wanted a field, such as Name");
+    if (!path) return fail("expected a field, such as Name");
     return Expression{.kind = FilterKind::match,
                       .selector = std::move(*path),
                       .op = Operator::in,
@@ -162,7 +162,7 @@ class FilterParser {
     if (out.op != Operator::matches) return out;
     re2::RE2::Options options;
     options.set_log_errors(false);
-    // RE2 may take this much for a pattern, and compiling takes time in proportion.
+    // RE2's memory limit per pattern, which also bounds the compile time.
     constexpr std::int64_t pattern_bytes = 2 << 20;
     options.set_max_mem(pattern_bytes);
     if (!budget_.spend(100 * out.value.size(), pattern_bytes)) return fail("the filter is too expensive");
@@ -268,7 +268,7 @@ class FilterParser {
   std::optional<std::string> value() {
     const std::size_t start = at_;
     if (auto text = quoted_text()) return text;
-    if (identifier()) {  // a word without quotes is text, and may have what a selector may
+    if (identifier()) {  // an unquoted word is a string, and may use selector syntax
       at_ = start;
       selector();
       return std::string(text_.substr(start, at_ - start));
@@ -289,7 +289,7 @@ class FilterParser {
     if (quote != '"' && quote != '`') return std::nullopt;
     const auto end = text_.find(quote, at_ + 1);
     if (end == std::string_view::npos) {
-      note("the text that begins here has no end");
+      note("unterminated string");
       return std::nullopt;
     }
     const std::string_view inside = text_.substr(start + 1, end - start - 1);
@@ -302,7 +302,7 @@ class FilterParser {
       constexpr std::string_view letters = "\\nrt", meant = "\\\n\r\t";
       const auto which = i + 1 < inside.size() ? letters.find(inside[i + 1]) : std::string_view::npos;
       if (which == std::string_view::npos) {
-        note("only \\\\, \\n, \\r and \\t may follow a backslash; between backquotes a backslash is one");
+        note("invalid escape sequence: use \\\\, \\n, \\r or \\t, or a raw string in backquotes");
         return std::nullopt;
       }
       out += meant[which];
@@ -329,7 +329,8 @@ class FilterParser {
     at_ += wanted.size();
     return true;
   }
-  /// Words with spaces before each, and after the last unless something may end there.
+  /// Consumes words that are each preceded by whitespace. Whitespace must also follow the last, unless `may_end` is
+  /// set.
   bool spaced_words(std::initializer_list<std::string_view> words, bool may_end = false) {
     const std::size_t start = at_;
     const auto next = [this](std::string_view one) { return spaces() && word(one); };
@@ -339,7 +340,7 @@ class FilterParser {
   }
   bool spaced_word(std::string_view one) { return spaced_words({one}); }
 
-  // Of several ways to read the text, the one that came farthest is what was meant.
+  // Keeps the error of the alternative that parsed furthest.
   void note(std::string what) {
     if (!wanted_.empty() && at_ <= farthest_) return;
     farthest_ = at_;
@@ -359,7 +360,7 @@ class FilterParser {
 
 std::expected<Expression, std::string> parse_filter(std::string_view text, base::Budget& budget) {
   if (!budget.spend(20 * text.size(), 64 * text.size())) return std::unexpected("the filter is too expensive");
-  if (!base::is_utf8(text)) return std::unexpected("it is not UTF-8");
+  if (!base::is_utf8(text)) return std::unexpected("the filter is not valid UTF-8");
   return FilterParser(text, budget).parse();
 }
 

@@ -1,4 +1,4 @@
-// What a filter asks of one value, whether that lies in a row or in a JSON tree. The folder's own.
+// Gives filters uniform access to a value in a row or in a JSON tree. Internal to this folder.
 #pragma once
 
 #include <cstddef>
@@ -13,12 +13,12 @@ namespace core::api {
 
 class FilterValue {
  public:
-  /// A number, or whatever else is no text and has no shape within, is put into `scratch` as a tree.
+  /// Numbers and other non-string values without a shape are converted to a JSON tree in `scratch`.
   FilterValue(describe::JsonView view, describe::JsonScratch& scratch);
   explicit FilterValue(const boost::json::value& tree) : view_(describe::view_of(tree)) {}
 
   describe::JsonView view() const { return view_; }
-  /// Null where it is no tree.
+  /// Returns null if the value is not a JSON tree.
   const boost::json::value* tree() const {
     return has_form(describe::JsonShape::Form::tree) ? static_cast<const boost::json::value*>(view_.at) : nullptr;
   }
@@ -26,16 +26,16 @@ class FilterValue {
 
   bool is_null() const { return tree() != nullptr && tree()->is_null(); }
   bool is_list() const;
-  /// An object or a map.
+  /// Whether the value is an object or a map.
   bool has_keys() const;
   std::optional<std::string_view> text() const;
   /// Go's name for its type.
   std::string_view type_name() const;
 
-  /// Of a list.
+  /// The length of a list.
   std::size_t size() const;
   describe::JsonView item(std::size_t index) const;
-  /// Of what has keys: calls `visit` for each member in order, until it returns false.
+  /// Calls `visit` for each member of an object or map, in order, until it returns false.
   void each_member(const void* context, base::FunctionRef<bool(std::string_view, describe::JsonView)> visit) const;
 
  private:

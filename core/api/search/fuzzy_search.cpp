@@ -1,4 +1,5 @@
-// Search by any part of a name, in jobs also by those of their groups, tasks and services, and by what tasks run.
+// Fuzzy search: matches any substring of a name. For jobs it also searches groups, tasks, services, images and
+// commands.
 #include <algorithm>
 #include <array>
 #include <map>
@@ -24,16 +25,16 @@ namespace json = boost::json;
 using state::Table;
 
 constexpr std::size_t shortest_text = 2;
-constexpr std::size_t most_found = 100;  // of a kind
+constexpr std::size_t most_found = 100;  // results per context
 
 char in_lower_case(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 struct Match {
-  std::size_t at = 0;  // where the text stands in the name
+  std::size_t at = 0;  // offset of the match in the name
   std::string name;
-  std::vector<std::string> scope;  // whose it is, from the namespace down
+  std::vector<std::string> scope;  // the parent objects, starting with the namespace
 
-  // First what begins so, then short names.
+  // Earlier matches sort first, then shorter names.
   using Order = std::tuple<std::size_t, std::size_t, const std::string&, const std::vector<std::string>&>;
   Order order() const { return {at, name.size(), name, scope}; }
 };
@@ -44,7 +45,7 @@ class FuzzySearch {
     std::ranges::transform(text_, text_.begin(), in_lower_case);
   }
 
-  // The kinds that were looked for are in the answer, found or not.
+  // Every searched context appears in the response, even without matches.
   void look_for(std::string_view kind, Table table) {
     truncated_.emplace(kind, false);
     index_ = std::max(index_, call_.state().table_index(table));
@@ -72,7 +73,7 @@ class FuzzySearch {
       }
     }
   }
-  // Such a kind has a list in the answer, also an empty one.
+  // These contexts always have a list in the response, even an empty one.
   void take_ids(std::string_view kind, std::vector<std::string> ids) {
     std::vector<Match>& found = found_[std::string(kind)];
     for (std::string& id : ids) found.push_back({0, std::move(id), {}});
@@ -122,7 +123,7 @@ class FuzzySearch {
   std::map<std::string, std::vector<Match>> found_;
 };
 
-// The ids that begin so: of what has no name.
+// Objects without names are matched by ID prefix.
 template <auto visit_rows>
 std::vector<std::string> ids_with(const Call& call, const std::string& prefix) {
   std::vector<std::string> out;
@@ -213,7 +214,7 @@ constexpr std::array kinds{SearchedKind{"allocs", Table::allocs, look_at_allocs}
                            SearchedKind{"vars", Table::variables, look_at_variables},
                            SearchedKind{"volumes", Table::csi_volumes, look_at_csi_volumes}};
 
-// What the caller sees nothing of is left out; where it is all that he asks for, he is told.
+// Contexts that the caller cannot read are omitted. Requesting only such a context is an error.
 bool may_look_at(const Call& call, const SearchedKind& kind) {
   if (const auto may = volumes::may_search(call, kind.name)) return *may;
   if (kind.name == "scaling_policy") return may_search_scaling_policies(call);

@@ -1,5 +1,5 @@
-// A filter (filter.hpp) over rows as they lie in the state, for one request. It reads only the members that it names.
-// Each name is looked up in the rows' shape once.
+// Evaluates a filter (filter.hpp) directly on state rows, for one request. It reads only the selected members, and
+// resolves each name in the row shape once.
 #pragma once
 
 #include <expected>
@@ -14,10 +14,10 @@ namespace core::api {
 
 class RowFilter {
  public:
-  /// The error says where the text stops to make sense.
+  /// Syntax errors include their position.
   static std::expected<RowFilter, std::string> parse(std::string_view text, base::Budget& budget);
 
-  /// As Filter::matches says of the row's JSON. `context` is for the shape's getters.
+  /// Equivalent to Filter::matches on the row's JSON. `context` is passed to the shape's getters.
   std::expected<bool, std::string> matches(describe::JsonView row, const void* context, base::Budget& budget);
 
  private:

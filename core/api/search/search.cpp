@@ -1,4 +1,4 @@
-// Search by prefix: what commands resolve shortened ids with (http-api.md §7).
+// Prefix search, which the CLI uses to resolve short IDs.
 #include <algorithm>
 #include <array>
 

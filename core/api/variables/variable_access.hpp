@@ -1,4 +1,4 @@
-// Who may do what with which variable.
+// Access control for variables.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@
 namespace core::api {
 
 /// Whether the caller has this capability ("list", "read", "write", "destroy") for the variable at the path. All routes
-/// ask here, and nowhere else.
+/// must use this check.
 bool may_use_variable(const Call& call, std::string_view capability, std::string_view namespace_,
                       std::string_view path);
 

@@ -1,4 +1,4 @@
-// How variables look in JSON, and what their namespaces and paths may be.
+// The JSON form of variables, and validation of their namespaces and paths.
 #pragma once
 
 #include <string>
@@ -12,18 +12,18 @@
 
 namespace core::api {
 
-/// Without its items.
+/// Returns the variable's metadata without its items.
 boost::json::object variable_stub(const model::Variable& variable);
 boost::json::object with_items(boost::json::object stub, const keyring::Items& items);
-/// As it stands in the state, opened.
+/// Returns the stored variable with its items decrypted.
 std::expected<boost::json::object, Answer> opened_variable(const state::State& state, const model::Variable& variable);
-/// Where there is none: its place only.
+/// Returns the placeholder for a missing variable, with only its namespace and path set.
 boost::json::object no_variable(const std::string& namespace_, const std::string& path);
 
-/// Why no variable may have such a path; empty: it may.
+/// Validates a variable path. Returns an error or an empty string.
 std::string bad_variable_path(std::string_view path);
 
-/// Where nothing can be sealed or signed yet: makes the first root key, and has the request routed again.
+/// Creates the region's first root key and routes the request again.
 Outcome first_root_key(Call& call);
 
 }  // namespace core::api

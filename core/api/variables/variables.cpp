@@ -1,4 +1,4 @@
-// Variables: read. What is in them is opened for the answer and nowhere else.
+// Routes that read variables. Items are decrypted only to build the response.
 #include <algorithm>
 #include <array>
 #include <vector>
@@ -52,7 +52,8 @@ json::object with_items(json::object stub, const keyring::Items& items) {
 std::expected<json::object, Answer> opened_variable(const state::State& state, const model::Variable& variable) {
   const auto items = keyring::open_items(state, variable);
   if (!items)
-    return std::unexpected(failure(500, fmt::format("variable cannot be opened with root key {}", variable.key_id)));
+    return std::unexpected(
+        failure(500, fmt::format("failed to decrypt the variable with root key {}", variable.key_id)));
   return with_items(variable_stub(variable), *items);
 }
 

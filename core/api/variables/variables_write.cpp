@@ -1,5 +1,5 @@
-// Variables: written, removed and locked. What stands in the way is looked for in the state of a leader that a quorum
-// has just confirmed, and told with the variable that is there; the command looks again, for another may come first.
+// Routes that write, delete and lock variables. A conflict is reported with the stored variable, after a quorum has
+// confirmed leadership. The command checks again when it is applied, because another write may come first.
 #include <optional>
 #include <utility>
 
@@ -18,7 +18,7 @@ using model::VariableChange;
 using state::Variables;
 
 constexpr std::size_t largest_variable = 65'536;  // names and values together
-constexpr Duration default_lock_time = 15s;       // of both the ttl and the delay
+constexpr Duration default_lock_time = 15s;       // default for both the TTL and the lock delay
 constexpr Duration shortest_lock = 10s;
 constexpr Duration longest_lock = 24h;
 
@@ -35,7 +35,7 @@ std::expected<Duration, Answer> lock_time_in(const json::object& lock, std::stri
   const json::value* const value = member(lock, name);
   if (value == nullptr) return Duration{};
   if (value->is_int64()) return Duration{value->get_int64()};
-  if (!value->is_string()) return std::unexpected(failure(400, fmt::format("Lock.{}: wanted a duration", name)));
+  if (!value->is_string()) return std::unexpected(failure(400, fmt::format("Lock.{}: expected a duration", name)));
   if (value->get_string().empty()) return Duration{};
   const auto time = describe::parse_duration(std::string(value->get_string()));
   if (!time)
@@ -45,7 +45,7 @@ std::expected<Duration, Answer> lock_time_in(const json::object& lock, std::stri
 }
 
 std::expected<void, Answer> read_lock(const json::value& value, WantedVariable& out) {
-  if (!value.is_object()) return std::unexpected(failure(400, "Lock: wanted an object"));
+  if (!value.is_object()) return std::unexpected(failure(400, "Lock: expected an object"));
   out.has_lock = true;
   const auto id = text_member(value.get_object(), "ID");
   if (!id) return std::unexpected(id.error());
@@ -68,10 +68,10 @@ std::expected<WantedVariable, Answer> wanted_variable(const Call& call) {
   out.namespace_ = namespace_->empty() ? call.namespace_() : *namespace_;
   out.path = call.id;
   if (const json::value* const items = member(*body, "Items")) {
-    if (!items->is_object()) return std::unexpected(failure(400, "Items: wanted an object of strings"));
+    if (!items->is_object()) return std::unexpected(failure(400, "Items: expected an object of strings"));
     for (const auto& [name, value] : items->get_object()) {
       if (!value.is_string())
-        return std::unexpected(failure(400, fmt::format("Items.{}: wanted a string", std::string_view(name))));
+        return std::unexpected(failure(400, fmt::format("Items.{}: expected a string", std::string_view(name))));
       out.items.emplace(name, value.get_string());
     }
   }
@@ -86,7 +86,7 @@ std::size_t size_of_items(const keyring::Items& items) {
   return out;
 }
 
-// Nothing: it may be stored so.
+// Validates the variable. Returns nullopt if it is valid.
 std::optional<Answer> refusal_of_variable(const WantedVariable& wanted, VariableChange change) {
   const auto no = [](std::string why) { return failure(400, std::move(why)); };
   if (wanted.namespace_ == "*") return no("can not target wildcard (\"*\")namespace");
@@ -115,14 +115,14 @@ Answer conflict(const Call& call, const json::object& with, std::uint64_t index)
   return out;
 }
 
-// What stands in the way; nothing: nothing does.
+// Returns the outcome for a conflicting write, or nullopt if there is no conflict.
 std::optional<Outcome> conflict_of(const Call& call, const WantedVariable& wanted, VariableChange change) {
   const auto before = call.state().row<Variables>(state::pair_key(wanted.namespace_, wanted.path));
   const bool compares = change == VariableChange::cas || change == VariableChange::remove_cas;
   const bool differs = compares && wanted.index != (before != nullptr ? before->modify_index : 0);
   const bool is_locked = before != nullptr && !before->lock.id.empty() && before->lock.id != wanted.lock.id;
   if (!differs && !is_locked) return std::nullopt;
-  // One that leads no more would tell of what was.
+  // A deposed leader could report a stale conflict.
   if (!call.request.verified) return VerifyLeader{};
   json::object with = no_variable(wanted.namespace_, wanted.path);
   if (!differs || before == nullptr) return conflict(call, with, call.state().index());
@@ -137,7 +137,7 @@ Answer refused_change(const state::Applied& applied) {
   return failure(applied.code == state::ErrorCode::conflict ? 409 : 500, applied.error);
 }
 
-// The change as a command; it answers with the variable as it was written.
+// Builds the write command. The response contains the variable as written.
 Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange change) {
   const auto before = call.state().row<Variables>(state::pair_key(wanted.namespace_, wanted.path));
   model::Variable next = variable_of(wanted);

@@ -1,4 +1,4 @@
-// What only the storage provider knows: its snapshots, and its own list of volumes. Nothing of it is stored.
+// Routes that query the storage provider for snapshots and external volumes. The results are not stored.
 #include <fmt/format.h>
 #include <algorithm>
 #include "core/api/volumes/routes.hpp"
@@ -6,7 +6,7 @@
 
 namespace core::api::volumes {
 
-/// A snapshot as the API takes and shows it.
+/// A CSI snapshot in API requests and responses.
 struct CsiSnapshot {
   std::string id;
   std::string external_source_volume_id;
@@ -52,7 +52,7 @@ std::expected<csi::ListRequest, Answer> list_request(const Call& call) {
 
 Answer provider_page(const Call& call, std::string_view name, json::array entries, const std::string& next_token) {
   Answer out = finished(call, {{name, std::move(entries)}, {"NextToken", next_token}});
-  // The token is the plugin's text, and not every text can be a header.
+  // The token comes from the plugin and may not be a valid header value.
   if (!next_token.empty() && std::ranges::all_of(next_token, [](char c) { return c >= ' ' && c <= '~'; }))
     out.headers["X-Nomad-NextToken"] = next_token;
   return out;
@@ -63,9 +63,9 @@ Outcome next_snapshot(Call& call, const std::shared_ptr<const std::vector<CsiSna
   const CsiSnapshot& one = (*wanted)[made.size()];
   const auto volume = call.state().row<state::CsiVolumes>(state::pair_key(call.namespace_(), one.source_volume_id));
   if (volume == nullptr) return failure(500, fmt::format("no such volume \"{}\"", one.source_volume_id));
-  // The volume's secrets go to no other plugin.
+  // Never send the volume's secrets to another plugin.
   if (!one.plugin_id.empty() && one.plugin_id != volume->plugin_id)
-    return failure(500, fmt::format("volume \"{}\" is not of plugin \"{}\"", volume->id, one.plugin_id));
+    return failure(500, fmt::format("volume \"{}\" does not belong to plugin \"{}\"", volume->id, one.plugin_id));
   const auto plugin =
       controller_with(call, volume->plugin_id, &model::CsiControllerInfo::supports_create_delete_snapshot,
                       fmt::format("plugin \"{}\" does not support snapshot", volume->plugin_id));

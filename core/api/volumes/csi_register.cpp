@@ -13,7 +13,7 @@ namespace {
 namespace csi = wire::csi;
 using model::CsiVolume;
 
-/// One request, and how far it has come.
+/// A request and its progress.
 struct Batch {
   bool creates = false;
   std::vector<CsiVolume> volumes;
@@ -48,7 +48,7 @@ std::string why_invalid(const state::State& state, const CsiVolume& volume) {
   return fmt::format("volume {} is in nonexistent namespace {}", volume.id, volume.namespace_);
 }
 
-/// The stored volume with what an update may change of it.
+/// Returns the stored volume with the update applied to its mutable fields.
 std::expected<CsiVolume, std::string> updated(CsiVolume volume, const CsiVolume& update) {
   static constexpr std::pair<const char*, std::string CsiVolume::*> fixed[] = {
       {"name", &CsiVolume::name},
@@ -130,7 +130,7 @@ Outcome create_volume(Call& call, const SharedBatch& batch) {
       });
 }
 
-// As in Nomad, only an error refuses the volume: many plugins confirm nothing.
+// As in Nomad, only an error rejects the volume, because many plugins send no confirmation.
 Outcome validate_volume(Call& call, const SharedBatch& batch) {
   const CsiVolume& volume = batch->volumes[batch->at];
   const auto plugin = state::csi_plugin(call.state(), volume.plugin_id);
@@ -145,7 +145,7 @@ Outcome validate_volume(Call& call, const SharedBatch& batch) {
       [batch](Call& later, const csi::ValidateResponse&) { return store_volume(later, batch); });
 }
 
-/// For each claim whose allocation ID comes after this one.
+/// Expands the volume for each claim whose allocation ID sorts after `after`.
 Outcome expand_on_nodes(Call& call, const SharedBatch& batch, const std::string& after) {
   const CsiVolume& volume = batch->volumes[batch->at];
   const auto claim = volume.claims.upper_bound(after);

@@ -31,8 +31,8 @@ Outcome csi_delete(Call& call) {
                                           [](Call& later, const wire::csi::Empty&) { return csi_deregister(later); });
 }
 
-// The leader releases claims by itself, one step at a time, and this only waits for it. Without claims the controller
-// is asked, for an attachment that the state does not know of.
+// The leader releases claims in the background, so this only waits. If there are no claims, it calls the controller in
+// case there is an attachment that the state does not record.
 Outcome csi_detach(Call& call) {
   if (!may_read_plugins(call)) return permission_denied();
   const std::string node_id = stored_id(call.query.get("node"));
@@ -45,8 +45,9 @@ Outcome csi_detach(Call& call) {
     if (!server::is_claim_over(call.state(), claim))
       return failure(500, fmt::format("volume {} is in use by allocation {}", call.id, alloc_id));
     if (!call.timed_out) return Wait{{state::watch::row<state::CsiVolumes>(key)}, call.first_asked + detach_patience};
-    return failure(500, fmt::format("could not detach from {} yet: the leader goes on trying, and logs why it fails",
-                                    claim.state == model::CsiClaimState::unmounted ? "controller" : "node"));
+    return failure(500,
+                   fmt::format("could not detach from {} yet: the leader keeps retrying; see its log for the cause",
+                               claim.state == model::CsiClaimState::unmounted ? "controller" : "node"));
   }
 
   const auto node = call.state().node(node_id);

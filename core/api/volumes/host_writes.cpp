@@ -47,7 +47,7 @@ std::string why_invalid(const DynamicHostVolume& volume) {
   return errors.empty() ? "" : "invalid constraint: " + errors.front();
 }
 
-/// Takes over from the stored volume what an update cannot change. Returns why the update is refused.
+/// Copies the immutable fields from the stored volume. Returns an error if the update is invalid.
 std::string inherit(DynamicHostVolume& volume, const DynamicHostVolume& before) {
   if (!volume.node_id.empty() && volume.node_id != before.node_id) return "node ID cannot be updated";
   if (!volume.node_pool.empty() && volume.node_pool != before.node_pool) return "node pool cannot be updated";
@@ -73,7 +73,7 @@ std::string why_not_there(const state::State& state, const DynamicHostVolume& vo
   return {};
 }
 
-/// Chooses the node, unless the volume names one. Returns why there is none.
+/// Chooses a node unless the volume specifies one. Returns an error if no node is feasible.
 std::string place(const state::State& state, DynamicHostVolume& volume) {
   std::vector<scheduler::CompiledConstraint> constraints;
   constraints.emplace_back("${attr.plugins.host_volume." + volume.plugin_id + ".version}", "is_set", "");
@@ -129,7 +129,7 @@ Outcome store_result(Call& call, DynamicHostVolume volume, const Stored& before,
   return commit_then(put(call, std::move(volume), false), [key](Call& later, const Result& applied) -> Outcome {
     const auto stored = later.state().row<state::HostVolumes>(key);
     if (!applied || stored == nullptr)
-      return failure(500, applied ? "the volume was deleted meanwhile" : applied.error());
+      return failure(500, applied ? "the volume was deleted during the operation" : applied.error());
     return finished(later, {{"Volume", volume_json(*stored)}, {"Warnings", ""}});
   });
 }
@@ -143,12 +143,12 @@ Outcome provision(Call& call, VolumeOperation operation, const DynamicHostVolume
   return commit_then(
       put(call, before != nullptr ? *before : volume, true),
       [=](Call& later, const Result& reserved) mutable -> Outcome {
-        // Another request has taken the name on that node meanwhile.
+        // A concurrent request took the name on that node.
         if (!reserved && asked.node_id.empty() && later.state().host_volume_on(volume.node_id, volume.name) != nullptr)
           return provision(later, operation, asked, before);
         const auto stored = later.state().row<state::HostVolumes>(state::HostVolumes::key(volume));
         if (!reserved || stored == nullptr)
-          return failure(500, reserved ? "the volume was deleted meanwhile" : reserved.error());
+          return failure(500, reserved ? "the volume was deleted during the operation" : reserved.error());
         volume.create_index = stored->create_index;
         volume.node_pool = stored->node_pool;
         return ask_node(
@@ -222,7 +222,7 @@ Outcome host_delete(Call& call) {
   if (!force) return failure(400, "invalid force value");
   const Stored volume = call.state().row<state::HostVolumes>(state::pair_key(call.namespace_(), call.id));
   if (volume == nullptr) return failure(500, "no such volume: " + call.id);
-  // Nomad deletes the data under such tasks. They are about to end, so waiting gives the same answer safely.
+  // Nomad deletes the data while such tasks still run. They are about to exit, so waiting gives the same result safely.
   const Instant until = call.first_asked + purge_patience;
   if (!call.timed_out && call.now.instant < until && is_used_only_by_purged_jobs(call.state(), *volume))
     return Wait{{state::watch::node_allocs(volume->node_id)}, until};

@@ -1,4 +1,4 @@
-// Volumes and plugins for the two searches.
+// Finds volumes and plugins for prefix and fuzzy search.
 #pragma once
 
 #include <optional>
@@ -15,12 +15,12 @@ struct Found {
   std::string name;
 };
 
-// All that the caller may see in the namespace of the query.
+// Each returns the objects visible to the caller in the query's namespace.
 std::vector<Found> find_host_volumes(const Call& call);
 std::vector<Found> find_csi_volumes(const Call& call);
 std::vector<Found> find_plugins(const Call& call);
 
-/// Whether the caller may search in this context. Nothing: it is none of these three.
+/// Whether the caller may search this context. Returns nullopt unless it is a volume or plugin context.
 std::optional<bool> may_search(const Call& call, std::string_view context);
 
 }  // namespace core::api::volumes

@@ -1,4 +1,5 @@
-// Requests that take several steps, each a command or a call of a node. Rights are checked before the first step only.
+// Multi-step requests, in which each step is a Raft command or a call to a node. ACLs are checked only before the first
+// step.
 #pragma once
 
 #include <expected>
@@ -15,14 +16,15 @@ namespace core::api::volumes {
 using Result = wire::rpc::VolumeResult;
 using Next = std::function<Outcome(Call&, const Result&)>;
 
-/// Commits the command. `next` hears whether the state refused it.
+/// Commits the command and passes the result to `next`.
 Outcome commit_then(state::Command command, Next next);
-/// When the node is unknown, down or not connected, `unreachable` hears the error "No path to node"; without it,
-/// `next`.
+/// Calls a node. If it is unknown, down or disconnected, the error "No path to node" goes to `unreachable` if set, and
+/// otherwise to `next`.
 Outcome ask_node(Call& call, const std::string& node_id, const wire::rpc::VolumeCall& what, Next next,
                  Next unreachable = {});
 
-/// The plugin, when it has a healthy controller that has this feature. `unsupported` is the error when it has not.
+/// Returns the plugin if it has a healthy controller with this feature. `unsupported` is the error for a missing
+/// feature.
 std::expected<state::CsiPlugin, Answer> controller_with(const Call& call, const std::string& plugin_id,
                                                         bool model::CsiControllerInfo::* feature,
                                                         std::string unsupported);
@@ -39,20 +41,20 @@ Outcome ask_controller(Call& call, const state::CsiPlugin& plugin, const std::st
                   });
 }
 
-/// The answer of a request that has taken its last step.
+/// Builds the response after the last step.
 Answer finished(const Call& call, boost::json::object body);
 bool may_read_plugins(const Call& call);
-/// `stored`, with those of the header X-Nomad-CSI-Secrets in their place.
+/// Returns `stored`, overridden by the secrets in the X-Nomad-CSI-Secrets header.
 wire::csi::Strings secrets_of(const Call& call, wire::csi::Strings stored = {});
 
-/// A member of the body as a value of the model; what is absent is empty.
+/// Decodes a body field into a model value. A missing field gives an empty value.
 template <class T>
 std::expected<T, Answer> body_member(const Call& call, std::string_view name) {
   auto body = body_object(call.request);
   if (!body) return std::unexpected(std::move(body.error()));
   const boost::json::value* const found = member(*body, name);
   boost::json::value given = found != nullptr ? *found : nullptr;
-  if (given.is_object()) given.get_object().erase("State");  // the servers' to say; Go's client sends ""
+  if (given.is_object()) given.get_object().erase("State");  // set by servers; the Go client sends ""
   auto value = describe::from_json<T>(given);
   if (!value) return std::unexpected(failure(400, std::string(name) + ": " + value.error().text()));
   return std::move(*value);

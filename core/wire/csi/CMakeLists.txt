@@ -1,4 +1,4 @@
-# What is said to CSI plugins, and what they answer.
+# The requests and responses of CSI plugins.
 add_library(core_wire_csi STATIC)
 target_sources(core_wire_csi
   PRIVATE csi.cpp

@@ -7,7 +7,7 @@
 namespace core::wire::csi {
 namespace {
 
-// In the order of the specification's numbers, from 1. Zero: there is no such mode.
+// Returns the mode's number in the CSI specification, starting at 1, or 0 for an unknown mode.
 std::int32_t number_of(std::string_view access_mode) {
   static constexpr auto modes =
       std::to_array<std::string_view>({"single-node-writer", "single-node-reader-only", "multi-node-reader-only",

@@ -1,4 +1,4 @@
-// Between our model and the messages of CSI plugins.
+// Converts between the model and CSI messages.
 #pragma once
 
 #include <expected>
@@ -10,11 +10,11 @@
 
 namespace core::wire::csi {
 
-/// Why CSI has no such capability; empty when it has.
+/// Returns an error if CSI has no such capability, or else an empty string.
 std::string refusal_of(const model::VolumeCapability& capability);
 Access access_of(const model::VolumeCapability& capability, const std::optional<model::VolumeMountOptions>& options);
 
-/// Each notes what one of the three services says it can do.
+/// Each overload records the capabilities of one of the three CSI services.
 void read_features(const Capabilities& from, model::CsiInfo& plugin);
 void read_features(const Capabilities& from, model::CsiControllerInfo& controller);
 void read_features(const Capabilities& from, model::CsiNodeInfo& node);

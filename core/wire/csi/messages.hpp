@@ -118,7 +118,7 @@ struct CreateVolumeResponse {
 };
 BOOST_DESCRIBE_STRUCT(CreateVolumeResponse, (), (volume))
 
-/// Of DeleteVolume and DeleteSnapshot.
+/// The request of DeleteVolume and DeleteSnapshot.
 struct DeleteRequest {
   std::string id;
   Strings secrets;
@@ -163,7 +163,7 @@ struct ValidateResponse {
 };
 BOOST_DESCRIBE_STRUCT(ValidateResponse, (), (confirmed, message))
 
-/// Of ListVolumes, which has no secrets, and ListSnapshots.
+/// The request of ListVolumes (without secrets) and ListSnapshots.
 struct ListRequest {
   std::int32_t max_entries = 0;
   std::string starting_token;
@@ -262,7 +262,7 @@ BOOST_DESCRIBE_STRUCT(NodePublishRequest, (),
                       (volume_id, publish_context, staging_target_path, target_path, volume_capability, readonly,
                        secrets, volume_context))
 
-/// Of NodeUnpublishVolume and NodeUnstageVolume.
+/// The request of NodeUnpublishVolume and NodeUnstageVolume.
 struct NodeUnmountRequest {
   std::string volume_id;
   std::string path;

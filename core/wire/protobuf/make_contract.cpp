@@ -170,7 +170,7 @@ int main(int argc, char** argv) {
   Contract contract;
   std::ifstream levels(argv[2]);
   if (!contract.levels.read(levels)) {
-    std::cerr << "make_contract: " << argv[2] << ": wanted lines of a name and a number, after `level 1`\n";
+    std::cerr << "make_contract: " << argv[2] << ": expected `level 1`, followed by lines with a name and a number\n";
     return 1;
   }
   for (const auto& file : set.file()) {

@@ -1,4 +1,4 @@
-// What of a value is newer than some readers. Asked only when encoding has told that something is.
+// Finds the parts of a value that older readers do not support. Called only after the encoder has detected one.
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,7 +11,7 @@
 namespace core::wire::protobuf {
 namespace {
 
-// Walks a value beside one that is as it was born, which grows the same lists and optionals on the way.
+// Walks a value alongside a default-constructed one, whose lists and optionals are expanded to match.
 class Finder {
  public:
   explicit Finder(std::uint8_t level) : level_(level) {}
@@ -28,7 +28,7 @@ class Finder {
   std::vector<Newer> take() { return std::move(found_); }
 
  private:
-  // One more name on the path, for as long as it lives.
+  // Appends a name to the path for the lifetime of this object.
   class Step {
    public:
     Step(Finder& finder, const std::string& name) : path_(finder.path_), before_(path_.size()) {
@@ -72,7 +72,7 @@ class Finder {
     }
   }
 
-  // Zeros are not written, so nobody misses them.
+  // Zero values are not encoded, so older readers lose nothing.
   static bool is_written(const FieldPlan& f, const void* at) {
     if (f.shape == Shape::list) return f.type->list_size(at) != 0;
     if (f.shape == Shape::map) return f.type->map_size(at) != 0;

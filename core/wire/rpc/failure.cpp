@@ -7,7 +7,7 @@ namespace core::wire::rpc {
 
 FailureCode code_of(const Failure& failure) {
   if (failure.code != FailureCode::unspecified) return failure.code;
-  // Releases 0.1 and 0.2 send the text alone. Their texts cannot change any more.
+  // Releases 0.1 and 0.2 send only the message, without a code. These strings must not change.
   static constexpr std::pair<std::string_view, FailureCode> released[] = {
       {"No cluster leader", FailureCode::no_leader},  {"node not found", FailureCode::node_not_found},
       {other_secret_text, FailureCode::wrong_secret}, {invalid_identity_text, FailureCode::invalid_identity},
@@ -21,7 +21,7 @@ FailureCode code_of(const Failure& failure) {
 
 FailureCode code_of(const ApiReply& reply) {
   if (reply.code != FailureCode::unspecified) return reply.code;
-  // As above.
+  // Releases 0.1 and 0.2 send no code.
   const bool no_path = reply.status == 500 && reply.body.data == no_path_to_node_text;
   return no_path ? FailureCode::no_path_to_node : FailureCode::unspecified;
 }

@@ -39,9 +39,9 @@ std::string encode_frame(const Envelope& envelope) {
 std::expected<void, std::string> FrameReader::read(std::string_view bytes, std::vector<Envelope>& out) {
   if (expect_protocol_byte_ && !bytes.empty()) {
     if (bytes.front() == tls_byte)
-      return std::unexpected("TLS connection attempted, but this agent does not speak TLS (tls.rpc)");
+      return std::unexpected("TLS connection attempted, but TLS is not enabled on this agent (tls.rpc)");
     if (bytes.front() != protocol_byte)
-      return std::unexpected(fmt::format("unrecognized RPC byte: found {:#04x}, wanted {:#04x}",
+      return std::unexpected(fmt::format("unrecognized RPC byte: found {:#04x}, expected {:#04x}",
                                          static_cast<unsigned char>(bytes.front()),
                                          static_cast<unsigned char>(protocol_byte)));
     bytes.remove_prefix(1);
@@ -58,12 +58,11 @@ std::expected<void, std::string> FrameReader::read(std::string_view bytes, std::
   while (bytes.size() >= length_bytes) {
     const std::uint32_t length = read_length(bytes);
     if (length > max_bytes_)
-      return std::unexpected(
-          length == http_length
-              ? "an HTTP server answers there: a server takes agents at its RPC port, 4647 unless configured"
-              : fmt::format(
-                    "frame of {} bytes: at most {} are taken. Is this the other's RPC port (4647 unless configured)?",
-                    length, max_bytes_));
+      return std::unexpected(length == http_length
+                                 ? "the peer is an HTTP server: use the server's RPC port (4647 by default)"
+                                 : fmt::format("frame of {} bytes exceeds the limit of {}. Check that the address uses "
+                                               "the RPC port (4647 by default)",
+                                               length, max_bytes_));
     if (bytes.size() - length_bytes < length) break;
     const auto decoded = protobuf::codec_of<Envelope>().decode(bytes.substr(length_bytes, length), &out.emplace_back());
     if (!decoded) {

@@ -13,7 +13,7 @@ ApiForward wrap(const VolumeCall& call, const model::Node& node) {
 std::expected<VolumeCall, std::string> unwrap(std::string_view body, const model::Node& node) {
   const std::string_view signature = body.substr(0, crypto::key_bytes);
   body.remove_prefix(signature.size());
-  // Digests are compared, so that the time this takes says nothing about the right signature.
+  // Compare digests, so that timing does not leak the correct signature.
   if (node.secret_id.empty() || crypto::sha256(signature) != crypto::sha256(crypto::hmac_sha256(node.secret_id, body)))
     return std::unexpected("Permission denied");
   auto call = protobuf::decode<VolumeCall>(body);

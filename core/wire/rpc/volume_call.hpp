@@ -1,5 +1,5 @@
-// What the leader asks of a client about volumes. It travels as the body of an ApiForward, which finds its way to a
-// node through whichever server that node is connected to.
+// A volume operation that the leader sends to a client. It is the body of an ApiForward, which is routed through the
+// server that the node is connected to.
 #pragma once
 
 #include <expected>
@@ -11,17 +11,17 @@
 namespace core::wire::rpc {
 
 enum class VolumeOperation {
-  create_host_volume,    // answered by the encoded volume, with its path and capacity
-  register_host_volume,  // likewise
+  create_host_volume,    // returns the encoded volume with its path and capacity
+  register_host_volume,  // returns the same as create_host_volume
   delete_host_volume,
-  call_controller,  // answered by the gRPC response
-  unmount,          // answered once the allocation has ended and the CSI volume is unmounted
-  expand,           // the file systems of a CSI volume's mounts
+  call_controller,  // returns the gRPC response
+  unmount,          // returns once the allocation has ended and the CSI volume is unmounted
+  expand,           // expands the file systems of a CSI volume's mounts
 };
 BOOST_DESCRIBE_ENUM(VolumeOperation, create_host_volume, register_host_volume, delete_host_volume, call_controller,
                     unmount, expand)
 
-/// Every operation may be repeated: a call whose answer is lost is made again.
+/// Every operation must be idempotent, because a call is retried if its response is lost.
 struct VolumeCall {
   VolumeOperation operation = VolumeOperation::create_host_volume;
   std::shared_ptr<const model::DynamicHostVolume> host_volume{};
@@ -36,13 +36,13 @@ BOOST_DESCRIBE_STRUCT(VolumeCall, (), (operation, host_volume, csi_volume, alloc
 /// The bytes of the answer, or why the call failed.
 using VolumeResult = std::expected<std::string, std::string>;
 
-/// No route has this target, so no user's request reaches a node with it.
+/// No route matches this target, so users cannot send it to a node.
 inline constexpr std::string_view volume_call_target = "volume-call";
 
 /// The call, signed with the node's secret, which only the node and the servers know.
 ApiForward wrap(const VolumeCall& call, const model::Node& node);
 std::expected<VolumeCall, std::string> unwrap(std::string_view body, const model::Node& node);
-/// What the answer to a wrapped call says: an ApiReply or a Failure.
+/// Extracts the result from the response to a wrapped call, which is an ApiReply or a Failure.
 VolumeResult result_of(const Body& answer);
 
 }  // namespace core::wire::rpc

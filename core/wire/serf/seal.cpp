@@ -71,7 +71,7 @@ std::string seal(SealVersion version, const std::string& key, const Nonce& nonce
       EVP_EncryptUpdate(context.get(), out, &done, data(std::string_view(text)), static_cast<int>(text.size())) == 1 &&
       EVP_EncryptFinal_ex(context.get(), out + text.size(), &done) == 1 &&
       EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_GCM_GET_TAG, seal_tag_bytes, out + text.size()) == 1;
-  base::check(sealed_well, "AES-GCM seals whatever it is given");
+  base::check(sealed_well, "AES-GCM encryption succeeds for any input");
   return sealed;
 }
 

@@ -46,17 +46,18 @@ class Aws final : public Provider {
   Next on(WallTime now, const Text& answer) override {
     switch (asked_) {
       case Asked::metadata_token:
-        // Version 2 of the metadata service wants a token. Where none is given out, version 1 is tried.
+        // Version 2 of the metadata service requires a token. Without one, fall back to version 1.
         metadata_token_ = answer.value_or("");
         break;
       case Asked::region:
         if (!answer || answer->empty())
-          return Failed{"no region is given, and the instance does not tell it: " +
-                        (answer ? "the answer is empty" : answer.error())};
+          return Failed{"region is not set and could not be read from the instance metadata: " +
+                        (answer ? "the response is empty" : answer.error())};
         region_ = *answer;
         break;
       case Asked::role:
-        if (!answer) return Failed{"no credentials are given, and the instance has no role: " + answer.error()};
+        if (!answer)
+          return Failed{"no credentials are configured, and the instance has no IAM role: " + answer.error()};
         return ask_metadata(Asked::credentials, roles + answer->substr(0, answer->find('\n')));
       case Asked::credentials: {
         const auto found = json_of(answer);
@@ -113,7 +114,7 @@ class Aws final : public Provider {
                                                       : "privateIpAddress";
     const auto hosts = xml_texts(page, "DescribeInstancesResponse/reservationSet/item/instancesSet/item/" + address);
     const auto next = xml_texts(page, "DescribeInstancesResponse/nextToken");
-    if (!hosts || !next) return Failed{"the answer is not XML"};
+    if (!hosts || !next) return Failed{"the response is not valid XML"};
     listed_.hosts.insert(listed_.hosts.end(), hosts->begin(), hosts->end());
     return next->empty() || next->front().empty() ? listed_ : ask_for_page(now, next->front());
   }

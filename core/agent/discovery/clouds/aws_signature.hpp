@@ -11,10 +11,10 @@ namespace core::agent::clouds {
 struct AwsCredentials {
   std::string key_id;
   std::string secret;
-  std::string session_token;  // of temporary ones
+  std::string session_token;  // only for temporary credentials
 };
 
-/// Adds the headers that sign a request to EC2. Its URL is "scheme://host/": all that it says is in the body.
+/// Adds the signature headers to an EC2 request. The URL must be "scheme://host/", with all parameters in the body.
 void sign_for_ec2(world::CallHttp& call, const AwsCredentials& credentials, const std::string& region, WallTime now);
 
 }  // namespace core::agent::clouds

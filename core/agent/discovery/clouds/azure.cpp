@@ -10,7 +10,7 @@
 namespace core::agent::clouds {
 namespace {
 
-// Of a service principal if one is given, else of the machine's managed identity.
+// Requests a token for the configured service principal, or else for the machine's managed identity.
 world::CallHttp azure_token_request(const Settings& settings, const std::string& resource) {
   const base::DiscoveryQuery& query = settings.query;
   const auto setting = [&](std::string_view argument, const std::string& variable) {
@@ -73,7 +73,7 @@ class Azure final : public Provider {
       for (const boost::json::value& one : list_at(interface, "/properties/ipConfigurations"))
         listed_.hosts.push_back(text_at(one, "/properties/privateIPAddress"));
     }
-    // Only the link's query is used, so that the token goes nowhere else.
+    // Use only the link's query string, so that the token is never sent to another host.
     const std::string next = text_at(*page, "/nextLink");
     if (!next.contains('?')) return listed_;
     return api_get(url_ + next.substr(next.find('?')), token_);
@@ -81,7 +81,7 @@ class Azure final : public Provider {
 
   Settings settings_;
   std::string url_;
-  std::string token_;  // empty while it is asked for
+  std::string token_;  // empty until the token request completes
   Listed listed_;
 };
 

@@ -32,7 +32,7 @@ Next exchange_of_key(WallTime now, const std::string& path, const Text& file) {
                           {"aud", url},
                           {"iat", seconds},
                           {"exp", seconds + valid_seconds}});
-  if (assertion.empty()) return Failed{path + " is not the key of a service account"};
+  if (assertion.empty()) return Failed{path + " is not a service account key"};
   return form_post(url, {{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", assertion}});
 }
 
@@ -59,7 +59,8 @@ class Gce final : public Provider {
   Next on(WallTime now, const Text& answer) override {
     switch (asked_) {
       case Asked::project:
-        if (!answer) return Failed{"no project_name is given, and the instance does not tell it: " + answer.error()};
+        if (!answer)
+          return Failed{"project_name is not set and could not be read from the instance metadata: " + answer.error()};
         project_ = *answer;
         return ask_for_credentials();
       case Asked::key_file:

@@ -27,7 +27,7 @@ class Program final : public Provider {
   explicit Program(std::vector<std::string> argv) : argv_(std::move(argv)) {}
 
   Next begin(WallTime /*now*/) override {
-    if (argv_.empty()) return Failed{"the program has no name"};
+    if (argv_.empty()) return Failed{"exec= requires a program name"};
     return world::RunProgram{
         .argv = argv_, .timeout = program_timeout, .output_limit = program_output_limit, .inherits_env = true};
   }
@@ -36,7 +36,7 @@ class Program final : public Provider {
     if (!output) return Failed{output.error()};
     Listed listed;
     for (const std::string& word : words_of(*output))
-      listed.hosts.emplace_back(templates::trim_any(word, "\"", true, true));  // as jq prints
+      listed.hosts.emplace_back(templates::trim_any(word, "\"", true, true));  // jq prints quotes
     return listed;
   }
 

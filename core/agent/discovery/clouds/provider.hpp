@@ -1,4 +1,5 @@
-// A source of servers' addresses: a series of requests, each chosen from the answers so far. One provider to a file.
+// A provider discovers server addresses through a series of requests, each based on earlier responses. Each provider
+// has its own file.
 #pragma once
 
 #include <expected>
@@ -16,7 +17,7 @@
 
 namespace core::agent::clouds {
 
-/// Those of `environment_names` that the agent's environment has.
+/// The variables from `environment_names` that are set for the agent.
 using Environment = std::map<std::string, std::string>;
 /// The variables that providers read.
 inline constexpr const char* environment_names[] = {"ARM_CLIENT_ID",
@@ -33,7 +34,7 @@ inline constexpr const char* environment_names[] = {"ARM_CLIENT_ID",
                                                     "GCE_METADATA_HOST",
                                                     "GOOGLE_APPLICATION_CREDENTIALS"};
 
-/// What the operator has set.
+/// The operator's configuration of a provider.
 struct Settings {
   base::DiscoveryQuery query;
   Environment environment;
@@ -54,14 +55,14 @@ struct Listed {
 struct Failed {
   std::string error;
 };
-/// The next request, without its token, or the end.
+/// The next request (with its token unset) or the final result.
 using Next = std::variant<Failed, Listed, world::CallHttp, world::RunProgram, world::ReadTaskFile>;
 
 class Provider {
  public:
   virtual ~Provider() = default;
   virtual Next begin(WallTime now) = 0;
-  /// The answer to the last request.
+  /// Handles the response to the last request.
   virtual Next on(WallTime now, const Text& answer) = 0;
 };
 

@@ -39,15 +39,15 @@ std::expected<boost::json::value, std::string> json_of(const Text& answer) {
   if (!answer) return std::unexpected(answer.error());
   boost::system::error_code error;
   boost::json::value value = boost::json::parse(*answer, error);
-  if (error) return std::unexpected("the answer is not JSON");
+  if (error) return std::unexpected("the response is not valid JSON");
   return value;
 }
 
 Text access_token_of(const Text& answer) {
   const auto value = json_of(answer);
-  if (!value) return std::unexpected("no access token: " + value.error());
+  if (!value) return std::unexpected("failed to get an access token: " + value.error());
   std::string token = text_at(*value, "/access_token");
-  if (token.empty()) return std::unexpected("the answer has no access token");
+  if (token.empty()) return std::unexpected("the response has no access token");
   return token;
 }
 

@@ -1,4 +1,4 @@
-// What the providers of clouds share: requests, and reading JSON answers that may lack anything.
+// Helpers for cloud providers: building requests, and reading JSON responses in which any field may be missing.
 #pragma once
 
 #include <expected>
@@ -19,14 +19,14 @@ using Headers = std::map<std::string, std::vector<std::string>>;
 
 world::CallHttp api_get(std::string url, const std::string& bearer_token);
 world::CallHttp form_post(std::string url, const std::map<std::string, std::string>& fields);
-/// With a short timeout: outside of a cloud nothing answers there.
+/// Uses a short timeout, because the metadata service is unreachable outside a cloud.
 world::CallHttp metadata_get(std::string url, Headers headers);
 
 std::expected<boost::json::value, std::string> json_of(const Text& answer);
 /// The `access_token` of an OAuth 2 answer.
 Text access_token_of(const Text& answer);
 
-/// By a JSON pointer: "/properties/name". Empty where there is nothing of that kind.
+/// Looks up a JSON pointer such as "/properties/name". The result is empty if the value is missing or has another type.
 std::string text_at(const boost::json::value& value, std::string_view pointer);
 std::span<const boost::json::value> list_at(const boost::json::value& value, std::string_view pointer);
 const boost::json::object& object_at(const boost::json::value& value, std::string_view pointer);

@@ -10,7 +10,7 @@
 namespace core::agent::clouds {
 namespace {
 
-// A list with more pages is taken for one that never ends.
+// Guards against endless pagination.
 constexpr int max_provider_requests = 1000;
 
 struct ProviderRow {
@@ -22,7 +22,7 @@ constexpr ProviderRow provider_rows[] = {
     {"exec", make_program}, {"gce", make_gce},     {"srv", make_srv}};
 static_assert(std::ranges::equal(provider_rows, base::discovery_providers, {}, &ProviderRow::name));
 
-// The beginning of somebody's error text, on one line.
+// Returns the start of an external error message as one line.
 std::string excerpt(std::string_view text) {
   constexpr std::size_t longest = 400;
   std::string out(text.substr(0, longest));
@@ -36,7 +36,7 @@ Search::Search(std::string query, Environment environment)
     : query_(std::move(query)), environment_(std::move(environment)) {}
 
 Search::Action Search::begin(WallTime now) {
-  base::check(provider_ == nullptr, "a search begins once");
+  base::check(provider_ == nullptr, "begin() is called only once");
   auto query = base::DiscoveryQuery::parse(query_);
   if (!query) return Found{{}, "discover: " + query.error()};
   provider_name_ = query->provider;
@@ -55,9 +55,9 @@ Search::Action Search::on(WallTime now, const world::HttpAnswered& answer) {
 
 Search::Action Search::on(WallTime now, const world::ProgramRan& ran) {
   if (ran.error.empty() && ran.exit_code == 0) return follow(provider_->on(now, ran.output));
-  const std::string why =
-      ran.error.empty() ? fmt::format("{} ended with exit code {}: {}", asked_, ran.exit_code, excerpt(ran.errors))
-                        : ran.error;
+  const std::string why = ran.error.empty()
+                              ? fmt::format("{} exited with code {}: {}", asked_, ran.exit_code, excerpt(ran.errors))
+                              : ran.error;
   return follow(provider_->on(now, std::unexpected(why)));
 }
 
@@ -80,7 +80,7 @@ Search::Action Search::follow(Next next) {
     hosts_.assign(listed->hosts.begin(), listed->hosts.end());
     return resolve_next();
   }
-  if (++requests_ > max_provider_requests) return failure("the list of machines does not end");
+  if (++requests_ > max_provider_requests) return failure("the instance list has too many pages");
   if (auto* call = std::get_if<world::CallHttp>(&next)) {
     asked_ = call->url.substr(0, call->url.find('?'));
     return std::move(*call);
@@ -105,7 +105,7 @@ Search::Action Search::resolve_next() {
     }
     const std::size_t colon = std::min(host.find(':'), host.size());
     const auto with_port = Address::parse("0.0.0.0" + host.substr(colon), 0);
-    // The system would take a bare number for an IPv4 address.
+    // The system resolver would treat a bare number as an IPv4 address.
     if (!with_port || host.find_first_not_of("0123456789.") >= colon) {
       last_error_ = fmt::format("\"{:.64}\" is not host[:port]", host);
       continue;

@@ -1,8 +1,8 @@
 // One search for servers by an entry of `retry_join`, such as "provider=aws tag_key=role tag_value=server".
 //
 //   Search search(query, environment);
-//   Search::Action action = search.begin(now.wall);   // give a request a token and carry it out,
-//   action = search.on(now.wall, answer);             // hand its answer in, and so on until Found
+//   Search::Action action = search.begin(now.wall);   // set the request's token and send it
+//   action = search.on(now.wall, answer);             // pass in the response; repeat until Found
 //
 // Invariants: one request is open at a time. Errors show no argument of the query, because those may be secrets.
 #pragma once
@@ -22,7 +22,7 @@ namespace core::agent::clouds {
 
 class Search {
  public:
-  /// Addresses, with port 0 where the source names none; or why there are none.
+  /// The addresses found, or an error. The port is 0 if the source gave none.
   struct Found {
     std::vector<Address> addresses;
     std::string error;
@@ -48,9 +48,9 @@ class Search {
   std::string provider_name_;
   std::unique_ptr<Provider> provider_;
   int requests_ = 0;
-  std::string asked_;              // by the open request: a URL without its query, a program, a file or a host name
-  std::deque<std::string> hosts_;  // that the provider has listed, and that are not addresses yet
-  std::uint16_t port_ = 0;         // of the name that is being looked up
+  std::string asked_;              // target of the pending request: URL without query, program, file or host name
+  std::deque<std::string> hosts_;  // hosts from the provider that are not resolved yet
+  std::uint16_t port_ = 0;         // port of the host being resolved
   std::vector<Address> addresses_;
   std::string last_error_ = "no servers were found";  // one bad entry does not hide the others
 };

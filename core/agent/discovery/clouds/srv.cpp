@@ -1,4 +1,4 @@
-// provider=srv: the SRV records of a service. Looking the name up is all there is to do.
+// provider=srv: looks up the SRV records of a service.
 #include <utility>
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// As much of XML as EC2's answers need: elements and their text. Attributes and comments are skipped.
+// A minimal XML parser for EC2 responses. It reads elements and their text, and skips attributes and comments.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace core::agent::clouds {
 
-/// The text of each element at `path` ("list/item/name"), in the document's order. Nothing if it is not well-formed.
+/// Returns the text of each element at `path` ("list/item/name") in document order, or nullopt if the XML is malformed.
 std::optional<std::vector<std::string>> xml_texts(std::string_view document, std::string_view path);
 
 }  // namespace core::agent::clouds
