@@ -16,7 +16,7 @@ std::expected<Json, ApiError> decoded(std::expected<std::string, ApiError> body)
   if (!body) return std::unexpected(std::move(body.error()));
   if (trimmed(*body).empty()) return Json();
   auto value = parse_json(*body);
-  if (!value) return std::unexpected(ApiError{200, "failed to decode the answer: " + value.error()});
+  if (!value) return std::unexpected(ApiError{200, "failed to decode the response: " + value.error()});
   return std::move(*value);
 }
 

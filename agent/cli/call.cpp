@@ -31,26 +31,31 @@ Call::Call(const Command& command, std::span<const std::string> given, Streams& 
     : command_(command), given_(given), io_(io), api_(io, ApiOptions{}) {
   read_environment();
   auto& options = api_.options();
-  asked_.add("address", options.address, "The agent to ask. Default http://127.0.0.1:4646, or NOMAD_ADDR.", "url")
-      .add("region", options.region, "The region to forward to. Default the agent's own, or NOMAD_REGION.", "name")
-      .add("namespace", options.name_space, "The namespace to look in. Default \"default\", or NOMAD_NAMESPACE.",
-           "name")
-      .add("token", options.token, "The ACL token to present, or NOMAD_TOKEN.", "secret")
+  asked_
+      .add("address", options.address, "Address of the agent. Overrides NOMAD_ADDR. Default http://127.0.0.1:4646.",
+           "url")
+      .add("region", options.region,
+           "Region to forward the request to. Overrides NOMAD_REGION. Defaults to the agent's region.", "name")
+      .add("namespace", options.name_space, "Namespace to use. Overrides NOMAD_NAMESPACE. Default \"default\".", "name")
+      .add("token", options.token, "Secret ID of the ACL token. Overrides NOMAD_TOKEN.", "secret")
       .add("ca-cert", options.tls.ca_file,
-           "A file with the authority's certificate that an HTTPS agent's is checked by, or NOMAD_CACERT.", "file")
-      .add("ca-path", options.tls.ca_path, "A folder of such certificates, or NOMAD_CAPATH.", "folder")
+           "CA certificate file for verifying the agent's certificate. Overrides NOMAD_CACERT.", "file")
+      .add("ca-path", options.tls.ca_path, "Directory of CA certificates. Overrides NOMAD_CAPATH.", "dir")
       .add("client-cert", options.tls.cert_file,
-           "The certificate to show, where tls.verify_https_client asks for one, or NOMAD_CLIENT_CERT.", "file")
-      .add("client-key", options.tls.key_file, "Its key, or NOMAD_CLIENT_KEY.", "file")
+           "Client certificate file, required if the agent sets tls.verify_https_client. Overrides NOMAD_CLIENT_CERT.",
+           "file")
+      .add("client-key", options.tls.key_file,
+           "Private key file of the client certificate. Overrides NOMAD_CLIENT_KEY.", "file")
       .add("tls-server-name", options.tls.server_name,
-           "The name that the agent's certificate has to be valid for, in place of the address's host, or "
+           "Server name to verify in the agent's certificate, instead of the host in -address. Overrides "
            "NOMAD_TLS_SERVER_NAME.",
            "name")
       .add("tls-skip-verify", options.tls.skip_verify,
-           "Believe any certificate: whoever is on the way can read and change all. Or NOMAD_SKIP_VERIFY.")
+           "Skip TLS certificate verification, which allows man-in-the-middle attacks. Also set by NOMAD_SKIP_VERIFY.")
       .add("insecure", options.tls.skip_verify, "The same as -tls-skip-verify.")
-      .add("no-color", no_color_, "No colours; also by NOMAD_CLI_NO_COLOR or NO_COLOR.")
-      .add("force-color", force_color_, "Colours even where stdout is no terminal, or by NOMAD_CLI_FORCE_COLOR.");
+      .add("no-color", no_color_, "Disable colored output. Also set by NOMAD_CLI_NO_COLOR or NO_COLOR.")
+      .add("force-color", force_color_,
+           "Use colors even if stdout is not a terminal. Also set by NOMAD_CLI_FORCE_COLOR.");
 }
 
 void Call::read_environment() {
@@ -77,11 +82,11 @@ void Call::read_environment() {
 }
 
 void Call::formats() {
-  flags.add("json", json_, "Print the API's JSON.");
-  flags.add("t", template_, "Print what this Go template makes of the API's JSON.", "template");
+  flags.add("json", json_, "Print the result as JSON.");
+  flags.add("t", template_, "Format the result with a Go template.", "template");
 }
 
-void Call::takes_ui_flag() { flags.add("ui", ui_, "Open the page in the web UI, too."); }
+void Call::takes_ui_flag() { flags.add("ui", ui_, "Also open the page in the web UI."); }
 
 void Call::set_ui_page(UiPage page) {
   ui_page_ = std::move(page);
@@ -149,7 +154,7 @@ void Call::print_help() {
     for (const std::string& line : lines_of(command_.examples)) out += fmt::format("  $ {}\n", line);
   }
   if (const auto own = flags.usage(); !own.empty()) out += "\nOptions:\n\n" + own;
-  if (command_.asks) out += "\nOptions of every command that asks an agent:\n\n" + asked_.usage();
+  if (command_.asks) out += "\nGeneral options:\n\n" + asked_.usage();
   output(trimmed(out));
 }
 

@@ -34,7 +34,7 @@ std::string list_under(std::string_view family) {
 
 std::string general_help() {
   return "Usage: nomad [-version] [-help] [-autocomplete-(un)install] <command> [args]\n\nCommands:\n" +
-         list_under("") + "\nTry 'nomad <command> -help' for what a command does and takes.\n";
+         list_under("") + "\nRun 'nomad <command> -help' for help on a command.\n";
 }
 
 std::string family_help(const Command& family) {
@@ -66,8 +66,9 @@ std::string unknown_command(std::span<const std::string> args, std::size_t words
   std::string name;
   for (std::size_t i = 0; i <= words_of_family; ++i) name += (i == 0 ? "" : " ") + args[i];
   return is_missing_command(name)
-             ? fmt::format("HashiCorp's Nomad has the command {}, this program does not have it.\n\n", quoted(name))
-             : fmt::format("There is no command {}.{}\n\n", quoted(name), meant(name));
+             ? fmt::format("The command {} exists in HashiCorp's Nomad but is not supported by this program.\n\n",
+                           quoted(name))
+             : fmt::format("Unknown command {}.{}\n\n", quoted(name), meant(name));
 }
 
 struct Named {

@@ -8,8 +8,7 @@ std::optional<int> refused(Call& call, const std::string& question, const std::s
   const auto answer = call.io().read_line();
   if (answer && *answer == "y") return std::nullopt;
   if (!answer)
-    return call.fail("Error asking for confirmation: nobody answers. Use " + std::string(yes_flag) +
-                     " to go on without a question");
+    return call.fail("Error asking for confirmation: no input. Use " + std::string(yes_flag) + " to skip the prompt");
   if (answer->empty() || answer->starts_with('n') || answer->starts_with('N')) {
     call.output(cancelled);
     return 0;

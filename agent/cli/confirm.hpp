@@ -1,4 +1,4 @@
-// A question before something that cannot be taken back.
+// Confirmation prompt for irreversible actions.
 #pragma once
 
 #include <optional>
@@ -8,8 +8,8 @@
 
 namespace agent::cli {
 
-/// Asks, and takes an exact `y` alone for a yes. Anything else: the exit code, after `cancelled` or the reason was
-/// told.
+/// Prompts the user and returns nullopt if the reply is exactly `y`. Otherwise prints `cancelled` or an error and
+/// returns the exit code.
 std::optional<int> refused(Call& call, const std::string& question, const std::string& cancelled,
                            std::string_view yes_flag = "-yes");
 

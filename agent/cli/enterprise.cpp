@@ -1,5 +1,5 @@
-// license, quota, recommendation, sentinel, operator utilization: of Nomad's enterprise edition. They answer as its
-// open edition does.
+// Nomad Enterprise commands: license, quota, recommendation, sentinel and operator utilization. They fail as in Nomad
+// Community Edition.
 #include <algorithm>
 #include <iterator>
 
@@ -13,7 +13,7 @@ namespace {
 
 struct EnterpriseCommand {
   std::string_view name;
-  std::string_view failure;  // what the error begins with
+  std::string_view failure;  // prefix of the error message
 };
 
 constexpr EnterpriseCommand enterprise_commands[] = {
@@ -66,15 +66,15 @@ int enterprise_only(Call& call) {
   bool today = false;
   std::string message, output;
   if (call.name() == "operator utilization")
-    call.flags.add("today-only", today, "Only the report of today.")
-        .add("message", message, "Words to go with it.")
-        .add("output", output, "The file to write it to.", "file");
+    call.flags.add("today-only", today, "Include only today's usage in the report.")
+        .add("message", message, "Message to include in the report.")
+        .add("output", output, "File to write the report to.", "file");
   if (!call.parse()) return call.exit();
   std::string name(call.name());
   if (!call.args.empty()) name += " " + call.args[0];
   const auto* const found = std::ranges::find_if(
       enterprise_commands, [&](const EnterpriseCommand& one) { return one.name == name || one.name == call.name(); });
-  if (found == std::end(enterprise_commands)) return call.usage("Which of its commands?");
+  if (found == std::end(enterprise_commands)) return call.usage("This command requires a subcommand");
   const bool is_license = call.name() == "license";
   return call.fail(fmt::format("{}: {}", found->failure,
                                is_license ? "Nomad Enterprise only endpoint"

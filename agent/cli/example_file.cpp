@@ -17,11 +17,11 @@ int write_example(Call& call, std::string_view what, const std::string& path, st
 int init_specification(Call& call, const ExampleSpecification& example) {
   std::string form = "hcl";
   bool quiet = false;
-  call.flags.add("out", form, "In which form to write it: hcl or json.", "form");
-  call.flags.add("quiet", quiet, "Do not say that the file was written.");
+  call.flags.add("out", form, "Output format: hcl or json.", "format");
+  call.flags.add("quiet", quiet, "Do not print the success message.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes no arguments or one: <filename>");
-  if (form != "hcl" && form != "json") return call.usage("-out is hcl or json");
+  if (form != "hcl" && form != "json") return call.usage("-out must be hcl or json");
   const std::string path = call.args.empty() ? example.stem + "." + form : call.args[0];
   return write_example(call, example.what, path, form == "json" ? example.json : example.hcl, quiet);
 }

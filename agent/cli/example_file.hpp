@@ -1,4 +1,4 @@
-// What the `init` commands do: write an example to start from.
+// Writes the example files of the `init` commands.
 #pragma once
 
 #include <string>
@@ -8,11 +8,11 @@
 
 namespace agent::cli {
 
-/// Writes a file that is not there yet, and says so: "Example job file written to PATH". The exit code.
+/// Creates the file, which must not exist, and prints "Example job file written to PATH". Returns the exit code.
 int write_example(Call& call, std::string_view what, const std::string& path, std::string_view bytes,
                   bool quiet = false);
 
-/// A whole command: an example of a specification in either form, for STEM.hcl or STEM.json unless a file is named.
+/// Describes an `init` command that writes an example specification, by default to STEM.hcl or STEM.json.
 struct ExampleSpecification {
   std::string_view what;  // "variable specification"
   std::string stem;

@@ -71,7 +71,8 @@ std::expected<std::string, std::string> read_at(const Descriptor& file, std::uin
   for (std::size_t done = 0; done < length;) {
     const ssize_t count = ::pread(file.number(), &out[done], length - done, static_cast<off_t>(offset + done));
     if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return std::unexpected(count < 0 ? system_words() : "the file has become shorter");
+    if (count <= 0)
+      return std::unexpected(count < 0 ? system_words() : "the file was truncated while it was being read");
     done += static_cast<std::size_t>(count);
   }
   return out;

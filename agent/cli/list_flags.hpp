@@ -1,4 +1,4 @@
-// The flags of lists that come in pages.
+// Flags for paginated lists.
 #pragma once
 
 #include <cstdint>
@@ -13,12 +13,12 @@ struct ListFlags {
   std::int64_t per_page = 0;
 
   void add_to(Call& call) {
-    call.flags.add("filter", filter, "An expression that what is listed must meet.");
-    call.flags.add("per-page", per_page, "How many to list at most.");
-    call.flags.add("page-token", token, "Where to go on, as the page before has said.");
+    call.flags.add("filter", filter, "Filter the results with an expression.");
+    call.flags.add("per-page", per_page, "Maximum number of results per page.");
+    call.flags.add("page-token", token, "Token of the next page.");
     call.formats();
   }
-  /// With what else is asked for.
+  /// Adds the filter and pagination parameters to `out`.
   Query query(Query out = {}) const {
     if (!filter.empty()) out["filter"] = filter;
     if (!token.empty()) out["next_token"] = token;

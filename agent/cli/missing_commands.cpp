@@ -1,4 +1,4 @@
-// What HashiCorp's Nomad has and this program does not.
+// Commands of HashiCorp's Nomad that this program does not support.
 #include <algorithm>
 #include <iterator>
 
@@ -7,7 +7,7 @@
 namespace agent::cli {
 namespace {
 
-// Told as such, so that nobody looks for a misspelling.
+// These get a separate error message, so that users do not suspect a typo.
 constexpr std::string_view missing[] = {
     "operator snapshot agent",
     "windows",

@@ -122,7 +122,7 @@ std::expected<Addresses, std::string> resolve_addresses(const AgentConfig& confi
     *service.advertise_to = *told;
   }
   if (config.server.enabled && out.advertise_rpc.is_unspecified())
-    return std::unexpected("advertise.rpc: an unspecified address cannot be reached by others");
+    return std::unexpected("advertise.rpc: other agents cannot reach an unspecified address; set a specific one");
   return out;
 }
 

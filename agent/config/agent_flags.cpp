@@ -85,29 +85,30 @@ const std::vector<FlagKey>& flag_keys() {
       {"server", path_of(&ServerConfig::enabled), Form::boolean, "", "Run as a server."},
       {"client", path_of(&ClientConfig::enabled), Form::boolean, "", "Run as a client."},
       {"bootstrap-expect", path_of(&ServerConfig::bootstrap_expect), Form::integer, "number",
-       "How many servers to wait for before the first leader is elected. 0 joins a cluster that is there."},
+       "Number of servers to wait for before electing the first leader. Use 0 to join an existing cluster."},
       {"encrypt", path_of(&ServerConfig::encrypt), Form::text, "key", "The gossip encryption key, in base64."},
       {"raft-protocol", path_of(&ServerConfig::raft_protocol), Form::integer, "number",
-       "The Raft protocol version; only 3."},
+       "Raft protocol version. Only 3 is supported."},
       {"rejoin", path_of(&ServerConfig::rejoin_after_leave), Form::boolean, "",
        "Rejoin the cluster after having left it."},
       {"join", path_of(&ServerJoin::start_join), Form::repeated, "address",
        "A server to join at start; may be repeated. Failing to join any is fatal."},
       {"retry-join", path_of(&ServerJoin::retry_join), Form::repeated, "address",
-       "As -join, but tried again until it works."},
-      {"retry-max", path_of(&ServerJoin::retry_max), Form::integer, "number", "Tries of -retry-join; 0: no limit."},
+       "Like -join, but retries until the join succeeds."},
+      {"retry-max", path_of(&ServerJoin::retry_max), Form::integer, "number",
+       "Maximum number of -retry-join attempts, or 0 for no limit."},
       {"retry-interval", path_of(&ServerJoin::retry_interval), Form::duration, "duration",
-       "Time between tries of -retry-join. Default 30s."},
-      {"state-dir", path_of(&ClientConfig::state_dir), Form::text, "path", "Where the client keeps its state."},
-      {"alloc-dir", path_of(&ClientConfig::alloc_dir), Form::text, "path", "Where allocations have their directories."},
+       "Time between -retry-join attempts. Default 30s."},
+      {"state-dir", path_of(&ClientConfig::state_dir), Form::text, "path", "Directory for client state."},
+      {"alloc-dir", path_of(&ClientConfig::alloc_dir), Form::text, "path", "Directory for allocation data."},
       {"alloc-mounts-dir", path_of(&ClientConfig::alloc_mounts_dir), Form::text, "path",
        "Has no effect: no external drivers are loaded."},
       {"host-volumes-dir", path_of(&ClientConfig::host_volumes_dir), Form::text, "path",
-       "Where dynamic host volumes are created."},
+       "Directory for dynamic host volumes."},
       {"host-volume-plugin-dir", path_of(&ClientConfig::host_volume_plugin_dir), Form::text, "path",
-       "Where their plugins are."},
+       "Directory of host volume plugins."},
       {"preferred-address-family", path_of(&ClientConfig::preferred_address_family), Form::text, "family",
-       "ipv4 or ipv6, for tasks' ports."},
+       "Preferred address family for task ports: ipv4 or ipv6."},
       {"node-class", path_of(&ClientConfig::node_class), Form::text, "class",
        "The class of the node, for constraints."},
       {"node-pool", path_of(&ClientConfig::node_pool), Form::text, "pool",
@@ -115,67 +116,68 @@ const std::vector<FlagKey>& flag_keys() {
       {"servers", path_of(&ClientConfig::servers), Form::comma_list, "addresses",
        "Servers to register with, separated by commas."},
       {"client-intro-token", path_of(&ClientConfig::intro_token), Form::text, "token",
-       "The token that introduces this client to the servers."},
+       "Introduction token for the client's first registration."},
       {"meta", path_of(&ClientConfig::meta), Form::pairs, "key=value", "Metadata of the node; may be repeated."},
       {"network-interface", path_of(&ClientConfig::network_interface), Form::text, "name",
-       "The interface tasks' ports are on."},
+       "Network interface for task ports."},
       {"network-speed", path_of(&ClientConfig::network_speed), Form::integer, "mbits",
-       "Its speed, where it cannot be found."},
-      {"acl-enabled", path_of(&AclConfig::enabled), Form::boolean, "", "Require tokens."},
+       "Network speed in Mbit/s, used if it cannot be detected."},
+      {"acl-enabled", path_of(&AclConfig::enabled), Form::boolean, "", "Enable ACLs."},
       {"acl-replication-token", path_of(&AclConfig::replication_token), Form::text, "token",
        "A management token of the authoritative region."},
-      {"consul-address", path_of(&ConsulConfig::address), Form::text, "addr",
-       "The address of Consul's agent on this machine."},
-      {"consul-token", path_of(&ConsulConfig::token), Form::text, "token", "The token that Consul asks for."},
-      {"consul-auth", path_of(&ConsulConfig::auth), Form::text, "user:password", "For a proxy before Consul."},
-      {"consul-ssl", path_of(&ConsulConfig::ssl), Form::boolean, "", "Speak TLS with Consul."},
+      {"consul-address", path_of(&ConsulConfig::address), Form::text, "addr", "Address of the local Consul agent."},
+      {"consul-token", path_of(&ConsulConfig::token), Form::text, "token", "ACL token for Consul."},
+      {"consul-auth", path_of(&ConsulConfig::auth), Form::text, "user:password",
+       "HTTP basic auth credentials for a proxy in front of Consul."},
+      {"consul-ssl", path_of(&ConsulConfig::ssl), Form::boolean, "", "Use TLS to connect to Consul."},
       {"consul-verify-ssl", path_of(&ConsulConfig::verify_ssl), Form::boolean, "", "Verify Consul's certificate."},
       {"consul-ca-file", path_of(&ConsulConfig::ca_file), Form::text, "path",
-       "The authority that signs Consul's certificate."},
-      {"consul-cert-file", path_of(&ConsulConfig::cert_file), Form::text, "path", "The certificate shown to Consul."},
-      {"consul-key-file", path_of(&ConsulConfig::key_file), Form::text, "path", "Its key."},
+       "CA certificate file for verifying Consul."},
+      {"consul-cert-file", path_of(&ConsulConfig::cert_file), Form::text, "path",
+       "Client certificate file for Consul."},
+      {"consul-key-file", path_of(&ConsulConfig::key_file), Form::text, "path", "Client key file for Consul."},
       {"consul-auto-advertise", path_of(&ConsulConfig::auto_advertise), Form::boolean, "",
        "Register the agent with Consul."},
       {"consul-checks-use-advertise", path_of(&ConsulConfig::checks_use_advertise), Form::boolean, "",
-       "Let Consul check the advertised addresses."},
+       "Use the advertised addresses for Consul health checks."},
       {"consul-server-auto-join", path_of(&ConsulConfig::server_auto_join), Form::boolean, "",
-       "Join the servers that Consul knows."},
+       "Join servers discovered through Consul."},
       {"consul-client-auto-join", path_of(&ConsulConfig::client_auto_join), Form::boolean, "",
-       "Use the servers that Consul knows."},
+       "Let the client discover servers through Consul."},
       {"consul-server-service-name", path_of(&ConsulConfig::server_service_name), Form::text, "name",
-       "Servers' name in Consul. Default \"nomad\"."},
+       "Consul service name for servers. Default \"nomad\"."},
       {"consul-client-service-name", path_of(&ConsulConfig::client_service_name), Form::text, "name",
-       "Clients' name in Consul. Default \"nomad-client\"."},
+       "Consul service name for clients. Default \"nomad-client\"."},
       {"consul-server-http-check-name", path_of(&ConsulConfig::server_http_check_name), Form::text, "name",
-       "The name of servers' HTTP check."},
+       "Name of the server HTTP check in Consul."},
       {"consul-server-rpc-check-name", path_of(&ConsulConfig::server_rpc_check_name), Form::text, "name",
-       "The name of servers' RPC check."},
+       "Name of the server RPC check in Consul."},
       {"consul-server-serf-check-name", path_of(&ConsulConfig::server_serf_check_name), Form::text, "name",
-       "The name of servers' gossip check."},
+       "Name of the server gossip check in Consul."},
       {"consul-client-http-check-name", path_of(&ConsulConfig::client_http_check_name), Form::text, "name",
-       "The name of clients' HTTP check."},
+       "Name of the client HTTP check in Consul."},
       {"consul-server-failures-before-warning", path_of(&ConsulConfig::server_failures_before_warning), Form::integer,
-       "number", "Failures in a row before a server's check is a warning."},
+       "number", "Consecutive failures before the server check reports a warning."},
       {"consul-server-failures-before-critical", path_of(&ConsulConfig::server_failures_before_critical), Form::integer,
-       "number", "Failures in a row before a server's check is critical."},
+       "number", "Consecutive failures before the server check becomes critical."},
       {"consul-client-failures-before-warning", path_of(&ConsulConfig::client_failures_before_warning), Form::integer,
-       "number", "Failures in a row before a client's check is a warning."},
+       "number", "Consecutive failures before the client check reports a warning."},
       {"consul-client-failures-before-critical", path_of(&ConsulConfig::client_failures_before_critical), Form::integer,
-       "number", "Failures in a row before a client's check is critical."},
-      {"vault-enabled", path_of(&VaultConfig::enabled), Form::boolean, "", "Use Vault."},
+       "number", "Consecutive failures before the client check becomes critical."},
+      {"vault-enabled", path_of(&VaultConfig::enabled), Form::boolean, "", "Enable the Vault integration."},
       {"vault-address", path_of(&VaultConfig::address), Form::text, "addr", "The URL of the Vault servers."},
-      {"vault-namespace", path_of(&VaultConfig::namespace_), Form::text, "name", "The namespace there."},
+      {"vault-namespace", path_of(&VaultConfig::namespace_), Form::text, "name", "Vault namespace to use."},
       {"vault-create-from-role", path_of(&VaultConfig::create_from_role), Form::text, "role",
-       "The role of tasks whose job names none."},
-      {"vault-ca-file", path_of(&VaultConfig::ca_file), Form::text, "path",
-       "The authority that signs Vault's certificate."},
-      {"vault-ca-path", path_of(&VaultConfig::ca_path), Form::text, "path", "A folder of such authorities."},
-      {"vault-cert-file", path_of(&VaultConfig::cert_file), Form::text, "path", "The certificate shown to Vault."},
-      {"vault-key-file", path_of(&VaultConfig::key_file), Form::text, "path", "Its key."},
+       "Vault role for tasks that do not specify one."},
+      {"vault-ca-file", path_of(&VaultConfig::ca_file), Form::text, "path", "CA certificate file for verifying Vault."},
+      {"vault-ca-path", path_of(&VaultConfig::ca_path), Form::text, "path",
+       "Directory of CA certificates for verifying Vault."},
+      {"vault-cert-file", path_of(&VaultConfig::cert_file), Form::text, "path", "Client certificate file for Vault."},
+      {"vault-key-file", path_of(&VaultConfig::key_file), Form::text, "path", "Client key file for Vault."},
       {"vault-tls-skip-verify", path_of(&VaultConfig::tls_skip_verify), Form::boolean, "",
        "Do not verify Vault's certificate."},
       {"vault-tls-server-name", path_of(&VaultConfig::tls_server_name), Form::text, "name",
-       "The name in Vault's certificate."},
+       "Server name to verify in Vault's certificate."},
   };
   return keys;
 }
@@ -218,7 +220,7 @@ Result take(const FlagKey& key, Fragment& fragment, std::string_view value) {
       return {};
     case Form::pairs: {
       const auto equals = value.find('=');
-      if (equals == std::string_view::npos || equals == 0) return std::unexpected("wanted key=value");
+      if (equals == std::string_view::npos || equals == 0) return std::unexpected("expected key=value");
       if (!slot.is_object()) slot.emplace_object();
       slot.get_object()[value.substr(0, equals)] = value.substr(equals + 1);
       return {};
@@ -253,30 +255,33 @@ VaultConfig dev_vault() {
 
 Flags agent_flags(AgentFlags& into) {
   Flags flags;
-  flags.add("config", into.config_paths,
-            "A configuration file, or a directory of .hcl and .json files; may be repeated. Later ones count more.",
-            "path");
-  flags.add("dev", into.dev, "A server and client in one for development: on loopback, nothing is kept.");
+  flags.add(
+      "config", into.config_paths,
+      "Configuration file, or a directory of .hcl and .json files. Can be repeated; later files override earlier ones.",
+      "path");
+  flags.add("dev", into.dev,
+            "Run a combined server and client for development. Listens on loopback and persists no state.");
   flags.add("dev-connect", into.dev_connect,
-            "As -dev, but on all addresses, so that tasks in bridge networks reach the host.");
-  flags.add("dev-consul", into.dev_consul, "As -dev, which uses the Consul of this machine if there is one.");
-  flags.add("dev-vault", into.dev_vault, "As -dev, beside a Vault at http://localhost:8200, where tasks log in.");
-  flags.add("record", into.record.file, "Journal everything that happens to the agent, for `nomad-sim replay`.",
-            "file");
+            "Like -dev, but listen on all addresses, so that tasks in bridge networks can reach the host.");
+  flags.add("dev-consul", into.dev_consul, "Same as -dev, which uses the local Consul agent if one is running.");
+  flags.add("dev-vault", into.dev_vault, "Like -dev, with tasks logging in to Vault at http://localhost:8200.");
+  flags.add("record", into.record.file, "Record all of the agent's events to a file for `nomad-sim replay`.", "file");
   const auto number = [&into](std::int32_t& slot, std::int32_t most) {
     return [&into, &slot, most](std::string_view value) -> Result {
       into.bounds_record = true;
       const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), slot);
       if (error != std::errc{} || end != value.data() + value.size() || slot < 1 || slot > most)
-        return std::unexpected("wanted a number from 1 to " + std::to_string(most));
+        return std::unexpected("expected a number from 1 to " + std::to_string(most));
       return {};
     };
   };
-  flags.add("record-size", "MiB",
-            "The most that -record keeps. Default 1024. Beyond it the oldest eighth goes; what is left cannot be run "
-            "again, but its state be followed. The newest two parts stay, whatever a state in them takes.",
-            number(into.record.most_mb, 1 << 20));
-  flags.add("record-minutes", "number", "Keep about so many minutes of -record. Default: as many as there is room for.",
+  flags.add(
+      "record-size", "MiB",
+      "Maximum size of the recording. Default 1024. At the limit the oldest eighth is deleted; the rest can no longer "
+      "be replayed, but its state changes can be inspected. The newest two parts are kept regardless of size.",
+      number(into.record.most_mb, 1 << 20));
+  flags.add("record-minutes", "number",
+            "Approximate number of minutes of the recording to keep. By default only -record-size limits it.",
             number(into.record.minutes, 1 << 20));
   for (const FlagKey& key : flag_keys())
     flags.add(key.name, key.value_name, key.help,
@@ -296,8 +301,7 @@ std::expected<AgentFlags, FlagError> parse_agent_flags(std::span<const std::stri
   if (!rest->empty())
     return std::unexpected(FlagError{"This command takes no arguments, but got \"" + rest->front() + "\""});
   if (out.bounds_record && out.record.file.empty())
-    return std::unexpected(
-        FlagError{"-record-size and -record-minutes bound what -record FILE writes, and it is not given"});
+    return std::unexpected(FlagError{"-record-size and -record-minutes require -record FILE"});
   return out;
 }
 

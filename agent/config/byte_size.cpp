@@ -17,7 +17,7 @@ std::optional<std::uint64_t> parse_byte_size(std::string_view text) {
   }
   const auto point = number.find('.');
   if (number.empty() || number == "." || number.find('.', point + 1) != std::string::npos) return std::nullopt;
-  // "k", "kb" count by thousands, "ki", "kib" by 1024.
+  // "k" and "kb" are multiples of 1000; "ki" and "kib" are multiples of 1024.
   double factor = 1;
   if (!unit.empty() && unit != "b") {
     constexpr std::string_view powers = "kmgtpe";

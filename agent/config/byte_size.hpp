@@ -1,4 +1,4 @@
-// Sizes as people write them in files: "100GB", "1.5 GiB", "4096".
+// Parses sizes such as "100GB", "1.5 GiB" and "4096".
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,7 @@
 
 namespace agent::config {
 
-/// Nothing when it is no size, or one of 2^63 bytes and more.
+/// Returns nullopt if the text is invalid or the size is 2^63 bytes or more.
 std::optional<std::uint64_t> parse_byte_size(std::string_view text);
 
 }  // namespace agent::config

@@ -1,4 +1,4 @@
-// What differs between two configurations.
+// Compares two agent configurations.
 #pragma once
 
 #include <span>
@@ -10,14 +10,14 @@
 
 namespace agent::config {
 
-/// The settings that are others in `read` than in `running`, as files write them ("server.heartbeat_grace"), but for
-/// those that a running agent takes up after SIGHUP (core_config.hpp, reloaded()).
+/// Returns the keys, such as "server.heartbeat_grace", that differ between `running` and `read`. Omits settings that
+/// SIGHUP reloads (see reloaded() in core_config.hpp).
 std::vector<std::string> changes_for_restart(const AgentConfig& running, const AgentConfig& read);
 
-/// The latter.
+/// Returns the keys of the settings that SIGHUP reloads.
 std::span<const std::string_view> reloadable_settings();
 
-/// What is in force after a reload: these settings as they were read, and the others as they were.
+/// Returns `running` with the reloadable settings taken from `read`.
 AgentConfig after_reload(AgentConfig running, const AgentConfig& read);
 
 }  // namespace agent::config

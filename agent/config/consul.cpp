@@ -32,7 +32,7 @@ class Reader {
   Reader(const AgentConfig& config, const Environment& environment)
       : config_(config.consul), environment_(environment), is_client_(config.client.enabled) {}
 
-  // The configuration's word, or else the environment's.
+  // Returns the configured value, or the environment variable if it is unset.
   std::string text(const std::string& configured, const char* variable) const {
     const auto found = environment_.find(variable);
     return !configured.empty() || found == environment_.end() ? configured : found->second;
@@ -55,7 +55,8 @@ class Reader {
     } else if (const auto scheme = address.find("://"); scheme != std::string::npos) {
       const std::string name = address.substr(0, scheme);
       if (name != "http" && name != "https")
-        return std::unexpected(fmt::format("consul.address: \"{}\" is neither http, https nor unix", name));
+        return std::unexpected(
+            fmt::format("consul.address: unsupported scheme \"{}\": expected http, https or unix", name));
       secure = secure || name == "https";
       address.erase(0, scheme + 3);
     }
@@ -81,7 +82,7 @@ class Reader {
     if (config_.timeout > core::Duration{}) out.timeout = config_.timeout;
     if (!config_.service_auth_method.empty()) out.service_auth_method = config_.service_auth_method;
     if (!config_.task_auth_method.empty()) out.task_auth_method = config_.task_auth_method;
-    // Servers often share the block with clients, and have no use for this part of it.
+    // Servers often share this block with clients, but do not need the Connect settings.
     if (std::string error = is_client_ ? read_connect(out) : ""; !error.empty())
       return std::unexpected(std::move(error));
     return out;
@@ -103,7 +104,7 @@ class Reader {
   bool is_client_;
 };
 
-// What listens on all addresses is reached on this machine by its loopback.
+// A wildcard listener is reached locally through the loopback address.
 core::Address reachable(core::Address address) {
   if (address.is_unspecified()) address = *core::Address::parse("127.0.0.1", address.port);
   return address;
@@ -144,14 +145,14 @@ class OwnServices {
     return config_.consul.checks_use_advertise ? told : reachable(listens);
   }
   consul::Check http_check(const std::string& name, const char* half) const {
-    // Consul has no certificate to show: it can only see whether somebody listens.
+    // Consul has no client certificate, so use a TCP check.
     if (config_.tls.http && config_.tls.verify_https_client)
       return tcp_check(name, addresses_.bind_http.front(), addresses_.advertise_http);
     consul::Check out;
     out.name = name;
     out.http = fmt::format("{}://{}/v1/agent/health?type={}", config_.tls.http ? "https" : "http",
                            checked(addresses_.bind_http.front(), addresses_.advertise_http).text(), half);
-    out.tls_skip_verify = config_.tls.http;  // it is asked by an address that its certificate need not have
+    out.tls_skip_verify = config_.tls.http;  // the certificate may not cover the checked address
     out.interval = http_interval;
     out.timeout = http_timeout;
     return out;

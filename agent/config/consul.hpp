@@ -1,4 +1,4 @@
-// The `consul` block and the environment's CONSUL_* variables, as settings of core.
+// Converts the `consul` block and the CONSUL_* environment variables to core settings.
 #pragma once
 
 #include <expected>
@@ -11,14 +11,14 @@
 
 namespace agent::config {
 
-/// What the environment says of Consul, by the variables that its own programs read.
+/// The standard CONSUL_* environment variables, by name.
 using Environment = std::map<std::string, std::string>;
 Environment consul_environment();
 /// Copies addresses that are templates from the environment into `config`, where fill_in_host_values() finds them.
 void take_consul_address_templates(const Environment& environment, ConsulConfig& config);
 
-/// Lets the agent speak to the Consul beside it. What the configuration says counts more than the environment. The
-/// error, if it cannot be read.
+/// Configures the connection to the local Consul agent. The configuration overrides the environment. Returns an error
+/// message, or "".
 std::string add_consul(const AgentConfig& config, const Addresses& addresses, const Environment& environment,
                        core::agent::Config& to);
 

@@ -30,7 +30,7 @@ class Flags {
   Flags& add(std::string name, std::string& into, std::string help, std::string value_name = "value");
   Flags& add(std::string name, std::int64_t& into, std::string help);
   Flags& add(std::string name, core::Duration& into, std::string help);
-  /// May be given several times.
+  /// Can be repeated.
   Flags& add(std::string name, std::vector<std::string>& into, std::string help, std::string value_name = "value");
   Flags& add(std::string name, std::optional<bool>& into, std::string help);
   Flags& add(std::string name, std::optional<std::string>& into, std::string help, std::string value_name = "value");

@@ -22,7 +22,7 @@ struct HostValue {
 
 std::vector<HostValue> host_values(AgentConfig& config) {
   using enum HostValue::Holds;
-  // Operators write the URL by which they reach the API, and Nomad starts with that.
+  // Nomad accepts a URL here, and operators rely on that.
   if (std::string& http = config.advertise.http; http.starts_with("http://") || http.starts_with("https://")) {
     http.erase(0, http.find("://") + 3);
     if (http.ends_with('/')) http.pop_back();
@@ -51,7 +51,7 @@ std::vector<std::string> addresses_in(const std::string& value) {
   return out;
 }
 
-// Digits and dots alone are a mistyped address, which the system would read as some other one.
+// A name of only digits and dots is a mistyped address, which the resolver would interpret as a different one.
 bool is_host_name(const std::string& text) {
   return *core::templates::regex_match(R"(^[\w.-]*[a-zA-Z][\w.-]*(:\d+)?$)", text);
 }
@@ -63,13 +63,14 @@ bool holds_hosts(const HostValue& one) {
 std::string check_addresses(const HostValue& one) {
   if (!holds_hosts(one)) return "";
   const std::vector<std::string> all = addresses_in(one.value);
-  if (all.size() > 1 && one.holds == HostValue::Holds::address) return "wanted one address, got " + one.value;
+  if (all.size() > 1 && one.holds == HostValue::Holds::address) return "expected one address, got " + one.value;
   for (const std::string& text : all)
     if (!core::Address::parse(text, 0) && !is_host_name(text)) return "not an IP address or a host name: " + text;
   return "";
 }
 
-// No address is an error, where Nomad goes on with the default: whoever names an interface does not want all of them.
+// An empty result is an error. Nomad falls back to the default, but an operator who names one interface does not want
+// to listen on all.
 std::string fill_in_template(const HostValue& one, const Interfaces& host) {
   if (!core::templates::is_address_template(one.value)) return "";
   const auto text = core::templates::render_address_template(one.value, host);
@@ -77,7 +78,7 @@ std::string fill_in_template(const HostValue& one, const Interfaces& host) {
   if (*core::templates::regex_match(R"(^(:\d+)?$)", *text)) {
     std::vector<std::string> has;
     for (const InterfaceAddress& each : host) has.push_back(each.interface + ' ' + each.subnet().text());
-    return fmt::format("{} finds nothing on this host, which has: {}", one.value, fmt::join(has, ", "));
+    return fmt::format("{} matches no address on this host; available addresses: {}", one.value, fmt::join(has, ", "));
   }
   one.value = *text;
   return check_addresses(one);
@@ -91,7 +92,7 @@ std::string fill_in_names(const HostValue& one, const LookUp& look_up) {
       const std::size_t colon = std::min(text.find(':'), text.size());
       const auto found = look_up(text.substr(0, colon));
       if (!found) return found.error();
-      // Debian gives the host's own name a loopback address, too.
+      // Prefer non-loopback addresses, because Debian also maps the host name to loopback.
       const core::Address best = std::ranges::min(
           *found, {}, [](const core::Address& address) { return std::pair{address.is_loopback(), address.ip.size()}; });
       text.replace(0, colon, best.ip.size() == 4 ? best.ip_text() : '[' + best.ip_text() + ']');
@@ -110,7 +111,7 @@ Problems fill_in_host_values(AgentConfig& config, const Interfaces& host, const 
     std::string error = fill_in_template(one, host);
     if (error.empty()) error = fill_in_names(one, look_up);
     if (error.empty()) continue;
-    if (one.key == "advertise.http") {  // often a name that only users resolve; no cluster depends on it
+    if (one.key == "advertise.http") {  // often resolvable only by users; agents do not depend on it
       out.warnings.push_back(fmt::format("WARNING: {} is left at its default: {}", one.key, error));
       one.value.clear();
     } else {

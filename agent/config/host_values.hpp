@@ -15,10 +15,10 @@ using core::templates::Interfaces;
 
 using LookUp = std::function<io_real::net::Addresses(const std::string& name)>;
 
-/// Replaces them with what they mean on this host.
+/// Resolves the templates and host names on this host.
 Problems fill_in_host_values(AgentConfig& config, const Interfaces& host, const LookUp& look_up);
 
-/// What is wrong with them on any host.
+/// Returns the errors in these settings that do not depend on the host.
 std::vector<std::string> check_host_values(AgentConfig config);
 
 }  // namespace agent::config

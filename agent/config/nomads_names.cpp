@@ -10,13 +10,13 @@ namespace agent::config {
 namespace {
 
 struct OtherName {
-  std::string_view block;  // empty: outside of all blocks
+  std::string_view block;  // empty for a top-level setting
   std::string_view ours;
   std::string_view nomads;
   enum class Form { same, list_of_one, list_of_named } form = Form::same;
 };
 
-// What is in a block stands before the block itself, which is copied.
+// A block's fields must come before the block itself, because the block is copied.
 constexpr OtherName other_names[] = {
     {"Client", "CPUTotalCompute", "CpuCompute"},
     {"Client", "CniConfigDir", "CNIConfigDir"},

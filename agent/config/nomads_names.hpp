@@ -1,12 +1,12 @@
-// `/v1/agent/self` names settings after the keys of the files. Nomad names some after its Go fields, which programs
-// read.
+// `/v1/agent/self` derives setting names from configuration keys. Nomad uses its Go field names for some settings, and
+// API clients depend on them.
 #pragma once
 
 #include <boost/json/value.hpp>
 
 namespace agent::config {
 
-/// Adds each such setting under Nomad's name. It stays under its own, too.
+/// Adds a copy of each such setting under Nomad's name.
 void add_nomads_names(boost::json::value& config);
 
 }  // namespace agent::config

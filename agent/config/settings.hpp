@@ -1,6 +1,6 @@
-// What each setting does, in a sentence for operators: the manual's tables are made of it (tests/docs).
+// Descriptions of the settings. tests/docs generates the manual's tables from them.
 //
-// Every described key of AgentConfig is here or in idle_settings.hpp; a test holds them to it.
+// A test checks that every described key of AgentConfig is listed here or in idle_settings.hpp.
 #pragma once
 
 #include <span>
@@ -8,8 +8,8 @@
 
 namespace agent::config {
 
-/// A setting that something acts upon. Keys are as files nest them: "server.heartbeat_grace"; of named blocks without
-/// the name: "client.host_volume.path".
+/// A supported setting. Keys are dotted paths, such as "server.heartbeat_grace". Block labels are omitted, as in
+/// "client.host_volume.path".
 struct Setting {
   std::string_view key;
   std::string_view words;

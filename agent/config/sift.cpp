@@ -18,7 +18,7 @@ using core::describe::Field;
 using core::describe::Kind;
 using core::describe::Type;
 
-// Nomad passes over unknown keys in these blocks, and in those within them. A text does for a list of one there.
+// In these blocks and their children, Nomad ignores unknown keys and accepts a string in place of a one-element list.
 constexpr std::string_view lenient_blocks[] = {"consul.",
                                                "vault.",
                                                "limits.",
@@ -42,7 +42,7 @@ std::string_view unquoted(const hcl::Expression& value) {
   return core::templates::trim_any(value.range.text(), "\"", true, true);
 }
 
-// The struct that a block of this field holds; null where its keys are free, or it is no block.
+// Returns the struct type of a block field, or null if the field is not a block or has free-form keys.
 const Type* struct_of(const Field& field) {
   const Type* type = &field.type();
   while (type->kind == Kind::optional || type->kind == Kind::list || type->kind == Kind::map) type = &type->element();
@@ -56,7 +56,7 @@ bool holds_text(const Field* field) {
   return type->kind == Kind::text;
 }
 
-// Where a text is wanted, a number counts as it is written: 1.10 is not 1.1.
+// When a string is expected, keep a number's original digits, so that 1.10 does not become 1.1.
 void keep_digits(hcl::Attribute& attribute) {
   const std::string_view written = attribute.value->range.text();
   const std::string_view digits = written.substr(written.starts_with('-') ? 1 : 0);
@@ -69,8 +69,8 @@ class Sifter {
  public:
   explicit Sifter(FileNotes& notes) : notes_(notes) {}
 
-  /// `type` is null where keys are free: `meta`, a plugin's `config`. `path` is "" or "server.".
-  /// `of_texts`: the values of all free keys are texts.
+  /// `type` is null for free-form blocks such as `meta` or a plugin's `config`. `path` is a prefix such as "" or
+  /// "server.". `of_texts` means that all free-form values are strings.
   std::shared_ptr<const hcl::Body> sift(const hcl::Body& body, const Type* type, const std::string& path,
                                         bool of_texts = false) {
     std::vector<hcl::Attribute> attributes;
@@ -122,7 +122,7 @@ class Sifter {
     warnings_.emplace_back(range.start.byte, warning_at(range, text));
   }
 
-  // Whether the reader is to see this key, whose name becomes lower case.
+  // Converts `name` to lower case and returns whether to pass the key to the decoder.
   bool admit(const Type& type, const std::string& path, std::string& name, const hcl::Range& range,
              std::string_view value) {
     name = core::templates::lower(name);
@@ -140,7 +140,8 @@ class Sifter {
     return false;
   }
 
-  // `meta = { ... }`, and all blocks of JSON. False: it stands for none.
+  // Converts an attribute such as `meta = { ... }`, or a JSON block, to blocks. Returns false if it does not represent
+  // a block.
   static bool add_as_blocks(const hcl::Attribute& attribute, const Field* field, std::vector<hcl::Block>& blocks) {
     if (field == nullptr) return false;
     const bool is_map = field->type().kind == Kind::map;
@@ -188,7 +189,7 @@ class Sifter {
     if (earlier == all.end()) return all.push_back(std::move(attribute));
     const auto* const first = std::get_if<hcl::TupleCons>(&earlier->value->node);
     const auto* const second = std::get_if<hcl::TupleCons>(&attribute.value->node);
-    if (first != nullptr && second != nullptr) {  // two lists make one
+    if (first != nullptr && second != nullptr) {  // concatenate the lists
       hcl::TupleCons both = *first;
       both.items.insert(both.items.end(), second->items.begin(), second->items.end());
       attribute.value = hcl::make_expression(attribute.value->range, std::move(both));
@@ -202,13 +203,14 @@ class Sifter {
   bool is_further_consul(const hcl::Block& block) {
     const hcl::Attribute* const name = block.type == "consul" ? block.body->find("name") : nullptr;
     if (name == nullptr || unquoted(*name->value).empty() || unquoted(*name->value) == "default") return false;
-    warn(block.type_range, fmt::format("consul \"{}\" has no effect: the agent uses the Consul named \"default\" only",
-                                       unquoted(*name->value)));
+    warn(block.type_range,
+         fmt::format("consul \"{}\" has no effect: only the Consul cluster named \"default\" is supported",
+                     unquoted(*name->value)));
     return true;
   }
 
   FileNotes& notes_;
-  std::vector<std::pair<std::size_t, std::string>> warnings_;  // by their place in the file
+  std::vector<std::pair<std::size_t, std::string>> warnings_;  // paired with their position in the file
 };
 
 }  // namespace

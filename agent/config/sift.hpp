@@ -1,7 +1,7 @@
-// A file as people write it for Nomad, reduced to what the strict reader takes.
+// Normalizes a Nomad configuration file for the strict decoder.
 //
-// Nomad reads its configuration leniently: keys in any case, a key set twice, unknown keys in some blocks. Files that
-// work there have to work here, but nothing in them is passed over in silence.
+// Nomad accepts keys in any letter case, duplicate keys, and unknown keys in some blocks. Such files must also work
+// here, but every ignored key produces a warning.
 #pragma once
 
 #include <map>
@@ -19,10 +19,10 @@ struct FileNotes {
 };
 
 std::string warning_at(const core::hcl::Range& range, const std::string& text);
-/// `; did you mean "x"?`, or nothing where none of `known` is near.
+/// Returns `; did you mean "x"?`, or "" if no name in `known` is similar.
 std::string did_you_mean(std::string_view name, const std::vector<std::string>& known);
 
-/// Mistakes stay in the body, for the reader to report. It points into the same source as `file`.
+/// Invalid entries are kept for the decoder to report. The result refers to the same source as `file`.
 std::shared_ptr<const core::hcl::Body> sift(const core::hcl::Body& file, FileNotes& notes);
 
 }  // namespace agent::config

@@ -16,7 +16,7 @@ using core::world::MetricsProtocol;
 
 constexpr Duration default_in_memory_interval = 10s;
 constexpr Duration default_in_memory_retention = 1min;
-constexpr Duration shortest_metrics_interval = 10ms;  // shorter ones would leave the agent no time for anything else
+constexpr Duration shortest_metrics_interval = 10ms;  // shorter intervals would starve other work
 
 struct SinkRow {
   std::string_view key;

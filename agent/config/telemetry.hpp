@@ -1,4 +1,4 @@
-// The `telemetry` block, checked and put in the terms of core/telemetry.
+// Validates the `telemetry` block and converts it for core/telemetry.
 #pragma once
 
 #include <string>
@@ -9,10 +9,10 @@
 
 namespace agent::config {
 
-/// What is wrong with the block; each sentence names its key.
+/// Returns the block's validation errors. Each error names its key.
 std::vector<std::string> telemetry_errors(const TelemetryConfig& block);
 
-/// Of a block without errors. The daemon adds what only it knows: the host's name, and that there is a process.
+/// The block must be valid. The daemon later adds the host name and enables process metrics.
 core::telemetry::Config telemetry_config(const TelemetryConfig& block);
 
 }  // namespace agent::config

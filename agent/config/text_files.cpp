@@ -14,7 +14,7 @@
 
 namespace agent::config {
 
-// By system calls: a stream that meets a failing disk says neither that nor why.
+// Uses system calls, because iostreams do not report disk errors.
 std::expected<std::string, std::string> read_small_file(const std::string& path) {
   const auto failed = [&](int error) { return fmt::format("{}: {}", path, std::generic_category().message(error)); };
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);

@@ -6,9 +6,9 @@
 
 namespace agent::config {
 
-/// The bytes of a file of at most core::hcl::max_source_bytes.
+/// Reads a file of at most core::hcl::max_source_bytes.
 std::expected<std::string, std::string> read_small_file(const std::string& path);
-/// The decoded text of such a file, without white space around it.
+/// Reads and decodes a small text file, and trims surrounding whitespace.
 std::expected<std::string, std::string> read_token_file(const std::string& path);
 
 }  // namespace agent::config

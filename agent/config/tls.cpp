@@ -13,7 +13,7 @@ std::vector<std::string> check_tls(const TlsConfig& tls) {
   if (tls.cert_file.empty() || tls.key_file.empty())
     out.emplace_back("tls.http and tls.rpc need a certificate and its key: tls.cert_file and tls.key_file");
   if (tls.ca_file.empty() && (tls.rpc || tls.verify_https_client))
-    out.emplace_back("tls.rpc and tls.verify_https_client need an authority to verify by: tls.ca_file");
+    out.emplace_back("tls.rpc and tls.verify_https_client require a CA certificate: set tls.ca_file");
   return out;
 }
 

@@ -1,4 +1,4 @@
-// The `tls` block: what of it the shell needs, and what of it core decides by.
+// Validates the `tls` block and converts it for io-real and core.
 #pragma once
 
 #include <expected>
@@ -11,18 +11,18 @@
 
 namespace agent::config {
 
-/// What is wrong with the block as it is written; its files are not looked at.
+/// Returns the block's validation errors, without reading the certificate files.
 std::vector<std::string> check_tls(const TlsConfig& tls);
 
 core::world::RpcTls rpc_tls(const TlsConfig& tls);
 
-/// Reads the certificates. The error names the port that would be without them, and the file.
+/// Reads the certificates. An error names the affected listener and the file.
 std::expected<io_real::net::AgentTls, std::string> read_tls(const TlsConfig& tls);
 
-/// Until when the certificate is valid that others are shown; not set: none is.
+/// Returns the expiry time of the agent's certificate, or an unset time if it has none.
 core::WallTime certificate_end(const TlsConfig& tls);
 
-/// How this agent's own API is to be called from beside it.
+/// Returns the TLS settings for calling this agent's own API locally.
 core::world::ClientTls own_client(const TlsConfig& tls);
 
 }  // namespace agent::config

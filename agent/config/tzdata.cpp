@@ -8,14 +8,14 @@
 namespace agent::config {
 
 core::cron::TimeZones read_tzdata(const std::filesystem::path& folder, std::int64_t now) {
-  constexpr std::streamsize max_zone_bytes = 16 << 10;  // the largest has 4 KiB
+  constexpr std::streamsize max_zone_bytes = 16 << 10;  // the largest real zone file is 4 KiB
   core::cron::TimeZones out;
   std::string bytes(max_zone_bytes, '\0');
   std::error_code error;
   for (std::filesystem::recursive_directory_iterator entry(folder, error), end; !error && entry != end;
        entry.increment(error)) {
     const std::string name = entry->path().lexically_relative(folder).string();
-    // Names of zones begin with a capital. Beside them are tables, and copies of all zones in "posix" and "right".
+    // Zone names start with a capital letter. This skips index files and the copies in "posix" and "right".
     if (name.front() < 'A' || name.front() > 'Z') {
       entry.disable_recursion_pending();
       continue;

@@ -15,11 +15,11 @@ bool is_set_to(const core::hcl::Block& block, std::string_view name, std::string
 }  // namespace
 
 void refuse_unenforced(const core::hcl::Body& file, core::hcl::Diagnostics& out) {
-  core::hcl::Diagnostics malformed;  // such blocks get their warning
+  core::hcl::Diagnostics malformed;  // discarded; malformed blocks are warned about elsewhere
   for (const core::hcl::Block& block : core::hcl::find_blocks(file, "audit", 0, malformed))
     if (is_set_to(block, "enabled", "true"))
       core::hcl::report_error(out, block.header, "Unsupported security setting",
-                              "This agent writes no audit log. Remove the audit block to start it without one.");
+                              "This agent does not support audit logging. Remove the audit block to start without it.");
   for (const core::hcl::Block& block : core::hcl::find_blocks(file, "keyring", 1, malformed))
     if (block.labels.front().text != "aead" && !is_set_to(block, "active", "false"))
       core::hcl::report_error(out, block.header, "Unsupported security setting",

@@ -1,5 +1,5 @@
-// Security settings of Nomad's that this agent cannot enforce. Whoever sets one relies on it, so it is an error, where
-// other settings without effect get a warning (idle_settings.hpp).
+// Nomad security settings that this agent cannot enforce. Operators rely on them, so setting one is an error. Other
+// unsupported settings only cause a warning (idle_settings.hpp).
 #pragma once
 
 #include "core/hcl/body.hpp"

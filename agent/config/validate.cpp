@@ -48,7 +48,7 @@ void check_names(const AgentConfig& config, Texts& out) {
     out.push_back(fmt::format("Invalid log level: {}. Valid log levels are: [TRACE DEBUG INFO WARN ERROR OFF]",
                               config.log_level));
   if (config.enable_syslog && !parse_syslog_facility(config.syslog_facility))
-    out.push_back("syslog_facility: there is no facility " + config.syslog_facility);
+    out.push_back("syslog_facility: unknown facility " + config.syslog_facility);
 }
 
 void check_directories(const AgentConfig& config, Texts& out) {
@@ -118,13 +118,13 @@ void check_discovery(const char* key, const Texts& entries, bool takes_queries, 
     const auto query = core::base::DiscoveryQuery::parse(entry);
     std::string why;
     if (!takes_queries)
-      why = "provider= and exec= work in retry_join only";
+      why = "provider= and exec= are supported only in retry_join";
     else if (!query)
       why = query.error();
     else if (std::ranges::count(core::base::discovery_providers, query->provider) == 0)
       why = fmt::format("provider \"{}\" is not one of {}", query->provider,
                         fmt::join(core::base::discovery_providers, ", "));
-    if (!why.empty()) warnings.push_back(fmt::format("WARNING: {} has an entry without effect: {}", key, why));
+    if (!why.empty()) warnings.push_back(fmt::format("WARNING: ignoring an entry of {}: {}", key, why));
   }
 }
 
@@ -246,15 +246,16 @@ void check_client(const ClientConfig& client, Texts& out) {
   const Reserved& reserved = client.reserved;
   if (reserved.cpu < 0 || reserved.memory < 0 || reserved.disk < 0)
     out.emplace_back("client.reserved values cannot be negative");
-  if (!parse_cores(reserved.cores)) out.push_back("client.reserved.cores: not a list such as 0-3,8: " + reserved.cores);
+  if (!parse_cores(reserved.cores))
+    out.push_back("client.reserved.cores must be a list such as 0-3,8, got " + reserved.cores);
   if (!parse_cores(client.reservable_cores))
-    out.push_back("client.reservable_cores: not a list such as 0-3,8: " + client.reservable_cores);
+    out.push_back("client.reservable_cores must be a list such as 0-3,8, got " + client.reservable_cores);
   if (const std::string& family = client.preferred_address_family;
       !family.empty() && family != "ipv4" && family != "ipv6")
     out.push_back("client.preferred_address_family must be ipv4 or ipv6, got " + family);
   for (const TemplateWait& wait : {client.template_.wait, client.template_.wait_bounds})
     if (wait.min < Duration{} || (wait.max != Duration{} && wait.max < wait.min))
-      out.emplace_back("client.template: the min of a wait must be between 0 and its max");
+      out.emplace_back("client.template: min must be between 0 and max in wait and wait_bounds");
   for (const TemplateRetry& retry :
        {client.template_.consul_retry, client.template_.nomad_retry, client.template_.vault_retry})
     if (retry.attempts.value_or(0) < 0 || retry.backoff.value_or(Duration{}) < Duration{} ||

@@ -1,4 +1,4 @@
-// Settings whose text has a form of its own.
+// Parsers for settings with a special syntax.
 #pragma once
 
 #include <cstdint>
@@ -8,10 +8,10 @@
 
 namespace agent::config {
 
-/// "0-3,8" as Linux writes sets of cores: in order, each once. Nothing: it is no such list.
+/// Parses a Linux CPU list such as "0-3,8" into sorted, unique cores. Returns nullopt if it is invalid.
 std::optional<std::vector<std::uint16_t>> parse_cores(std::string_view text);
 
-/// "LOCAL0", in any case, as openlog(3) wants it.
+/// Converts a case-insensitive name such as "LOCAL0" to its openlog(3) value.
 std::optional<int> parse_syslog_facility(std::string_view name);
 
 }  // namespace agent::config

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view socket_scheme = "unix://";
 
-// An address without a scheme stands for HTTPS, as Vault's own default does.
+// An address without a scheme uses HTTPS, like Vault's default address.
 std::string url_of(const VaultConfig& vault) {
   const std::size_t scheme = vault.address.find("://");
   if (scheme == std::string::npos) return vault.address.empty() ? "" : "https://" + vault.address;
@@ -26,7 +26,7 @@ bool is_url(std::string_view address) {
   return has_scheme && !rest.empty() && !rest.starts_with('/') && rest.find_first_of(" {}?#\"") == rest.npos;
 }
 
-// A name is part of attributes' names and of the identity's.
+// The cluster name becomes part of node attribute names and identity names.
 bool is_name(std::string_view name) {
   constexpr std::size_t longest = 128;
   return !name.empty() && name.size() <= longest &&
@@ -42,7 +42,7 @@ void check_vaults(const AgentConfig& config, std::vector<std::string>& out) {
       out.push_back(fmt::format("vault.name: \"{}\" may only have letters, digits, '-' and '_'", vault.name));
     if (!is_url(url_of(vault)))
       out.push_back(
-          fmt::format("vault.address: \"{}\" is no URL such as https://vault.example.com:8200", vault.address));
+          fmt::format("vault.address: \"{}\" is not a URL such as https://vault.example.com:8200", vault.address));
   }
 }
 

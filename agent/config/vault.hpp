@@ -1,4 +1,5 @@
-// The `vault` blocks, as settings of core: clients log tasks in there, servers give their jobs an identity for it.
+// Converts the `vault` blocks to core settings. Clients use them to log tasks in, and servers to add identities to
+// jobs.
 #pragma once
 
 #include <map>
@@ -11,10 +12,10 @@
 
 namespace agent::config {
 
-/// What is wrong with the blocks.
+/// Appends the blocks' validation errors to `out`.
 void check_vaults(const AgentConfig& config, std::vector<std::string>& out);
 
-// Of the blocks that are enabled, by their names.
+// These return the enabled blocks, keyed by name.
 std::map<std::string, core::vault::Config> vaults_of_client(const AgentConfig& config);
 core::jobspec::VaultClusters vaults_of_server(const AgentConfig& config);
 

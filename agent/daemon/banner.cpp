@@ -15,7 +15,7 @@
 namespace agent::daemon {
 namespace {
 
-// Errors are ignored: an agent runs on when nobody reads its output. fmt::print would throw.
+// Ignores write errors, so that the agent keeps running if stdout is closed. fmt::print would throw.
 void print_now(const std::string& text) {
   std::fwrite(text.data(), 1, text.size(), stdout);
   std::fflush(stdout);

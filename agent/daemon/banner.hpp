@@ -1,4 +1,4 @@
-// What an agent prints before its log begins. With `log_json` these lines are JSON, too.
+// The agent's startup banner. With `log_json`, these lines are also JSON.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace agent::daemon {
 
-/// "==> text".
+/// Prints "==> text".
 void announce(const config::AgentConfig& config, const std::string& text);
 void print_banner(const config::AgentConfig& config, const config::Addresses& addresses);
 

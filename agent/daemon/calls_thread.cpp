@@ -26,7 +26,7 @@ struct CallsThread::Impl {
   std::function<void(world::Event)> deliver;
   io_real::outgoing::Calls calls{context, deliver};
   io_real::host::Programs programs{context};
-  std::map<world::WorkToken, std::uint64_t> running;  // to their numbers in `programs`
+  std::map<world::WorkToken, std::uint64_t> running;  // maps each token to its ID in `programs`
   std::thread thread;
 
   explicit Impl(std::function<void(world::Event)> to) : deliver(std::move(to)), thread([this] { context.run(); }) {}

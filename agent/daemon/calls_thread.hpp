@@ -1,4 +1,4 @@
-// Makes calls, runs programs and reads files for an agent that runs no tasks, on a thread of its own.
+// A thread that makes HTTP requests, runs programs and reads files for an agent without a client.
 #pragma once
 
 #include <functional>
@@ -14,7 +14,7 @@ class CallsThread final : public io_real::loop::HostCarrier {
   explicit CallsThread(std::function<void(core::world::Event)> deliver);
   ~CallsThread() override;
   void carry_out(io_real::loop::WorkEffect effect) override;
-  /// Without a client there is nothing that these could concern.
+  /// Client effects are ignored, because there is no client.
   void carry_out(io_real::loop::ClientEffect /*effect*/) override {}
 
  private:

@@ -119,7 +119,7 @@ std::string folder_for_file(const fs::path& data) {
   for (const char* file : {"server/node-id", "server/raft/peers.json"}) {
     std::error_code error;
     const fs::file_status status = fs::status(data / file, error);
-    if (fs::is_directory(status)) return fmt::format("{} is a folder, wanted a file", (data / file).string());
+    if (fs::is_directory(status)) return fmt::format("{} is a directory, expected a file", (data / file).string());
     if (error && status.type() != fs::file_type::not_found)
       return fmt::format("stat {}: {}", (data / file).string(), error.message());
   }
@@ -140,7 +140,7 @@ std::string prepare_folders(const AgentConfig& config, Folders& folders) {
   if (config.data_dir.empty()) return "";
   std::error_code error;
   const bool made = fs::create_directories(config.data_dir, error);
-  if (error) return fmt::format("failed to make data_dir \"{}\": {}", config.data_dir, error.message());
+  if (error) return fmt::format("failed to create data_dir \"{}\": {}", config.data_dir, error.message());
   // Tasks of other users pass through it to their own folders; of a server it is nobody's business.
   if (made) chmod(config.data_dir.c_str(), config.client.enabled ? 0711 : 0700);
   if (access(config.data_dir.c_str(), W_OK | X_OK) != 0)

@@ -37,7 +37,7 @@ std::string_view ip_bytes(const sockaddr* address) {
   return {};
 }
 
-// IPv4 first, each family in the order of the interfaces.
+// Returns IPv4 addresses first. Each family is in interface order.
 config::Interfaces host_interfaces() {
   config::Interfaces out;
   ifaddrs* all = nullptr;
@@ -48,7 +48,7 @@ config::Interfaces host_interfaces() {
     if (!address) continue;
     std::size_t prefix = 0;
     for (const char byte : ip_bytes(one->ifa_netmask)) prefix += std::popcount(static_cast<unsigned char>(byte));
-    const std::string label = one->ifa_name;  // "eth0:1" for a further address
+    const std::string label = one->ifa_name;  // such as "eth0:1" for an alias
     const std::string name = label.substr(0, label.find(':'));
     out.push_back({name, *address, std::min(prefix, address->ip.size() * 8),
                    io_real::host::interface_flag_names(one->ifa_flags), name == default_interface});
@@ -102,13 +102,13 @@ std::expected<io_real::loop::Reread, std::string> reread_config(const config::Ag
   if (!read.problems.ok()) return failed(fmt::format("{}", fmt::join(read.problems.errors, "\n")));
   auto tls = config::read_tls(read.as_written.tls);
   if (!tls) return failed(tls.error());
-  // Whoever changes a setting and sends SIGHUP believes that it holds from then on.
+  // Report settings that did not take effect, because operators expect SIGHUP to apply them.
   for (const std::string& warning : read.problems.warnings)
     if (std::ranges::count(running.problems.warnings, warning) == 0) loop.say("==> " + warning);
   if (const auto changes = config::changes_for_restart(running.as_written, read.as_written); !changes.empty())
     loop.log({core::world::LogLevel::warn,
               "agent",
-              "settings have been changed that are taken up only after a restart",
+              "some changed settings take effect only after a restart",
               {{"settings", fmt::format("{}", fmt::join(changes, ", "))}}});
   const config::AgentConfig in_force = config::after_reload(running.setup.config, read.as_written);
   core::world::Reloaded event = config::reloaded(in_force, *config::log_level(in_force.log_level));

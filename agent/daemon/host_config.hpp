@@ -1,4 +1,4 @@
-// The configuration as it is on this host: read, checked, with its name and addresses filled in.
+// Loads and validates the configuration, and fills in this host's name and addresses.
 #pragma once
 
 #include <expected>
@@ -17,12 +17,12 @@ struct HostConfig {
   config::AgentSetup setup;
   config::AgentConfig as_written;  // before templates and names were replaced
   config::Addresses addresses;
-  config::Problems problems;  // with an error among them the rest is not fit for use
+  config::Problems problems;  // if this contains an error, the other fields are invalid
 };
 HostConfig read_host_config(const config::AgentFlags& flags);
 
-/// Reads the files again for an agent that runs, and logs which changes need a restart. Looks no name up, so it does
-/// not wait for the network.
+/// Reloads the files of a running agent and logs the changes that need a restart. Does no DNS lookups, so it never
+/// blocks on the network.
 std::expected<io_real::loop::Reread, std::string> reread_config(const config::AgentFlags& flags,
                                                                 const HostConfig& running, io_real::loop::Loop& loop);
 

@@ -115,7 +115,7 @@ void Journal::work() {
       overrun = overrun_;
     }
     if (!given_up_) write_items(items);
-    if (overrun && !given_up_) give_up("the disk does not keep up");
+    if (overrun && !given_up_) give_up("the disk is too slow");
     items.clear();
   }
 }
@@ -189,7 +189,7 @@ void Journal::write(const std::string& bytes) {
 // The agent is worth more than its recording, which ends here and can be replayed up to here.
 void Journal::give_up(const std::string& why) {
   given_up_ = true;
-  say_("==> -record " + path_ + " ends: " + why);
+  say_("==> -record " + path_ + " stopped: " + why);
 }
 
 std::string Journal::name_of(std::uint32_t segment) const { return path_ + "." + std::to_string(segment); }

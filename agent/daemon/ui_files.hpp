@@ -1,5 +1,4 @@
-// The files of the web UI, which ui/embed.py compiles into the program. They are read-only data: the kernel loads
-// them when a browser first asks.
+// The web UI's files, embedded by ui/embed.py. They are read-only data, so the kernel pages them in on first use.
 #pragma once
 
 #include <span>
@@ -10,7 +9,7 @@ namespace agent::daemon {
 struct UiFile {
   std::string_view name;  // "index.html", "app.js"
   std::string_view content_type;
-  std::string_view etag;  // with its quotes
+  std::string_view etag;  // includes the quotes
   std::string_view gzipped;
 };
 

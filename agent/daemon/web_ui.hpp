@@ -1,4 +1,4 @@
-// Serves the web UI's files below /ui/. They are the same for everybody, so `core` and recordings never see them.
+// Serves the web UI's static files under /ui/. These requests bypass `core` and are not recorded.
 #pragma once
 
 #include "agent/config/blocks/ui.hpp"
@@ -6,7 +6,7 @@
 
 namespace agent::daemon {
 
-/// Null if the UI is disabled. Then `core/api` answers with a page that says so.
+/// Returns null if the UI is disabled. `core/api` then serves a page explaining that.
 io_real::net::http::StaticFiles web_ui(const config::UiConfig& config);
 
 }  // namespace agent::daemon

@@ -57,7 +57,7 @@ std::string_view required_words(ParameterKind kind) {
     case ParameterKind::list:
       return "list required";
     case ParameterKind::list_of_one_type:
-      return "a list is required, all items of one type";
+      return "a list with elements of a single type is required";
     case ParameterKind::list_of_strings:
       return "list of string required";
     case ParameterKind::object:

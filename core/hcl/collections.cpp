@@ -22,7 +22,7 @@ Evaluator::Result Evaluator::attribute_of(const Value& value, const std::string&
   if (!value.is_object())
     return fail(range, "Unsupported attribute",
                 value.is_list()
-                    ? "This value does not have any attributes. An attribute of each item is written with [*]."
+                    ? "This value does not have any attributes. Use [*] to access an attribute of each element."
                     : "This value does not have any attributes.");
   const auto found = value.as_object().find(name);
   if (found != value.as_object().end()) return found->second;
@@ -72,7 +72,7 @@ Evaluator::Result Evaluator::follow(const Value& value, const Step& step) {
 
 Evaluator::Result Evaluator::on(const SplatItem&, const Range& range) {
   if (splat_item_) return *splat_item_;
-  return fail(range, "Invalid expression", "There is no item here.");
+  return fail(range, "Invalid expression", "A splat element can only be used inside a splat expression.");
 }
 
 Evaluator::Result Evaluator::on(const Splat& node, const Range& range) {

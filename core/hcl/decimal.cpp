@@ -21,7 +21,7 @@ void add_one(std::string& digits) {
 
 }  // namespace
 
-// No digits below 10^`least_exponent`, and all down to it.
+// Rounds or pads with zeros so that the last digit has the given exponent.
 Decimal Decimal::rounded(int least_exponent) const {
   Decimal out = *this;
   if (least_exponent <= exponent) {
@@ -65,9 +65,9 @@ std::string Decimal::fixed(int places) const {
 }
 
 std::string Decimal::scientific(int places) const {
-  const int first = digits == "0" ? 0 : exponent + static_cast<int>(digits.size()) - 1;  // the first digit's power
+  const int first = digits == "0" ? 0 : exponent + static_cast<int>(digits.size()) - 1;  // exponent of the first digit
   Decimal cut = rounded(first - places);
-  // Rounding may have made 10 of 9.99.
+  // Rounding may carry into a new digit, as when 9.99 becomes 10.
   const int power = cut.digits.size() > static_cast<std::size_t>(places) + 1 ? first + 1 : first;
   cut.digits.resize(static_cast<std::size_t>(places) + 1, '0');
   if (places > 0) cut.digits.insert(1, 1, '.');
@@ -83,7 +83,7 @@ std::string Decimal::general(std::optional<int> count) const {
     ++cut.exponent;
   }
   const int power = cut.digits == "0" ? 0 : cut.exponent + static_cast<int>(cut.digits.size()) - 1;
-  // Without a count Go decides as if it were six.
+  // Without a precision, Go chooses the notation as if it were 6.
   const int there = static_cast<int>(cut.digits.size());
   const int limit = !count ? 6 : wanted > there && there > power ? there : wanted;
   if (power >= -4 && power < limit) return cut.plain();

@@ -1,4 +1,4 @@
-// Digits with a point somewhere, and the ways in which Go writes them.
+// Decimal numbers, formatted as in Go.
 #pragma once
 
 #include <optional>
@@ -6,19 +6,20 @@
 
 namespace core::hcl {
 
-/// `digits` * 10^`exponent`, or below zero. The digits have no leading zeros, unless they are "0".
+/// A signed value with magnitude `digits` * 10^`exponent`. `digits` has no leading zeros unless it is "0".
 struct Decimal {
   bool negative = false;
   std::string digits = "0";
   int exponent = 0;
 
-  /// All digits, no exponent: "-12.5".
+  /// Formats all digits without an exponent, such as "-12.5".
   std::string plain() const;
-  /// With `places` digits behind the point, halves to the even one.
+  /// Formats with `places` decimal places, rounding half to even.
   std::string fixed(int places) const;
-  /// "1.25e+10", with `places` digits behind the point.
+  /// Formats in scientific notation with `places` decimal places, such as "1.25e+10".
   std::string scientific(int places) const;
-  /// With `count` digits in all, or those there are; with an exponent where the number is very large or small.
+  /// Formats with `count` significant digits, or all digits if it is unset. Uses an exponent for very large or small
+  /// numbers.
   std::string general(std::optional<int> count) const;
 
  private:

@@ -50,7 +50,7 @@ class Dynamic {
     const auto count = items->is_list() ? items->as_list().size() : items->as_object().size();
     if (count > max_dynamic_blocks)
       return report_error(out_, for_each->value->range, "Invalid dynamic for_each value",
-                          fmt::format("A dynamic block makes at most {} blocks.", max_dynamic_blocks));
+                          fmt::format("A dynamic block can generate at most {} blocks.", max_dynamic_blocks));
     if (items->is_list()) {
       std::int64_t index = 0;
       for (const Value& item : items->as_list()) add(into, contents[0], Value(index++), item);

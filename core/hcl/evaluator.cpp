@@ -116,7 +116,7 @@ Evaluator::Result Evaluator::on(const TemplateJoin& node, const Range& range) {
   std::string out;
   for (const Value& item : items->as_list()) {  // a tuple `for` made it, of template results
     const auto text = to_string(item);
-    if (!text) return fail(range, "Invalid template interpolation value", "An iteration result is no string.");
+    if (!text) return fail(range, "Invalid template interpolation value", "An iteration result is not a string.");
     out += *text;
   }
   return sized(Value(std::move(out)), range);
@@ -224,7 +224,7 @@ Evaluator::Result Evaluator::arithmetic(BinaryOperator op, const Value& left, co
   if (divides && b == Number(0)) return fail(range, "Division by zero", "Cannot divide by zero.");
   if ((divides || !a.as_int() || !b.as_int()) && !budget_.spend(steps_a_large_number)) return too_costly(range);
   auto result = result_of(op, a, b);
-  if (!result) return fail(range, "Operation failed", "The result is a number too large, or too close to zero.");
+  if (!result) return fail(range, "Operation failed", "The result is too large or too close to zero.");
   return Value(std::move(*result));
 }
 

@@ -13,11 +13,11 @@ namespace {
 using Role = Piece::Role;
 using Pieces = std::span<Piece>;
 
-/// A line in its cells. Each but the first may be empty.
+/// A line split into columns for alignment. All but the first may be empty.
 struct Cells {
   Pieces lead;
-  Pieces assignment;  // from the `=` on, when the value ends in this line
-  Pieces comment;     // that stands behind something
+  Pieces assignment;  // starts at `=`; only if the value ends on this line
+  Pieces comment;     // trailing comment
 };
 
 bool is_one_of(const Piece* piece, std::initializer_list<TokenKind> kinds) {
@@ -77,7 +77,7 @@ void indent_lines(std::span<Cells> lines) {
   }
 }
 
-/// Whether a minus behind `before` is a sign, and no difference.
+/// Whether a minus after `before` is a unary sign rather than a subtraction.
 bool is_sign(const Piece* before) {
   using enum TokenKind;
   return before == nullptr ||
@@ -91,8 +91,8 @@ bool is_of_string(const Piece& left, const Piece& right) {
          right.role == Role::literal || right.role == Role::quote_end || right.role == Role::heredoc_end;
 }
 
-/// Whether there is a space between two pieces of a cell. `before` stands before `left`, or is null. The first rule
-/// that fits counts.
+/// Whether to put a space between `left` and `right`. `before` precedes `left` and may be null. The first matching rule
+/// wins.
 bool is_apart(const Piece* before, const Piece& left, const Piece& right) {
   using enum TokenKind;
   if (right.is(newline)) return false;
@@ -125,7 +125,7 @@ std::size_t width(Pieces cell) {
   return out;
 }
 
-/// Puts one cell of neighbouring lines below each other: `cell` of those that have one, behind `before`.
+/// Aligns `cell` across consecutive lines that have it, after the cells given by `before`.
 template <class Cell, class Before>
 void align(std::span<Cells> lines, const Cell& cell, const Before& before) {
   for (std::size_t from = 0; from < lines.size(); ++from) {

@@ -1,4 +1,4 @@
-// The canonical layout of a configuration text: two spaces a level, `=` and comments below each other.
+// Formats HCL with two-space indentation and aligned `=` signs and comments.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace core::hcl {
 
-/// The text of `source` in canonical layout, as `nomad fmt` writes it. Only blanks change, and never those of strings,
-/// heredocs and comments. For text that parses; other text comes back with blanks moved somehow.
+/// Returns `source` formatted as by `nomad fmt`. Changes only whitespace outside strings, heredocs and comments. If the
+/// source does not parse, the resulting whitespace is unspecified.
 std::string formatted(const Source& source);
 
 }  // namespace core::hcl

@@ -132,7 +132,7 @@ class JsonReader {
     const auto number = parse_number(range_from(start).text());
     if (number) return make_expression(range_from(start), Literal{*number});
     at_ = start;
-    return fail("Invalid JSON number", "This is not a number, or one too large.");
+    return fail("Invalid JSON number", "The number is malformed or too large.");
   }
 
   ExpressionPtr string_value(std::string text, Pos start) {
@@ -177,7 +177,7 @@ class JsonReader {
     }
     auto code = hex_escape();
     if (!code) {
-      fail("Invalid JSON string", "This is no escape sequence of JSON.");
+      fail("Invalid JSON string", "This is not a valid JSON escape sequence.");
       return false;
     }
     step(6);

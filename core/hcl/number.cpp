@@ -1,4 +1,4 @@
-// The one source that knows Boost.Multiprecision, whose headers take seconds to compile.
+// Only this file includes Boost.Multiprecision, whose headers take seconds to compile.
 #include "core/hcl/number.hpp"
 
 #include <algorithm>
@@ -23,19 +23,19 @@ Integer integer_power(unsigned base, int exponent) {
   return boost::multiprecision::pow(Integer(base), static_cast<unsigned>(exponent));
 }
 
-// The longest run of digits worth reading: more cannot change 512 bits of a number within the limits.
+// Further digits cannot affect the 512-bit mantissa of a number within the exponent limits.
 constexpr std::size_t max_digits = 4000;
 constexpr int max_decimal_exponent = Number::max_binary_exponent * 3 / 10 + 10;
 
 }  // namespace
 
-// `mantissa` * 2^`exponent`, or below zero.
+// A signed value with magnitude `mantissa` * 2^`exponent`.
 struct Number::Parts {
   Integer mantissa;  // never negative
   int exponent = 0;
   bool negative = false;
 
-  /// Rounds to at most `bits` bits, halves to the even number. `more` says that the true value is a little larger.
+  /// Rounds to at most `bits` bits, half to even. `more` is the sticky bit: the exact value is slightly larger.
   void round(unsigned bits, bool more = false) {
     const int surplus = bit_length(mantissa) - static_cast<int>(bits);
     if (surplus <= 0) return;
@@ -56,15 +56,15 @@ struct Number::Parts {
     mantissa >>= zeros;
     exponent += static_cast<int>(zeros);
   }
-  /// Signed, in units of 2^`unit`, which is not above the exponent.
+  /// Returns the signed value in units of 2^`unit`. `unit` must not exceed the exponent.
   Integer in_units(int unit) const {
     const Integer size = mantissa << (exponent - unit);
     return negative ? Integer(-size) : size;
   }
-  /// The whole part, towards zero.
+  /// Returns the integer part, truncated toward zero.
   Integer whole() const { return exponent >= 0 ? Integer(mantissa << exponent) : Integer(mantissa >> -exponent); }
 
-  /// Exactly, and how far below the point the last digit stands.
+  /// Returns the exact decimal digits and the number of decimal places.
   std::pair<Integer, int> decimal() const {
     if (exponent >= 0) return {mantissa << exponent, 0};
     return {mantissa * integer_power(5, -exponent), -exponent};
@@ -125,7 +125,7 @@ std::optional<Number> Number::parse(std::string_view text) {
   digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));  // a leading 0 would make it octal
   Parts parts{Integer(digits), 0, negative};
   if (parts.mantissa.is_zero()) return Number(0, written_precision);
-  // Too large or small by its digits alone: not worth computing.
+  // Reject early if the digit count alone puts the number out of range.
   const std::int64_t places =
       std::int64_t{exponent} - static_cast<std::int64_t>(behind) + static_cast<std::int64_t>(digits.size());
   if (std::abs(places) > max_decimal_exponent) return std::nullopt;
@@ -185,7 +185,7 @@ Number Number::floor() const {
   Parts whole{large_->whole(), 0, large_->negative};
   if (whole.negative) ++whole.mantissa;
   whole.round(precision_);
-  return *made(std::move(whole), precision_);  // no larger than the number itself
+  return *made(std::move(whole), precision_);  // cannot fail: the result is no larger than the input
 }
 
 Number Number::ceiling() const {
@@ -201,8 +201,8 @@ std::string Number::text() const {
   return shortest().plain();
 }
 
-// The fewest digits within half a unit of the number's last bit: the nearest multiple of the largest power of ten that
-// has one there.
+// Finds the shortest decimal within half an ULP of the number: the nearest multiple of the largest power of ten that
+// has a multiple in that interval.
 Decimal Number::shortest() const {
   Parts exact = parts();
   exact.normalize();
@@ -217,7 +217,7 @@ Decimal Number::shortest() const {
   const Integer high = (middle + 1) * scale - (even ? 0 : 1);
   const Integer width = high - low;
 
-  // `unit` is the largest power that surely has a multiple there; the next one has a single one or none.
+  // `unit` is the largest power of ten guaranteed to have a multiple in the interval. The next power has at most one.
   int zeros = (bit_length(width) - 1) * 3 / 10;
   Integer unit = integer_power(10, zeros);
   for (; unit * 10 <= width; unit *= 10) ++zeros;

@@ -1,4 +1,4 @@
-// Numbers as go-cty has them: binary floating point whose mantissa has as many bits as the number was made with.
+// Numbers compatible with go-cty: binary floating point with a precision per value.
 #pragma once
 
 #include <compare>
@@ -13,12 +13,12 @@
 
 namespace core::hcl {
 
-/// A finite number. What a file says in digits is kept to 512 bits (some 154 digits), so that `0.1 + 0.2` is 0.3; what
-/// functions count has 64 bits, and what they compute by doubles 53. Results have the precision of the wider operand.
-/// Beyond `max_binary_exponent` there are no numbers: an operation that leads there gives nothing.
+/// A finite number. Literals have 512 bits (about 154 digits), so `0.1 + 0.2` is 0.3. Integers from functions have 64
+/// bits, and results computed with doubles have 53. An operation uses the precision of the wider operand, and returns
+/// nullopt if the exponent exceeds `max_binary_exponent`.
 class Number {
  public:
-  static constexpr int max_binary_exponent = 4096;  // some 1,200 digits before the point, or zeros behind it
+  static constexpr int max_binary_exponent = 4096;  // about 1,200 decimal digits in either direction
   static constexpr unsigned written_precision = 512;
   static constexpr unsigned counted_precision = 64;
   static constexpr unsigned double_precision = 53;
@@ -26,42 +26,42 @@ class Number {
   explicit Number(std::int64_t whole = 0, unsigned precision = counted_precision)
       : small_(whole), precision_(precision) {}
   static Number from_natural(std::uint64_t whole);
-  /// Nothing for infinities and what is no number.
+  /// Returns nullopt for infinities and NaN.
   static std::optional<Number> from_double(double number);
-  /// Decimal digits with an optional sign, point and exponent.
+  /// Parses decimal digits with an optional sign, point and exponent.
   static std::optional<Number> parse(std::string_view text);
-  /// A whole number in a base from 2 to 62; beyond 36 small letters come before capital ones.
+  /// Parses an integer in base 2 to 62. Above base 36, lowercase letters come before uppercase.
   static std::optional<Number> parse_whole(std::string_view text, int base);
 
-  /// The number, when it is whole and fits.
+  /// Returns nullopt unless the number is an integer that fits in 64 bits.
   std::optional<std::int64_t> as_int() const;
   bool is_whole() const;
   /// The nearest double, which may be infinite.
   double as_double() const;
 
   Number negated() const;
-  /// The number rounded to the next whole one, up or down.
+  /// These round up or down to an integer.
   Number ceiling() const;
   Number floor() const;
 
-  /// About the digits that it may take to write the number, and so the work that it makes.
+  /// The approximate number of digits, used as the cost of processing the number.
   std::size_t weight() const;
 
-  /// Digits without an exponent, the fewest that give the number back at its precision.
+  /// Returns the shortest decimal string that round-trips at this precision, without an exponent.
   std::string text() const;
-  /// A whole number in base 2, 8, 10 or 16.
+  /// Formats an integer in base 2, 8, 10 or 16.
   std::string whole_text(int base) const;
-  /// As Go's %e, %f and %g write it; without a precision, %g takes the fewest digits and the others six.
+  /// Formats like Go's %e, %f and %g. Without a precision, %g uses the fewest digits and the others use six.
   std::string formatted(char verb, std::optional<int> precision) const;
 
   friend std::optional<Number> add(const Number& a, const Number& b);
   friend std::optional<Number> subtract(const Number& a, const Number& b);
   friend std::optional<Number> multiply(const Number& a, const Number& b);
-  /// The divisor of these two is not 0.
+  /// For divide() and remainder(), `b` must not be 0.
   friend std::optional<Number> divide(const Number& a, const Number& b);
   friend std::optional<Number> remainder(const Number& a, const Number& b);
 
-  /// By value alone: precision does not count.
+  /// Compares values and ignores precision.
   friend bool operator==(const Number& a, const Number& b) { return (a <=> b) == std::strong_ordering::equal; }
   friend std::strong_ordering operator<=>(const Number& a, const Number& b);
 
@@ -73,7 +73,7 @@ class Number {
 
   std::int64_t small_ = 0;
   unsigned precision_ = counted_precision;
-  std::shared_ptr<const Parts> large_;  // set for what is not whole or does not fit `small_`
+  std::shared_ptr<const Parts> large_;  // set if the value is fractional or does not fit in `small_`
 };
 
 }  // namespace core::hcl

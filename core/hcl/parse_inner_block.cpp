@@ -1,4 +1,5 @@
-// HCL1 has blocks within objects, too: `client = { host_volume "a" { ... } }`. They are read as JSON would write them.
+// HCL1 allows blocks inside objects: `client = { host_volume "a" { ... } }`. They are parsed into their JSON
+// equivalent.
 #include <algorithm>
 #include <utility>
 
@@ -10,7 +11,7 @@ bool Parser::next_is_inner_block() {
   return options_.dialect == Dialect::hcl1 && (next_is(TokenKind::left_brace) || next_is(TokenKind::quote));
 }
 
-// What follows the block's type. Each label is the one key of an object.
+// Parses the labels and body after the block type. Each label becomes an object with a single key.
 ExpressionPtr Parser::inner_block() {
   const Nested nested(*this);
   if (!nested) return nullptr;
@@ -25,7 +26,7 @@ ExpressionPtr Parser::inner_block() {
   return make(range_from(start), ObjectCons{{{std::move(label), std::move(body)}}});
 }
 
-// Blocks of one type make a list.
+// Repeated blocks of the same type are collected into a list.
 void Parser::add_inner_block(ObjectCons& object, ExpressionPtr type, ExpressionPtr block) {
   const auto earlier =
       std::ranges::find(object.items, type->range.text(), [](const auto& item) { return item.key->range.text(); });

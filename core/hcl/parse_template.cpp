@@ -342,7 +342,7 @@ ExpressionPtr Parser::assemble(TemplateParts& parts, const Range& range) {
   auto made = sequence(parts, range, at);
   if (!made || at == parts.list.size()) return made;
   return fail(parts.list[at].range, "Unexpected template directive",
-              fmt::format("The directive {} does not match any opened before it.", parts.list[at].range.text()));
+              fmt::format("The directive {} has no matching opening directive.", parts.list[at].range.text()));
 }
 
 // Parts up to an else, endif or endfor, or the end.

@@ -31,8 +31,8 @@ class PieceReader {
  private:
   struct Inside {
     enum class What { code, quotes, heredoc } what = What::code;
-    std::size_t braces = 0;   // open ones, of code
-    std::string_view name{};  // that ends a heredoc
+    std::size_t braces = 0;   // number of open braces in code
+    std::string_view name{};  // the heredoc's closing marker
   };
 
   std::string_view rest() const { return text_.substr(at_.byte); }
@@ -71,12 +71,12 @@ class PieceReader {
       inside_.push_back({.what = Inside::What::heredoc, .name = name});
       return take(bytes_of_line(), Role::token, token.kind);
     }
-    // A carriage return belongs to the line end behind it.
+    // A carriage return is part of the newline that follows it.
     take(std::max<std::size_t>(token.range.end.byte - at_.byte, 1), Role::token, token.kind);
   }
 
   static bool begins_template(std::string_view text) { return text.starts_with("${") || text.starts_with("%{"); }
-  /// "$${" and "%%{" are texts.
+  /// "$${" and "%%{" are escapes for literal text.
   static bool is_escaped(std::string_view text) { return text.starts_with("$${") || text.starts_with("%%{"); }
 
   void read_template() {

@@ -1,4 +1,4 @@
-// A whole text as a row of pieces, comments and the insides of templates too: what a formatter needs, where the parser
+// Splits a whole source into pieces for the formatter, including comments and template contents. The parser instead
 // reads one token at a time.
 #pragma once
 
@@ -12,27 +12,27 @@ namespace core::hcl {
 
 struct Piece {
   enum class Role {
-    token,           // outside of strings: `kind` says which
-    comment,         // one to the end of its line has the line end in it
-    literal,         // of a string or heredoc, as it is written
+    token,           // a token outside strings; see `kind`
+    comment,         // a line comment includes its newline
+    literal,         // raw text of a string or heredoc
     quote_end,       // "
-    heredoc_end,     // the line with its name, and the blanks before that
+    heredoc_end,     // the closing marker, with its indentation
     template_begin,  // ${ ${~ %{ %{~
     template_end     // } ~}
   };
 
   Role role = Role::token;
-  TokenKind kind = TokenKind::invalid;  // of a token
+  TokenKind kind = TokenKind::invalid;  // set only for tokens
   std::string_view text;
-  std::size_t spaces = 0;  // to be written before it
+  std::size_t spaces = 0;  // number of spaces to write before the piece
 
   bool is(TokenKind wanted) const { return role == Role::token && kind == wanted; }
-  /// 1 for what opens a bracket, -1 for what closes one.
+  /// Returns 1 for an opening bracket and -1 for a closing one.
   int depth() const;
   bool ends_line() const;
 };
 
-/// All pieces in order; blanks between them are left out. They point into the source.
+/// Returns all pieces in order, without the whitespace between them. The pieces point into the source.
 std::vector<Piece> read_pieces(const Source& source);
 
 }  // namespace core::hcl

@@ -9,7 +9,7 @@ namespace {
 using List = Value::List;
 using Object = Value::Object;
 
-// Takes the items that `pick` finds in each value, and puts them back unified.
+// Unifies, in place, the items that `pick` selects from each value.
 template <class Items, class Pick>
 bool unify_picked(std::vector<Items*>& holders, const Pick& pick) {
   List picked;
@@ -21,7 +21,7 @@ bool unify_picked(std::vector<Items*>& holders, const Pick& pick) {
   return true;
 }
 
-// Lists of one length are tuples, whose places have types of their own.
+// Lists of equal length are treated as tuples, so each position is unified separately.
 bool unify_lists(std::vector<List*>& lists) {
   const std::size_t size = lists.front()->size();
   if (!std::ranges::all_of(lists, [&](const List* list) { return list->size() == size; }))
@@ -31,7 +31,7 @@ bool unify_lists(std::vector<List*>& lists) {
   return true;
 }
 
-// Objects of the same names keep a type for each name; others are maps, whose values are all of one type.
+// Objects with the same keys are unified per key. Otherwise they are treated as maps with a single value type.
 bool unify_objects(std::vector<Object*>& objects) {
   const auto same_names = [&](const Object* object) {
     return std::ranges::equal(*object, *objects.front(), {}, &Object::value_type::first, &Object::value_type::first);
@@ -46,7 +46,7 @@ bool unify_objects(std::vector<Object*>& objects) {
   return true;
 }
 
-// Copies of what the values hold, unified by `unify_all` and made values again.
+// Copies the contents of each value, unifies them with `unify_all`, and returns new values.
 template <class Items, class Get, class UnifyAll>
 std::optional<List> unify_nested(const List& values, const Get& get, const UnifyAll& unify_all) {
   std::vector<Items> copies;

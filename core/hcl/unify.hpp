@@ -1,4 +1,4 @@
-// One type for several values, where a collection or a conditional must have one.
+// Type unification for collections and conditionals.
 #pragma once
 
 #include <optional>
@@ -7,8 +7,8 @@
 
 namespace core::hcl {
 
-/// The values converted to the narrowest type that holds them all, as cty does it: text beside a number makes the
-/// number text, in lists and objects too. Nothing when there is no such type. Null is of any type.
+/// Converts the values to their narrowest common type, as cty does. For example, numbers mixed with strings become
+/// strings, also inside lists and objects. Null matches any type. Returns nullopt if there is no common type.
 std::optional<Value::List> unify(const Value::List& values);
 
 }  // namespace core::hcl

@@ -78,7 +78,7 @@ TextPlace place_in(std::string_view text, std::size_t offset) {
 }
 
 std::string EncodingError::text() const {
-  return fmt::format("found {} at {}, wanted text in UTF-8", found, place.text());
+  return fmt::format("found {} at {}, expected UTF-8 text", found, place.text());
 }
 
 std::expected<std::string, EncodingError> decode_file(std::string bytes) {

@@ -63,27 +63,27 @@ std::string_view Value::kind_name() const {
 }
 
 bool Value::as_bool() const {
-  check(is_bool(), "a bool was asked of a bool");
+  check(is_bool(), "the value is a bool");
   return std::get<bool>(data_);
 }
 
 const std::string& Value::as_string() const {
-  check(is_string(), "a string was asked of a string");
+  check(is_string(), "the value is a string");
   return std::get<std::string>(data_);
 }
 
 const Value::List& Value::as_list() const {
-  check(is_list(), "a list was asked of a list");
+  check(is_list(), "the value is a list");
   return std::get<std::shared_ptr<const ListNode>>(data_)->items;
 }
 
 const Value::Object& Value::as_object() const {
-  check(is_object(), "an object was asked of an object");
+  check(is_object(), "the value is an object");
   return std::get<std::shared_ptr<const ObjectNode>>(data_)->items;
 }
 
 const Number& Value::as_number() const {
-  check(is_number(), "a number was asked of a number");
+  check(is_number(), "the value is a number");
   return std::get<Number>(data_);
 }
 

@@ -184,7 +184,7 @@ std::string syntax_error_at(std::string_view text, std::size_t at, std::string w
   const std::size_t last = text.substr(0, at).find_last_not_of(" \t\r\n");
   if (at < text.size() && (text[at] == '}' || text[at] == ']') && last != std::string_view::npos && text[last] == ',') {
     at = last;
-    why = "JSON allows no comma after the last item";
+    why = "JSON does not allow a trailing comma";
   }
   const std::string_view before = text.substr(0, at);
   const std::size_t newline = before.rfind('\n');
@@ -222,7 +222,7 @@ std::expected<model::Job, std::string> parse_api_json(std::string_view text) {
   if (!error) parser.finish(error);
   if (error) return std::unexpected("Failed to parse JSON job: " + syntax_error_at(text, taken, error.message()));
   json::value parsed = parser.release();
-  if (!parsed.is_object()) return std::unexpected("Failed to parse JSON job: found no object");
+  if (!parsed.is_object()) return std::unexpected("Failed to parse JSON job: expected an object");
   return job_from_json(std::move(parsed.get_object()));
 }
 

@@ -11,28 +11,27 @@
 
 namespace core::jobspec {
 
-/// In one group. Each proxy has two ports of its own on loopback, from 19000 and from 19100 on.
+/// Limit per group. Each proxy uses two loopback ports, numbered from 19000 and 19100.
 inline constexpr std::size_t max_connect_services = 100;
 
-/// How job files write these types.
+/// Returns the rules that map job file keys to the Connect types.
 std::span<const KeyRule> connect_key_rules();
 
-/// Brings the `connect` of every service into the form that these types write, with its defaults. The error names
-/// the place and what was wanted there.
+/// Normalizes each service's `connect` block and applies defaults. An error names the field and the expected value.
 std::expected<void, std::string> complete_connect(model::Job& job);
 
-/// Adds what Nomad's servers add to a canonical job: the tasks and ports of sidecars and gateways, the kinds of native
-/// tasks, and the paths of exposed checks. It does nothing the second time, and leaves out what validate() refuses.
+/// Adds sidecar and gateway tasks and ports, the kinds of native tasks, and exposed check paths to a canonical job, as
+/// Nomad's servers do. Idempotent. Skips anything that validate() rejects.
 void add_proxies(model::Job& job);
 
-/// The port of the service within its group, for an exposed check; 0: it has no fixed one.
+/// Returns the service's port inside its group for an exposed check, or 0 if the port is not fixed.
 std::int32_t fixed_port_of(const model::Service& service, const model::TaskGroup& group);
-/// It is an HTTP or gRPC check with a path, and is to be reached through the sidecar.
+/// Whether this is an HTTP or gRPC check with a path that is exposed through the sidecar.
 bool is_exposed(const model::ServiceCheck& check);
 
-/// True for a service whose proxy is a gateway: the server makes its task.
+/// Whether the service is a gateway, for which the server adds a task.
 bool is_gateway(const model::Service& service);
-/// The service speaks Connect itself.
+/// Whether the service is Connect native.
 bool is_native(const model::Service& service);
 
 }  // namespace core::jobspec

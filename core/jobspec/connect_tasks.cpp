@@ -1,5 +1,5 @@
-// The tasks, ports and exposed paths that servers add for Consul Connect. Names and values are Nomad's: a job that it
-// has stored must not differ from the same file registered here.
+// The tasks, ports and exposed paths that servers add for Consul Connect. Names and values match Nomad's, so that the
+// same job file produces the same job in both.
 #include <algorithm>
 #include <charconv>
 #include <set>
@@ -18,7 +18,7 @@
 namespace core::jobspec {
 namespace {
 
-constexpr std::int32_t same_port_inside = -1;  // also a gateway's port that its client fills in
+constexpr std::int32_t same_port_inside = -1;  // also marks a gateway port that the client assigns
 constexpr std::size_t longest_service_name = 4096;
 
 std::string short_digest(std::string_view text) {
@@ -27,7 +27,7 @@ std::string short_digest(std::string_view text) {
   return fmt::format("{:02x}{:02x}{:02x}", byte(0), byte(1), byte(2));
 }
 
-// Of the variables of tasks, those that the job alone decides.
+// Resolves the task environment variables that depend only on the job.
 std::optional<std::string> job_variable(std::string_view name, const model::Job& job, const model::TaskGroup& group) {
   constexpr std::string_view of_meta = "NOMAD_META_";
   if (name == "NOMAD_JOB_ID") return job.id;
@@ -46,7 +46,7 @@ std::optional<std::string> job_variable(std::string_view name, const model::Job&
   return std::nullopt;
 }
 
-// The names of the task and its port are made of the service's, so it is filled in here and not by the client.
+// The task and port names derive from the service name, so it is interpolated here instead of on the client.
 std::string name_with_job_variables(std::string_view name, const model::Job& job, const model::TaskGroup& group) {
   std::string out;
   while (out.size() <= longest_service_name) {
@@ -74,7 +74,7 @@ model::Task envoy_task(const model::TaskGroup& group, const model::Service& serv
   const bool is_sidecar = role == model::sidecar_role;
   model::Task task;
   task.name = fmt::format("{}-{}", role, service.name);
-  // Nomad draws this suffix. Here it is the same each time, so that the same file gives the same job.
+  // Nomad uses a random suffix. Ours is deterministic, so that the same file produces the same job.
   if (is_sidecar && group.find_task(task.name) != nullptr) task.name += '-' + short_digest(task.name);
   task.kind = fmt::format("{}:{}", role, service.name);
   task.driver = uses("podman") && !uses("docker") ? "podman" : "docker";
@@ -133,7 +133,7 @@ void merge_sidecar_task(const model::ConnectSidecarTask& wanted, model::Task& ta
   }
 }
 
-// In a namespace Envoy must not bind to the service's address, which is the host's.
+// Inside a network namespace, Envoy cannot bind to the service's address, which belongs to the host.
 void bind_gateway(model::ConnectGateway& gateway, const std::string& mode) {
   if (!gateway.proxy) gateway.proxy.emplace().connect_timeout = Duration(5s);
   model::ConnectGatewayProxy& proxy = *gateway.proxy;
@@ -176,7 +176,7 @@ void add_proxy(model::TaskGroup& group, model::Service& service, model::Connect&
     task.constraints.push_back({"${attr.consul.version}", ">= 1.11.2", "semver"});
 }
 
-// The label has the digest that Nomad takes of a check. Another label would be another port, and replace allocations.
+// The label contains the same check hash as in Nomad. A different label would change the port and replace allocations.
 std::string exposed_port_label(const model::Service& service, std::size_t index) {
   const model::ServiceCheck& check = service.checks[index];
   std::vector<std::string> headers;
@@ -216,7 +216,7 @@ void expose_checks(model::TaskGroup& group, model::Service& service, model::Conn
   }
 }
 
-// False: the group has nothing of Connect.
+// Returns false if the group does not use Connect.
 bool add_proxies_of(model::TaskGroup& group, const model::Job& job) {
   std::vector<std::pair<model::Service*, model::Connect>> all;
   for (model::Service& service : group.services)
@@ -232,7 +232,7 @@ bool add_proxies_of(model::TaskGroup& group, const model::Job& job) {
       add_proxy(group, *service, connect);
     }
   }
-  // The ports of checks come after those of all proxies.
+  // Check ports are added after all proxy ports.
   for (auto& [service, connect] : all) {
     if (connect.sidecar_service) expose_checks(group, *service, *connect.sidecar_service);
     service->connect = describe::to_json(connect);

@@ -54,13 +54,13 @@ bool has_transparent_proxy(const model::Service& service) {
   return block != nullptr && !block->is_null();
 }
 
-// The author's own constraint on the same attribute takes its place.
+// An explicit constraint on the same attribute takes precedence.
 void ask_for_version(Constraints& all, std::string_view target, std::string_view versions) {
   if (std::ranges::find(all, target, &model::Constraint::l_target) == all.end())
     all.push_back({std::string(target), std::string(versions), "semver"});
 }
 
-// True: it has added one.
+// Returns true if a constraint was added.
 bool ask_for_partition(const std::optional<model::Consul>& block, Constraints& all, Constraints::iterator at) {
   constexpr const char* target = "${attr.consul.partition}";
   if (!block || block->partition.empty()) return false;
@@ -72,7 +72,7 @@ bool ask_for_partition(const std::optional<model::Consul>& block, Constraints& a
   return true;
 }
 
-// Takes out those of the implied constraints that Nomad words or orders otherwise, and adds the one for signals.
+// Removes the implied constraints that Nomad writes or orders differently, and adds the signals constraint.
 void reword_implied(Constraints& all, std::size_t written) {
   std::set<std::string> signals;
   const auto is_reworded = [&](const model::Constraint& one) {
@@ -106,7 +106,7 @@ std::size_t add_consul_constraints(model::TaskGroup& group, std::size_t written)
   if (ask_for_partition(group.consul, all, end_of_written())) ++written;
   for (model::Task& task : group.tasks) ask_for_partition(task.consul, task.constraints, task.constraints.end());
   if (!needs_consul(group)) return written;
-  // A job that was stored before has the wish among its author's.
+  // In a previously stored job, the Consul preference is among the explicit constraints.
   const auto wishes = static_cast<std::size_t>(std::count_if(all.begin(), end_of_written(), model::is_wish_for_consul));
   reword_implied(all, written);
   if (has_consul_service(group.services)) ask_for_version(all, model::consul_target, consul_versions);

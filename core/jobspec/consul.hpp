@@ -1,4 +1,4 @@
-// What servers add to jobs that use Consul: identities to log in with, and constraints.
+// The identities and constraints that servers add to jobs that use Consul.
 #pragma once
 
 #include <cstddef>
@@ -10,19 +10,19 @@
 
 namespace core::jobspec {
 
-/// Of the servers' `consul` block: for services and tasks that have none of their own.
+/// Default identities from the servers' `consul` block, for services and tasks that define none.
 struct ConsulIdentities {
   std::optional<model::WorkloadIdentity> service;
-  std::optional<model::WorkloadIdentity> task;  // for those with a `consul` block, of their own or of their group
+  std::optional<model::WorkloadIdentity> task;  // for tasks with a task-level or group-level `consul` block
 };
 BOOST_DESCRIBE_STRUCT(ConsulIdentities, (), (service, task))
 
-/// Also names the identities that services have already. It does nothing the second time.
+/// Adds the default identities and sets the names of existing service identities. Idempotent.
 void add_consul_identities(model::Job& job, const ConsulIdentities& identities);
 
-/// A step of add_implied_constraints(); the first `written` constraints of the group are its author's. A group
-/// that uses Connect or logs in at Consul cannot run without one, and gets exactly Nomad's constraints in place of the
-/// wish for a Consul (core/model/consul_wish.hpp). Returns how many constraints now come before those for Vault.
+/// A step of add_implied_constraints(). The group's first `written` constraints come from the job file. A group that
+/// uses Connect or a Consul identity requires Consul, so it gets Nomad's exact constraints instead of the soft
+/// preference (core/model/consul_wish.hpp). Returns the number of constraints before the Vault constraints.
 std::size_t add_consul_constraints(model::TaskGroup& group, std::size_t written);
 
 }  // namespace core::jobspec

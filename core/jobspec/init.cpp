@@ -30,19 +30,19 @@ constexpr std::string_view brief_text = R"(job "example" {
 }
 )";
 
-constexpr std::string_view long_text = R"(# A job says what should run, and how many of it. Submit it with
+constexpr std::string_view long_text = R"(# A job declares which tasks to run, and how many instances. Submit it with
 #
 #   nomad job run example.nomad.hcl
 #
-# and look at it with `nomad job status example`. `nomad job plan` shows what a change would do before it is made.
+# and check it with `nomad job status example`. `nomad job plan` shows what a change would do before it is made.
 job "example" {
-  # Where it may run: names of datacenters, with * for any.
+  # Datacenters in which the job may run. * is a wildcard.
   datacenters = ["*"]
 
   # "service" runs until it is stopped, "batch" until it has succeeded. "system" runs on every node.
   type = "service"
 
-  # Nodes that do not fit are left out. Each node's attributes are in `nomad node status -verbose <node>`.
+  # Only matching nodes are eligible. List a node's attributes with `nomad node status -verbose <node>`.
   constraint {
     attribute = "${attr.kernel.name}"
     value     = "linux"
@@ -50,10 +50,10 @@ job "example" {
 
   # Tasks of a group run together on one node.
   group "cache" {
-    # How many of the group are to run.
+    # Number of instances of the group.
     count = 1
 
-    # The group gets a port of its node for each block here. `to` is the port inside the container; without it, and
+    # Each port block allocates a host port for the group. `to` is the port inside the container; without it, and
     # without `static`, both are the same number, which is chosen on the node. Tasks find it in NOMAD_PORT_db.
     network {
       port "db" {
@@ -61,8 +61,8 @@ job "example" {
       }
     }
 
-    # A task that ends is restarted on its node: at most `attempts` times in an `interval`, `delay` apart. Then the
-    # group fails there ("fail"), and is placed again on another node.
+    # A task that exits is restarted on its node: at most `attempts` times in an `interval`, `delay` apart. Then the
+    # allocation fails (mode "fail") and is rescheduled on another node.
     restart {
       attempts = 2
       interval = "30m"
@@ -76,12 +76,12 @@ job "example" {
     }
 
     task "redis" {
-      # What runs it: "docker" a container, "exec" a program in a root folder of its own, "raw_exec" a plain process with
-      # the rights of the agent. `nomad node status -verbose <node>` lists the drivers that a node has.
+      # The task driver: "docker" runs a container, "exec" an isolated process, and "raw_exec" a plain process with
+      # the agent's privileges. `nomad node status -verbose <node>` lists the drivers that a node has.
       driver = "docker"
 
-      # In the driver's own words: the image, and which ports of the group lead into the container. `auth_soft_fail`
-      # goes on without a login when a registry's credentials cannot be had.
+      # Driver settings: the image, and the group's ports to map into the container. `auth_soft_fail`
+      # pulls anonymously if registry credentials are unavailable.
       config {
         image          = "redis:7"
         ports          = ["db"]
@@ -93,16 +93,16 @@ job "example" {
         TZ = "UTC"
       }
 
-      # What it leaves in `nomad alloc logs`: so many files of so many MB.
+      # Log rotation for `nomad alloc logs`: the number of files, and their size in MB.
       logs {
         max_files     = 10
         max_file_size = 10
       }
 
-      # Time between the polite signal and the one that cannot be refused.
+      # Time between the stop signal and SIGKILL.
       kill_timeout = "5s"
 
-      # What the scheduler sets aside on the node: MHz and MB.
+      # Resources to reserve on the node: CPU in MHz and memory in MB.
       resources {
         cpu    = 500
         memory = 256

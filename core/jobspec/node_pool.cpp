@@ -18,18 +18,18 @@ constexpr KeyRule pool_key_rules[] = {
 };
 
 constexpr std::string_view hcl_example =
-    R"(# A node pool is a part of the region's clients. Clients are in the pool that their configuration names (node_pool), and
-# jobs run in the one that their file names.
+    R"(# A node pool is a named set of clients. A client joins a pool with `node_pool` in its configuration, and
+# a job selects a pool with `node_pool` in its job file.
 node_pool "example" {
   description = "Example node pool"
 
-  # For people and their tools; the scheduler does not look at it.
+  # Optional metadata. The scheduler ignores it.
   meta {
     environment = "prod"
     owner       = "sre"
   }
 
-  # What is left out is as in the rest of the region.
+  # Omitted settings default to the region's scheduler configuration.
   scheduler_config {
     scheduler_algorithm             = "spread"
     memory_oversubscription_enabled = true
@@ -65,7 +65,7 @@ std::expected<model::NodePool, hcl::Diagnostics> parse_node_pool(std::string_vie
   if (blocks.size() != 1 && !hcl::has_errors(out))
     report_error(out, blocks.empty() ? parsed.file.body->end() : blocks[1].header,
                  blocks.empty() ? "Missing node_pool block" : "Duplicate node_pool block",
-                 "One node_pool block is wanted.");
+                 "Exactly one node_pool block is required.");
   if (hcl::has_errors(out)) return std::unexpected(std::move(out));
   BodyReader reader({pool_key_rules, {}}, out);
   boost::json::object read = reader.read_as<model::NodePool>(*blocks[0].body, context);

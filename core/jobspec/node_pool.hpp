@@ -1,4 +1,4 @@
-// The file that describes a node pool: `node_pool "gpu" { description = "..." }`.
+// Parses node pool specifications: `node_pool "gpu" { description = "..." }`.
 #pragma once
 
 #include <expected>
@@ -9,7 +9,7 @@
 
 namespace core::jobspec {
 
-/// HCL2, or HCL's JSON form when it begins with a brace.
+/// Parses HCL2, or HCL's JSON form if the text starts with a brace.
 std::expected<model::NodePool, hcl::Diagnostics> parse_node_pool(std::string_view text, std::string_view file);
 
 /// The file that `nomad node pool init` writes.

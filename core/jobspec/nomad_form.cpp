@@ -21,7 +21,7 @@ namespace {
 /// A constraint that Nomad's servers add.
 struct NomadImplies {
   model::Constraint constraint;
-  bool yields = true;  // it is not added beside another constraint on the same attribute
+  bool yields = true;  // skipped if another constraint uses the same attribute
 };
 using NomadImplications = std::vector<NomadImplies>;
 
@@ -66,7 +66,7 @@ bool is_behind_transparent_proxy(const model::Service& service) {
   return proxy != nullptr && !proxy->is_null();
 }
 
-/// In the order in which Nomad adds them.
+/// Returns the implied constraints in the order in which Nomad adds them.
 NomadImplications implied_by_nomad(const model::Job& job, const model::TaskGroup& group) {
   NomadImplications out;
   if (group.consul && !group.consul->partition.empty()) {
@@ -114,7 +114,7 @@ void add_as_nomad_does(std::vector<model::Constraint>& to, const NomadImplicatio
   }
 }
 
-/// Leaves the constraints that the job's author wrote.
+/// Keeps only the constraints from the job file.
 void drop_implied_constraints(model::Job& job) {
   model::Job bare = job;
   for (model::TaskGroup& group : bare.task_groups) group.constraints.clear();
@@ -133,7 +133,7 @@ void null_if_empty(boost::json::value& value) {
   if (value.is_object() && value.get_object().empty()) value = nullptr;
 }
 
-// In Nomad's structs an upstream has a mesh gateway whether or not its file has.
+// Nomad stores a mesh gateway for every upstream, even if the job file has none.
 void drop_empty_mesh_gateways(boost::json::value& connect) {
   boost::system::error_code error;
   boost::json::value* const upstreams = connect.find_pointer("/SidecarService/Proxy/Upstreams", error);
@@ -145,7 +145,7 @@ void drop_empty_mesh_gateways(boost::json::value& connect) {
 
 /// `task` is empty for a service of a group.
 void to_own_form(model::Service& service, const std::string& task) {
-  service.check_restart.reset();  // its checks have it
+  service.check_restart.reset();  // already copied to its checks
   for (model::ServiceCheck& check : service.checks)
     if (check.task_name == (service.task_name.empty() ? task : service.task_name)) check.task_name.clear();
   if (service.task_name == task) service.task_name.clear();
@@ -198,7 +198,7 @@ void to_nomad_form(model::Task& task, const model::Job& job) {
 }  // namespace
 
 model::Job in_own_form(model::Job job) {
-  // Nomad keeps two fields of the job's `update`. The groups have all of it.
+  // Nomad keeps only two fields of the job's `update` block. The groups have the full block.
   const model::UpdateStrategy written = job.update.value_or(model::UpdateStrategy{});
   job.update.reset();
   if (written.max_parallel > 0 || job.type == "service" || job.type == "system") {
@@ -213,7 +213,7 @@ model::Job in_own_form(model::Job job) {
     if (group.disconnect && group.disconnect->replace == true) group.disconnect->replace.reset();
   }
   canonicalize(job);
-  // What cannot be read as Connect's blocks stays as it is.
+  // Connect blocks that cannot be decoded are left unchanged.
   std::ignore = complete_connect(job);
   drop_implied_constraints(job);
   add_implied_constraints(job);

@@ -1,16 +1,16 @@
-// The servers of HashiCorp's Nomad and ours complete one job file a little differently. These functions turn what one
-// has stored into what the other would have, so that the unchanged file changes nothing after a cluster has moved.
+// HashiCorp's servers and ours canonicalize a job slightly differently. These functions convert between the two stored
+// forms, so that resubmitting an unchanged job file after a migration changes nothing.
 #pragma once
 
 #include "core/model/job.hpp"
 
 namespace core::jobspec {
 
-/// Takes a complete job of either kind, and gives it our completions. Details that have no effect, and that Nomad does
-/// not store, get their defaults: so both kinds of one file give the same job. Does nothing the second time.
+/// Converts a canonical job in either form to our form. Fields that have no effect and that Nomad does not store are
+/// reset to their defaults, so both forms give the same result. Idempotent.
 model::Job in_own_form(model::Job job);
 
-/// Takes a complete job of either kind, and gives it Nomad's completions.
+/// Converts a canonical job in either form to Nomad's form.
 model::Job in_nomad_form(model::Job job);
 
 }  // namespace core::jobspec

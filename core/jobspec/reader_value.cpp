@@ -14,7 +14,7 @@ using describe::Kind;
 using describe::Type;
 
 std::optional<json::value> whole_number(const Type& type, const hcl::Value& value, std::string& wanted) {
-  wanted = type.kind == Kind::integer ? "a whole number" : "a whole number, not negative,";
+  wanted = type.kind == Kind::integer ? "a whole number" : "a non-negative whole number";
   const auto number = hcl::to_number(value);
   const auto whole = number ? number->as_int() : std::nullopt;
   if (!whole) return std::nullopt;
@@ -23,7 +23,7 @@ std::optional<json::value> whole_number(const Type& type, const hcl::Value& valu
                         ? describe::write_integer(type, &scratch, *whole)
                         : *whole >= 0 && describe::write_natural(type, &scratch, static_cast<std::uint64_t>(*whole));
   if (!fits) {
-    wanted += " that is not so large";
+    wanted += " within the supported range";
     return std::nullopt;
   }
   return json::value(*whole);
@@ -130,7 +130,7 @@ std::optional<json::value> to_field_json(const Type& type, const hcl::Value& val
     case Kind::json:
       return to_json(value);
     default:
-      wanted = "a value that files can hold";
+      wanted = "a value that HCL can represent";
       return std::nullopt;
   }
 }

@@ -1,4 +1,4 @@
-// What servers add to a job for its `secret` blocks.
+// The constraints that servers add to a job for its `secret` blocks.
 #pragma once
 
 #include <cstddef>
@@ -9,15 +9,15 @@
 
 namespace core::jobspec {
 
-/// Each group gets a constraint for each provider of its job, so validation refuses a job with more.
+/// Validation enforces this limit, because every group gets one constraint per provider in the job.
 inline constexpr std::size_t max_secret_providers = 64;
 
-/// The providers that the job's tasks name, in the order in which they first occur. It stops at one past the limit.
+/// Returns the providers that the job's tasks use, in order of first use. Stops after exceeding the limit by one.
 std::vector<std::string> secret_providers(const model::Job& job);
 
-/// Asks for nodes that have the providers. As in Nomad, each group gets the constraints for all providers of the job,
-/// unless it has one of its own on the same attribute, and they follow those for Vault. The group's first `written`
-/// constraints are its author's.
+/// Constrains the group to nodes that have the providers. As in Nomad, each group gets a constraint for every provider
+/// in the job, unless it already has one on that attribute. They follow the Vault constraints. The group's first
+/// `written` constraints come from the job file.
 void add_secret_constraints(model::TaskGroup& group, std::size_t written, const std::vector<std::string>& providers);
 
 }  // namespace core::jobspec

@@ -97,22 +97,23 @@ constexpr IgnoredField ignored_rows[] = {
     {"Job", "vault_token", "vault_token has no effect"},
     {"Job", "vault_namespace", "the Vault namespace has no effect"},
     {"Consul", "namespace_", "the Consul namespace has no effect"},
-    {"Consul", "cluster", "there is one Consul only, and no cluster to choose"},
+    {"Consul", "cluster", "cluster has no effect: only one Consul cluster is supported"},
     {"TaskGroup", "prevent_reschedule_on_lost", "prevent_reschedule_on_lost has no effect"},
     {"UpdateStrategy", "stagger", "stagger has no effect: min_healthy_time sets the pace of an update"},
     {"NetworkResource", "mbits",
      "mbits has been deprecated as of Nomad 0.12.0. Please remove mbits from the network block"},
-    {"NetworkResource", "device", "device in a network block has no effect: a port chooses with host_network"},
-    {"NetworkResource", "cidr", "cidr in a network block has no effect: a port chooses with host_network"},
-    {"NetworkResource", "ip", "ip in a network block has no effect: a port chooses with host_network"},
-    {"Service", "cluster", "there is one Consul only, and no cluster to choose"},
+    {"NetworkResource", "device", "device in a network block has no effect: set host_network on the port instead"},
+    {"NetworkResource", "cidr", "cidr in a network block has no effect: set host_network on the port instead"},
+    {"NetworkResource", "ip", "ip in a network block has no effect: set host_network on the port instead"},
+    {"Service", "cluster", "cluster has no effect: only one Consul cluster is supported"},
     {"ServiceCheck", "advertise", "the advertised address of a check has no effect"},
-    {"Vault", "policies", "policies have no effect: a task's token has those of the role that it logs in with"},
+    {"Vault", "policies", "policies have no effect: a task's Vault token gets its policies from the Vault role"},
     {"Task", "scaling_policies", "scaling policies of tasks have no effect"},
     {"Task", "schedule", "the schedule of a task has no effect: it runs all the time"},
-    {"Resources", "disk_mb", "disk in the resources of a task has no effect: the group's ephemeral_disk has a size"},
+    {"Resources", "disk_mb",
+     "disk in the resources of a task has no effect: set the size of the group's ephemeral_disk instead"},
     {"Resources", "iops", "IOPS has been deprecated as of Nomad 0.9.0. Please remove IOPS from resource block."},
-    {"Resources", "devices", "no client of this version finds devices: a group that asks for one is not placed"},
+    {"Resources", "devices", "devices are not supported: a group that requests one cannot be placed"},
     {"Template", "vault_grace",
      "VaultGrace has been deprecated as of Nomad 0.11 and ignored since Vault 0.5. Please remove VaultGrace / "
      "vault_grace from template block."},
@@ -125,11 +126,11 @@ const IgnoredField* ignored_row(const Type& type, const Field& field) {
   return found == std::end(ignored_rows) ? nullptr : &*found;
 }
 
-// The fields of a type that are ignored, or below which one is. Others are not looked at.
+// A field that is ignored or contains an ignored field. Other fields are not visited.
 struct IgnoredWithin {
   const Field* field = nullptr;
-  const IgnoredField* row = nullptr;   // null: only some of `below` are
-  std::vector<IgnoredWithin> below{};  // of the struct that the field holds
+  const IgnoredField* row = nullptr;   // null if only nested fields are ignored
+  std::vector<IgnoredWithin> below{};  // fields of the nested struct
 };
 
 std::vector<IgnoredWithin> ignored_within(const Type& type) {
@@ -143,7 +144,7 @@ std::vector<IgnoredWithin> ignored_within(const Type& type) {
   return out;
 }
 
-// Goes through a job and notes, for each row, who uses its field.
+// Walks a job and records which groups and tasks set each ignored field.
 class IgnoredFinder {
   using Wanted = std::vector<IgnoredWithin>;
 
@@ -151,7 +152,7 @@ class IgnoredFinder {
   std::vector<std::string> find(const model::Job& job) {
     static const auto& of_jobs = *new Wanted(ignored_within(describe::type_of<model::Job>()));
     visit(describe::type_of<model::Job>(), &job, of_jobs);
-    // Two rows may say the same, of a group and of its tasks.
+    // A group row and a task row may share the same warning.
     std::vector<std::string> out;
     for (const auto& [words, places] : found_) {
       std::vector<std::string> shown(places.begin(), places.begin() + std::min(most_shown, std::ssize(places)));

@@ -157,7 +157,7 @@ Validation validate(const model::Job& job, const ValidateLimits& limits) {
   check_groups(job, out.errors);
   check_launching(job, limits, out.errors);
   if (secret_providers(job).size() > max_secret_providers)
-    out.errors.push_back(fmt::format("A job may name at most {} secret providers", max_secret_providers));
+    out.errors.push_back(fmt::format("A job may use at most {} secret providers", max_secret_providers));
   checks::warnings(job, out.warnings);
   return out;
 }

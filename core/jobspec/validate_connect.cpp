@@ -1,5 +1,5 @@
-// Consul Connect in a group: its network, sidecars, gateways and exposed checks. It holds for a job with the tasks that
-// servers add, and for one without them.
+// Validates a group's Connect network, sidecars, gateways and exposed checks. Works both before and after the servers
+// add the proxy tasks.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -71,7 +71,7 @@ void check_transparent_proxy(const model::ConnectTransparentProxy& proxy, const 
 
 void check_sidecar(const model::Service& service, const model::TaskGroup& group, Errors& out) {
   check_proxy_network(group, "sidecar", false, out);
-  // A name with references is judged when the servers have filled them in, and given it a task.
+  // A name with references is checked only after the servers have interpolated it and added the proxy task.
   if (has_capitals(service.name) && (!service.name.contains("${") || model::proxy_of(group, service) != nullptr))
     out.push_back(
         fmt::format("Consul Connect service name \"{}\" in group \"{}\" must not contain uppercase characters",
@@ -147,7 +147,7 @@ void check_gateway(const model::ConnectGateway& gateway, const model::Service& s
   }
 }
 
-// `listeners` has the service of each address or path that is taken.
+// `listeners` maps each address or socket path in use to its service.
 void check_upstreams(const model::ConnectProxy& proxy, const model::Service& service, const model::TaskGroup& group,
                      std::map<std::string, std::string>& listeners, Errors& out) {
   for (const model::ConnectUpstream& upstream : proxy.upstreams) {
@@ -192,8 +192,8 @@ void connect(const model::TaskGroup& group, Errors& out) {
   const auto blocks = static_cast<std::size_t>(
       std::ranges::count_if(group.services, [](const model::Service& service) { return !service.connect.is_null(); }));
   if (blocks > max_connect_services)
-    return out.push_back(
-        fmt::format("a group may have {} services with a connect block; found {}", max_connect_services, blocks));
+    return out.push_back(fmt::format("a group may have at most {} services with a connect block; found {}",
+                                     max_connect_services, blocks));
   std::map<std::string, std::string> listeners;
   for (const model::Service& service : group.services) {
     const std::optional<model::Connect> block = model::connect_of(service);

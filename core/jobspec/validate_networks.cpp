@@ -1,4 +1,4 @@
-// Networks of groups and tasks, with their ports, and volumes.
+// Validates the networks, ports and volumes of groups and tasks.
 #include <algorithm>
 #include <map>
 
@@ -13,8 +13,8 @@ namespace {
 
 constexpr std::int32_t highest_port = 65535;
 
-// Labels and static numbers of ports. A task's labels (from before groups had networks) are its own, but may not repeat
-// the group's; numbers are the node's.
+// Detects duplicate port labels and static ports. Labels in a legacy task network are scoped to the task, but must not
+// repeat a group label. Static ports are shared by the whole node.
 class Ports {
  public:
   explicit Ports(Errors& out) : out_(out) {}
@@ -68,7 +68,7 @@ class Ports {
   std::map<std::pair<std::string, std::int32_t>, std::string> numbers_;
 };
 
-// CNI_ARGS is one text of "key=value" with semicolons between them.
+// CNI_ARGS is a single string of "key=value" pairs separated by semicolons.
 void check_cni(const model::NetworkResource& network, Errors& out) {
   if (!network.cni) return;
   for (const auto& [key, value] : network.cni->args) {

@@ -1,4 +1,4 @@
-// Services of groups and tasks, and their checks.
+// Validates services and their checks.
 #include <algorithm>
 #include <set>
 #include <tuple>
@@ -57,7 +57,7 @@ bool is_method(std::string_view text) {
   return is_one_of(upper, "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "CONNECT", "OPTIONS", "TRACE");
 }
 
-// What only Consul's checks can do.
+// Rejects settings that only Consul checks support.
 void check_of_nomad(const model::ServiceCheck& check, Errors& out) {
   const auto only_consul = [&](bool used, std::string_view what) {
     if (used) out.push_back(fmt::format("{} may only be set for Consul service checks", what));
@@ -103,7 +103,7 @@ void check_check(const model::ServiceCheck& check, const model::Service& service
   if (nomad) check_of_nomad(check, out);
 }
 
-// `${...}` in a name is filled in by the client: any word may stand there.
+// The client interpolates `${...}` later, so validate the name with a placeholder.
 std::string without_references(std::string name) {
   RE2::GlobalReplace(&name, R"(\$\{[^}]*\})", "x");
   return name;
@@ -159,7 +159,7 @@ void check_service(const model::Service& service, Errors& out) {
   }
 }
 
-// Port labels that the group's tasks and services can name.
+// Returns the port labels that the networks define.
 std::set<std::string> labels_of(const std::vector<model::NetworkResource>& networks) {
   std::set<std::string> out;
   for (const model::NetworkResource& network : networks)
@@ -191,8 +191,8 @@ void check_place(const model::Service& service, const model::TaskGroup& group, c
   }
 }
 
-// The ports that a task's own services name must be there. Those of a group are looked up when it runs, as they may be
-// references; a label that is none of its ports is worth a warning (validate.cpp).
+// Ports used by task services must exist. Ports of group services may contain references and are resolved at runtime,
+// so an unknown label causes only a warning.
 void check_ports(const model::Task& task, const std::set<std::string>& of_group, Errors& out) {
   const std::set<std::string> own = task.resources ? labels_of(task.resources->networks) : std::set<std::string>{};
   for (const model::Service& service : task.services) {
@@ -244,13 +244,15 @@ void service_warnings(const model::TaskGroup& group, Errors& out) {
   };
   for (const model::Service& service : group.services) {
     if (is_unknown(service.port_label))
-      out.push_back(fmt::format("Service \"{}\" of group \"{}\" names the port \"{}\", which its network does not have",
-                                service.name, group.name, service.port_label));
+      out.push_back(
+          fmt::format("Service \"{}\" of group \"{}\" uses the port \"{}\", which the group's network does not define",
+                      service.name, group.name, service.port_label));
     for (const model::ServiceCheck& check : service.checks)
       if (is_unknown(check.port_label))
-        out.push_back(fmt::format(
-            "Check \"{}\" of service \"{}\" in group \"{}\" names the port \"{}\", which its network does not have",
-            check.name, service.name, group.name, check.port_label));
+        out.push_back(
+            fmt::format("Check \"{}\" of service \"{}\" in group \"{}\" uses the port \"{}\", which the group's "
+                        "network does not define",
+                        check.name, service.name, group.name, check.port_label));
   }
 }
 

@@ -1,4 +1,4 @@
-// What a task may have beside its process: identities, secrets, actions, a CSI plugin.
+// Validates a task's identities, secrets, actions and CSI plugin.
 #include <algorithm>
 #include <set>
 

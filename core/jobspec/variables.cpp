@@ -134,7 +134,7 @@ class Declarations {
     out_.insert(out_.end(), parsed.diagnostics.begin(), parsed.diagnostics.end());
     if (!parsed.ok()) return;
     for (const hcl::Block& block : parsed.file.body->blocks())
-      report_error(out_, block.header, "Unsupported block type", "Variable files hold only attributes.");
+      report_error(out_, block.header, "Unsupported block type", "Variable files may contain only attributes.");
     const hcl::EvalContext nothing{.budget = root_.budget};
     for (const hcl::Attribute& attribute : parsed.file.body->attributes()) {
       const auto found = variables_.find(attribute.name);
@@ -170,7 +170,7 @@ class Declarations {
                      "Validation condition must be true or false.");
       else if (!*boolean)
         report_error(out_, variable.block.header, fmt::format("Invalid value for variable {}", hcl::quote(name)),
-                     hcl::to_string(*text).value_or("The validation rule does not hold."));
+                     hcl::to_string(*text).value_or("The validation rule failed."));
     }
   }
 

@@ -49,7 +49,7 @@ std::string refusal_by_vault(const model::Job& job, const VaultClusters& cluster
             "in agent configuration",
             task.name, cluster, name);
       warnings.push_back(
-          fmt::format("Task {} gets no token of Vault: it has no identity named {}, and the servers have no "
+          fmt::format("Task {} will not get a Vault token: it has no identity named {}, and the servers have no "
                       "default_identity for Vault",
                       task.name, name));
     }

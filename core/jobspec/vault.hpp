@@ -1,4 +1,4 @@
-// What servers know of Vault's clusters, and what jobs with `vault` blocks get of it.
+// The servers' Vault cluster settings, and how they apply to jobs with `vault` blocks.
 #pragma once
 
 #include <map>
@@ -13,19 +13,19 @@
 namespace core::jobspec {
 
 struct VaultCluster {
-  /// For tasks that have none of their own; its name is made of the cluster's.
+  /// Used for tasks that define no Vault identity. Its name derives from the cluster name.
   std::optional<model::WorkloadIdentity> default_identity;
-  /// Added to each token that a task logs in with, also to that of its own identity. They are not stored in jobs.
+  /// Added to every Vault identity token, including identities that the task defines. Not stored in jobs.
   std::map<std::string, std::string> extra_claims;
 };
 BOOST_DESCRIBE_STRUCT(VaultCluster, (), (default_identity, extra_claims))
 using VaultClusters = std::map<std::string, VaultCluster>;
 
-/// "vault_default": the identity that a task logs in with.
+/// Returns the name of the identity for a Vault cluster, such as "vault_default".
 std::string vault_identity_name(const std::string& cluster);
-/// Gives tasks with a vault block the identity of their cluster, where they have none.
+/// Adds the cluster's default identity to tasks that have a `vault` block but no Vault identity.
 void add_vault_identities(model::Job& job, const VaultClusters& clusters);
-/// Why the job cannot be taken in; empty: it can. Then its warnings are added.
+/// Returns the reason for rejecting the job. If the job is accepted, returns "" and appends any warnings.
 std::string refusal_by_vault(const model::Job& job, const VaultClusters& clusters, std::vector<std::string>& warnings);
 
 }  // namespace core::jobspec

@@ -1,4 +1,4 @@
-// What a job may do, though its author may not want it: deprecated, dubious, or without effect here.
+// Warnings for job settings that are valid but deprecated, suspicious or ignored.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -35,21 +35,20 @@ void warn_of_deprecated(const model::TaskGroup& group, Errors& out) {
           "via group network block.");
 }
 
-// The server places such a task nowhere, and says no more than that nodes are missing its driver.
+// A task with an unknown driver is never placed, and the scheduler reports only missing drivers.
 void warn_of_driver(const model::TaskGroup& group, Errors& out) {
   const std::vector<std::string> known(std::begin(known_drivers), std::end(known_drivers));
   for (const model::Task& task : group.tasks) {
     if (task.driver.empty() || std::ranges::find(known, task.driver) != known.end()) continue;
     const std::string near = hcl::suggest(task.driver, known);
-    out.push_back(
-        fmt::format("Task \"{}\" of group \"{}\" has the driver \"{}\", which clients of this version do not have{}",
-                    task.name, group.name, task.driver,
-                    near.empty() ? fmt::format(": they have {}", fmt::join(known, ", "))
-                                 : fmt::format(". Did you mean \"{}\"?", near)));
+    out.push_back(fmt::format("Task \"{}\" of group \"{}\" uses the driver \"{}\", which is not supported{}", task.name,
+                              group.name, task.driver,
+                              near.empty() ? fmt::format(". Supported drivers: {}", fmt::join(known, ", "))
+                                           : fmt::format(". Did you mean \"{}\"?", near)));
   }
 }
 
-// Any other engine is read as version 1, and the task gets the references as they are written.
+// An unknown engine is treated as KV version 1, which leaves the task's secret references unresolved.
 void warn_of_secret_engines(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
     for (const model::Secret& secret : task.secrets) {
@@ -57,24 +56,22 @@ void warn_of_secret_engines(const model::TaskGroup& group, Errors& out) {
       if (secret.provider != "vault" || engine == nullptr || !engine->is_string()) continue;
       if (*engine == "kv" || *engine == "kv_v2") continue;
       out.push_back(fmt::format(
-          "Secret \"{}\" of task \"{}\" has the engine \"{}\", which is read as \"kv\". Version 2 is \"kv_v2\"",
+          "Secret \"{}\" of task \"{}\" has the engine \"{}\", which is treated as \"kv\". Use \"kv_v2\" for version 2",
           secret.name, task.name, std::string_view(engine->get_string())));
     }
 }
 
-// Otherwise the task fails only when it is about to start.
+// Warn at submission, because otherwise the error appears only when the task starts.
 void warn_of_template_functions(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
     for (const model::Template& one : task.templates)
       if (const auto names = templates::lacking_functions(one.embedded_tmpl, one.left_delim, one.right_delim);
           !names.empty())
-        out.push_back(
-            fmt::format("Template \"{}\" of task \"{}\" in group \"{}\" calls functions that clients of this version "
-                        "do not have: {}",
-                        one.dest_path, task.name, group.name, fmt::join(names, ", ")));
+        out.push_back(fmt::format("Template \"{}\" of task \"{}\" in group \"{}\" calls unsupported functions: {}",
+                                  one.dest_path, task.name, group.name, fmt::join(names, ", ")));
 }
 
-// Not of the default one, which is for Nomad itself.
+// Skips the default identity, which is only for Nomad itself.
 void warn_of_identities(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
     for (const model::WorkloadIdentity& identity : task.identities) {

@@ -20,7 +20,7 @@ std::vector<std::string> texts(const Json& value, std::string_view key) {
   return out;
 }
 
-/// A span of time, which the API writes as text or as nanoseconds.
+/// Formats a duration, which the API returns as a string or as nanoseconds.
 std::string span(const Json& value, std::string_view key) {
   const Json& written = at(value, key);
   if (!written.is_string() || text(written).empty()) return go_duration(number(written));

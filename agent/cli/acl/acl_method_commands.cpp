@@ -28,25 +28,26 @@ struct MethodFlags {
   std::optional<core::Duration> max_ttl;
 
   void add_to(Call& call) {
-    call.flags.add("type", type, "OIDC or JWT.", "type");
-    call.flags.add("max-token-ttl", "duration", "How long its tokens are good for: 30m, 8h.",
+    call.flags.add("type", type, "Type of the auth method: OIDC or JWT.", "type");
+    call.flags.add("max-token-ttl", "duration",
+                   "Lifetime of the tokens that the auth method creates, such as 30m or 8h.",
                    [this](std::string_view value) -> std::expected<void, std::string> {
                      max_ttl = core::describe::parse_duration(value);
                      if (!max_ttl) return std::unexpected("parse error");
                      return {};
                    });
-    call.flags.add("token-locality", locality, "Whether its tokens are of this region (local) or of all (global).",
-                   "where");
+    call.flags.add("token-locality", locality,
+                   "Whether tokens are valid in this region (local) or in all regions (global).", "where");
     call.flags.add("token-name-format", name_format,
-                   "How its tokens are named. Default ${auth_method_type}-${auth_method_name}.", "format");
-    call.flags.add("default", is_default, "Let it be the one for logins that name none.");
-    call.flags.add("config", config, "Its settings: JSON, the file that holds it (@PATH), or \"-\" for standard input.",
-                   "json");
+                   "Format of token names. Default ${auth_method_type}-${auth_method_name}.", "format");
+    call.flags.add("default", is_default, "Make this the default auth method for logins.");
+    call.flags.add("config", config,
+                   "Auth method configuration as JSON. Use @PATH to read a file, or \"-\" for standard input.", "json");
     call.formats();
   }
 
-  /// What was given, written into `method`; or the exit code after what is wrong was told. `all`: nothing may be
-  /// missing.
+  /// Writes the flag values into `method`. On error, prints it and returns the exit code. With `all`, every required
+  /// flag must be set.
   std::expected<void, int> write(Call& call, boost::json::object& method, bool all) const {
     const auto is_one_of = [](const std::string& text, std::string_view a, std::string_view b) {
       return text == a || text == b;
@@ -94,7 +95,7 @@ struct MethodFlags {
 int auth_method_create(Call& call) {
   MethodFlags flags;
   std::string name;
-  call.flags.add("name", name, "Its name, of 1 to 128 characters.", "name");
+  call.flags.add("name", name, "Name of the auth method, 1 to 128 characters.", "name");
   flags.add_to(call);
   if (!call.parse_flags_only()) return call.exit();
   if (name.empty()) return call.fail("ACL auth method name must be specified using the -name flag");

@@ -32,11 +32,11 @@ int acl_policy_apply(Call& call) {
   std::string job;
   std::string group;
   std::string task;
-  call.flags.add("description", description, "What the policy is for.", "text");
-  call.flags.add("job", job, "Give it to the tasks of this job, in the namespace that -namespace names.", "id");
-  call.flags.add("group", group, "Of the job's tasks, to those of this group.", "name");
-  call.flags.add("task", task, "Of the group's tasks, to this one.", "name");
-  // NOMAD_NAMESPACE says where to look, not whom to give a policy to.
+  call.flags.add("description", description, "Description of the policy.", "text");
+  call.flags.add("job", job, "Attach the policy to this job, in the namespace given by -namespace.", "id");
+  call.flags.add("group", group, "Attach the policy only to this group of the job.", "name");
+  call.flags.add("task", task, "Attach the policy only to this task of the group.", "name");
+  // Ignore NOMAD_NAMESPACE here: only an explicit -namespace attaches the policy to workloads.
   std::string& name_space = call.api().options().name_space;
   const std::string usual = std::exchange(name_space, "");
   if (!call.parse()) return call.exit();

@@ -18,18 +18,18 @@ struct RoleFlags {
   std::vector<std::string> policies;
 
   void add_to(Call& call) {
-    call.flags.add("name", name, "The role's name, of 1 to 128 characters.", "name");
-    call.flags.add("description", description, "What the role is for, in up to 256 characters.", "text");
-    call.flags.add("policy", policies, "A policy of the role. May be given several times.", "name");
+    call.flags.add("name", name, "Name of the role, 1 to 128 characters.", "name");
+    call.flags.add("description", description, "Description of the role, up to 256 characters.", "text");
+    call.flags.add("policy", policies, "Policy to attach to the role. Can be repeated.", "name");
     call.formats();
   }
-  /// Adds the policies that `links` does not hold.
+  /// Adds the policies that are not yet in `links`.
   void link(boost::json::array& links) const {
     for (const std::string& policy : policies)
       if (std::ranges::none_of(links, [&](const Json& link) { return text(link, "Name") == policy; }))
         links.emplace_back(boost::json::object{{"Name", policy}});
   }
-  /// A role of what the flags say alone, or the exit code after what is missing was told.
+  /// Builds a role from the flags alone. If a flag is missing, prints an error and returns the exit code.
   std::expected<boost::json::object, int> role(Call& call) const {
     if (name.empty()) return std::unexpected(call.fail("ACL role name must be specified using the -name flag"));
     if (policies.empty())
@@ -64,7 +64,7 @@ int acl_role_delete(Call& call) {
 
 int acl_role_info(Call& call) {
   bool by_name = false;
-  call.flags.add("by-name", by_name, "The argument is the role's name rather than its ID.");
+  call.flags.add("by-name", by_name, "Look up the role by name instead of ID.");
   call.formats();
   if (!call.parse_one(role_argument)) return call.exit();
   const std::string& role = call.args[0];
@@ -85,7 +85,7 @@ int acl_role_update(Call& call) {
   RoleFlags flags;
   bool anew = false;
   flags.add_to(call);
-  call.flags.add("no-merge", anew, "Forget what the role was: it is what these flags say. Its ID stays.");
+  call.flags.add("no-merge", anew, "Replace the role instead of merging the flags into it. The ID is kept.");
   if (!call.parse_one(role_argument)) return call.exit();
   auto role = call.api().get(acl_role_path(call.args[0]));
   if (!role) return call.fail("Error when retrieving ACL role: " + role.error().text);

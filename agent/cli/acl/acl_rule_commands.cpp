@@ -15,17 +15,17 @@ struct RuleFlags {
   std::string description, selector, bind_type, bind_name;
 
   void add_to(Call& call) {
-    call.flags.add("description", description, "What the rule is for, in up to 256 characters.", "text");
+    call.flags.add("description", description, "Description of the binding rule, up to 256 characters.", "text");
     call.flags.add("selector", selector,
-                   "Whom it is for: an expression over what the auth method has found out, \"ops in list.groups\".",
+                   "Expression that selects users by their mapped claims, such as \"ops in list.groups\".",
                    "expression");
-    call.flags.add("bind-type", bind_type, "What they get: role, policy or management.", "type");
+    call.flags.add("bind-type", bind_type, "Type of binding: role, policy or management.", "type");
     call.flags.add("bind-name", bind_name,
-                   "The name of the role or policy. It may hold what was found out: ${value.team}.", "name");
+                   "Name of the role or policy to bind. Can refer to mapped claims, such as ${value.team}.", "name");
     call.formats();
   }
   bool is_empty() const { return description.empty() && selector.empty() && bind_type.empty() && bind_name.empty(); }
-  /// Writes what was given into `rule`; with `anew` all of it.
+  /// Writes the flag values into `rule`. Empty values are written only when the rule is replaced.
   void write(boost::json::object& rule, bool anew) const {
     const auto set = [&](const char* key, const std::string& value) {
       if (anew || !value.empty()) rule[key] = value;
@@ -46,7 +46,7 @@ int wants_bind_type(Call& call) {
 int binding_rule_create(Call& call) {
   RuleFlags flags;
   std::string method;
-  call.flags.add("auth-method", method, "The auth method that it belongs to.", "name");
+  call.flags.add("auth-method", method, "Auth method that the binding rule belongs to.", "name");
   flags.add_to(call);
   if (!call.parse_flags_only()) return call.exit();
   if (method.empty()) return call.fail("ACL binding rule auth method must be specified using the -auth-method flag");
@@ -87,7 +87,8 @@ int binding_rule_update(Call& call) {
   RuleFlags flags;
   bool anew = false;
   flags.add_to(call);
-  call.flags.add("no-merge", anew, "Forget what the rule was: it is what these flags say. Its auth method stays.");
+  call.flags.add("no-merge", anew,
+                 "Replace the binding rule instead of merging the flags into it. The auth method is kept.");
   if (!call.parse_one(rule_argument)) return call.exit();
   const auto rule = call.api().get(binding_rule_path(call.args[0]));
   if (!rule) return call.fail("Error when retrieving ACL binding rule: " + rule.error().text);

@@ -24,21 +24,21 @@ bool is_uuid(std::string_view id) {
   });
 }
 
-/// What a token may be given, as flags of those who make or change one.
+/// Flags shared by the commands that create and update tokens.
 struct TokenFlags {
   std::string name;
   std::string type;
   std::vector<std::string> policies, role_names, role_ids;
 
   void add_to(Call& call) {
-    call.flags.add("name", name, "A name for people.", "name");
-    call.flags.add("type", type, "\"client\": may do what its policies say. \"management\": may do everything.",
+    call.flags.add("name", name, "Human-readable name of the token.", "name");
+    call.flags.add("type", type, "Token type: \"client\" (limited by its policies) or \"management\" (unrestricted).",
                    "type");
-    call.flags.add("policy", policies, "A policy of the token. May be given several times.", "name");
-    call.flags.add("role-id", role_ids, "A role of the token, by its ID. May be given several times.", "id");
-    call.flags.add("role-name", role_names, "A role of the token, by its name. May be given several times.", "name");
+    call.flags.add("policy", policies, "Policy to attach to the token. Can be repeated.", "name");
+    call.flags.add("role-id", role_ids, "ID of a role to attach to the token. Can be repeated.", "id");
+    call.flags.add("role-name", role_names, "Name of a role to attach to the token. Can be repeated.", "name");
   }
-  /// Each once.
+  /// Returns the role links without duplicates.
   boost::json::array roles() const {
     boost::json::array links;
     std::set<std::string> names;
@@ -51,8 +51,8 @@ struct TokenFlags {
   }
 };
 
-/// The secret that a new token shall have, out of the file or stdin that is the only argument; empty without one.
-/// Errors have been told.
+/// Reads the new token's secret ID from the file argument or stdin. Returns "" if there is no argument. On error,
+/// prints it and returns the exit code.
 std::expected<std::string, int> read_secret(Call& call, const std::string& accessor) {
   if (call.args.size() > 1) return std::unexpected(call.usage("This command takes up to one argument"));
   if (!accessor.empty() && call.args.empty())
@@ -93,12 +93,11 @@ int acl_token_create(Call& call) {
   std::string lasts;
   std::string accessor;
   flags.add_to(call);
-  call.flags.add("global", global, "Make it a token of all regions.");
-  call.flags.add("ttl", lasts, "How long it is good for: 30m, 8h. Without it, for ever.", "duration");
+  call.flags.add("global", global, "Make the token valid in all regions.");
+  call.flags.add("ttl", lasts, "Lifetime of the token, such as 30m or 8h. By default it never expires.", "duration");
   call.flags.add(
       "accessor", accessor,
-      "Make a token anew that was lost: its accessor ID. Its secret ID is in the file that is the argument (\"-\": "
-      "standard input).",
+      "Accessor ID of a token to restore. The secret ID is read from the file argument (\"-\" for standard input).",
       "id");
   call.formats();
   if (!call.parse()) return call.exit();
@@ -164,7 +163,7 @@ int acl_token_self(Call& call) {
     call.output(format_acl_token(*token));
     return 0;
   }
-  // A task's identity.
+  // The token is a workload identity.
   const auto policies = call.api().get("/v1/acl/policy/self");
   if (!policies || items(*policies).empty())
     return call.fail("No ACL tokens, nor ACL policies attached to a workload identity found.");
@@ -180,7 +179,7 @@ int acl_token_update(Call& call) {
   if (!call.parse_one(accessor_argument)) return call.exit();
   auto token = call.api().get(acl_token_path(call.args[0]));
   if (!token) return call.fail("Error fetching token: " + token.error().text);
-  if (!token->is_object()) return call.fail("Error fetching token: the answer is no token");
+  if (!token->is_object()) return call.fail("Error fetching token: the response is not a token");
   boost::json::object& changed = token->as_object();
   changed.erase("Hash");
   if (!flags.name.empty()) changed["Name"] = flags.name;

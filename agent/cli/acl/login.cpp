@@ -12,7 +12,7 @@ namespace {
 
 using Login = std::expected<Json, std::string>;
 
-/// What ties the browser's coming back to this login.
+/// Returns a nonce that ties the browser's callback to this login.
 std::string new_nonce() {
   std::random_device random;
   std::string nonce;
@@ -30,7 +30,7 @@ Login log_in_by_token(Call& call, const std::string& method, const std::string& 
   return answered(call.api().put("/v1/acl/login", {}, &body));
 }
 
-/// Sends the user's browser to the identity provider, and waits for it to come back.
+/// Sends the user's browser to the identity provider and waits for the callback.
 Login log_in_by_browser(Call& call, const std::string& method, const std::string& address) {
   const auto listener = RedirectListener::open(address);
   if (!listener) return std::unexpected(listener.error());
@@ -43,7 +43,7 @@ Login log_in_by_browser(Call& call, const std::string& method, const std::string
   if (!query) return std::unexpected(std::move(query.error()));
   if (const auto refused = query->find("error"); refused != query->end())
     return std::unexpected(
-        fmt::format("the identity provider refused: {} {}", refused->second, (*query)["error_description"]));
+        fmt::format("the identity provider rejected the login: {} {}", refused->second, (*query)["error_description"]));
   const Json body = {{"AuthMethodName", method},   {"RedirectURI", listener->url()}, {"ClientNonce", nonce},
                      {"State", (*query)["state"]}, {"Code", (*query)["code"]},       {"Iss", (*query)["iss"]}};
   return answered(call.api().put("/v1/acl/oidc/complete-auth", {}, &body));
@@ -56,11 +56,10 @@ int log_in(Call& call) {
   std::string token;
   std::string address = "localhost:4649";
   std::string ignored;
-  call.flags.add("method", name, "The auth method. Default the one that the servers have as their default.", "name");
-  call.flags.add("login-token", token, "What proves who you are to a method of type JWT.", "jwt");
-  call.flags.add("oidc-callback-addr", address, "Where this command waits for the browser, with a method of type OIDC.",
-                 "address");
-  call.flags.add("type", ignored, "Without effect.", "type");
+  call.flags.add("method", name, "Auth method to log in with. Defaults to the cluster's default auth method.", "name");
+  call.flags.add("login-token", token, "JWT to log in with, for a JWT auth method.", "jwt");
+  call.flags.add("oidc-callback-addr", address, "Local address to listen on for the OIDC callback.", "address");
+  call.flags.add("type", ignored, "Ignored; accepted for compatibility.", "type");
   call.formats();
   if (!call.parse_flags_only()) return call.exit();
   if (!ignored.empty())

@@ -25,7 +25,7 @@ constexpr timeval patience_with_silence{.tv_sec = 2, .tv_usec = 0};
 
 std::string listen_error() { return std::strerror(errno); }
 
-/// A socket that listens there, or -1.
+/// Returns a socket listening on `where`, or -1.
 int listen_at(const addrinfo& where) {
   const int socket = ::socket(where.ai_family, where.ai_socktype | SOCK_CLOEXEC, where.ai_protocol);
   if (socket < 0) return -1;
@@ -38,7 +38,7 @@ int listen_at(const addrinfo& where) {
   return -1;
 }
 
-/// The port that was given where any would do.
+/// Returns the port that the socket is bound to.
 int port_of(int socket) {
   sockaddr_storage at{};
   socklen_t size = sizeof at;
@@ -47,7 +47,7 @@ int port_of(int socket) {
                                         : reinterpret_cast<const sockaddr_in&>(at).sin_port);
 }
 
-/// "/oidc/callback?code=..." of "GET /oidc/callback?code=... HTTP/1.1"; empty where nothing of the kind comes.
+/// Reads the target of a GET request, such as "/oidc/callback?code=...". Returns "" if no GET request arrives.
 std::string read_target(int connection) {
   std::string request;
   char bytes[4096];
@@ -111,10 +111,11 @@ std::expected<std::map<std::string, std::string>, std::string> RedirectListener:
     const auto url = boost::urls::parse_origin_form(target);
     const bool is_redirect = url && url->encoded_path() == redirect_path;
     if (!target.empty())
-      answer_browser(connection, is_redirect ? "200 OK" : "404 Not Found",
-                     is_redirect
-                         ? "The identity provider has answered. Go back to your terminal; you can close this page."
-                         : "There is nothing here.");
+      answer_browser(
+          connection, is_redirect ? "200 OK" : "404 Not Found",
+          is_redirect
+              ? "Received the identity provider's response. You can close this page and return to your terminal."
+              : "Page not found.");
     ::close(connection);
     if (!is_redirect) continue;
     std::map<std::string, std::string> query;

@@ -1,4 +1,4 @@
-// Where a browser comes back to after a login at an identity provider: one request to this machine.
+// A local HTTP listener for the single callback request of an OIDC login.
 #pragma once
 
 #include <expected>
@@ -9,15 +9,15 @@ namespace agent::cli {
 
 class RedirectListener {
  public:
-  /// Listens at "localhost:4649". The error is the system's words.
+  /// Listens on an address such as "localhost:4649". Returns the system's error message on failure.
   static std::expected<RedirectListener, std::string> open(const std::string& address);
   RedirectListener(RedirectListener&& other) noexcept;
   RedirectListener& operator=(RedirectListener&&) = delete;
   ~RedirectListener();
 
-  /// What the identity provider is to send the browser to.
+  /// The redirect URL for the identity provider.
   const std::string& url() const { return url_; }
-  /// Waits for the browser, tells its user to go back to the terminal, and gives the query that it came with.
+  /// Waits for the callback, serves a page that sends the user back to the terminal, and returns the query parameters.
   std::expected<std::map<std::string, std::string>, std::string> wait() const;
 
  private:

@@ -1,4 +1,4 @@
-// check: how an agent does, as an exit code for monitoring systems.
+// `nomad check` reports an agent's health as an exit code for monitoring systems.
 #include <charconv>
 
 #include <fmt/format.h>
@@ -25,7 +25,7 @@ std::optional<std::int64_t> figure(const std::string& words) {
 int check_client(Call& call, const Json& client, std::int64_t least_servers) {
   const auto ttl = core::describe::parse_duration(text(client, "heartbeat_ttl"));
   const auto last = core::describe::parse_duration(text(client, "last_heartbeat"));
-  if (!ttl || !last) return is_critical(call, "the agent does not tell of its heartbeats");
+  if (!ttl || !last) return is_critical(call, "the agent did not report heartbeat statistics");
   if (*last > *ttl)
     return is_critical(call,
                        fmt::format("last heartbeat was {} time ago, expected heartbeat ttl: {}",
@@ -42,8 +42,8 @@ int check_client(Call& call, const Json& client, std::int64_t least_servers) {
 
 int agent_check(Call& call) {
   std::int64_t least_peers = 0, least_servers = 1;
-  call.flags.add("min-peers", least_peers, "A server is critical that knows fewer Raft peers.")
-      .add("min-servers", least_servers, "A client is critical that knows fewer servers. Default 1.");
+  call.flags.add("min-peers", least_peers, "Minimum number of Raft peers for a server to be healthy.")
+      .add("min-servers", least_servers, "Minimum number of known servers for a client to be healthy. Default 1.");
   if (!call.parse_flags_only()) return call.exit();
   const auto self = call.api().get("/v1/agent/self");
   if (!self) return is_critical(call, "unable to query agent info: " + self.error().text);

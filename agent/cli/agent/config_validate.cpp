@@ -1,4 +1,4 @@
-// config validate: what an agent would say of its configuration at its start.
+// `nomad config validate` runs the configuration checks that an agent runs at startup.
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -11,7 +11,7 @@
 namespace agent::cli {
 namespace {
 
-// Not errors: the configuration may be meant for another machine.
+// Missing files are only warnings, because the configuration may be meant for another machine.
 void warn_of_missing_files(Call& call, const config::AgentConfig& settings) {
   const auto warn = [&](const std::string& why) {
     call.warn("WARNING: an agent would not start on this machine: " + why);

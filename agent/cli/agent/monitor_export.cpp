@@ -1,4 +1,4 @@
-// monitor export: what an agent has logged in the past.
+// `nomad monitor export` prints an agent's stored logs.
 #include <chrono>
 
 #include "agent/cli/lookup.hpp"

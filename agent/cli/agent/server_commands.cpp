@@ -47,8 +47,8 @@ std::map<std::string, std::string> leaders(Call& call, const Json& members, std:
 
 int server_members(Call& call) {
   bool detailed = false, verbose = false;
-  call.flags.add("detailed", detailed, "Show every tag of the servers.");
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.flags.add("detailed", detailed, "Show all server tags.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
   call.formats();
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -101,7 +101,7 @@ int server_join(Call& call) {
 
 int server_force_leave(Call& call) {
   bool prune = false;
-  call.flags.add("prune", prune, "Remove the member from the list at once.");
+  call.flags.add("prune", prune, "Remove the server from the member list immediately.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <node>");
   Query query{{"node", call.args[0]}};
@@ -113,7 +113,7 @@ int server_force_leave(Call& call) {
 
 int raft_list_peers(Call& call) {
   bool stale = false;
-  call.flags.add("stale", stale, "Let any server answer, not only the leader.");
+  call.flags.add("stale", stale, "Allow a stale response from a follower.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   auto answer = call.api().get("/v1/operator/raft/configuration", stale ? Query{{"stale", "true"}} : Query{});
@@ -125,7 +125,7 @@ int raft_list_peers(Call& call) {
 int raft_remove_peer(Call& call) {
   std::string address, id;
   call.flags.add("peer-address", address, "The ip:port of the peer to remove.");
-  call.flags.add("peer-id", id, "The id of the peer to remove.");
+  call.flags.add("peer-id", id, "The ID of the peer to remove.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   if (address.empty() && id.empty()) return call.fail("Missing peer id required");
@@ -140,8 +140,8 @@ int raft_remove_peer(Call& call) {
 
 int raft_transfer_leadership(Call& call) {
   std::string address, id;
-  call.flags.add("peer-address", address, "The ip:port of the peer that is to lead.");
-  call.flags.add("peer-id", id, "The id of the peer that is to lead.");
+  call.flags.add("peer-address", address, "The ip:port of the peer to transfer leadership to.");
+  call.flags.add("peer-id", id, "The ID of the peer to transfer leadership to.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   const auto failed = [&](const std::string& why) {
@@ -176,11 +176,11 @@ int agent_info(Call& call) {
 int monitor_logs(Call& call) {
   std::string level, node, server;
   bool json = false, location = false;
-  call.flags.add("log-level", level, "The least level to show: TRACE, DEBUG, INFO, WARN or ERROR.");
+  call.flags.add("log-level", level, "Minimum log level: TRACE, DEBUG, INFO, WARN or ERROR.");
   call.flags.add("node-id", node, "Show the log of this client.");
   call.flags.add("server-id", server, "Show the log of this server, or of \"leader\".");
-  call.flags.add("json", json, "Show the lines as JSON.");
-  call.flags.add("log-include-location", location, "Name the place in the source of each line.");
+  call.flags.add("json", json, "Print log lines as JSON.");
+  call.flags.add("log-include-location", location, "Include the source location in each log line.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   Query query{{"log_json", json ? "true" : "false"}, {"plain", "true"}};

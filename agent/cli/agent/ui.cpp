@@ -1,4 +1,4 @@
-// `nomad ui`, and what other commands need to point to their pages.
+// `nomad ui`, and links from other commands to the web UI.
 #include "agent/cli/agent/ui.hpp"
 
 #include <spawn.h>
@@ -17,7 +17,7 @@
 namespace agent::cli {
 namespace {
 
-/// The path of the page about what has this ID; or the exit code after an error was printed.
+/// Returns the UI path of the object with this ID prefix. On error, prints it and returns the exit code.
 std::expected<std::string, int> ui_path_of(Call& call, const std::string& prefix) {
   const Json question = boost::json::object{{"Prefix", prefix}, {"Context", "all"}};
   const auto answer = call.api().put("/v1/search", {}, &question);
@@ -61,7 +61,7 @@ bool wants_ui_hints(const Streams& io, Api& api) {
 }
 
 std::expected<void, std::string> open_in_browser(const Streams& io, std::string url) {
-  if (!io.runs_programs) return std::unexpected("programs cannot be run here");
+  if (!io.runs_programs) return std::unexpected("running external programs is disabled");
   std::string program = "xdg-open";
   const std::array<char*, 3> arguments{program.data(), url.data(), nullptr};
   pid_t child = 0;
@@ -75,7 +75,7 @@ std::expected<void, std::string> open_in_browser(const Streams& io, std::string 
 
 int open_ui(Call& call) {
   bool authenticate = false, show_url = false;
-  call.flags.add("authenticate", authenticate, "Put a one-time token into the URL, made from your ACL token.")
+  call.flags.add("authenticate", authenticate, "Exchange your ACL token for a one-time token and add it to the URL.")
       .add("show-url", show_url, "Print the URL instead of opening a browser.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes no or one optional argument, [<identifier>]");

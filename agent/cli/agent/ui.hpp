@@ -1,4 +1,4 @@
-// How commands point to their pages in the web UI.
+// Links from commands to pages of the web UI.
 #pragma once
 
 #include <expected>
@@ -11,13 +11,14 @@ namespace agent::cli {
 
 struct UiPage {
   std::string_view description;  // "View this job"
-  std::string path;              // below /ui: "/jobs/web@default"
+  std::string path;              // relative to /ui, such as "/jobs/web@default"
 };
 
 std::string ui_url(Api& api, const UiPage& page);
-/// "NAME@NAMESPACE" for a page's path, with the namespace that the command works in.
+/// Returns "NAME@NAMESPACE" for a page path, using the command's namespace.
 std::string ui_name(Api& api, std::string_view name);
-/// NOMAD_CLI_SHOW_HINTS decides. Without it hints are for terminals only, and the agent's `ui` block decides.
+/// Follows NOMAD_CLI_SHOW_HINTS if it is set. Otherwise hints are shown only on a terminal, subject to the agent's `ui`
+/// block.
 bool wants_ui_hints(const Streams& io, Api& api);
 std::expected<void, std::string> open_in_browser(const Streams& io, std::string url);
 

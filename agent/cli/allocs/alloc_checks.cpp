@@ -1,4 +1,4 @@
-// alloc checks, and what alloc status shows of them.
+// `nomad alloc checks`, and the checks section of `nomad alloc status`.
 #include <algorithm>
 #include <tuple>
 
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::int64_t ns_a_second = 1'000'000'000;
 
-/// The checks as they are read best: those of one service together.
+/// Sorts the checks so that they are grouped by service.
 std::vector<const Json*> sorted_checks(const Json& checks) {
   std::vector<const Json*> out;
   if (const auto* by_id = checks.if_object())
@@ -63,7 +63,7 @@ std::string format_service_checks(const Json& checks, const Style& style) {
 
 int alloc_checks(Call& call) {
   bool verbose = false;
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   call.formats();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <allocation>");

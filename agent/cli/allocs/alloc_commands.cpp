@@ -29,7 +29,7 @@ int show_whole(Call& call, const std::string& id, AllocView view, bool verbose) 
     if (answer) {
       stats = std::move(*answer);
     } else if (answer.error().text.find("code: 501") == std::string::npos) {
-      // An agent that measures no usage says so with 501: there is nothing to show then.
+      // An agent that does not collect resource usage returns 501, which is not reported as an error.
       call.error("Couldn't retrieve stats: " + answer.error().text);
     }
   }
@@ -45,7 +45,7 @@ struct LogFlags {
   std::string task, group;
 };
 
-/// The task that is meant, or the exit code after the choice has been shown.
+/// Returns the selected task. If there is no single match, lists the tasks and returns the exit code.
 std::expected<std::string, int> choose_task(Call& call, const Json& alloc, const std::string& wanted) {
   if (wanted.empty()) return only_task(call, alloc);
   const auto tasks = task_names(alloc);
@@ -54,14 +54,14 @@ std::expected<std::string, int> choose_task(Call& call, const Json& alloc, const
       fmt::format("Failed to validate task: Could not find task named: {}, found:\n{}", wanted, join(tasks, "\n"))));
 }
 
-/// One of the outputs that are followed together, and what stands before its lines.
+/// A log stream to follow, and the prefix for its lines.
 struct Followed {
   std::string task;
   std::string type;
   std::string before;
 };
 
-/// Follows all of them until they end. Several are printed line by line, so that none is torn by another.
+/// Follows the streams until they end. Multiple streams are printed in whole lines so that they do not mix.
 int follow_outputs(Call& call, const std::string& alloc, const std::vector<Followed>& outputs, std::int64_t lines,
                    const Query& query) {
   std::mutex printing;
@@ -70,7 +70,7 @@ int follow_outputs(Call& call, const std::string& alloc, const std::vector<Follo
     Query its = query;
     its["task"] = one.task;
     its["type"] = one.type;
-    bool first = true;  // what is there already comes in one piece, and only its end is wanted
+    bool first = true;  // the existing log arrives as one chunk, of which only the tail is printed
     std::string unfinished;
     const auto print = [&](std::string_view text) {
       one.type == "stderr" && outputs.size() > 1 ? call.io().err(text) : call.io().out(text);
@@ -98,7 +98,7 @@ int follow_outputs(Call& call, const std::string& alloc, const std::vector<Follo
   return code;
 }
 
-/// Both outputs of a task; or of all of them, each line with the name of its task.
+/// Follows stdout and stderr of the tasks. With several tasks, each line is prefixed with the task name.
 int follow_all(Call& call, const std::string& alloc, const std::vector<std::string>& tasks) {
   std::vector<Followed> outputs;
   for (const std::string& task : tasks)
@@ -139,9 +139,9 @@ int show_alloc(Call& call, const std::string& id, bool verbose) {
 int alloc_status(Call& call) {
   AllocView view;
   bool verbose = false;
-  call.flags.add("short", view.brief, "Show one line a task.");
-  call.flags.add("stats", view.stats, "Show the use of resources in detail.");
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.flags.add("short", view.brief, "Show one line per task.");
+  call.flags.add("stats", view.stats, "Show detailed resource usage.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
   call.formats();
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -162,9 +162,9 @@ int alloc_status(Call& call) {
 
 int alloc_stop(Call& call) {
   bool detach = false, no_shutdown_delay = false, verbose = false;
-  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
   call.flags.add("no-shutdown-delay", no_shutdown_delay, "Do not wait for the shutdown delay of groups and tasks.");
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <allocation>");
   const auto id = find_alloc(call, call.args[0]);
@@ -184,25 +184,25 @@ int alloc_stop(Call& call) {
 
 int alloc_logs(Call& call) {
   LogFlags flags;
-  call.flags.add("job", flags.job, "The argument is a job: take one of its allocations.");
-  call.flags.add("group", flags.group, "With -job: the group whose allocation is taken.", "group");
+  call.flags.add("job", flags.job, "Treat the argument as a job ID and use one of its allocations.");
+  call.flags.add("group", flags.group, "With -job, use an allocation of this group.", "group");
   call.flags.add("f", flags.follow,
-                 "Go on with what is written from now on. With no other flags: of both outputs, and where no task is "
-                 "named of all tasks.");
+                 "Follow the log as it grows. Without other flags, follows both stdout and stderr, of all tasks unless "
+                 "one is named.");
   call.flags.add("tail", flags.tail, "Show the end of the log only.");
-  call.flags.add("stderr", flags.err, "Show what the task writes to stderr.");
-  call.flags.add("stdout", flags.out, "Show what the task writes to stdout. This is the default.");
-  call.flags.add("verbose", flags.verbose, "Show whole ids and more detail.");
-  call.flags.add("n", flags.lines, "How many lines of the end to show. Default 10.");
-  call.flags.add("c", flags.bytes, "How many bytes of the end to show.");
-  call.flags.add("task", flags.task, "The task whose log to show.");
+  call.flags.add("stderr", flags.err, "Show the task's stderr log.");
+  call.flags.add("stdout", flags.out, "Show the task's stdout log. This is the default.");
+  call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
+  call.flags.add("n", flags.lines, "Number of lines to show from the end. Default 10.");
+  call.flags.add("c", flags.bytes, "Number of bytes to show from the end.");
+  call.flags.add("task", flags.task, "Task to show logs for.");
   if (!call.parse()) return call.exit();
   if (call.args.empty()) {
     return call.usage(flags.job ? "A job ID is required" : "An allocation ID is required");
   }
   if (call.args.size() > 2) return call.usage("This command takes one or two arguments: <allocation> [task]");
   if (flags.err && flags.out) return call.fail("Unable to support both stdout and stderr");
-  if (flags.lines > max_tail_lines) return call.fail(fmt::format("-n is at most {}", max_tail_lines));
+  if (flags.lines > max_tail_lines) return call.fail(fmt::format("-n must be at most {}", max_tail_lines));
   if (flags.task.empty() && call.args.size() == 2) flags.task = call.args[1];
   auto id = flags.job ? alloc_of_job(call, call.args[0], flags.group) : find_alloc(call, call.args[0]);
   if (!id) return id.error();

@@ -1,4 +1,4 @@
-// alloc exec, action, job action: commands inside of a task.
+// `alloc exec`, `action` and `job action`, which run commands inside a task.
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 
@@ -12,7 +12,7 @@ struct TaskPlace {
   std::string alloc, task;
 };
 
-/// The allocation of this id with its task, the one of `flags` or the only one; or the exit code.
+/// Returns the allocation and the task named in `flags`, or its only task. Returns the exit code on error.
 std::expected<TaskPlace, int> place_of(Call& call, const std::string& id, const TaskSessionFlags& flags) {
   const auto alloc = call.api().get("/v1/allocation/" + url_escaped(id));
   if (!alloc) return std::unexpected(call.fail("Error querying allocation: " + alloc.error().text));
@@ -26,7 +26,7 @@ std::expected<TaskPlace, int> place_of(Call& call, const std::string& id, const 
 int alloc_exec(Call& call) {
   TaskSessionFlags flags;
   bool job = false;
-  call.flags.add("job", job, "The argument is a job: take one of its allocations.");
+  call.flags.add("job", job, "Treat the argument as a job ID and use one of its allocations.");
   flags.add_to(call);
   if (!call.parse()) return call.exit();
   if (call.args.empty()) return call.usage(job ? "A job ID is required" : "An allocation ID is required");
@@ -45,8 +45,9 @@ int alloc_exec(Call& call) {
 int job_action(Call& call) {
   TaskSessionFlags flags;
   std::string job, alloc;
-  call.flags.add("job", job, "The job whose action it is.", "job");
-  call.flags.add("alloc", alloc, "The allocation to run it in. Otherwise -group and -task name a place.", "allocation");
+  call.flags.add("job", job, "Job that defines the action.", "job");
+  call.flags.add("alloc", alloc, "Allocation to run the action in. If omitted, -group and -task select one.",
+                 "allocation");
   flags.add_to(call);
   if (!call.parse()) return call.exit();
   if (call.args.empty()) return call.usage("An action name is required");

@@ -70,7 +70,7 @@ int show_file(Call& call, const std::string& alloc, const std::string& path, std
   const std::int64_t wanted = by_lines ? lines * bytes_a_line : flags.bytes >= 0 ? flags.bytes : size;
   std::int64_t at = std::max<std::int64_t>(size - wanted, 0);
   std::string end;
-  // Part by part: a file may be larger than an answer. What is appended meanwhile is shown, too.
+  // Read in chunks, because a file may exceed the response size limit. Data appended in the meantime is also printed.
   while (true) {
     const auto part = call.api().bytes("/v1/client/fs/readat/" + url_escaped(alloc),
                                        {{"path", path}, {"offset", std::to_string(at)}, {"limit", "1048576"}});
@@ -87,19 +87,19 @@ int show_file(Call& call, const std::string& alloc, const std::string& path, std
 
 int alloc_fs(Call& call) {
   FsFlags flags;
-  call.flags.add("job", flags.job, "The argument is a job: take one of its allocations.");
-  call.flags.add("group", flags.group, "With -job: the group whose allocation is taken.", "group");
+  call.flags.add("job", flags.job, "Treat the argument as a job ID and use one of its allocations.");
+  call.flags.add("group", flags.group, "With -job, use an allocation of this group.", "group");
   call.flags.add("H", flags.machine, "Show sizes in bytes.");
-  call.flags.add("stat", flags.stat, "Show what the path is, and not what is in it.");
-  call.flags.add("f", flags.follow, "Go on with what is written from now on.");
+  call.flags.add("stat", flags.stat, "Show file information instead of the contents.");
+  call.flags.add("f", flags.follow, "Follow the file as it grows.");
   call.flags.add("tail", flags.tail, "Show the end of the file only.");
-  call.flags.add("verbose", flags.verbose, "Show whole ids and more detail.");
-  call.flags.add("n", flags.lines, "How many lines of the end to show. Default 10.");
-  call.flags.add("c", flags.bytes, "How many bytes of the end to show.");
+  call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
+  call.flags.add("n", flags.lines, "Number of lines to show from the end. Default 10.");
+  call.flags.add("c", flags.bytes, "Number of bytes to show from the end.");
   if (!call.parse()) return call.exit();
   if (call.args.empty()) return call.usage(flags.job ? "A job ID is required" : "An allocation ID is required");
   if (call.args.size() > 2) return call.usage("This command takes one or two arguments: <allocation> [<path>]");
-  if (flags.lines > max_tail_lines) return call.fail(fmt::format("-n is at most {}", max_tail_lines));
+  if (flags.lines > max_tail_lines) return call.fail(fmt::format("-n must be at most {}", max_tail_lines));
   const std::string path = call.args.size() == 2 ? call.args[1] : "/";
   const auto alloc = flags.job ? alloc_of_job(call, call.args[0], flags.group) : find_alloc(call, call.args[0]);
   if (!alloc) return alloc.error();
@@ -111,7 +111,7 @@ int alloc_fs(Call& call) {
   }
   if (!truth(*file, "IsDir")) return show_file(call, *alloc, path, number(*file, "Size"), flags);
   const auto files = call.api().get("/v1/client/fs/ls/" + url_escaped(*alloc), {{"path", path}});
-  if (!files) return call.fail("Error listing folder: " + files.error().text);
+  if (!files) return call.fail("Error listing directory: " + files.error().text);
   call.output(format_folder(*files, flags));
   return 0;
 }

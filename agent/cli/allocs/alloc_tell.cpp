@@ -9,7 +9,7 @@
 namespace agent::cli {
 namespace {
 
-/// The allocation that is meant, once it is known to have the task; or the exit code after an error.
+/// Finds the allocation and checks that it has the task. Returns the exit code on error.
 std::expected<std::string, int> alloc_with_task(Call& call, const std::string& task) {
   auto id = find_alloc(call, call.args[0]);
   if (!id || task.empty()) return id;
@@ -24,10 +24,10 @@ std::expected<std::string, int> alloc_with_task(Call& call, const std::string& t
 int alloc_pause(Call& call) {
   bool status = false, verbose = false;
   std::string task, state = "pause";
-  call.flags.add("state", state, "What the task is to do: pause, run or scheduled. Default pause.");
+  call.flags.add("state", state, "State to set: pause, run or scheduled. Default pause.");
   call.flags.add("status", status, "Show the state instead of changing it.");
-  call.flags.add("task", task, "The task.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("task", task, "Task to pause or resume.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
     return call.usage("This command takes up to two arguments: <allocation> [<task>]");
@@ -51,9 +51,9 @@ int alloc_pause(Call& call) {
 int alloc_restart(Call& call) {
   bool all = false, verbose = false;
   std::string task;
-  call.flags.add("all-tasks", all, "Start those again, too, that have ended.");
-  call.flags.add("task", task, "The task to start again.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("all-tasks", all, "Restart all tasks, including finished ones.");
+  call.flags.add("task", task, "Task to restart.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
     return call.usage("This command takes one or two arguments: <allocation> [<task>]");
@@ -71,9 +71,9 @@ int alloc_restart(Call& call) {
 int alloc_signal(Call& call) {
   bool verbose = false;
   std::string task, signal = "SIGKILL";
-  call.flags.add("s", signal, "The signal, such as SIGHUP. Default SIGKILL.");
-  call.flags.add("task", task, "The task that gets it.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("s", signal, "Signal to send, such as SIGHUP. Default SIGKILL.");
+  call.flags.add("task", task, "Task to signal.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
     return call.usage("This command takes up to two arguments: <allocation> [<task>]");

@@ -1,4 +1,4 @@
-// The end of a file or log, by lines.
+// Extracts the last lines of a file or log.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@ namespace agent::cli {
 
 inline constexpr std::int64_t default_tail_lines = 10;
 inline constexpr std::int64_t max_tail_lines = 1'000'000;
-inline constexpr std::int64_t bytes_a_line = 120;  // the guess by which a tail's lines become an offset, as in Nomad
+inline constexpr std::int64_t bytes_a_line = 120;  // estimated line length for converting -n to an offset, as in Nomad
 
 std::string last_lines(std::string_view bytes, std::int64_t count);
 

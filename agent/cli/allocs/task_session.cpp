@@ -15,12 +15,12 @@
 namespace agent::cli {
 namespace {
 
-constexpr std::chrono::seconds heartbeat{10};  // by which proxies see that the connection is used
+constexpr std::chrono::seconds heartbeat{10};  // keeps proxies from closing an idle connection
 
-/// What the thread that reads the operator's input and the one that talks share. The former may outlive the latter: it
-/// waits for keys that never come.
+/// State shared by the input thread and the connection thread. The input thread can live longer, because it blocks on
+/// stdin.
 struct SharedInput {
-  std::atomic<bool> left = false;  // by the escape
+  std::atomic<bool> left = false;  // the user typed the escape sequence
 };
 
 void send_input(const std::function<std::optional<std::string>()>& read, EscapeFilter escapes,
@@ -113,12 +113,12 @@ class ExecSession {
 void TaskSessionFlags::add_to(Call& call) {
   tty = call.io().terminal != nullptr;
   call.flags.add("i", input, "Pass standard input to the command. Default true.");
-  call.flags.add("t", tty, "Give the command a terminal. Default: where input and output are one.");
+  call.flags.add("t", tty, "Allocate a pseudo-terminal. Default true if standard input and output are terminals.");
   call.flags.add("e", escape,
-                 "The character that begins an escape at the start of a line; with a dot behind it the session ends. "
-                 "Default \"~\"; \"none\": there is no escape.");
+                 "Escape character. Type it at the start of a line, followed by a dot, to close the session. Default "
+                 "\"~\"; \"none\" disables it.");
   call.flags.add("task", task, "The task to run the command in.");
-  call.flags.add("group", group, "With a job: the group whose allocation is taken.");
+  call.flags.add("group", group, "When a job is given, use an allocation of this group.");
 }
 
 std::string TaskSessionFlags::mistake() const {

@@ -1,4 +1,4 @@
-// A command inside of a task, with the operator's input and output: what `alloc exec` and actions have in common.
+// An interactive session with a command inside a task. Shared by `alloc exec` and actions.
 #pragma once
 
 #include <string>
@@ -11,13 +11,14 @@ struct TaskSessionFlags {
   bool input = true, tty = false;
   std::string task, group, escape = "~";
 
-  /// The flags -i, -t, -e, -task and -group.
+  /// Registers the flags -i, -t, -e, -task and -group.
   void add_to(Call& call);
-  /// What is wrong with them, or "".
+  /// Returns an error message if the flags are invalid, or "".
   std::string mistake() const;
 };
 
-/// Opens a websocket at `path` and talks to the command until it ends. Its exit code, or 1 after an error.
+/// Opens a WebSocket at `path` and relays input and output until the command exits. Returns its exit code, or 1 on
+/// error.
 int talk_to_task(Call& call, const TaskSessionFlags& flags, const std::string& path, Query query);
 
 }  // namespace agent::cli

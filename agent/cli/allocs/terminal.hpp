@@ -1,4 +1,4 @@
-// The terminal that an operator sits at, and the escape by which he leaves a command that has taken it over.
+// The user's terminal, and the escape sequence that closes an interactive session.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ struct TerminalSize {
 class Terminal {
  public:
   virtual ~Terminal() = default;
-  /// Every key goes to whoever reads, ^C too, until restore().
+  /// Switches to raw mode until restore(), so that every key, including ^C, is passed to the reader.
   virtual void make_raw() = 0;
   virtual void restore() = 0;
   virtual TerminalSize size() const = 0;
@@ -25,9 +25,9 @@ class Terminal {
 /// Looks for the escape character and a dot at the beginning of a line: "~." ends the session, "~~" is one "~".
 class EscapeFilter {
  public:
-  /// `escape` 0: nothing is looked for.
+  /// An `escape` of 0 disables the filter.
   explicit EscapeFilter(char escape) : escape_(escape) {}
-  /// What of the input is for the command. `ended()` says whether the operator wants to leave.
+  /// Returns the input to forward to the command. `ended()` reports whether the user typed the escape sequence.
   std::string take(std::string_view input);
   bool ended() const { return ended_; }
 

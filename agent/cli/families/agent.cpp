@@ -1,4 +1,4 @@
-// nomad agent, agent-info, monitor: one agent.
+// The `nomad agent`, `agent-info` and `monitor` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -18,18 +18,19 @@ constexpr Command agent_commands[] = {
      .asks = false},
     {.name = "agent-info",
      .arguments = options,
-     .synopsis = "Show figures of the agent",
-     .help = "Shows what the agent that is asked tells of itself.",
+     .synopsis = "Show agent statistics",
+     .help = "Shows the status and statistics of the agent.",
      .run = agent_info},
     {.name = "monitor",
      .arguments = options,
      .synopsis = "Follow the log of an agent",
-     .help = "Prints log lines of the agent that is asked, or of another, as they are written.",
+     .help = "Streams the log of the agent, or of another agent selected with -node-id or -server-id.",
      .run = monitor_logs},
     {.name = "monitor export",
      .arguments = options,
      .synopsis = "Print the stored log of an agent",
-     .help = "Prints the log file or the systemd journal of the agent that is asked, or of another.",
+     .help = "Prints the log file or systemd journal of the agent, or of another agent selected with -node-id or\n"
+             "-server-id.",
      .run = monitor_export,
      .examples = "nomad monitor export -service-name nomad -logs-since 1h -server-id leader"},
 };

@@ -1,4 +1,4 @@
-// nomad alloc: what runs where.
+// The `nomad alloc` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -16,42 +16,43 @@ int alloc_pause(Call& call);
 namespace {
 
 constexpr Command alloc_commands[] = {
-    family("alloc", "Allocations: what runs where"),
+    family("alloc", "Manage allocations"),
     {.name = "alloc exec",
      .arguments = "[options] <allocation> <command> [<argument>...]",
-     .synopsis = "Run a command inside of a task",
-     .help = "Runs a command where a task of an allocation runs: in its files, with its environment and as its "
-             "user.\nThe exit code is the command's.",
+     .synopsis = "Run a command inside a task",
+     .help = "Runs a command inside a task, with the task's file system, environment and user. Exits with the\n"
+             "command's exit code.",
      .run = alloc_exec,
      .aliases = "exec"},
     {.name = "alloc checks",
      .arguments = "[options] <allocation>",
      .synopsis = "Show the health checks of an allocation",
-     .help = "Shows what the checks of an allocation's services came to last. They are those of the provider nomad.",
+     .help = "Shows the latest health check results for an allocation's services that use the nomad provider.",
      .run = alloc_checks,
      .aliases = "checks"},
     {.name = "alloc fs",
      .arguments = "[options] <allocation> [<path>]",
      .synopsis = "List or print the files of an allocation",
-     .help = "Prints a file of an allocation, or lists a folder. Paths begin at the allocation's folder.",
+     .help = "Prints a file or lists a directory. Paths are relative to the allocation directory.",
      .run = alloc_fs,
      .aliases = "fs"},
     {.name = "alloc logs",
      .arguments = "[options] <allocation> [<task>]",
-     .synopsis = "Print what a task has written",
-     .help = "Prints the stdout, or the stderr, of a task. The task may be left out where there is\nonly one.",
+     .synopsis = "Print the logs of a task",
+     .help = "Prints the stdout or stderr log of a task. The task name is optional if the allocation has only\n"
+             "one task.",
      .run = alloc_logs,
      .aliases = "logs"},
     {.name = "alloc pause",
      .arguments = "[options] <allocation> [<task>]",
      .synopsis = "Override the schedule of a task (Nomad Enterprise)",
-     .help = "Pauses or resumes a task that has a schedule. Schedules belong to Nomad's enterprise edition: agents of "
-             "this\nprogram refuse, as those of the open edition do.",
+     .help = "Pauses or resumes a task that has a schedule. Task schedules are a Nomad Enterprise feature, so\n"
+             "this agent rejects the request, as Nomad Community Edition does.",
      .run = alloc_pause},
     {.name = "alloc restart",
      .arguments = "[options] <allocation> [<task>]",
-     .synopsis = "Start the tasks of an allocation again",
-     .help = "Ends the running tasks of an allocation, or one of them, and starts them again where they are.",
+     .synopsis = "Restart the tasks of an allocation",
+     .help = "Restarts one task, or all running tasks of an allocation, in place.",
      .run = alloc_restart},
     {.name = "alloc signal",
      .arguments = "[options] <allocation> [<task>]",
@@ -61,13 +62,13 @@ constexpr Command alloc_commands[] = {
     {.name = "alloc status",
      .arguments = "[options] <allocation>",
      .synopsis = "Show an allocation",
-     .help = "Shows where an allocation runs, how its tasks do and what happened to them.",
+     .help = "Shows an allocation's node, task states and recent task events.",
      .run = alloc_status,
      .aliases = "alloc-status"},
     {.name = "alloc stop",
      .arguments = "[options] <allocation>",
-     .synopsis = "Stop an allocation, and place it anew",
-     .help = "Stops an allocation and follows the evaluation that places another for it.",
+     .synopsis = "Stop and replace an allocation",
+     .help = "Stops an allocation and monitors the evaluation that places its replacement.",
      .run = alloc_stop},
 };
 

@@ -1,4 +1,4 @@
-// nomad deployment: new versions of jobs on their way.
+// The `nomad deployment` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -14,43 +14,44 @@ int deployment_unblock(Call& call);
 namespace {
 
 constexpr Command deployment_commands[] = {
-    family("deployment", "Deployments: new versions of jobs on their way"),
+    family("deployment", "Manage deployments"),
     {.name = "deployment fail",
      .arguments = "[options] <deployment id>",
-     .synopsis = "End a deployment as failed",
-     .help = "Ends a deployment as failed. Where a group has auto_revert, the newest stable version of the job\ncomes "
-             "back.",
+     .synopsis = "Mark a deployment as failed",
+     .help = "Marks a deployment as failed. If a group sets auto_revert, the job reverts to its latest stable\n"
+             "version.",
      .run = deployment_fail},
     {.name = "deployment list",
      .arguments = options,
      .synopsis = "List deployments",
-     .help = "Lists the deployments that the servers keep.",
+     .help = "Lists deployments.",
      .run = deployment_list},
     {.name = "deployment pause",
      .arguments = "[options] <deployment id>",
      .synopsis = "Pause a deployment",
-     .help = "Lets nothing more of the new version be placed until the deployment is resumed.",
+     .help = "Pauses a deployment. No more allocations of the new version are placed until it is resumed.",
      .run = deployment_pause},
     {.name = "deployment promote",
      .arguments = "[options] <deployment id>",
-     .synopsis = "Let the rest follow the canaries",
-     .help = "Lets all other allocations be replaced by the new version that the canaries have tried. All canaries "
-             "must\nbe healthy.",
+     .synopsis = "Promote the canaries of a deployment",
+     .help = "Promotes the canaries of a deployment, so that the remaining allocations are updated to the new\n"
+             "version. All canaries must be healthy.",
      .run = deployment_promote},
     {.name = "deployment resume",
      .arguments = "[options] <deployment id>",
      .synopsis = "Resume a paused deployment",
-     .help = "Lets a paused deployment go on.",
+     .help = "Resumes a paused deployment.",
      .run = deployment_resume},
     {.name = "deployment status",
      .arguments = "[options] [<deployment id>]",
      .synopsis = "Show a deployment",
-     .help = "Shows how far a deployment is; without an argument lists all.",
+     .help = "Shows the progress of a deployment. Without an argument, lists all deployments.",
      .run = deployment_status},
     {.name = "deployment unblock",
      .arguments = "[options] <deployment id>",
-     .synopsis = "Let a deployment go on that waits for another region",
-     .help = "Deployments here never wait for another region: this tells so.",
+     .synopsis = "Unblock a multi-region deployment",
+     .help = "Provided for compatibility. Deployments never wait for another region, so there is nothing to\n"
+             "unblock.",
      .run = deployment_unblock},
 };
 

@@ -1,4 +1,4 @@
-// What belongs to Nomad's enterprise edition.
+// Nomad Enterprise commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -12,23 +12,25 @@ constexpr Command of_enterprise(std::string_view name, std::string_view argument
   return {.name = name,
           .arguments = arguments,
           .synopsis = synopsis,
-          .help = "Belongs to Nomad's enterprise edition. Says so, as its open edition does, and asks no agent.",
+          .help =
+              "This is a Nomad Enterprise command. It prints the same error as Nomad Community Edition, without\n"
+              "contacting an agent.",
           .run = enterprise_only,
           .asks = false};
 }
 
 constexpr Command rows_of_enterprise[] = {
-    of_enterprise("license", "get", "Licenses (Nomad Enterprise)"),
-    of_enterprise("operator utilization", "", "A report of the cluster's use (Nomad Enterprise)"),
-    of_enterprise("quota", "apply | delete | init | inspect | list | status", "Quotas (Nomad Enterprise)"),
+    of_enterprise("license", "get", "Show the license (Nomad Enterprise)"),
+    of_enterprise("operator utilization", "", "Generate a utilization report (Nomad Enterprise)"),
+    of_enterprise("quota", "apply | delete | init | inspect | list | status", "Manage quotas (Nomad Enterprise)"),
     {.name = "quota init",
      .arguments = "[options] [<file>]",
-     .synopsis = "Write an example file of a quota",
-     .help = "Writes an example of a quota, by default to spec.hcl. Only Nomad's enterprise edition applies quotas.",
+     .synopsis = "Write an example quota specification",
+     .help = "Writes an example quota specification, by default to spec.hcl. Only Nomad Enterprise applies quotas.",
      .run = quota_init,
      .asks = false},
-    of_enterprise("recommendation", "apply | dismiss | info | list", "Recommendations (Nomad Enterprise)"),
-    of_enterprise("sentinel", "apply | delete | list | read", "Sentinel policies (Nomad Enterprise)"),
+    of_enterprise("recommendation", "apply | dismiss | info | list", "Manage recommendations (Nomad Enterprise)"),
+    of_enterprise("sentinel", "apply | delete | list | read", "Manage Sentinel policies (Nomad Enterprise)"),
 };
 
 }  // namespace

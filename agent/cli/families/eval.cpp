@@ -1,4 +1,4 @@
-// nomad eval: what the scheduler was asked.
+// The `nomad eval` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -10,12 +10,12 @@ int eval_status(Call& call);
 namespace {
 
 constexpr Command eval_commands[] = {
-    family("eval", "Evaluations: what the scheduler was asked"),
+    family("eval", "Manage evaluations"),
     {.name = "eval delete",
      .arguments = "[options] [<evaluation>]",
-     .synopsis = "Delete evaluations that wait",
-     .help = "Deletes an evaluation, or all that a filter finds, where servers have more than they can work through. "
-             "The\nevaluation broker has to be paused for it.",
+     .synopsis = "Delete evaluations",
+     .help = "Deletes an evaluation, or all evaluations that match a filter. Use it to clear a backlog that the\n"
+             "servers cannot process. The eval broker must be paused first.",
      .run = eval_delete,
      .examples = "nomad eval delete -filter 'Status == \"pending\" and JobID == \"flood\"'"},
     {.name = "eval list",

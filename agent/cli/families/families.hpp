@@ -1,4 +1,4 @@
-// The commands, a table for each family: a new one is its row there, and a function in a file of its own.
+// One command table per family. To add a command, add a row to its table and implement it in a separate file.
 #pragma once
 
 #include <span>

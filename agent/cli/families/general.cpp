@@ -1,4 +1,4 @@
-// Commands without a family.
+// Top-level commands.
 #include "agent/cli/commands.hpp"
 #include "agent/cli/families/families.hpp"
 
@@ -16,33 +16,30 @@ namespace {
 constexpr Command general_commands[] = {
     {.name = "login",
      .arguments = options,
-     .synopsis = "Get a token by an identity provider",
-     .help = "Logs in by an auth method and shows the token that this gives. With a method of type OIDC a page is "
-             "opened in\na "
-             "browser; one of type JWT takes -login-token.",
+     .synopsis = "Log in with an auth method",
+     .help = "Logs in with an auth method and prints the new ACL token. An OIDC method opens a browser. A JWT\n"
+             "method requires -login-token.",
      .run = log_in},
     {.name = "fmt",
      .arguments = "[options] [<path>...]",
-     .synopsis = "Bring job and configuration files into canonical layout",
-     .help = "Rewrites .nomad and .hcl files with two spaces a level, and with equal signs and comments below each "
-             "other. Takes\nfiles, folders, or \"-\" for standard input and output; without an argument this folder. "
-             "Asks no agent.",
+     .synopsis = "Format job and configuration files",
+     .help = "Formats .nomad and .hcl files with two-space indentation and aligned equal signs and comments.\n"
+             "Accepts files, directories, or \"-\" for standard input and output. Defaults to the current\n"
+             "directory. Needs no agent.",
      .run = format_files,
      .asks = false,
      .examples = "nomad fmt web.nomad.hcl\n"
                  "nomad fmt -check -recursive jobs"},
     {.name = "status",
      .arguments = "[options] [<id>]",
-     .synopsis = "Show whatever an id belongs to",
-     .help =
-         "Finds out what an id, or the start of one, belongs to and shows that. Without an\nargument lists the jobs.",
+     .synopsis = "Show the status of an object by ID",
+     .help = "Looks up an object by ID or ID prefix and shows its status. Without an argument, lists the jobs.",
      .run = status},
     {.name = "ui",
      .arguments = "[options] [<id>]",
      .synopsis = "Open the web UI",
-     .help =
-         "Opens the web UI with xdg-open. With an ID, or the start of one, opens the page of that\njob, allocation, "
-         "node, evaluation or deployment.",
+     .help = "Opens the web UI with xdg-open. With an ID or ID prefix, opens the page of that job, allocation,\n"
+             "node, evaluation or deployment.",
      .run = open_ui,
      .examples = "nomad ui -show-url web"},
     {.name = "version",
@@ -53,15 +50,16 @@ constexpr Command general_commands[] = {
      .asks = false},
     {.name = "check",
      .arguments = options,
-     .synopsis = "Tell by the exit code how an agent does",
-     .help = "For monitoring systems: exit code 0 means that the agent does well, 1 that this is not known, 2 that it "
-             "does not.",
+     .synopsis = "Check the health of an agent",
+     .help = "Checks the health of an agent for monitoring systems. Exits with 0 if healthy, 1 if unknown, and 2\n"
+             "if unhealthy.",
      .run = agent_check},
-    family("config", "Configuration files of agents"),
+    family("config", "Work with agent configuration files"),
     {.name = "config validate",
      .arguments = "<path> [<path>...]",
      .synopsis = "Check the configuration of an agent",
-     .help = "Reads files and folders as an agent does that starts, and says what it would refuse. Asks no agent.",
+     .help = "Loads configuration files and directories as an agent does at startup, and reports errors. Needs\n"
+             "no agent.",
      .run = config_validate,
      .asks = false,
      .examples = "nomad config validate /etc/nomad.d"},

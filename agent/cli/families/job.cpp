@@ -1,4 +1,4 @@
-// nomad job: jobs.
+// The `nomad job` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -31,12 +31,12 @@ int job_validate(Call& call);
 namespace {
 
 constexpr Command job_commands[] = {
-    family("job", "Jobs: register, plan, watch, stop"),
+    family("job", "Manage jobs"),
     {.name = "job action",
      .arguments = "[options] <action>",
-     .synopsis = "Run a command that a job has for its operators",
-     .help = "Runs a command that a task of the job has as an action: in its files, with its environment and as "
-             "its\nuser. The exit code is the command's.",
+     .synopsis = "Run an action defined in a job",
+     .help = "Runs an action inside the task that defines it, with the task's file system, environment and user.\n"
+             "Exits with the action's exit code.",
      .run = job_action,
      .aliases = "action",
      .examples = "nomad job action -job shop -group web -task server clear-cache"},
@@ -52,126 +52,125 @@ constexpr Command job_commands[] = {
      .run = job_deployments},
     {.name = "job dispatch",
      .arguments = "[options] <parameterized job> [<input source>]",
-     .synopsis = "Run a parameterized job once",
-     .help = "Makes a job of its own of a parameterized job, with a payload from a file (\"-\": standard input) and "
-             "metadata.",
+     .synopsis = "Dispatch a parameterized job",
+     .help = "Creates an instance of a parameterized job, with metadata and a payload from a file (\"-\" for\n"
+             "standard input).",
      .run = job_dispatch},
     {.name = "job eval",
      .arguments = "[options] <job>",
-     .synopsis = "Have the scheduler look at a job again",
-     .help = "Makes an evaluation of the job, and follows it.",
+     .synopsis = "Force an evaluation of a job",
+     .help = "Creates an evaluation for the job and monitors it.",
      .run = job_eval},
     {.name = "job history",
      .arguments = "[options] <job>",
      .synopsis = "Show the versions of a job",
-     .help = "Shows the versions of a job that the servers keep, the newest first.",
+     .help = "Shows the stored versions of a job, newest first.",
      .run = job_history},
     {.name = "job hold",
      .arguments = "[options] <job>",
-     .synopsis = "Keep a job from starting",
-     .help = "Nothing of a held job is placed or launched until `job release`, also when it is registered again.\nThe "
-             "job must have no running allocations. Launches that have begun go on.",
+     .synopsis = "Prevent a job from starting",
+     .help = "Holds a job. It is not placed or launched until `job release`, even if it is registered again. The\n"
+             "job must have no running allocations. Child jobs that were already launched continue.",
      .run = job_hold},
     {.name = "job init",
      .arguments = "[options] [<filename>]",
      .synopsis = "Write an example job file",
-     .help = "Writes an example job to start from, to example.nomad.hcl or the file named. Never\noverwrites a file.",
+     .help = "Writes an example job to example.nomad.hcl or the given file. Never overwrites a file.",
      .run = job_init,
      .aliases = "init"},
     {.name = "job inspect",
      .arguments = "[options] <job>",
      .synopsis = "Print a registered job as JSON",
-     .help = "Prints the job as the servers have it.",
+     .help = "Prints a registered job as JSON.",
      .run = job_inspect,
      .aliases = "inspect"},
-    family("job periodic", "Periodic jobs"),
+    family("job periodic", "Manage periodic jobs"),
     {.name = "job periodic force",
      .arguments = "[options] <job id>",
      .synopsis = "Launch a periodic job now",
-     .help = "Launches a periodic job though its time has not come.",
+     .help = "Launches a periodic job immediately, regardless of its schedule.",
      .run = job_periodic_force},
     {.name = "job plan",
      .arguments = "[options] <path>",
-     .synopsis = "Show what registering a job would do",
-     .help = "Shows the difference to the registered job and what the scheduler would do. Changes\nnothing. Exit code "
-             "0: no allocation made or stopped; 1: some; 255: an error.",
+     .synopsis = "Preview the effects of a job update",
+     .help = "Shows a diff against the registered job and a scheduler dry run. Changes nothing. Exits with 0 if\n"
+             "no allocations would be created or stopped, 1 if some would, and 255 on error.",
      .run = job_plan,
      .aliases = "plan"},
     {.name = "job promote",
      .arguments = "[options] <job>",
-     .synopsis = "Let the rest follow the canaries of a job",
+     .synopsis = "Promote the canaries of a job",
      .help = "Promotes the newest deployment of a job. All canaries must be healthy.",
      .run = job_promote},
     {.name = "job release",
      .arguments = "[options] <job>",
-     .synopsis = "Let a held job start",
-     .help =
-         "Releases a job that `job hold` or the import of a snapshot of HashiCorp's Nomad has held. Stop it\nin the "
-         "old cluster first.",
+     .synopsis = "Release a held job",
+     .help = "Releases a job that was held by `job hold` or by importing a snapshot from HashiCorp's Nomad. Stop\n"
+             "an imported job in the old cluster first.",
      .run = job_release,
      .examples = "nomad job release report\n"
                  "nomad job release -since 1798332510 report\n"
                  "nomad job release -all -namespace '*'"},
     {.name = "job restart",
      .arguments = "[options] <job>",
-     .synopsis = "Start the tasks of a job again, some at a time",
-     .help = "Starts the running tasks of a job again, one allocation after the other: the next one's turn comes when "
-             "those before run again. With -reschedule the allocations are stopped, and others take their place. A job "
-             "that is being deployed is left alone.",
+     .synopsis = "Restart the allocations of a job in batches",
+     .help = "Restarts the running tasks of a job in batches of allocations. Each batch starts when the previous\n"
+             "one is running again. With -reschedule, the allocations are stopped and replaced. A job with an\n"
+             "active deployment is not restarted.",
      .run = job_restart},
     {.name = "job revert",
      .arguments = "[options] <job> <version|tag>",
-     .synopsis = "Go back to an earlier version of a job",
-     .help = "Registers an earlier version of the job again, as a new one. `job history` lists them.",
+     .synopsis = "Revert a job to an earlier version",
+     .help = "Registers an earlier version of the job as a new version. Use `job history` to list the versions.",
      .run = job_revert},
     {.name = "job run",
      .arguments = "[options] <path>",
-     .synopsis = "Register a job, new or changed",
-     .help = "Registers the job of a file, an http or https URL, or \"-\" for standard input, then follows its "
-             "evaluation.\nExit code 1: an "
-             "error. 2: not all allocations could be placed.",
+     .synopsis = "Register or update a job",
+     .help = "Registers a job from a file, an HTTP or HTTPS URL, or \"-\" for standard input, and monitors its\n"
+             "evaluation. Exits with 1 on error, and with 2 if some allocations could not be placed.",
      .run = job_run,
      .aliases = "run"},
     {.name = "job scale",
      .arguments = "[options] <job> [<group>] <count>",
      .synopsis = "Change the count of a group",
-     .help = "Changes how many allocations a group of the job has. The group may be left out where there is only one.",
+     .help = "Changes the number of allocations in a task group. The group name is optional if the job has only\n"
+             "one group.",
      .run = job_scale},
     {.name = "job scaling-events",
      .arguments = "[options] <job>",
-     .synopsis = "Show how a job was scaled",
-     .help = "Lists the last changes of the counts of a job's groups, and what an autoscaler said of them.",
+     .synopsis = "List the scaling events of a job",
+     .help = "Lists recent scaling events of a job's groups, including messages from an autoscaler.",
      .run = job_scaling_events},
     {.name = "job start",
      .arguments = "[options] <job>",
      .synopsis = "Start a stopped job again",
-     .help = "Registers a stopped job again as it was, and follows its evaluation.",
+     .help = "Registers a stopped job again, unchanged, and monitors its evaluation.",
      .run = job_start,
      .aliases = "start"},
     {.name = "job status",
      .arguments = "[options] [<job>]",
-     .synopsis = "Show the jobs, or one of them",
-     .help = "Without an argument lists all jobs. With one (an id or the start of it) shows that\njob, its groups, its "
+     .synopsis = "List jobs or show the status of a job",
+     .help = "Without an argument, lists all jobs. With a job ID or ID prefix, shows the job, its groups, its\n"
              "deployment and its allocations.",
      .run = job_status},
     {.name = "job stop",
      .arguments = "[options] <job> [<job>...]",
      .synopsis = "Stop jobs",
-     .help = "Stops jobs, and follows the evaluations this makes. Asks first when only the start\nof an id is given.",
+     .help = "Stops jobs and monitors the resulting evaluations. Asks for confirmation if only an ID prefix is\n"
+             "given.",
      .run = job_stop,
      .aliases = "stop"},
-    family("job tag", "Names for versions of jobs"),
+    family("job tag", "Manage job version tags"),
     {.name = "job tag apply",
      .arguments = "[options] <job>",
-     .synopsis = "Give a version of a job a name",
-     .help =
-         "Gives a version of a job a name, by which `job revert` and `job history` know it. Versions with a name are "
-         "kept, however many newer ones there are.",
+     .synopsis = "Tag a job version",
+     .help = "Tags a job version with a name that `job revert` and `job history` accept. Tagged versions are\n"
+             "kept regardless of the number of newer versions.",
      .run = job_tag_apply},
     {.name = "job tag unset",
      .arguments = "[options] <job>",
-     .synopsis = "Take the name of a version away",
-     .help = "Takes a name away from the version of a job that has it.",
+     .synopsis = "Remove a job version tag",
+     .help = "Removes a tag from a job version.",
      .run = job_tag_unset},
     {.name = "job validate",
      .arguments = "[options] <path>",

@@ -1,4 +1,4 @@
-// nomad namespace: jobs that do not see each other.
+// The `nomad namespace` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -12,32 +12,32 @@ int namespace_status(Call& call);
 namespace {
 
 constexpr Command namespace_commands[] = {
-    family("namespace", "Namespaces: jobs that do not see each other"),
+    family("namespace", "Manage namespaces"),
     {.name = "namespace apply",
      .arguments = "[options] <input>",
-     .synopsis = "Describe a namespace, new or changed",
-     .help =
-         "Stores the namespace of a file (\"-\": standard input), or the one of this name where there is no such file.",
+     .synopsis = "Create or update a namespace",
+     .help = "Creates or updates a namespace from a file (\"-\" for standard input). If the file does not exist,\n"
+             "the argument is used as the namespace name.",
      .run = namespace_apply},
     {.name = "namespace delete",
      .arguments = "[options] <namespace>",
      .synopsis = "Delete a namespace",
-     .help = "Deletes a namespace that has no jobs, volumes and variables.",
+     .help = "Deletes a namespace. It must not contain jobs, volumes or variables.",
      .run = namespace_delete},
     {.name = "namespace inspect",
      .arguments = "[options] <namespace>",
      .synopsis = "Print a namespace as JSON",
-     .help = "Prints a namespace as the servers have it. The start of its name will do where it is clear.",
+     .help = "Prints a namespace as JSON. Accepts a name or a unique prefix.",
      .run = namespace_inspect},
     {.name = "namespace list",
      .arguments = options,
      .synopsis = "List the namespaces",
-     .help = "Lists the namespaces that the token may see. \"default\" is always there.",
+     .help = "Lists the namespaces that the token can access. The \"default\" namespace always exists.",
      .run = namespace_list},
     {.name = "namespace status",
      .arguments = "[options] <namespace>",
      .synopsis = "Show a namespace",
-     .help = "Shows what is known of a namespace. The start of its name will do where it is clear.",
+     .help = "Shows the details of a namespace. Accepts a name or a unique prefix.",
      .run = namespace_status},
 };
 

@@ -1,4 +1,4 @@
-// nomad operator: what keeps a region's servers going.
+// The `nomad operator` commands.
 #include "agent/cli/families/families.hpp"
 #include "agent/cli/operator/rehearse.hpp"
 
@@ -40,103 +40,103 @@ int snapshot_redact(Call& call);
 namespace {
 
 constexpr Command operator_commands[] = {
-    family("operator", "For those who run the cluster"),
+    family("operator", "Administer and debug the cluster"),
     {.name = "operator api",
      .arguments = "[options] <path>",
-     .synopsis = "Ask the HTTP API",
-     .help = "Sends a request to the HTTP API, with the address and the credentials that all commands have, and prints "
-             "the answer.",
+     .synopsis = "Send a request to the HTTP API",
+     .help = "Sends a request to the HTTP API and prints the response. Uses the same address and credentials as\n"
+             "other commands.",
      .run = operator_api,
      .examples = "nomad operator api /v1/jobs\n"
                  "nomad operator api -filter 'Status == \"running\"' /v1/jobs\n"
                  "nomad operator api -X DELETE /v1/job/hello\n"
                  "nomad operator api -dryrun /v1/nodes"},
-    family("operator autopilot", "How the leader keeps the set of servers"),
+    family("operator autopilot", "Manage autopilot"),
     {.name = "operator autopilot get-config",
      .arguments = options,
-     .synopsis = "Show the settings of autopilot",
-     .help = "Shows how the leader keeps the set of servers.",
+     .synopsis = "Show the autopilot configuration",
+     .help = "Shows the autopilot configuration, which controls how the leader promotes and removes servers.",
      .run = autopilot_get_config},
     {.name = "operator autopilot health",
      .arguments = options,
-     .synopsis = "Show how the servers do",
-     .help = "Shows the servers as the leader sees them, and how many may fail.",
+     .synopsis = "Show the health of the servers",
+     .help = "Shows the health of each server as seen by the leader, and the cluster's failure tolerance.",
      .run = autopilot_health},
     {.name = "operator autopilot set-config",
      .arguments = options,
-     .synopsis = "Change the settings of autopilot",
-     .help = "Changes how the leader keeps the set of servers. What is not given stays.",
+     .synopsis = "Update the autopilot configuration",
+     .help = "Updates the autopilot configuration. Settings that are not specified keep their values.",
      .run = autopilot_set_config},
     {.name = "operator client-state",
      .arguments = "<nomad-data-dir>",
-     .synopsis = "Print what a client keeps on its disk as JSON",
-     .help = "Prints the allocations that a client keeps, with the states of their tasks. Reads the data directory of "
-             "an\nagent that does not run.",
+     .synopsis = "Print a client's stored state as JSON",
+     .help = "Prints the allocations and task states stored in a client's data directory. The agent must be\n"
+             "stopped.",
      .run = client_state,
      .asks = false},
     {.name = "operator debug",
      .arguments = options,
-     .synopsis = "Collect what helps to find out what is wrong",
-     .help = "Collects lists, settings, metrics, logs and profiles of the cluster for some minutes, in one "
-             "archive.\nIt contains names, commands and environments of jobs and agents: look before you send it.",
+     .synopsis = "Collect a debug bundle",
+     .help = "Collects cluster state, configuration, metrics, logs and profiles into one archive over several\n"
+             "minutes. It contains names, commands and environment variables of jobs and agents, so review it\n"
+             "before sharing.",
      .run = operator_debug,
      .aliases = "debug",
      .examples = "nomad operator debug -duration 2m -interval 30s -server-id leader -node-id 4d5caf4b"},
-    family("operator gossip", "The servers' gossip"),
-    family("operator gossip keyring", "The keys that seal the servers' gossip"),
+    family("operator gossip", "Manage gossip encryption"),
+    family("operator gossip keyring", "Manage gossip encryption keys"),
     {.name = "operator gossip keyring generate",
      .arguments = options,
-     .synopsis = "Make a new gossip encryption key",
-     .help = "Prints a new key, 32 random bytes in base64, for the agents' setting \"encrypt\". Asks no\nagent.",
+     .synopsis = "Generate a gossip encryption key",
+     .help = "Prints a new key (32 random bytes in base64) for the \"encrypt\" setting. Needs no agent.",
      .run = gossip_keyring_generate,
      .aliases = "keygen, operator keygen"},
     {.name = "operator gossip keyring install",
      .arguments = "[options] <key>",
-     .synopsis = "Give all servers a further key",
-     .help = "Installs a key in the keyrings of all servers. It opens gossip from then on; what is sent\nis sealed "
-             "with it after \"use\".",
+     .synopsis = "Install a gossip encryption key",
+     .help = "Installs a key in the keyrings of all servers, which can then decrypt gossip with it. Run \"use\"\n"
+             "to start encrypting with the key.",
      .run = gossip_keyring_install},
     {.name = "operator gossip keyring list",
      .arguments = options,
      .synopsis = "List the gossip encryption keys",
-     .help = "Lists the keys that the servers have.",
+     .help = "Lists the gossip encryption keys installed on the servers.",
      .run = gossip_keyring_list},
     {.name = "operator gossip keyring remove",
      .arguments = "[options] <key>",
-     .synopsis = "Take a key from all servers",
-     .help = "Removes a key from the keyrings of all servers. The one in use cannot be removed.",
+     .synopsis = "Remove a gossip encryption key",
+     .help = "Removes a key from the keyrings of all servers. The primary key cannot be removed.",
      .run = gossip_keyring_remove},
     {.name = "operator gossip keyring use",
      .arguments = "[options] <key>",
-     .synopsis = "Make all servers seal with a key",
-     .help = "Makes a key that is installed the one with which all servers seal their gossip.",
+     .synopsis = "Change the primary gossip encryption key",
+     .help = "Makes an installed key the primary key, which all servers use to encrypt gossip.",
      .run = gossip_keyring_use},
     {.name = "operator metrics",
      .arguments = options,
      .synopsis = "Show the metrics of an agent",
-     .help = "Prints the metrics of the agent that is asked.",
+     .help = "Prints the agent's metrics.",
      .run = operator_metrics,
      .examples = "nomad operator metrics -format prometheus"},
-    family("operator migrate", "Move a cluster from HashiCorp's Nomad"),
+    family("operator migrate", "Migrate a cluster from HashiCorp's Nomad"),
     {.name = "operator migrate check",
      .arguments = "[options] <address>|<archive>",
-     .synopsis = "List what of a Nomad cluster would run here",
-     .help =
-         "Reads a cluster of HashiCorp's Nomad, from a server's address or from a saved archive, and judges each job\n"
-         "of all namespaces: it runs, it differs, or it is blocked. It changes nothing. With ACLs it needs a\n"
-         "management token.\n\n"
-         "Exit codes: 0 everything runs, 1 the check failed or is incomplete, 2 something is blocked, 3 something\n"
-         "differs.",
+     .synopsis = "Check whether a Nomad cluster can be migrated",
+     .help = "Reads a HashiCorp Nomad cluster from a server address or a snapshot archive, and reports each job\n"
+             "in every namespace as \"runs\", \"differs\" or \"blocked\". Changes nothing. Requires a management\n"
+             "token if ACLs are enabled.\n\n"
+             "Exit codes: 0 everything runs, 1 the check failed or is incomplete, 2 something is blocked, 3\n"
+             "something differs.",
      .run = operator_migrate_check,
      .examples = "nomad operator migrate check http://127.0.0.1:4646\n"
                  "nomad operator migrate check -json backup.snap"},
-    family("operator raft", "The Raft peers"),
+    family("operator raft", "Manage Raft peers and inspect Raft data"),
     {.name = "operator raft info",
      .arguments = "[options] <path>",
-     .synopsis = "Show what a data directory holds of Raft",
-     .help = "Shows where the log of a server begins and ends; with -verbose its term, its snapshot and the\nservers "
-             "it knows, too. Reads the data directory of an agent that does not run: this\nprogram's own write-ahead "
-             "log and snapshots, where HashiCorp's Nomad has a BoltDB file.",
+     .synopsis = "Summarize the Raft data in a data directory",
+     .help = "Shows the first and last index of a server's Raft log. With -verbose, also shows the term,\n"
+             "snapshot and peers. The agent must be stopped. Reads this program's write-ahead log and snapshots,\n"
+             "not the BoltDB file of HashiCorp's Nomad.",
      .run = raft_info,
      .asks = false},
     {.name = "operator raft list-peers",
@@ -146,116 +146,116 @@ constexpr Command operator_commands[] = {
      .run = raft_list_peers},
     {.name = "operator raft logs",
      .arguments = "[options] <path>",
-     .synopsis = "Print the log in a data directory as JSON",
-     .help = "Prints the entries of a server's log, one JSON object a line. Reads the data directory of an\nagent that "
-             "does not run: this program's own write-ahead log.",
+     .synopsis = "Print the Raft log in a data directory as JSON",
+     .help = "Prints the entries of a server's Raft log, one JSON object per line. The agent must be stopped.\n"
+             "Reads only this program's write-ahead log format.",
      .run = raft_logs,
      .asks = false},
     {.name = "operator raft migrate-backend",
      .arguments = "[options] <path>",
      .synopsis = "Check that a data directory has a write-ahead log",
-     .help = "In HashiCorp's Nomad this moves the Raft log from BoltDB to a write-ahead log. Servers of this program "
-             "always\nhave one, so this checks that it can be read and changes nothing. Asks no agent.",
+     .help = "In HashiCorp's Nomad, this moves the Raft log from BoltDB to a write-ahead log. This program\n"
+             "always uses a write-ahead log, so the command only checks that the log is readable. Needs no\n"
+             "agent.",
      .run = raft_migrate_backend,
      .asks = false},
     {.name = "operator raft peers-json",
      .arguments = "[options] <path>",
-     .synopsis = "Print a peers.json for servers that lost their quorum",
-     .help = "Prints the servers that the log in a data directory knows, as a peers.json. With -keep only\nthose that "
-             "are left. Put it as server/raft/peers.json into the data directory of each server\nthat is left while "
-             "none of them runs, and start them.",
+     .synopsis = "Generate a peers.json to recover from quorum loss",
+     .help = "Prints the Raft peers recorded in a data directory in peers.json format. Use -keep to select the\n"
+             "surviving servers. Stop all of them, save the output as server/raft/peers.json in each data\n"
+             "directory, and start them.",
      .run = raft_peers_json,
      .asks = false},
     {.name = "operator raft remove-peer",
      .arguments = options,
      .synopsis = "Remove a Raft peer",
-     .help = "Removes a server from the Raft configuration, by its address or its id. For servers that\nare gone and "
-             "cannot be made to leave.",
+     .help = "Removes a server from the Raft configuration by address or ID. Use it for failed servers that\n"
+             "cannot leave gracefully.",
      .run = raft_remove_peer},
     {.name = "operator raft state",
      .arguments = "[options] <path>",
      .synopsis = "Print the state in a data directory as JSON",
-     .help = "Prints the state that the snapshot and the log of a server amount to. Reads the data directory\nof an "
-             "agent that does not run: this program's own write-ahead log and snapshots.",
+     .help = "Rebuilds a server's state from its snapshot and Raft log, and prints it. The agent must be\n"
+             "stopped. Reads only this program's write-ahead log and snapshot formats.",
      .run = raft_state,
      .asks = false},
     {.name = "operator raft transfer-leadership",
      .arguments = options,
-     .synopsis = "Make another server the leader",
-     .help = "Hands the leadership of the region to the voter of an address or an id.",
+     .synopsis = "Transfer leadership to another server",
+     .help = "Transfers leadership of the region to the voter with the given address or ID.",
      .run = raft_transfer_leadership},
     {.name = "operator rehearse",
      .arguments = "[options] [<scenario>]",
-     .synopsis = "Find out in the simulator what would happen to this cluster",
+     .synopsis = "Simulate a failure or change on a copy of this cluster",
      .help = rehearse_help,
      .run = operator_rehearse,
      .examples = "nomad operator rehearse -kill meta.rack=r3 -expect recovered\n"
                  "nomad operator rehearse -run web.nomad -fails\n"
                  "nomad operator rehearse -survey"},
-    family("operator root", "What the region's secrets rest on"),
-    family("operator root keyring", "The keys that seal variables and sign workload identities"),
+    family("operator root", "Manage root encryption keys"),
+    family("operator root keyring", "Manage the keys that encrypt variables and sign workload identities"),
     {.name = "operator root keyring list",
      .arguments = options,
      .synopsis = "List the root keys",
-     .help = "Lists the root keys, and nothing of their secrets.",
+     .help = "Lists the root keys without their key material.",
      .run = operator_root_keyring_list},
     {.name = "operator root keyring remove",
      .arguments = "[options] <key ID>",
      .synopsis = "Remove a root key",
-     .help = "Removes a root key that is not the active one. The start of its id will do where it is clear.",
+     .help = "Removes a root key other than the active key. Accepts a key ID or a unique prefix.",
      .run = operator_root_keyring_remove},
     {.name = "operator root keyring rotate",
      .arguments = options,
-     .synopsis = "Have another root key used from now on",
-     .help = "Makes a new root key. What older keys have sealed stays readable.",
+     .synopsis = "Rotate the root key",
+     .help = "Generates a new root key. Variables encrypted with older keys remain readable.",
      .run = operator_root_keyring_rotate},
-    family("operator scheduler", "How jobs are placed"),
+    family("operator scheduler", "Manage the scheduler configuration"),
     {.name = "operator scheduler get-config",
      .arguments = options,
-     .synopsis = "Show the settings of the schedulers",
-     .help = "Shows how the region's schedulers work.",
+     .synopsis = "Show the scheduler configuration",
+     .help = "Shows the region's scheduler configuration.",
      .run = scheduler_get_config},
     {.name = "operator scheduler set-config",
      .arguments = options,
-     .synopsis = "Change the settings of the schedulers",
-     .help = "Changes how the region's schedulers work. What is not given stays.",
+     .synopsis = "Update the scheduler configuration",
+     .help = "Updates the region's scheduler configuration. Settings that are not specified keep their values.",
      .run = scheduler_set_config},
-    family("operator snapshot", "The state of the region, as a file"),
+    family("operator snapshot", "Save, restore and inspect snapshots"),
     {.name = "operator snapshot inspect",
      .arguments = "[options] <file>",
-     .synopsis = "Show what a snapshot file is",
-     .help = "Checks a snapshot file, and shows of which entry of the log it is. Asks no agent.",
+     .synopsis = "Show the metadata of a snapshot file",
+     .help = "Verifies a snapshot file and shows its Raft index and term. Needs no agent.",
      .run = snapshot_inspect,
      .asks = false},
     {.name = "operator snapshot redact",
      .arguments = "<file>",
      .synopsis = "Remove the root keys from a snapshot file",
-     .help = "Replaces the file by one without the secret parts of root keys, so that its variables cannot be "
-             "decrypted.\nACL tokens and jobs stay in it. It is no longer a full backup. Asks no agent.",
+     .help = "Removes the root key material from a snapshot file in place, so that its variables cannot be\n"
+             "decrypted. ACL tokens and jobs remain. The file is no longer a full backup. Needs no agent.",
      .run = snapshot_redact,
      .asks = false},
     {.name = "operator snapshot restore",
      .arguments = "[options] <file>",
-     .synopsis = "Let a saved state take the place of the region's",
-     .help = "Restores what `operator snapshot save` wrote, on all servers at once. The set of servers\nstays as it "
-             "is. Jobs that were registered since are gone, and clients end the tasks that the\nsaved state does not "
-             "know: save the present state first.\n\nA snapshot of HashiCorp's Nomad 1.9 to 2.0 is imported: its "
-             "nodes are down until their clients\nhave moved, and jobs that must not run twice are held. See "
-             "docs/operating/migration.md.\n\nA snapshot of more than 32 MiB, up to 1 GiB, only the leader itself takes: name it by "
-             "-address.",
+     .synopsis = "Restore the region's state from a snapshot",
+     .help = "Restores a snapshot from `operator snapshot save` on all servers. The Raft peers do not change.\n"
+             "Jobs registered after the snapshot are lost, and clients stop tasks that are not in the snapshot,\n"
+             "so save the current state first.\n\n"
+             "A snapshot from HashiCorp's Nomad 1.9 to 2.0 is imported. Its nodes are down until their clients\n"
+             "are migrated, and jobs that must not run twice are held. See docs/operating/migration.md.\n\n"
+             "Send snapshots larger than 32 MiB directly to the leader with -address. The limit is 1 GiB.",
      .run = snapshot_restore},
     {.name = "operator snapshot save",
      .arguments = "[options] [<file>]",
-     .synopsis = "Save the state of the region to a file",
-     .help =
-         "Saves jobs, allocations, nodes and settings as the leader has them. The file is a gzipped\ntar of "
-         "meta.json, state.bin and SHA256SUMS; state.bin is in this program's own format,\nor with -format nomad in "
-         "that of HashiCorp's Nomad 2.0.",
+     .synopsis = "Save a snapshot of the region's state",
+     .help = "Saves the leader's state, including jobs, allocations, nodes and settings. The file is a gzipped\n"
+             "tar archive of meta.json, state.bin and SHA256SUMS. state.bin uses this program's format, or the\n"
+             "format of HashiCorp's Nomad 2.0 with -format nomad.",
      .run = snapshot_save},
     {.name = "operator snapshot state",
      .arguments = "[options] <file>",
      .synopsis = "Print the state in a snapshot file as JSON",
-     .help = "Prints the state in a snapshot file as JSON. Asks no agent.",
+     .help = "Prints the state in a snapshot file as JSON. Needs no agent.",
      .run = snapshot_state,
      .asks = false},
 };

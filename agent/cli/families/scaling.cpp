@@ -1,4 +1,4 @@
-// nomad scaling: what autoscalers read.
+// The `nomad scaling` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -9,12 +9,12 @@ int scaling_policy_list(Call& call);
 namespace {
 
 constexpr Command scaling_commands[] = {
-    family("scaling", "Groups whose count an autoscaler changes"),
-    family("scaling policy", "Policies by which an autoscaler changes the counts of groups"),
+    family("scaling", "Inspect autoscaling settings"),
+    family("scaling policy", "Inspect scaling policies"),
     {.name = "scaling policy info",
      .arguments = "[options] <policy id>",
      .synopsis = "Show a scaling policy",
-     .help = "Shows a scaling policy: what it scales, its limits, and what it tells the autoscaler.",
+     .help = "Shows a scaling policy, including its target, limits and autoscaler settings.",
      .run = scaling_policy_info},
     {.name = "scaling policy list",
      .arguments = options,

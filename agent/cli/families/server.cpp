@@ -1,4 +1,4 @@
-// nomad server: servers.
+// The `nomad server` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -10,25 +10,25 @@ int server_members(Call& call);
 namespace {
 
 constexpr Command server_commands[] = {
-    family("server", "Servers"),
+    family("server", "Manage servers"),
     {.name = "server force-leave",
      .arguments = "[options] <node>",
-     .synopsis = "Make a failed server count as left",
-     .help = "Moves a failed server to the state \"left\", so that it is not waited for any more.\nA server that still "
-             "lives will come back.",
+     .synopsis = "Force a failed server into the left state",
+     .help = "Moves a failed server to the \"left\" state, so that the cluster stops waiting for it. A server\n"
+             "that is still running will rejoin.",
      .run = server_force_leave,
      .aliases = "server-force-leave"},
     {.name = "server join",
      .arguments = "[options] <address> [<address>...]",
-     .synopsis = "Make this server join others",
-     .help = "Tells the server that is asked to join the gossip of the servers at these addresses.\nIt is enough that "
-             "one of them can be reached.",
+     .synopsis = "Join this server to other servers",
+     .help = "Joins the server to the gossip pool of the servers at the given addresses. Succeeds if at least\n"
+             "one address is reachable.",
      .run = server_join,
      .aliases = "server-join"},
     {.name = "server members",
      .arguments = options,
-     .synopsis = "List the servers of all regions this one knows",
-     .help = "Lists the servers as gossip knows them: where they are, whether they live, and who leads.",
+     .synopsis = "List the servers in all known regions",
+     .help = "Lists the servers in the gossip pool with their address and status, and shows which are leaders.",
      .run = server_members,
      .aliases = "server-members"},
 };

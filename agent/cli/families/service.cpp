@@ -1,4 +1,4 @@
-// nomad service: services that jobs offer each other.
+// The `nomad service` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -10,21 +10,22 @@ int service_list(Call& call);
 namespace {
 
 constexpr Command service_commands[] = {
-    family("service", "Services that jobs offer each other"),
+    family("service", "Manage service registrations"),
     {.name = "service delete",
      .arguments = "[options] <service> <id>",
-     .synopsis = "Remove an instance that is no more",
-     .help = "Here instances leave the list by themselves when their allocation ends: there is nothing to remove.",
+     .synopsis = "Delete a service registration",
+     .help = "Provided for compatibility. Service registrations are removed automatically when their allocation\n"
+             "stops, so there is nothing to delete.",
      .run = service_delete},
     {.name = "service info",
      .arguments = "[options] <service>",
-     .synopsis = "Show where a service is reached",
-     .help = "Lists the running instances of a service. The start of its name will do where it is clear.",
+     .synopsis = "Show the instances of a service",
+     .help = "Lists the running instances of a service. Accepts a name or a unique prefix.",
      .run = service_info},
     {.name = "service list",
      .arguments = options,
      .synopsis = "List the services",
-     .help = "Lists the services that running allocations offer.",
+     .help = "Lists the services registered by running allocations.",
      .run = service_list},
 };
 

@@ -1,4 +1,4 @@
-// nomad system: the servers' housekeeping.
+// The `nomad system` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -9,18 +9,18 @@ int system_reconcile(Call& call);
 namespace {
 
 constexpr Command system_commands[] = {
-    family("system", "The servers' housekeeping"),
+    family("system", "Run system maintenance"),
     {.name = "system gc",
      .arguments = options,
-     .synopsis = "Have garbage collected at once",
-     .help = "Removes jobs, evaluations, allocations, deployments and nodes that are over, however lately they ended.",
+     .synopsis = "Run garbage collection",
+     .help = "Removes terminal jobs, evaluations, allocations, deployments and nodes, regardless of their age.",
      .run = system_gc},
-    family("system reconcile", "What is derived from the state, made anew"),
+    family("system reconcile", "Reconcile job summaries"),
     {.name = "system reconcile summaries",
      .arguments = options,
-     .synopsis = "Count the summaries of jobs anew",
-     .help = "The summaries of jobs are always right here: there is nothing to do. Scripts for HashiCorp's Nomad go "
-             "on\nworking.",
+     .synopsis = "Reconcile the summaries of all jobs",
+     .help = "Provided for compatibility with scripts for HashiCorp's Nomad. Job summaries are always up to\n"
+             "date, so this command has no effect.",
      .run = system_reconcile},
 };
 

@@ -1,4 +1,4 @@
-// nomad tls: certificates for a cluster.
+// The `nomad tls` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -11,33 +11,34 @@ int tls_cert_info(Call& call);
 namespace {
 
 constexpr Command tls_commands[] = {
-    family("tls", "Certificates for a cluster"),
-    family("tls ca", "An authority that signs them"),
+    family("tls", "Create and inspect TLS certificates"),
+    family("tls ca", "Manage certificate authorities"),
     {.name = "tls ca create",
      .arguments = "[options]",
-     .synopsis = "Create an authority",
-     .help = "Creates a certificate authority in this folder: DOMAIN-agent-ca.pem, which all agents need,\nand "
-             "DOMAIN-agent-ca-key.pem, with which certificates are signed. Asks no agent.",
+     .synopsis = "Create a certificate authority",
+     .help = "Creates a certificate authority in the current directory: DOMAIN-agent-ca.pem, which all agents\n"
+             "need, and the signing key DOMAIN-agent-ca-key.pem. Needs no agent.",
      .run = tls_ca_create,
      .asks = false},
     {.name = "tls ca info",
      .arguments = "<file>",
-     .synopsis = "Show an authority's certificate",
-     .help = "Shows who an authority is, how long it is valid, and for which domains. Asks no agent.",
+     .synopsis = "Show a CA certificate",
+     .help = "Shows the name, expiry date and permitted domains of a CA certificate. Needs no agent.",
      .run = tls_ca_info,
      .asks = false},
-    family("tls cert", "Certificates of agents and users"),
+    family("tls cert", "Manage server, client and CLI certificates"),
     {.name = "tls cert create",
      .arguments = "[options]",
      .synopsis = "Create a certificate",
-     .help = "Creates a certificate and its key in this folder, signed by the authority that is there:\n"
-             "REGION-server-DOMAIN.pem, REGION-client-DOMAIN.pem or REGION-cli-DOMAIN.pem. Asks no agent.",
+     .help = "Creates a certificate and its key in the current directory, signed by the CA in that directory.\n"
+             "The file is REGION-server-DOMAIN.pem, REGION-client-DOMAIN.pem or REGION-cli-DOMAIN.pem. Needs no\n"
+             "agent.",
      .run = tls_cert_create,
      .asks = false},
     {.name = "tls cert info",
      .arguments = "<file>",
      .synopsis = "Show a certificate",
-     .help = "Shows for whom a certificate is, how long it is valid, and who signed it. Asks no agent.",
+     .help = "Shows the subject, expiry date and issuer of a certificate. Needs no agent.",
      .run = tls_cert_info,
      .asks = false},
 };

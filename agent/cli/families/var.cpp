@@ -1,4 +1,4 @@
-// nomad var: variables.
+// The `nomad var` commands.
 #include "agent/cli/families/families.hpp"
 
 namespace agent::cli {
@@ -13,43 +13,40 @@ int var_put(Call& call);
 namespace {
 
 constexpr Command var_commands[] = {
-    family("var", "Variables: small secrets for jobs"),
+    family("var", "Manage variables"),
     {.name = "var get",
      .arguments = "[options] <path>",
      .synopsis = "Show a variable",
-     .help = "Shows a variable, or one item of it.",
+     .help = "Shows a variable or one of its items.",
      .run = var_get},
     {.name = "var init",
      .arguments = "[options] [<filename>]",
-     .synopsis = "Write an example file of a variable",
-     .help = "Writes an example to start from, to spec.nv.hcl or the file named. Never overwrites a file.",
+     .synopsis = "Write an example variable specification",
+     .help = "Writes an example variable specification to spec.nv.hcl or the given file. Never overwrites a file.",
      .run = var_init,
      .asks = false},
     {.name = "var list",
      .arguments = "[options] [<prefix>]",
      .synopsis = "List the variables",
-     .help = "Lists where there are variables, and not what is in them.",
+     .help = "Lists variable paths without their contents.",
      .run = var_list},
     {.name = "var lock",
      .arguments = "[options] <path> [@<file>] <program>...",
-     .synopsis = "Run a program while a variable is locked",
-     .help =
-         "Locks a variable, runs a program on this machine, and gives the lock back when that has ended. Of all who "
-         "do so\nwith one variable, one program runs at a time; the others wait. A program whose lock is lost is "
-         "killed.",
+     .synopsis = "Run a program while holding a variable lock",
+     .help = "Acquires the lock on a variable, runs a program on this machine, and releases the lock when the\n"
+             "program exits. Other callers wait for the lock. If the lock is lost, the program is killed.",
      .run = var_lock},
     {.name = "var purge",
      .arguments = "[options] <path>",
      .synopsis = "Delete a variable",
-     .help = "Deletes a variable for good.",
+     .help = "Permanently deletes a variable.",
      .run = var_purge},
     {.name = "var put",
      .arguments = "[options] <path> [<file>] [<key>=<value>]...",
-     .synopsis = "Write a variable",
-     .help =
-         "Writes a variable, new or changed, as a whole. Its items are those of a file (@FILE, or \"-\" for standard "
-         "input) and\nof KEY=VALUE arguments, which count before the file's. A value may be @FILE or \"-\", too. An "
-         "empty one removes the\nitem. What is there is only written over with -force, or when its index is named.",
+     .synopsis = "Create or update a variable",
+     .help = "Creates or replaces a variable. Items come from a file (@FILE, or \"-\" for standard input) and\n"
+             "from KEY=VALUE arguments, which override the file. A value can also be @FILE or \"-\". An empty\n"
+             "value removes the item. Overwriting a variable requires -force or its modify index.",
      .run = var_put},
 };
 

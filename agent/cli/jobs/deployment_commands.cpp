@@ -18,12 +18,12 @@ struct Changing {
   std::vector<std::string> groups;
 
   void add_to(config::Flags& flags) {
-    flags.add("detach", detach, "Return at once, without following the evaluation.");
-    flags.add("verbose", verbose, "Show whole ids.");
+    flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
+    flags.add("verbose", verbose, "Show full IDs.");
   }
 };
 
-/// The deployment that the one argument names, or the exit code.
+/// Returns the ID of the deployment named by the argument, or the exit code on error.
 std::expected<std::string, int> named(Call& call, const Changing& flags) {
   if (!call.parse()) return std::unexpected(call.exit());
   if (call.args.size() != 1) return std::unexpected(call.usage("This command takes one argument: <deployment id>"));
@@ -56,8 +56,8 @@ std::expected<Json, ApiError> promote(Call& call, const std::string& id, const s
 
 int pause(Call& call, bool paused) {
   Changing flags;
-  if (!paused) call.flags.add("detach", flags.detach, "Return at once, without following the evaluation.");
-  call.flags.add("verbose", flags.verbose, "Show whole ids.");
+  if (!paused) call.flags.add("detach", flags.detach, "Return immediately instead of monitoring the evaluation.");
+  call.flags.add("verbose", flags.verbose, "Show full IDs.");
   const auto id = named(call, flags);
   if (!id) return id.error();
   auto answer = change(call, "pause", *id, {{"Pause", paused}});
@@ -84,8 +84,8 @@ int show_deployment(Call& call, const std::string& id, bool verbose) {
 int deployment_list(Call& call) {
   bool verbose = false;
   std::string filter;
-  call.flags.add("filter", filter, "An expression that what is listed must meet.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("filter", filter, "Filter the results with an expression.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   call.formats();
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
@@ -99,9 +99,9 @@ int deployment_list(Call& call) {
 int deployment_status(Call& call) {
   bool monitor = false, verbose = false;
   core::Duration pause = std::chrono::seconds(2);
-  call.flags.add("monitor", monitor, "Follow the deployment until it is over.");
-  call.flags.add("wait", pause, "With -monitor: how long to wait before the agent is asked again. Default 2s.");
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.flags.add("monitor", monitor, "Monitor the deployment until it finishes.");
+  call.flags.add("wait", pause, "Polling interval for -monitor. Default 2s.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
   call.formats();
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -124,7 +124,7 @@ int deployment_status(Call& call) {
 int deployment_promote(Call& call) {
   Changing flags;
   flags.add_to(call.flags);
-  call.flags.add("group", flags.groups, "Promote the canaries of this group only. May be given several times.");
+  call.flags.add("group", flags.groups, "Promote the canaries of this group only. Can be repeated.");
   const auto id = named(call, flags);
   if (!id) return id.error();
   auto answer = promote(call, *id, flags.groups);
@@ -163,9 +163,9 @@ int deployment_unblock(Call& call) {
 
 int job_deployments(Call& call) {
   bool latest = false, all = false, verbose = false;
-  call.flags.add("latest", latest, "Show the newest one only.");
-  call.flags.add("all", all, "Show deployments of earlier jobs of this name too.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("latest", latest, "Show only the latest deployment.");
+  call.flags.add("all", all, "Include deployments of earlier jobs with the same ID.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   call.formats();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
@@ -186,7 +186,7 @@ int job_deployments(Call& call) {
 int job_promote(Call& call) {
   Changing flags;
   flags.add_to(call.flags);
-  call.flags.add("group", flags.groups, "Promote the canaries of this group only. May be given several times.");
+  call.flags.add("group", flags.groups, "Promote the canaries of this group only. Can be repeated.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
   const auto job = find_job(call, trimmed(call.args[0]));

@@ -1,4 +1,4 @@
-// Deployments as text. Pure: the API's JSON in, what is printed out.
+// Pure functions that format the API's deployment JSON as text.
 #pragma once
 
 #include <string>
@@ -10,11 +10,11 @@ namespace agent::cli {
 
 /// The table of `deployment list`.
 std::string format_deployments(const Json& deployments, const Style& style);
-/// The groups of one, with how far they are.
+/// Formats the progress of a deployment's task groups.
 std::string format_deployed_groups(const Json& groups);
-/// The whole of one, as `deployment status` shows it.
+/// Formats a deployment for `deployment status`.
 std::string format_whole_deployment(const Json& deployment, const Style& style);
-/// As `job status` shows the latest one.
+/// Formats the latest deployment for `job status`.
 std::string format_deployment(const Json& deployment, const Style& style);
 
 }  // namespace agent::cli

@@ -20,7 +20,8 @@ constexpr int max_download_redirects = 10;
 
 std::expected<io_real::net::http::HttpAnswer, std::string> download_once(const Streams& io, boost::urls::url url) {
   if (url.scheme() != "http" && url.scheme() != "https")
-    return std::unexpected(fmt::format("found the scheme \"{}\", wanted http or https", std::string(url.scheme())));
+    return std::unexpected(
+        fmt::format("unsupported URL scheme \"{}\": expected http or https", std::string(url.scheme())));
   io_real::net::http::HttpCall call;
   if (url.has_userinfo())
     call.headers["Authorization"] = "Basic " + core::describe::to_base64(url.user() + ":" + url.password());
@@ -36,7 +37,8 @@ std::expected<io_real::net::http::HttpAnswer, std::string> download_once(const S
   return answer;
 }
 
-/// The bytes, if they have the checksum: "sha256:HEX", or the digits alone, whose number tells the kind.
+/// Returns the bytes if they match the checksum. The checksum is "sha256:HEX", or bare hex digits whose length selects
+/// the algorithm.
 std::expected<std::string, std::string> with_checksum(std::string bytes, std::string checksum) {
   for (const auto& [digits, kind] : {std::pair{32U, "md5:"}, {40U, "sha1:"}, {64U, "sha256:"}, {128U, "sha512:"}})
     if (checksum.size() == digits && !checksum.contains(':')) checksum.insert(0, kind);
@@ -46,11 +48,11 @@ std::expected<std::string, std::string> with_checksum(std::string bytes, std::st
   if (colon == std::string::npos || EVP_Q_digest(nullptr, checksum.substr(0, colon).c_str(), nullptr, bytes.data(),
                                                  bytes.size(), digest.data(), &length) != 1)
     return std::unexpected(
-        fmt::format("checksum: found \"{}\", wanted md5, sha1, sha256 or sha512, a colon and hex digits", checksum));
+        fmt::format("invalid checksum \"{}\": expected TYPE:HEX, where TYPE is md5, sha1, sha256 or sha512", checksum));
   const std::string wanted = checksum.substr(colon + 1);
   const std::string found = fmt::format("{:02x}", fmt::join(std::span(digest).first(length), ""));
   if (::strcasecmp(found.c_str(), wanted.c_str()) != 0)
-    return std::unexpected(fmt::format("checksums did not match: found {}, wanted {}", found, wanted));
+    return std::unexpected(fmt::format("checksums did not match: found {}, expected {}", found, wanted));
   return bytes;
 }
 

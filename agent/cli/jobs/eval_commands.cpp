@@ -40,8 +40,8 @@ int show_eval(Call& call, const std::string& id, bool verbose) {
 
 int eval_status(Call& call) {
   bool monitor = false, verbose = false;
-  call.flags.add("monitor", monitor, "Follow the evaluation until it has ended.");
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.flags.add("monitor", monitor, "Monitor the evaluation until it finishes.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
   call.formats();
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -61,9 +61,9 @@ int eval_list(Call& call) {
   bool verbose = false;
   std::string job, state;
   ListFlags flags;
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
-  call.flags.add("job", job, "List those of this job only.");
-  call.flags.add("status", state, "List those in this state only.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
+  call.flags.add("job", job, "List only evaluations of this job.");
+  call.flags.add("status", state, "List only evaluations with this status.");
   flags.add_to(call);
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -83,7 +83,7 @@ int eval_list(Call& call) {
 
 int status(Call& call) {
   bool verbose = false;
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
   call.formats();
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();

@@ -1,4 +1,4 @@
-// eval delete: for operators whose servers have too many evaluations to work through.
+// `nomad eval delete` clears a backlog of evaluations.
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -34,7 +34,7 @@ int delete_by_filter(Call& call, const std::string& filter, bool yes) {
   }
   const Json body = boost::json::object{{"Filter", filter}};
   std::int64_t deleted = 0;
-  // A request deletes as many as one entry of the log holds.
+  // Each request deletes only as many evaluations as fit in one Raft log entry.
   while (deleted < wanted) {
     const auto done = call.api().remove(evaluations_path, {}, &body);
     if (!done) return deletion_failed(call, done.error());
@@ -50,8 +50,8 @@ int delete_by_filter(Call& call, const std::string& filter, bool yes) {
 int eval_delete(Call& call) {
   std::string filter;
   bool yes = false;
-  call.flags.add("filter", filter, "Delete all that meet this expression.")
-      .add("yes", yes, "Do not ask before those of a filter are deleted.");
+  call.flags.add("filter", filter, "Delete all evaluations that match this expression.")
+      .add("yes", yes, "Skip the confirmation prompt for -filter.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1)
     return call.fail(

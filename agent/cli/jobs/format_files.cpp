@@ -1,4 +1,4 @@
-// fmt: job and configuration files in canonical layout.
+// `nomad fmt` formats job and configuration files.
 #include <algorithm>
 #include <filesystem>
 
@@ -72,7 +72,7 @@ class Formatter {
     if (error) return fail(fmt::format("Failed to list directory {}: {}", folder.string(), error.message()));
     std::ranges::sort(inside);
     for (const fs::path& path : inside) {
-      // Folders that are links are left out: they may lead back here.
+      // Skip symlinks to directories, which could form a cycle.
       if (fs::is_directory(fs::symlink_status(path, error))) {
         if (recursive) take_folder(path);
       } else if (is_known(path) && fs::is_regular_file(path, error)) {
@@ -90,10 +90,10 @@ class Formatter {
 
 int format_files(Call& call) {
   Formatter formatter(call);
-  call.flags.add("check", formatter.check, "Write nothing; exit code 1 if a file is not in canonical layout.")
-      .add("list", formatter.lists, "Name the files that are not. Default true.")
-      .add("recursive", formatter.recursive, "Look into the folders of folders, too.")
-      .add("write", formatter.writes, "Write the files. Default true.");
+  call.flags.add("check", formatter.check, "Do not write files; exit with 1 if any file needs formatting.")
+      .add("list", formatter.lists, "List the files that need formatting. Default true.")
+      .add("recursive", formatter.recursive, "Also process subdirectories.")
+      .add("write", formatter.writes, "Overwrite the files with the formatted text. Default true.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty() && call.args[0] == "-") {
     formatter.writes = formatter.lists = false;

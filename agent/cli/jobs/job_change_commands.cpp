@@ -18,7 +18,7 @@ std::optional<std::int64_t> whole_number(std::string_view words) {
   return error == std::errc{} && stop == end && !words.empty() ? std::optional(out) : std::nullopt;
 }
 
-/// A version by its number, or by the name that somebody has given it.
+/// Resolves a version number or tag to a version.
 std::expected<std::int64_t, int> version_of(Call& call, const std::string& job, const std::string& wanted) {
   if (const auto number = whole_number(wanted)) return *number;
   auto answer = call.api().get("/v1/job/" + url_escaped(job) + "/versions");
@@ -29,7 +29,7 @@ std::expected<std::int64_t, int> version_of(Call& call, const std::string& job, 
       call.fail(fmt::format("Error retrieving job versions: version tag {} not found for job {}", wanted, job)));
 }
 
-/// The group that is meant, where the job has only one or its name was given.
+/// Returns the named group, or the job's only group if no name was given.
 std::expected<std::string, std::string> group_of(const Json& scale, const std::string& wanted) {
   const auto groups = members(scale, "TaskGroups");
   if (wanted.empty() && groups.size() == 1) return groups[0].first;
@@ -42,8 +42,8 @@ std::expected<std::string, std::string> group_of(const Json& scale, const std::s
 
 int job_revert(Call& call) {
   bool detach = false, verbose = false;
-  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 2) return call.usage("This command takes two arguments: <job> <version|tag>");
   const auto job = find_job(call, trimmed(call.args[0]));
@@ -63,14 +63,14 @@ int job_revert(Call& call) {
 int job_scale(Call& call) {
   bool detach = false, verbose = false;
   std::int64_t check_index = 0;
-  call.flags.add("check-index", check_index, "Scale only a job that has this modify index.");
-  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("check-index", check_index, "Scale the job only if its modify index matches this value.");
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.size() < 2 || call.args.size() > 3)
     return call.usage("This command takes two or three arguments: <job> [<group>] <count>");
   const auto count = whole_number(call.args.back());
-  if (!count) return call.usage(fmt::format("{} is no whole number", quoted(call.args.back())));
+  if (!count) return call.usage(fmt::format("count {} is not an integer", quoted(call.args.back())));
   const auto job = find_job(call, trimmed(call.args[0]));
   if (!job) return job.error();
   const std::string path = "/v1/job/" + url_escaped(*job) + "/scale";
@@ -93,9 +93,9 @@ int job_scale(Call& call) {
 
 int job_eval(Call& call) {
   bool force = false, detach = false, verbose = false;
-  call.flags.add("force-reschedule", force, "Place failed allocations anew, whatever their reschedule policy says.");
-  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("force-reschedule", force, "Reschedule failed allocations regardless of their reschedule policy.");
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
   const auto job = find_job(call, trimmed(call.args[0]));

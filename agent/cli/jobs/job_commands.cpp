@@ -120,10 +120,10 @@ int show_job(Call& call, const std::string& id, bool verbose) {
 
 int job_status(Call& call) {
   StatusFlags flags;
-  call.flags.add("short", flags.brief, "Show the first block only.");
+  call.flags.add("short", flags.brief, "Show only basic job information.");
   call.flags.add("evals", flags.evaluations, "Show the evaluations of the job.");
-  call.flags.add("all-allocs", flags.all_allocs, "Show allocations of earlier jobs of this name too.");
-  call.flags.add("verbose", flags.verbose, "Show whole ids and more detail.");
+  call.flags.add("all-allocs", flags.all_allocs, "Include allocations of earlier jobs with the same ID.");
+  call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
   call.formats();
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -136,14 +136,14 @@ int job_status(Call& call) {
 
 int job_stop(Call& call) {
   StopFlags flags;
-  call.flags.add("detach", flags.detach, "Return at once, without following the evaluation.");
-  call.flags.add("purge", flags.purge, "Remove the job at once, rather than leave it to garbage collection.");
-  call.flags.add("yes", flags.yes, "Answer yes to the question.");
-  call.flags.add("verbose", flags.verbose, "Show whole ids and more detail.");
-  call.flags.add("global", flags.global, "Stop a job of many regions in all of them.");
+  call.flags.add("detach", flags.detach, "Return immediately instead of monitoring the evaluation.");
+  call.flags.add("purge", flags.purge, "Remove the job immediately instead of waiting for garbage collection.");
+  call.flags.add("yes", flags.yes, "Skip the confirmation prompt.");
+  call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
+  call.flags.add("global", flags.global, "Stop a multi-region job in all its regions.");
   call.flags.add("no-shutdown-delay", flags.no_shutdown_delay,
                  "Do not wait for the shutdown delay of groups and tasks.");
-  call.flags.add("eval-priority", flags.priority, "The priority of the evaluation this makes.");
+  call.flags.add("eval-priority", flags.priority, "Priority of the resulting evaluation.");
   if (!call.parse()) return call.exit();
   if (call.args.empty()) return call.usage("This command takes at least one argument: <job>");
   int exit = 0;
@@ -167,7 +167,7 @@ int print_source(Call& call, const std::string& id, std::string version, bool wi
   call.output(text(*source, "Source"));
   if (!with_variables) return 0;
   if (const std::string files = text(*source, "Variables"); !files.empty())
-    call.error("\nFiles of variables (-var-file):\n" + files);
+    call.error("\nVariable files (-var-file):\n" + files);
   if (const Json& flags = at(*source, "VariableFlags"); flags.is_object() && !flags.get_object().empty()) {
     std::string list = "\nVariables (-var):";
     for (const auto& [name, value] : flags.get_object())
@@ -183,7 +183,7 @@ int job_inspect(Call& call) {
   std::string wanted;
   bool hcl = false, with_variables = false;
   call.flags.add("hcl", hcl, "Print the job file that the job was registered with.")
-      .add("with-vars", with_variables, "With -hcl: the values of its variables, too.");
+      .add("with-vars", with_variables, "With -hcl, also print the job's variable values.");
   call.flags.add("version", wanted, "Show this version of the job.");
   call.formats();
   if (!call.parse()) return call.exit();

@@ -26,7 +26,7 @@ std::vector<VariableInput> inputs(Call& call, const JobFileFlags& flags) {
   return out;
 }
 
-// The job in a text of the API's JSON, whose errors have their place as those of job files do.
+// Parses a job in the API's JSON format. Errors include a source position, as they do for job files.
 std::expected<Json, std::string> read_api_json(const std::string& text, const std::string& name) {
   auto value = parse_json(text);
   if (!value) {
@@ -37,7 +37,7 @@ std::expected<Json, std::string> read_api_json(const std::string& text, const st
     return std::unexpected(job ? "Failed to parse JSON job: " + value.error() : job.error());
   }
   const Json& job = has(*value, "Job") ? at(*value, "Job") : *value;
-  if (!job.is_object()) return std::unexpected("Failed to parse JSON job: it is no object");
+  if (!job.is_object()) return std::unexpected("Failed to parse JSON job: expected an object");
   return job;
 }
 
@@ -68,7 +68,7 @@ void null_for_empty_texts(Json& block) {
       if (field.value() == "") field.value() = nullptr;
 }
 
-// HashiCorp's servers fill in what is null, and take "" for a value.
+// HashiCorp's servers apply defaults to null fields, but treat "" as an explicit value.
 void leave_defaults_to_servers(Json& job) {
   for (const char* key : {"Region", "Namespace", "NodePool"})
     if (text(job, key).empty()) job.at(key) = nullptr;
@@ -81,8 +81,8 @@ void leave_defaults_to_servers(Json& job) {
   }
 }
 
-// Groups and tasks get policies from what is around them, and from the job's type. With those filled in, an edit of the
-// job's own would change nothing.
+// Removes the policies that groups and tasks inherit from their parents and from the job type. Otherwise, editing the
+// job-level policy in the JSON would have no effect.
 void take_back_inherited(Json& job, const Json& written) {
   const auto take_back = [](Json& full, const Json& given, std::initializer_list<std::string_view> keys) {
     for (const std::string_view key : keys) full.as_object()[key] = at(given, key);
@@ -129,11 +129,10 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
       {.variables = inputs(call, flags), .strict = flags.strict, .functions = &functions, .as_written = &written});
   if (!job) {
     std::string why = fmt::format("Error parsing job file from {}:\n{}", shown, core::hcl::one_line(job.error()));
-    if (is_api_json(bytes)) why += "\nThe file holds a job in the JSON of the HTTP API: give -json to read it";
+    if (is_api_json(bytes)) why += "\nThe file contains a job in the HTTP API's JSON format: use -json to read it";
     return std::unexpected(std::move(why));
   }
-  if (job->periodic)
-    job->periodic->spec_type = "cron";  // job files have no other, and HashiCorp's servers want it said
+  if (job->periodic) job->periodic->spec_type = "cron";  // the only type in job files; HashiCorp's servers require it
   Json out = core::describe::to_json(*job);
   leave_defaults_to_servers(out);
   if (flags.without_inherited) take_back_inherited(out, written);
@@ -144,21 +143,19 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
 
 void JobFileFlags::add_to(config::Flags& flags) {
   using Taken = std::expected<void, std::string>;
-  flags.add("json", json, "The file holds the JSON of the HTTP API rather than HCL.");
-  flags.add("hcl2-strict", strict, "Refuse values for variables that the file does not declare. Default true.");
-  flags.add("vault-namespace", vault_namespace, "The namespace of Vault for the job, in place of the file's.", "name");
-  flags.add("consul-namespace", consul_namespace, "The namespace of Consul for the job, in place of the file's.",
-            "name");
-  flags.add("var", "name=value", "Sets a variable of the job file. May be given several times.",
-            [this](std::string_view given) -> Taken {
-              const auto equals = given.find('=');
-              if (equals == std::string_view::npos || equals == 0) return std::unexpected("it is not name=value");
-              variables.push_back({VariableInput::From::flag, std::string(given.substr(0, equals)),
-                                   std::string(given.substr(equals + 1))});
-              repeated += fmt::format("-var={} ", quoted(given));
-              return {};
-            });
-  flags.add("var-file", "path", "A file of values for variables. May be given several times.",
+  flags.add("json", json, "Parse the file as HTTP API JSON instead of HCL.");
+  flags.add("hcl2-strict", strict, "Reject values for variables that the job file does not declare. Default true.");
+  flags.add("vault-namespace", vault_namespace, "Override the job's Vault namespace.", "name");
+  flags.add("consul-namespace", consul_namespace, "Override the job's Consul namespace.", "name");
+  flags.add("var", "name=value", "Set a job file variable. Can be repeated.", [this](std::string_view given) -> Taken {
+    const auto equals = given.find('=');
+    if (equals == std::string_view::npos || equals == 0) return std::unexpected("expected name=value");
+    variables.push_back(
+        {VariableInput::From::flag, std::string(given.substr(0, equals)), std::string(given.substr(equals + 1))});
+    repeated += fmt::format("-var={} ", quoted(given));
+    return {};
+  });
+  flags.add("var-file", "path", "Read variable values from this file. Can be repeated.",
             [this](std::string_view given) -> Taken {
               auto bytes = read_file({}, std::string(given), max_input_bytes);
               if (!bytes) return std::unexpected(bytes.error());

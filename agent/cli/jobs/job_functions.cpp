@@ -25,9 +25,9 @@ using core::hcl::call_error;
 using core::hcl::CallResult;
 using core::hcl::Value;
 
-constexpr std::size_t most_files = 100'000;  // that `fileset` looks at
+constexpr std::size_t most_files = 100'000;  // limit on the files that `fileset` scans
 
-/// The files that one job file may name.
+/// Resolves and reads the files that a job file refers to.
 class JobFiles {
  public:
   JobFiles(const Streams& io, const std::string& job_file)
@@ -75,7 +75,8 @@ class JobFiles {
   fs::path folder_;
 };
 
-// `*` and `?` stay within a folder, `**/` stands for any number of them, `{a,b}` for one of its words.
+// `*` and `?` match within a directory, `**/` matches any number of directories, and `{a,b}` matches either
+// alternative.
 std::string glob_expression(std::string_view glob) {
   std::string out;
   int open = 0;
@@ -116,9 +117,9 @@ std::string glob_expression(std::string_view glob) {
 }
 
 CallResult JobFiles::list(const std::string& path, const std::string& pattern) const {
-  if (io_->read_file) return call_error("there are no folders here to list");
+  if (io_->read_file) return call_error("listing directories is not supported in this environment");
   const RE2 wanted(glob_expression(fs::path(pattern).lexically_normal().string()), RE2::Quiet);
-  if (!wanted.ok()) return call_error("this is no pattern for files: " + wanted.error(), 1);
+  if (!wanted.ok()) return call_error("invalid glob pattern: " + wanted.error(), 1);
   const fs::path folder = find(path);
   std::vector<std::string> names;
   std::size_t seen = 0;
@@ -126,7 +127,7 @@ CallResult JobFiles::list(const std::string& path, const std::string& pattern) c
   fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, error);
   for (; !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
     if (++seen > most_files)
-      return call_error(fmt::format("{} holds more than {} files", folder.string(), most_files), 0);
+      return call_error(fmt::format("{} contains more than {} files", folder.string(), most_files), 0);
     std::error_code ignored;
     std::string name = at->path().lexically_relative(folder).generic_string();
     if (at->is_regular_file(ignored) && RE2::FullMatch(name, wanted)) names.push_back(std::move(name));
@@ -140,25 +141,25 @@ CallResult JobFiles::list(const std::string& path, const std::string& pattern) c
 CallResult bcrypt(Arguments given) {
   if (given.size() > 2) return call_error("bcrypt() takes no more than two arguments");
   auto cost = given.size() == 2 ? given[1].as_int() : 10;
-  // Each step more takes twice the time: 16 are some seconds.
+  // Each increment doubles the time. A cost of 16 takes several seconds.
   if (!cost || *cost > 16) return call_error("the cost must be a whole number, 16 or less", 1);
-  if (*cost < 4) cost = 10;  // as Go's bcrypt
+  if (*cost < 4) cost = 10;  // as in Go's bcrypt
   std::array<char, 16> salt{};
   if (getrandom(salt.data(), salt.size(), 0) != static_cast<ssize_t>(salt.size()))
-    return call_error("there are no random bytes to be had");
+    return call_error("failed to read random bytes");
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> setting{};
   const auto data = std::make_unique<crypt_data>();
   const char* const made = crypt_gensalt_rn("$2a$", static_cast<unsigned long>(*cost), salt.data(), salt.size(),
                                             setting.data(), setting.size()) != nullptr
                                ? crypt_rn(given[0].as_string().c_str(), setting.data(), data.get(), sizeof(crypt_data))
                                : nullptr;
-  return made == nullptr ? call_error("this machine's libcrypt has no bcrypt") : CallResult(Value(made));
+  return made == nullptr ? call_error("this machine's libcrypt does not support bcrypt") : CallResult(Value(made));
 }
 
 CallResult uuid_v4() {
   std::array<unsigned char, 16> bytes{};
   if (getrandom(bytes.data(), bytes.size(), 0) != static_cast<ssize_t>(bytes.size()))
-    return call_error("there are no random bytes to be had");
+    return call_error("failed to read random bytes");
   bytes[6] = static_cast<unsigned char>((bytes[6] & 0x0f) | 0x40);
   bytes[8] = static_cast<unsigned char>((bytes[8] & 0x3f) | 0x80);
   std::string out;

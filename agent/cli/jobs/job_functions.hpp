@@ -1,4 +1,4 @@
-// Functions of job files that need the machine: its files, and chance.
+// Job file functions that need the file system or random numbers.
 #pragma once
 
 #include <string>
@@ -8,10 +8,9 @@
 
 namespace agent::cli {
 
-/// `file`, `filebase64`, `fileexists`, `fileset`, `abspath`, `pathexpand`, `bcrypt` and `uuidv4`, for the job file at
-/// `path`
-/// ("-": standard input). Relative paths begin at the job file's folder; what is not there is looked for in the working
-/// directory, where Nomad looks. `io` must outlive them.
+/// Returns `file`, `filebase64`, `fileexists`, `fileset`, `abspath`, `pathexpand`, `bcrypt` and `uuidv4` for the job
+/// file at `path` ("-" for standard input). Relative paths resolve against the job file's directory, then against the
+/// working directory, which is what Nomad uses. `io` must outlive the functions.
 core::hcl::Functions job_functions(const Streams& io, const std::string& path);
 
 }  // namespace agent::cli

@@ -1,4 +1,4 @@
-// job allocs, job history: what a job runs, and what it was.
+// The `job allocs` and `job history` commands.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -33,7 +33,7 @@ std::string format_version(const Json& job, const Json& diff, bool full, const P
 
 int show_versions(Call& call, const Json& answer, const HistoryFlags& flags) {
   const auto versions = items(answer, "Versions");
-  const auto diffs = items(answer, "Diffs");  // each to the version before; the oldest has none
+  const auto diffs = items(answer, "Diffs");  // diffs against the previous version; the oldest has none
   std::string out;
   for (std::size_t i = 0; i < versions.size(); ++i) {
     if (!flags.version.empty() && std::to_string(number(versions[i], "Version")) != flags.version) continue;
@@ -56,8 +56,8 @@ int print_versions(Call& call, const Json& answer, const HistoryFlags& flags) {
 
 int job_allocs(Call& call) {
   bool all = false, verbose = false;
-  call.flags.add("all", all, "Show allocations of earlier jobs of this name too.");
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.flags.add("all", all, "Include allocations of earlier jobs with the same ID.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
   call.formats();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
@@ -72,10 +72,10 @@ int job_allocs(Call& call) {
 
 int job_history(Call& call) {
   HistoryFlags flags;
-  call.flags.add("p", flags.diff, "Show what each version changed.");
-  call.flags.add("diff-tag", flags.diff_tag, "With -p: compare all versions with the one of this name.");
-  call.flags.add("diff-version", flags.diff_version, "With -p: compare all versions with this one.");
-  call.flags.add("full", flags.full, "Show each version whole.");
+  call.flags.add("p", flags.diff, "Show the diff between each version and the previous one.");
+  call.flags.add("diff-tag", flags.diff_tag, "With -p, compare each version against the version with this tag.");
+  call.flags.add("diff-version", flags.diff_version, "With -p, compare each version against this version.");
+  call.flags.add("full", flags.full, "Show the full job definition of each version.");
   call.flags.add("version", flags.version, "Show this version only.");
   call.formats();
   if (!call.parse()) return call.exit();

@@ -9,7 +9,7 @@
 namespace agent::cli {
 namespace {
 
-/// Takes RFC 3339, or the seconds since 1970 in which the ID of a launch ends.
+/// Parses RFC 3339 or Unix seconds, as found at the end of a periodic child job's ID.
 std::optional<core::WallTime> launch_time_in(std::string_view typed) {
   std::uint32_t seconds = 0;
   const auto [end, error] = std::from_chars(typed.data(), typed.data() + typed.size(), seconds);
@@ -56,15 +56,16 @@ int job_release(Call& call) {
   std::string since;
   call.flags.add("all", all, "Release all held jobs of the namespace.");
   call.flags.add("since", since,
-                 "When the job was last launched elsewhere, in RFC 3339 or in seconds since 1970. If a launch was due "
-                 "after that, it is made at once. Otherwise launches that were missed are skipped.",
+                 "Time of the job's last launch in the old cluster, in RFC 3339 or Unix seconds. If a launch was due "
+                 "after that, the job is launched immediately. By default, missed launches are skipped.",
                  "time");
   if (!call.parse()) return call.exit();
   if (call.args.size() != (all ? 0U : 1U)) return call.usage("This command takes one argument, <job>, or -all");
   Query query;
   if (!since.empty()) {
     const auto time = launch_time_in(since);
-    if (!time) return call.usage(fmt::format("-since: found {}, wanted RFC 3339 or seconds since 1970", quoted(since)));
+    if (!time)
+      return call.usage(fmt::format("Invalid -since value {}: expected RFC 3339 or Unix seconds", quoted(since)));
     query["since"] = core::describe::wall_time_text(*time);
   }
   if (all) return release_all_jobs(call, query);

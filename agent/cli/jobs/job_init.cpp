@@ -1,4 +1,4 @@
-// job init: an example job, or one of those that the cluster keeps for its users.
+// `nomad job init` writes an example job, or a job template stored in the cluster.
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
@@ -86,11 +86,11 @@ int list_templates(Call& call) {
 int job_init(Call& call) {
   bool brief = false, lists = false, connect = false;
   std::string name;
-  call.flags.add("short", brief, "Write the file without its explanations.")
-      .add("connect", connect, "Write a job whose services talk through Consul Connect.")
-      .add("template", name, "Write the job that the variable nomad/job-templates/NAME has as its item \"template\".",
-           "name")
-      .add("list-templates", lists, "List the names that -template takes.");
+  call.flags.add("short", brief, "Write the example without comments.")
+      .add("connect", connect, "Write an example job that uses Consul Connect.")
+      .add("template", name,
+           "Write the job template stored in the \"template\" item of the variable nomad/job-templates/NAME.", "name")
+      .add("list-templates", lists, "List the available job templates.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes either no arguments or one: <filename>");
   if (lists) return list_templates(call);

@@ -20,7 +20,8 @@ std::expected<std::string, std::string> payload_of(Call& call) {
   return read_file(call.io(), call.args[1], max_input_bytes);
 }
 
-/// Prints how the allocations of a job do whenever that changes, until it is over. The exit code: 2 if some failed.
+/// Prints the job's allocation counts on each change until the job finishes. Returns exit code 2 if an allocation
+/// failed.
 int wait_for_job(Call& call, const std::string& id) {
   constexpr std::int64_t pause = 1'000'000'000;
   const std::string path = "/v1/job/" + url_escaped(id);
@@ -49,13 +50,14 @@ int job_dispatch(Call& call) {
   std::string token, id_prefix;
   std::vector<std::string> meta;
   std::int64_t priority = 0;
-  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
-  call.flags.add("wait", wait, "Follow the new job until it is over. Exit code 2: an allocation failed.");
-  call.flags.add("meta", meta, "KEY=VALUE that the job wants to be told. May be given several times.");
-  call.flags.add("idempotency-token", token, "Whoever asks again with the same token gets the same job.");
-  call.flags.add("id-prefix-template", id_prefix, "What the new job's id has before the time.");
-  call.flags.add("priority", priority, "The new job's priority; otherwise that of the parameterized job.");
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
+  call.flags.add("wait", wait, "Wait for the dispatched job to finish. Exit with 2 if an allocation failed.");
+  call.flags.add("meta", meta, "Metadata for the dispatched job, as KEY=VALUE. Can be repeated.");
+  call.flags.add("idempotency-token", token,
+                 "Token that prevents duplicates: a repeated dispatch with the same token returns the existing job.");
+  call.flags.add("id-prefix-template", id_prefix, "Text to insert before the timestamp in the dispatched job's ID.");
+  call.flags.add("priority", priority, "Priority of the dispatched job. Defaults to the parameterized job's priority.");
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
@@ -91,8 +93,8 @@ int job_dispatch(Call& call) {
 
 int job_periodic_force(Call& call) {
   bool detach = false, verbose = false;
-  call.flags.add("detach", detach, "Return at once, without following the evaluation.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job id>");
   const auto job = find_job(call, trimmed(call.args[0]), JobKind::periodic);

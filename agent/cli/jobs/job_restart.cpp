@@ -1,4 +1,4 @@
-// job restart: a job's tasks start again where they are, or its allocations are replaced by new ones, some at a time.
+// `nomad job restart` restarts a job's tasks in place, or replaces its allocations, in batches.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -24,7 +24,7 @@ struct RestartFlags {
   std::string batch_size = "1", batch_wait = "0s", on_error = "ask";
   std::vector<std::string> groups, tasks;
 
-  // Out of the texts above.
+  // Parsed from the strings above.
   std::size_t size = 1;
   bool is_percentage = false;
   bool asks_between = false;
@@ -36,7 +36,7 @@ std::optional<std::int64_t> nanoseconds_of(std::string_view text) {
   return parsed ? std::optional(parsed->count()) : std::nullopt;
 }
 
-/// Takes the texts of the flags apart; says what is wrong with them.
+/// Parses the flag values. Returns an error message, or "" if they are valid.
 std::string understood(RestartFlags& flags, bool is_interactive) {
   std::string_view size = flags.batch_size;
   flags.is_percentage = size.ends_with('%');
@@ -85,12 +85,12 @@ std::string errors_told(const std::vector<std::string>& errors, std::size_t inde
   return out;
 }
 
-/// What an allocation was like before it was told to start again.
+/// The state of an allocation before its restart.
 struct Begun {
   std::string id;
   std::string group;
-  std::map<std::string, std::string> started;  // when each task that is waited for was started, before
-  std::int64_t index = 0;                      // of the state, when it was stopped
+  std::map<std::string, std::string> started;  // previous start time of each task to wait for
+  std::int64_t index = 0;                      // state index at which the allocation was stopped
 };
 
 class Restart {
@@ -181,7 +181,7 @@ class Restart {
   }
   static bool has_task(const Json& alloc, const std::string& task) { return has(at(alloc, "TaskStates"), task); }
 
-  // Both would replace the same allocations.
+  // A deployment and a restart would replace the same allocations.
   std::string deployment_under_way() {
     auto deployments = call_.api().get("/v1/job/" + url_escaped(job_) + "/deployments");
     if (!deployments)
@@ -194,7 +194,7 @@ class Restart {
     return {};
   }
 
-  // All of them at once, then each is waited for.
+  // Restarts all allocations in the batch, then waits for each one.
   std::vector<std::string> restart(std::span<const Json> batch) {
     std::vector<std::string> errors;
     std::vector<Begun> begun;
@@ -217,7 +217,7 @@ class Restart {
   std::expected<Begun, std::string> start_again(const Json& alloc) {
     Begun out{.id = text(alloc, "ID"), .group = text(alloc, "TaskGroup"), .started = {}};
     const auto where = fmt::format("allocation {} for group {}", quoted(style_.id(out.id)), quoted(out.group));
-    std::vector<std::string> tasks;  // an empty name: all that run
+    std::vector<std::string> tasks;  // an empty name means all running tasks
     if (flags_.tasks.empty()) {
       tasks.emplace_back();
       line(fmt::format("Restarting {} tasks in {}", flags_.all_tasks ? "all" : "running", where));
@@ -248,7 +248,7 @@ class Restart {
     if (!answer) return std::unexpected("Failed to stop allocation: " + told(answer.error()));
     out.index = number(*answer, "Index");
     if (text(alloc, "JobType") != "system") return out;
-    // Nothing takes the place of a system job's allocation before the job is looked at again.
+    // A system job's allocation is replaced only when the job is evaluated again.
     const Json body =
         boost::json::object{{"JobID", job_}, {"EvalOptions", boost::json::object{{"ForceReschedule", true}}}};
     const auto evaluated = call_.api().put("/v1/job/" + url_escaped(job_) + "/evaluate", {}, &body);
@@ -261,7 +261,7 @@ class Restart {
     return error.text;
   }
 
-  /// Calls `look` until it gives an answer: empty when all is well, or what went wrong.
+  /// Polls `look` until it returns a value: "" for success, or an error message.
   template <class Look>
   std::string wait_until(const std::string& still, const Look& look) {
     std::int64_t next_word = call_.io().now() + still_waiting_every;
@@ -281,7 +281,7 @@ class Restart {
       const auto alloc = call_.api().get("/v1/allocation/" + url_escaped(begun.id));
       if (!alloc) return fmt::format("Failed to retrieve {}: {}", name, told(alloc.error()));
       const auto status = text(*alloc, "ClientStatus");
-      if (status != "running" && status != "pending") return fmt::format("it is {} now", quoted(status));
+      if (status != "running" && status != "pending") return fmt::format("its status is now {}", quoted(status));
       const auto runs_again = [&](const auto& task) {
         const Json& state = at(*alloc, {"TaskStates", task.first});
         return text(state, "State") == "running" && text(state, "StartedAt") != task.second;
@@ -355,23 +355,25 @@ class Restart {
   RestartFlags flags_;
   std::string job_;
   Style style_;
-  bool will_happen_again_ = false;  // what went wrong last
+  bool will_happen_again_ = false;  // the last error is likely to recur
 };
 
 }  // namespace
 
 int job_restart(Call& call) {
   RestartFlags flags;
-  call.flags.add("all-tasks", flags.all_tasks, "Start those tasks again, too, that have ended.");
-  call.flags.add("batch-size", flags.batch_size, "How many allocations at once: a number or a percentage. Default 1.");
+  call.flags.add("all-tasks", flags.all_tasks, "Restart all tasks, including finished ones.");
+  call.flags.add("batch-size", flags.batch_size,
+                 "Number or percentage of allocations to restart at a time. Default 1.");
   call.flags.add("batch-wait", flags.batch_wait, "How long to wait between two batches, or `ask`. Default 0s.");
-  call.flags.add("group", flags.groups, "Only allocations of this group. May be given several times.");
+  call.flags.add("group", flags.groups, "Restart only allocations of this group. Can be repeated.");
   call.flags.add("no-shutdown-delay", flags.no_shutdown_delay,
                  "With -reschedule: do not wait for the shutdown delay of groups and tasks.");
   call.flags.add("on-error", flags.on_error, "What to do after an error: `ask` or `fail`. Default ask.");
-  call.flags.add("reschedule", flags.reschedule, "Stop the allocations, and wait for new ones that take their place.");
-  call.flags.add("task", flags.tasks, "Only this task. May be given several times.");
-  call.flags.add("verbose", flags.verbose, "Show whole ids and more detail.");
+  call.flags.add("reschedule", flags.reschedule,
+                 "Stop the allocations and wait for replacements, instead of restarting in place.");
+  call.flags.add("task", flags.tasks, "Restart only this task. Can be repeated.");
+  call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
   call.flags.add("yes", flags.yes, "Answer yes to all questions.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");

@@ -42,7 +42,7 @@ std::expected<Json, int> registration(Call& call, const RunFlags& flags, Json jo
     const auto [stop, error] = std::from_chars(flags.check_index.data(), end, index);
     if (error != std::errc{} || stop != end) {
       return std::unexpected(
-          call.fail("Error parsing check-index value " + quoted(flags.check_index) + ": it is no number"));
+          call.fail("Error parsing check-index value " + quoted(flags.check_index) + ": not a number"));
     }
     out["EnforceIndex"] = true;
     out["JobModifyIndex"] = index;
@@ -69,15 +69,15 @@ int job_run(Call& call) {
   RunFlags flags;
   flags.file.add_to(call.flags);
   call.flags
-      .add("check-index", flags.check_index, "Register only if the job's modify index is this; 0 for a new job.",
-           "index")
-      .add("detach", flags.detach, "Return at once, without following the evaluation.")
-      .add("output", flags.output, "Print the job as JSON and register nothing.")
-      .add("eval-priority", flags.eval_priority, "The priority of the evaluation this makes.")
+      .add("check-index", flags.check_index,
+           "Register the job only if its modify index matches this value. Use 0 for a new job.", "index")
+      .add("detach", flags.detach, "Return immediately instead of monitoring the evaluation.")
+      .add("output", flags.output, "Print the job as JSON without registering it.")
+      .add("eval-priority", flags.eval_priority, "Priority of the resulting evaluation.")
       .add("policy-override", flags.policy_override, "Override soft policies.")
-      .add("preserve-counts", flags.preserve_counts, "Keep the counts the job's groups have now.")
-      .add("preserve-resources", flags.preserve_resources, "Keep the resources the job's tasks have now.")
-      .add("verbose", flags.verbose, "Show whole ids.");
+      .add("preserve-counts", flags.preserve_counts, "Keep the current counts of the job's groups.")
+      .add("preserve-resources", flags.preserve_resources, "Keep the current resources of the job's tasks.")
+      .add("verbose", flags.verbose, "Show full IDs.");
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
@@ -116,9 +116,9 @@ int job_plan(Call& call) {
   file.add_to(call.flags);
   call.flags.add("diff", diff, "Show how the job differs from the registered one. Default true.")
       .add("policy-override", policy_override, "Override soft policies.")
-      .add("verbose", verbose, "Show fields that do not change too.")
-      .add("json-output", json, "Print the API's JSON. (-json says that the file is JSON.)")
-      .add("t", words, "Print what this Go template makes of the API's JSON.", "template");
+      .add("verbose", verbose, "Include unchanged fields in the diff.")
+      .add("json-output", json, "Print the plan as JSON. (-json sets the input format.)")
+      .add("t", words, "Format the plan with a Go template.", "template");
   const auto failed = [](int code) { return code == 0 ? 0 : plan_error; };
   if (!call.parse()) return failed(call.exit());
   if (json && !words.empty()) return failed(call.fail("Both json and template formatting are not allowed"));

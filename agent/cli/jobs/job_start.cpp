@@ -1,4 +1,4 @@
-// job start: a stopped job runs again as it was.
+// `nomad job start` starts a stopped job without changing it.
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
 
@@ -10,8 +10,8 @@ namespace agent::cli {
 
 int job_start(Call& call) {
   bool detach = false, verbose = false;
-  call.flags.add("detach", detach, "Return at once, without following the evaluation.")
-      .add("verbose", verbose, "Show whole ids.");
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.")
+      .add("verbose", verbose, "Show full IDs.");
   if (!call.parse_one("<job>")) return call.exit();
   const auto id = find_job(call, trimmed(call.args[0]));
   if (!id) return id.error();

@@ -1,4 +1,4 @@
-// job tag apply, job tag unset: names for versions of a job.
+// The `job tag apply` and `job tag unset` commands.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -9,7 +9,7 @@
 namespace agent::cli {
 namespace {
 
-/// The job that is meant, once all that a command about a name needs is there; or the exit code.
+/// Validates the arguments of a tag command and returns the job ID, or the exit code on error.
 std::expected<std::string, int> job_to_tag(Call& call, const std::string& name) {
   if (call.args.size() != 1) return std::unexpected(call.usage("This command takes one argument: <job>"));
   if (name.empty()) return std::unexpected(call.usage("A version tag name is required"));
@@ -24,9 +24,9 @@ std::string path_of(const std::string& job, const std::string& name) {
 
 int job_tag_apply(Call& call) {
   std::string name, description, version;
-  call.flags.add("name", name, "The name. It must not be that of another version.");
-  call.flags.add("description", description, "A remark for those who read the job's history.");
-  call.flags.add("version", version, "The version to name. Default: the newest.");
+  call.flags.add("name", name, "Name of the tag. Must be unique within the job.");
+  call.flags.add("description", description, "Description of the tag, shown in the job history.");
+  call.flags.add("version", version, "Version to tag. Defaults to the latest.");
   if (!call.parse()) return call.exit();
   const auto job = job_to_tag(call, name);
   if (!job) return job.error();
@@ -37,7 +37,7 @@ int job_tag_apply(Call& call) {
   }
   const auto parsed = parse_json(version);
   if (!parsed || !std::ranges::all_of(version, [](char c) { return c >= '0' && c <= '9'; }))
-    return call.fail(fmt::format("Error parsing version: {} is no whole number", quoted(version)));
+    return call.fail(fmt::format("Error parsing version: {} is not a whole number", quoted(version)));
   const Json body = boost::json::object{{"Version", *parsed}, {"Description", description}};
   const auto answer = call.api().put(path_of(*job, name), {}, &body);
   if (!answer) return call.fail("Error tagging job version: " + answer.error().text);
@@ -47,7 +47,7 @@ int job_tag_apply(Call& call) {
 
 int job_tag_unset(Call& call) {
   std::string name;
-  call.flags.add("name", name, "The name to take away.");
+  call.flags.add("name", name, "Name of the tag to remove.");
   if (!call.parse()) return call.exit();
   const auto job = job_to_tag(call, name);
   if (!job) return job.error();

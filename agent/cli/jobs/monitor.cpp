@@ -10,7 +10,7 @@ namespace agent::cli {
 namespace {
 
 constexpr std::int64_t poll_interval = 1'000'000'000;
-constexpr int max_evaluations = 1000;  // followed from one to the next
+constexpr int max_evaluations = 1000;  // longest chain of evaluations to monitor
 
 std::string heading(std::int64_t now, const std::string& words) { return "==> " + format_time(now) + ": " + words; }
 std::string detail(std::int64_t now, const std::string& words) { return "    " + format_time(now) + ": " + words; }
@@ -47,7 +47,7 @@ std::vector<std::string> EvalMonitor::update_allocs(const Json& allocs, std::int
     const auto where =
         fmt::format("node {}, group {}", quoted(style_.id(text(alloc, "NodeID"))), quoted(text(alloc, "TaskGroup")));
     if (known == told_.allocs.end()) {
-      // One that is older than the evaluation was there before and has been changed by it.
+      // An allocation that is older than the evaluation was modified, not created.
       if (number(alloc, "CreateIndex") < eval_index) {
         out.push_back(detail(now, fmt::format("Allocation {} modified: {}", quoted(style_.id(id)), where)));
       } else if (text(alloc, "DesiredStatus") == "run") {
@@ -106,7 +106,7 @@ int monitor_evaluation(Call& call, std::string id, bool verbose) {
       for (const auto& line : monitor.update(eval, *allocs, call.io().now())) call.output(line);
       if (EvalMonitor::ended(eval)) break;
       if (!eval.is_object())
-        return call.fail(heading(call.io().now(), "Error reading evaluation: the answer is no evaluation"));
+        return call.fail(heading(call.io().now(), "Error reading evaluation: the response is not an evaluation"));
       call.io().sleep(poll_interval);
     }
     for (const auto& line : monitor.conclude(eval, call.io().now())) call.output(line);
@@ -144,7 +144,7 @@ bool monitor_deployment(Call& call, std::string id, bool verbose, core::Duration
       call.io().sleep(pause.count());
       continue;
     }
-    // Where a group has auto_revert, an older version of the job comes back, with a deployment of its own.
+    // With auto_revert, the job rolls back to an older version in a new deployment.
     call.io().sleep(pause.count());
     auto next = call.api().get("/v1/job/" + url_escaped(text(*deployment, "JobID")) + "/deployment");
     if (!next || !next->is_object() || text(*next, "ID") == id) return false;

@@ -10,7 +10,7 @@ int scaling_policy_list(Call& call) {
   std::string job, type;
   call.flags.add("job", job, "List the policies of this job only.");
   call.flags.add("type", type, "List the policies of this type only.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   call.formats();
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
@@ -26,7 +26,7 @@ int scaling_policy_list(Call& call) {
 
 int scaling_policy_info(Call& call) {
   bool verbose = false;
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   call.formats();
   if (!call.parse()) return call.exit();
   if (call.args.empty() && call.wants_format()) {
@@ -45,7 +45,7 @@ int scaling_policy_info(Call& call) {
 
 int job_scaling_events(Call& call) {
   bool verbose = false;
-  call.flags.add("verbose", verbose, "Show errors, messages and evaluations, too.");
+  call.flags.add("verbose", verbose, "Also show errors, messages and evaluation IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
   const auto job = find_job(call, trimmed(call.args[0]));

@@ -1,4 +1,4 @@
-// Scaling policies, and how jobs were scaled, as text.
+// Formats scaling policies and scaling events as text.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ namespace agent::cli {
 
 std::string format_scaling_policies(const Json& policies, const Style& style);
 std::string format_scaling_policy(const Json& policy, const Style& style);
-/// Of `scale`, the job's scaling status: the newest first.
+/// Formats the events in the job's scaling status `scale`, newest first.
 std::string format_scaling_events(const Json& scale, bool verbose);
 
 }  // namespace agent::cli

@@ -67,7 +67,7 @@ std::string format_in_short(const std::vector<Json>& instances) {
 
 int service_list(Call& call) {
   std::string name;
-  call.flags.add("name", name, "Has no effect, as in Nomad: `service info` shows one service.", "name");
+  call.flags.add("name", name, "Ignored, as in Nomad. Use `service info` to show one service.", "name");
   call.formats();
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
@@ -85,14 +85,14 @@ int service_list(Call& call) {
 int service_info(Call& call) {
   bool verbose = false;
   ListFlags flags;
-  call.flags.add("verbose", verbose, "Show all that is known of each instance.");
+  call.flags.add("verbose", verbose, "Show all details of each instance.");
   flags.add_to(call);
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <service>");
   const std::string wanted = trimmed(call.args[0]);
   auto found = call.api().get("/v1/services", {{"prefix", wanted}});
   if (!found) return call.fail("Error listing service registrations: " + found.error().text);
-  // A whole name wins over others that only begin so.
+  // An exact match takes precedence over prefix matches.
   std::vector<std::pair<std::string, std::string>> names;  // namespace and name
   for (const auto& one : items(*found))
     for (const auto& service : items(at(one, {"Services"})))

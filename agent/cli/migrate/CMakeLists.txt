@@ -1,4 +1,4 @@
-# nomad operator migrate check: a part of the command line's library.
+# Adds `nomad operator migrate check` to the CLI library.
 target_sources(agent_cli
   PRIVATE cluster_check.cpp findings.cpp from_api.cpp from_archive.cpp import_check.cpp job_check.cpp migrate_check.cpp task_check.cpp
   PUBLIC FILE_SET HEADERS FILES cluster_check.hpp findings.hpp from_api.hpp from_archive.hpp import_check.hpp job_check.hpp

@@ -23,7 +23,7 @@ constexpr std::array<std::string_view, 4> importable_releases{"1.9.", "1.10.", "
 constexpr std::array<std::string_view, 7> other_systems{"windows", "darwin",  "freebsd", "openbsd",
                                                         "netbsd",  "solaris", "illumos"};
 
-// Null: it cannot be read.
+// Returns null if the value cannot be decoded.
 template <class Row>
 Json as_kept(const Json& given) {
   const auto read = core::describe::from_json<Row>(given);
@@ -46,25 +46,27 @@ void ClusterCheck::add(Severity severity, const std::string& kind, const std::st
 void ClusterCheck::add_server(const std::string& name, const std::string& version) {
   if (std::ranges::none_of(importable_releases, [&](std::string_view release) { return version.starts_with(release); }))
     add(Severity::blocked, "version",
-        fmt::format("Servers run Nomad \"{}\", and only the state of 1.9 to 2.0 can be imported", version), name);
+        fmt::format("Servers run Nomad \"{}\", but only state from versions 1.9 to 2.0 can be imported", version),
+        name);
   if (!version.contains("+ent")) return;
   is_enterprise_ = true;
-  add(Severity::differs, "enterprise", "Servers run Nomad Enterprise, and this agent follows the open edition", name);
+  add(Severity::differs, "enterprise",
+      "Servers run Nomad Enterprise, but this agent supports only Community Edition features", name);
 }
 
 void ClusterCheck::add_node(const Json& node) {
   const std::string name = text(node, "Name");
   for (const auto& [driver, info] : members(node, "Drivers"))
     if (truth(*info, "Detected") && core::drivers::find_row(driver) == nullptr)
-      add(Severity::differs, "driver", fmt::format("Nodes have the driver \"{}\", which this agent lacks", driver),
-          name);
+      add(Severity::differs, "driver",
+          fmt::format("Nodes have the driver \"{}\", which this agent does not support", driver), name);
   for (const Json& device : items(at(node, {"NodeResources", "Devices"})))
     add(Severity::differs, "device",
-        fmt::format("Nodes have the device \"{}/{}/{}\", and this agent loads no device plugins",
+        fmt::format("Nodes have the device \"{}/{}/{}\", but this agent does not support device plugins",
                     text(device, "Vendor"), text(device, "Type"), text(device, "Name")),
         name);
   if (const std::string system = text(at(node, "Attributes"), "os.name"); is_other_system(system))
-    add(Severity::blocked, "os", fmt::format("Nodes run \"{}\", and this agent runs on Linux only", system), name);
+    add(Severity::blocked, "os", fmt::format("Nodes run \"{}\", but this agent runs only on Linux", system), name);
 }
 
 void ClusterCheck::add_dropped(const char* what, const Json& given, const Json& kept) {
@@ -78,7 +80,7 @@ void ClusterCheck::add_dropped(const char* what, const Json& given, const Json& 
 
 void ClusterCheck::add_namespace(const Json& name_space) {
   if (!text(name_space, "Quota").empty())
-    add(Severity::differs, "enterprise", "Namespaces have a quota, and quotas are not enforced here",
+    add(Severity::differs, "enterprise", "Namespaces have a quota, but this agent does not enforce quotas",
         text(name_space, "Name"));
   add_dropped("Namespaces", name_space, as_kept<core::model::Namespace>(name_space));
 }
@@ -97,8 +99,8 @@ void ClusterCheck::add_key_providers(const Json& providers) {
     const std::string name = text(provider, "Provider");
     if (has_local)
       add(Severity::differs, "keyring",
-          fmt::format("This agent cannot use the key management service \"{}\". Root keys that only it has wrapped "
-                      "cannot be imported: check a saved archive",
+          fmt::format("This agent cannot use the key management service \"{}\". Root keys wrapped only by that service "
+                      "cannot be imported: run this check on a snapshot archive",
                       name));
     else
       add(Severity::blocked, "keyring",

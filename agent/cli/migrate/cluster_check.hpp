@@ -1,4 +1,4 @@
-// Judges what a cluster has beside its jobs. Arguments are in the JSON of Nomad's API.
+// Checks everything in a cluster other than its jobs. Arguments use the JSON format of Nomad's API.
 #pragma once
 
 #include <map>
@@ -12,19 +12,19 @@ namespace agent::cli::migrate {
 
 class ClusterCheck {
  public:
-  /// `version` is such as "2.0.5" or "1.10.3+ent".
+  /// `version` is a string such as "2.0.5" or "1.10.3+ent".
   void add_server(const std::string& name, const std::string& version);
-  /// As in a list with `resources=true&os=true`, or whole.
+  /// Accepts a full node, or a list entry fetched with `resources=true&os=true`.
   void add_node(const Json& node);
   void add_namespace(const Json& name_space);
   void add_node_pool(const Json& pool);
-  /// What a server's `keyring` blocks say.
+  /// Checks a server's `keyring` blocks.
   void add_key_providers(const Json& providers);
-  /// Findings with the same message are told once, with the names of those that they are about.
+  /// Findings with the same message are merged, with a list of the affected names.
   void add(Severity severity, const std::string& kind, const std::string& message, const std::string& name = "");
 
   bool is_enterprise() const { return is_enterprise_; }
-  /// The worst first.
+  /// Returns the findings, most severe first.
   std::vector<Finding> findings() const;
 
  private:

@@ -15,7 +15,7 @@ namespace {
 
 struct SeverityRow {
   const char* finding;
-  const char* verdict;  // where it is the worst
+  const char* verdict;  // used when this is the highest severity found
   int exit_code;
   const char* summary;
 };
@@ -38,7 +38,7 @@ Severity worst_of(const Findings& findings) {
   return worst;
 }
 
-// Lists of errors have line ends and tabs, and names come from another machine.
+// Error lists contain newlines and tabs, and names are untrusted input.
 std::string on_one_line(std::string_view words) {
   std::string out;
   for (const char c : words) {
@@ -90,7 +90,7 @@ std::string findings_text(const Findings& findings) {
   out += fmt::format("Jobs checked: {} (runs: {}, differs: {}, blocked: {})\n", findings.jobs.size(), counts[0],
                      counts[1], counts[2]);
   if (findings.ended_launches > 0)
-    out += fmt::format("Ended launches of periodic and parameterized jobs, left out: {}\n", findings.ended_launches);
+    out += fmt::format("Finished launches of periodic and parameterized jobs, skipped: {}\n", findings.ended_launches);
   return out + (findings.unread.empty() ? row_of(worst_of(findings)).summary
                                         : "The check is incomplete, so there is no verdict for the cluster.");
 }

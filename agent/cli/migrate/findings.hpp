@@ -1,4 +1,4 @@
-// What `operator migrate check` has found in a cluster of HashiCorp's Nomad, and how it is printed.
+// The findings of `operator migrate check` and their formatting.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,7 @@
 
 namespace agent::cli::migrate {
 
-/// In rising order. A note changes no verdict.
+/// In increasing order of severity. A note does not affect the verdict.
 enum class Severity { note, differs, blocked };
 
 struct Finding {
@@ -29,9 +29,10 @@ struct JobFindings {
 struct Findings {
   std::vector<JobFindings> jobs;
   std::vector<Finding> cluster;
-  /// What could not be read, and why. With any of these there is no verdict.
+  /// Read errors. If there are any, the check gives no verdict.
   std::vector<std::string> unread;
-  std::size_t ended_launches = 0;  // of periodic and parameterized jobs; they do not run again and are not judged
+  // Finished children of periodic and parameterized jobs. They do not run again and are not checked.
+  std::size_t ended_launches = 0;
 };
 
 /// 0: everything runs. 1: something was not read. 2: something is blocked. 3: something differs.

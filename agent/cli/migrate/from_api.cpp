@@ -58,22 +58,21 @@ class ClusterReader {
   }
 
  private:
-  // Lists leave out what a token may not see, without saying so. Only a management token is sure to see everything.
+  // Lists silently omit objects that the token cannot read. Only a management token is guaranteed to see everything.
   std::expected<void, std::string> read_token() {
     const auto token = api_.get("/v1/acl/token/self");
     if (!token) {
       const bool has_no_acls =
           token.error().status == bad_request_status && token.error().body.contains("ACL support disabled");
       if (has_no_acls) return {};
-      // A workload identity is no token of this kind, and older servers say the same of no token at all.
+      // Servers return 404 for a workload identity. Older servers also return it when no token is sent.
       if (token.error().status != not_found_status) return std::unexpected(token.error().text);
     }
     if (token && text(*token, "AccessorID") == "acls-disabled") return {};
     reads_policies_ = token && text(*token, "Type") == "management";
     if (!reads_policies_)
       found_.unread.emplace_back(
-          "Namespaces and jobs that the token may not see: Nomad leaves them out of its lists. Use a management "
-          "token.");
+          "Namespaces and jobs that the token cannot read are omitted from Nomad's lists. Use a management token.");
     return {};
   }
 
@@ -90,23 +89,25 @@ class ClusterReader {
       if (is_of_region)
         cluster_.add_server(text(member, "Name"), text(tags, "build"));
       else if (other_regions_.insert(text(tags, "region")).second)
-        cluster_.add(Severity::note, "region", "Other regions need a check of their own", text(tags, "region"));
+        cluster_.add(Severity::note, "region", "Other regions must be checked separately", text(tags, "region"));
     }
-    if (!has_server) found_.unread.push_back(fmt::format("Servers: the agent names none in region \"{}\"", region_));
+    if (!has_server)
+      found_.unread.push_back(fmt::format("Servers: the agent reports no servers in region \"{}\"", region_));
   }
 
-  // An agent tells its own configuration only.
+  // An agent reports only its own configuration.
   void read_settings() {
     const auto self = get("/v1/agent/self", {}, "The servers' keyring settings");
     if (!self) return;
     const Json& config = at(*self, "config");
     if (!truth(at(config, "Server"), "Enabled") || (!region_.empty() && text(config, "Region") != region_)) {
-      found_.unread.emplace_back("The servers' keyring settings: the address is not that of a server of the region");
+      found_.unread.emplace_back(
+          "The servers' keyring settings: the address does not belong to a server in the region");
       return;
     }
     cluster_.add_key_providers(at(config, "KEKProviders"));
     if (truth(at(config, "Audit"), "Enabled"))
-      cluster_.add(Severity::differs, "enterprise", "Audit logging is on, and this agent has none");
+      cluster_.add(Severity::differs, "enterprise", "Audit logging is enabled, but this agent does not support it");
   }
 
   void read_job(const Json& stub) {
@@ -118,10 +119,10 @@ class ClusterReader {
     const auto whole = api_.get("/v1/job/" + url_escaped(job.id), {{"namespace", job.name_space}});
     if (!whole && whole.error().status == not_found_status && whole.error().body.contains("job not found"))
       return;  // it was purged after it was listed
-    // Nomad takes the end of an ID such as "x/summary" for a route, and answers with something else.
+    // Nomad treats the end of an ID such as "x/summary" as a route and returns a different object.
     if (!whole || text(*whole, "ID") != job.id) {
       found_.unread.push_back(fmt::format("Job \"{}\" in namespace \"{}\": {}", job.id, job.name_space,
-                                          whole ? "the answer is not this job" : whole.error().text));
+                                          whole ? "the response does not contain this job" : whole.error().text));
       return;
     }
     CheckedJob checked = check_job_json(*whole, zones_);
@@ -132,7 +133,7 @@ class ClusterReader {
       if (why_not.empty())
         keep(record);
       else
-        job.findings.push_back({Severity::blocked, "import", "An import leaves the job behind: " + why_not});
+        job.findings.push_back({Severity::blocked, "import", "The job cannot be imported: " + why_not});
     }
     found_.jobs.push_back(std::move(job));
   }
@@ -144,7 +145,7 @@ class ClusterReader {
     keep(core::state::DeploymentRecord{std::make_shared<const core::model::Deployment>(std::move(*read))});
   }
 
-  // The list has no items of variables.
+  // The list response does not include variable items.
   void read_lock(const Json& stub) {
     core::model::Variable variable;
     variable.namespace_ = text(stub, "Namespace");
@@ -176,12 +177,12 @@ class ClusterReader {
     query["per_page"] = std::to_string(items_per_page);
     std::set<std::string> tokens;
     while (const auto page = get(path, query, what)) {
-      if (!page->is_array()) return found_.unread.push_back(fmt::format("{}: the answer is not a list", what));
+      if (!page->is_array()) return found_.unread.push_back(fmt::format("{}: the response is not a list", what));
       const std::string next = api_.next_token();
       for (const Json& item : items(*page)) visit(item);
       if (next.empty()) return;
       if (!tokens.insert(next).second || tokens.size() == most_pages)
-        return found_.unread.push_back(fmt::format("{}: the pages of the list do not end", what));
+        return found_.unread.push_back(fmt::format("{}: pagination did not terminate", what));
       query["next_token"] = next;
     }
   }
@@ -190,10 +191,10 @@ class ClusterReader {
   const core::cron::TimeZones& zones_;
   Findings found_;
   ClusterCheck cluster_;
-  core::state::Restore rows_;  // those that check_import() looks at
+  core::state::Restore rows_;  // the rows that check_import() needs
   std::vector<std::string> left_behind_;
   bool reads_policies_ = false;
-  std::string region_;  // that is checked; empty: not known
+  std::string region_;  // the region being checked; empty if unknown
   std::set<std::string> other_regions_;
 };
 

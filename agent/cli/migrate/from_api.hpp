@@ -10,7 +10,7 @@
 
 namespace agent::cli::migrate {
 
-/// The error: no agent answers, or it refuses the token. Whatever else cannot be read is in Findings::unread.
+/// Fails if the agent is unreachable or rejects the token. Other read errors are recorded in Findings::unread.
 std::expected<Findings, std::string> check_cluster(Api& api, const core::cron::TimeZones& zones);
 
 }  // namespace agent::cli::migrate

@@ -35,7 +35,8 @@ std::expected<Findings, std::string> check_archive(const core::server::PackedByt
   for (const auto& [name, name_space] : read->state.namespaces())
     cluster.add_namespace(core::describe::to_json(*name_space));
   check_import(read->state, read->left_behind, found, cluster);
-  cluster.add(Severity::note, "archive", "The devices of nodes and the servers' settings are checked only by address");
+  cluster.add(Severity::note, "archive",
+              "Node devices and server settings are not in the archive. Pass a server address to check them");
   found.cluster = cluster.findings();
   return found;
 }

@@ -1,4 +1,4 @@
-// Reads an archive that HashiCorp's Nomad has saved, for the check. What an import would leave behind is a finding.
+// Checks a snapshot archive from HashiCorp's Nomad. Anything that an import would skip is a finding.
 #pragma once
 
 #include <expected>
@@ -10,7 +10,7 @@
 
 namespace agent::cli::migrate {
 
-/// The error: the bytes are no whole archive of Nomad's.
+/// Fails if the bytes are not a complete Nomad archive.
 std::expected<Findings, std::string> check_archive(const core::server::PackedBytes& bytes,
                                                    const core::cron::TimeZones& zones);
 

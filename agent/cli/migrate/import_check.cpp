@@ -11,7 +11,7 @@
 namespace agent::cli::migrate {
 namespace {
 
-constexpr const char* left_by_import = "An import leaves this behind: ";
+constexpr const char* left_by_import = "Cannot be imported: ";
 
 // `entry` is "what: why". A record that only loses a field is still imported.
 Finding left_behind_finding(const std::string& entry) {
@@ -34,11 +34,11 @@ void check_import(const core::state::State& state, const std::vector<std::string
     add(entry.substr(0, entry.rfind(": its field ")), left_behind_finding(entry));
 
   const auto moved = core::migration::hand_over(state, core::migration::Destination::here, {});
-  // These pass by themselves, or with a command in the old cluster.
+  // These conditions are temporary, or can be cleared with a command in the old cluster.
   for (const std::string& entry : moved.left_behind) cluster.add(Severity::differs, "import", left_by_import + entry);
   for (const core::migration::WaitingJob& job : moved.waiting)
     add(fmt::format("Job {}/{}", job.namespace_, job.id),
-        {Severity::note, "held", "An import holds it until \"nomad job release\": " + job.why});
+        {Severity::note, "held", "The imported job is held until \"nomad job release\": " + job.why});
   for (JobFindings& job : found.jobs)
     std::ranges::stable_sort(job.findings, std::ranges::greater{}, &Finding::severity);
 }

@@ -1,4 +1,5 @@
-// What `operator snapshot restore` would leave behind and hold, in the words of the import itself.
+// Reports the records that `operator snapshot restore` would skip and the jobs it would hold, using the import's own
+// messages.
 #pragma once
 
 #include <string>
@@ -9,8 +10,8 @@
 
 namespace agent::cli::migrate {
 
-/// `state` has at least the jobs, the deployments and the locked variables. `left_behind` is what did not fit into it,
-/// as in core::migration::NomadState. A finding goes to its job in `found` if it has one, and to `cluster` otherwise.
+/// `state` must contain the jobs, deployments and locked variables. `left_behind` lists the records that could not be
+/// converted, as in core::migration::NomadState. Findings about a job go to `found`, all others to `cluster`.
 void check_import(const core::state::State& state, const std::vector<std::string>& left_behind, Findings& found,
                   ClusterCheck& cluster);
 

@@ -21,7 +21,7 @@
 namespace agent::cli::migrate {
 namespace {
 
-// Nomad writes every field, so one that is zero or empty is not used.
+// Nomad serializes every field, so a zero or empty value means unset.
 bool is_unset(const Json& value) {
   if (const auto* const object = value.if_object())
     return std::ranges::all_of(*object, [](const auto& member) { return is_unset(member.value()); });
@@ -47,17 +47,17 @@ void add_dropped_fields(const Json& given, const Json& kept, const std::string& 
   }
 }
 
-// The cluster has taken the job, so its servers' limits are wide enough, and ours can be set alike.
+// Ignore configurable limits: the old cluster accepted the job, and the new servers can use the same limits.
 core::jobspec::Validation validation_of(const core::model::Job& job, const core::cron::TimeZones& zones) {
   return core::jobspec::validate(job, {.max_count = std::numeric_limits<std::int32_t>::max(),
                                        .max_priority = std::numeric_limits<std::int16_t>::max(),
                                        .time_zones = &zones});
 }
 
-// Something of a task that may keep it from being placed or started, though its job is accepted with a warning.
+// A task setting that causes only a warning at registration, but may prevent the task from being placed or started.
 struct Obstacle {
   const char* kind;
-  /// Takes it out of the task. False: the task does not have it.
+  /// Removes the setting from the task. Returns false if it was not set.
   bool (*remove)(core::model::Task& task);
 };
 constexpr Obstacle obstacles[] = {
@@ -77,7 +77,7 @@ constexpr Obstacle obstacles[] = {
      }},
 };
 
-// The warnings that are about the obstacle are those that go away with it.
+// Returns the warnings that disappear when the obstacle is removed.
 std::vector<std::string> warnings_about(const Obstacle& obstacle, core::model::Job job,
                                         std::vector<std::string> warnings, const core::cron::TimeZones& zones) {
   bool had_any = false;
@@ -115,7 +115,7 @@ std::vector<Finding> check_job(const core::model::Job& job, const core::cron::Ti
   for (const core::model::TaskGroup& group : job.task_groups)
     if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
       add(Severity::note, "data",
-          fmt::format("The ephemeral disk of group \"{}\" is empty after the move", group.name));
+          fmt::format("The ephemeral disk of group \"{}\" will be empty after the migration", group.name));
   for (const std::string& warning : core::jobspec::ignored_warnings(job)) add(Severity::differs, "ignored", warning);
   for (const std::string& warning : validation.warnings) add(Severity::note, "warning", warning);
   return out;
@@ -133,7 +133,7 @@ CheckedJob check_job_json(const Json& job, const core::cron::TimeZones& zones) {
   out.findings = check_job(*out.job, zones);
   for (const std::string& path : dropped)
     if (!path.contains("Services[") || !path.ends_with("].Namespace"))  // Nomad copies it from the job
-      out.findings.push_back({Severity::differs, "dropped", path + " is not known to this agent, and is not kept"});
+      out.findings.push_back({Severity::differs, "dropped", path + " is unknown to this agent and will be dropped"});
   return out;
 }
 

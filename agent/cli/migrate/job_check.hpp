@@ -1,5 +1,5 @@
-// Judges one job as this agent would. It has no rules of its own about features: the reasons are those of
-// core/jobspec and of the drivers, so a feature that is built there counts here.
+// Checks whether this agent can run a job. The rules come from core/jobspec and the drivers, so the check picks up new
+// features automatically.
 #pragma once
 
 #include <memory>
@@ -12,18 +12,18 @@
 
 namespace agent::cli::migrate {
 
-/// `job` is complete, in the form that an import gives it.
+/// `job` must be complete, as produced by an import.
 std::vector<Finding> check_job(const core::model::Job& job, const core::cron::TimeZones& zones);
 
 struct CheckedJob {
-  std::shared_ptr<const core::model::Job> job;  // in the form that an import gives it; null: it cannot be read
+  std::shared_ptr<const core::model::Job> job;  // as produced by an import; null if decoding failed
   std::vector<Finding> findings;
 };
-/// The same for a job as Nomad's API gives it. Fields that the model does not keep are findings, too.
+/// Like check_job(), for a job from Nomad's API. Also reports fields that the model drops.
 CheckedJob check_job_json(const Json& job, const core::cron::TimeZones& zones);
 
-/// The paths of what `given` sets and `kept` has no field for: "TaskGroups[web].Tasks[app].Gpu". `kept` is `given`
-/// after it was read into the model and written again.
+/// Returns the paths of fields that are set in `given` but missing from `kept`, such as
+/// "TaskGroups[web].Tasks[app].Gpu". `kept` is `given` after a round trip through the model.
 std::vector<std::string> dropped_fields(const Json& given, const Json& kept);
 
 }  // namespace agent::cli::migrate

@@ -1,4 +1,4 @@
-// nomad operator migrate check: what of a cluster of HashiCorp's Nomad would run here.
+// `nomad operator migrate check` reports whether a HashiCorp Nomad cluster can be migrated.
 #include <chrono>
 #include <string>
 
@@ -13,7 +13,7 @@
 namespace agent::cli {
 namespace {
 
-constexpr core::Duration migrate_patience = std::chrono::seconds(60);  // with each request
+constexpr core::Duration migrate_patience = std::chrono::seconds(60);  // per request
 
 core::cron::TimeZones zones_of_machine(const Streams& io) {
   const auto folder = io.environment.find("ZONEINFO");
@@ -41,7 +41,7 @@ std::expected<migrate::Findings, std::string> findings_in(Call& call, const std:
 int operator_migrate_check(Call& call) {
   call.formats();
   if (!call.parse_one("<address>|<archive>")) return call.exit();
-  if (call.names_namespace()) return call.usage("This command checks all namespaces, and takes no -namespace");
+  if (call.names_namespace()) return call.usage("This command checks all namespaces and does not accept -namespace");
   const auto findings = findings_in(call, call.args.front());
   if (!findings) return call.fail("Error reading the cluster: " + findings.error());
   const int printed = call.print(migrate::findings_json(*findings), migrate::findings_text(*findings));

@@ -19,7 +19,7 @@ namespace {
 
 bool has_reference(std::string_view written) { return written.contains("${"); }
 
-// Of a source with references only the beginning is known, which names the protocol.
+// If the source contains references, only its protocol prefix can be checked.
 std::string refusal_of_artifact(const core::model::Artifact& artifact) {
   const std::string& source = artifact.getter_source;
   const auto is_open = [](const auto& option) { return has_reference(option.second); };
@@ -34,7 +34,7 @@ std::string refusal_of_artifact(const core::model::Artifact& artifact) {
   return read ? "" : read.error();
 }
 
-// Without the keys whose values are not known yet, and without ports, which only an allocation has.
+// Returns the config without keys that have unresolved values, and without ports, which need an allocation.
 Json known_part_of(const Json& config) {
   boost::json::object out;
   for (const auto& [key, value] : members(config)) {
@@ -45,7 +45,7 @@ Json known_part_of(const Json& config) {
   return out;
 }
 
-// The driver refuses some things that HashiCorp's plugin takes. This is a start on a rootful Podman with the default
+// The driver rejects some settings that HashiCorp's plugin accepts. Dry-run a start on rootful Podman with default
 // settings, up to the first request.
 std::string refusal_of_podman(const core::model::TaskGroup& group, const core::model::Task& task) {
   namespace podman = core::drivers::podman;
@@ -80,7 +80,7 @@ std::string refusal_of_config(const core::model::TaskGroup& group, const core::m
   return task.driver == "podman" ? refusal_of_podman(group, task) : "";
 }
 
-// They name no task, so that a job has each once.
+// The notes omit the task name, so that each appears once per job.
 void add_task_notes(const core::model::Task& task, std::vector<Finding>& out) {
   if (task.driver == "podman")
     out.push_back({Severity::note, "podman",
@@ -89,7 +89,7 @@ void add_task_notes(const core::model::Task& task, std::vector<Finding>& out) {
   if (task.kind.starts_with("connect-") && !task.kind.starts_with("connect-native:"))
     out.push_back(
         {Severity::note, "connect",
-         "This agent's proxies for Consul Connect were not tested with Envoy: try the job on one client first"});
+         "This agent's Consul Connect proxies have not been tested with Envoy: try the job on one client first"});
   for (const core::model::Secret& secret : task.secrets)
     if (secret.provider != "nomad" && secret.provider != "vault")
       out.push_back(

@@ -1,4 +1,4 @@
-// What a client would say of a task when it starts it. Servers accept such a job without a warning.
+// Finds errors that a client would report when it starts a task. Servers accept such a job without a warning.
 #pragma once
 
 #include <vector>
@@ -8,7 +8,7 @@
 
 namespace agent::cli::migrate {
 
-/// Asks the code that a client runs. A `${...}` may become any value, so it is never the reason for a finding.
+/// Runs the client's own validation. A `${...}` reference can have any value, so it never causes a finding.
 std::vector<Finding> check_task(const core::model::TaskGroup& group, const core::model::Task& task);
 
 }  // namespace agent::cli::migrate

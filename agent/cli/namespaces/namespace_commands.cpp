@@ -30,7 +30,7 @@ std::string listed(const Json& value, std::string_view key, std::string_view bet
   return join(out, between);
 }
 
-/// Which node pools, or clusters of Vault or Consul, the jobs of a namespace may name.
+/// Formats the node pools, Vault clusters or Consul clusters that jobs in a namespace may use.
 std::string choices(const Json& config, std::string_view title, const Paint& paint) {
   if (!config.is_object()) return "";
   std::vector<Row> rows{{"Default", text(config, "Default")}};
@@ -57,7 +57,7 @@ std::string format_namespace(const Json& one, const Paint& paint) {
          choices(at(one, "ConsulConfiguration"), "Consul Configuration", paint);
 }
 
-/// The namespace of this name, or the only one whose name begins so.
+/// Finds a namespace by exact name or unique prefix.
 std::expected<Json, int> find_namespace(Call& call, const std::string& prefix) {
   const auto namespaces = call.api().get("/v1/namespaces", {{"prefix", prefix}});
   if (!namespaces) return std::unexpected(call.fail("Error retrieving namespaces: " + namespaces.error().text));
@@ -79,7 +79,7 @@ std::expected<Json, int> namespace_of_file(Call& call, const std::string& path, 
   return std::unexpected(call.fail("Error parsing namespace specification: " + read.error()));
 }
 
-/// The namespace as the servers have it, or a new one.
+/// Returns the existing namespace, or a new one if it does not exist.
 std::expected<Json, int> namespace_of_name(Call& call, const std::string& name) {
   constexpr std::uint16_t not_found = 404;
   if (name.empty()) return std::unexpected(call.fail("Namespace name required"));
@@ -96,9 +96,9 @@ int namespace_apply(Call& call) {
   std::optional<std::string> description;
   std::optional<std::string> quota;
   bool json = false;
-  call.flags.add("description", description, "What the namespace is for.", "text");
-  call.flags.add("quota", quota, "The quota of its jobs. HashiCorp's Enterprise edition has quotas.", "name");
-  call.flags.add("json", json, "The file holds the JSON of the HTTP API rather than HCL.");
+  call.flags.add("description", description, "Description of the namespace.", "text");
+  call.flags.add("quota", quota, "Quota to attach to the namespace (Nomad Enterprise).", "name");
+  call.flags.add("json", json, "Parse the file as HTTP API JSON instead of HCL.");
   if (!call.parse_one("<input>")) return call.exit();
   const std::string& input = call.args[0];
   const bool from_file = input == "-" || is_file(call.io(), input);
@@ -133,7 +133,7 @@ int namespace_list(Call& call) {
   if (!call.parse_flags_only()) return call.exit();
   auto namespaces = call.api().get("/v1/namespaces");
   if (!namespaces) return call.fail("Error retrieving namespaces: " + namespaces.error().text);
-  // For -json and -t, the newest first.
+  // Sort newest first for -json and -t.
   if (auto* const list = namespaces->if_array())
     std::stable_sort(list->begin(), list->end(),
                      [](const Json& a, const Json& b) { return number(a, "CreateIndex") > number(b, "CreateIndex"); });

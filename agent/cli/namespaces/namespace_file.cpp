@@ -12,7 +12,7 @@
 
 namespace agent::cli {
 
-/// What HashiCorp's servers understand of a namespace besides.
+/// Additional namespace fields that HashiCorp's servers support.
 struct NamespaceClusters {
   std::string default_;
   std::vector<std::string> allowed;

@@ -1,4 +1,4 @@
-// The file that describes a namespace: `name = "web"`, and blocks for what its jobs may do.
+// Parses namespace specification files.
 #pragma once
 
 #include <expected>
@@ -8,7 +8,7 @@
 
 namespace agent::cli {
 
-/// HCL (or HCL's JSON form, when it begins with a brace) to what the API takes. `path` is for messages.
+/// Converts HCL (or HCL's JSON form, if it starts with a brace) to the API's JSON. `path` is used in errors.
 std::expected<Json, std::string> read_namespace_file(std::string bytes, const std::string& path);
 
 }  // namespace agent::cli

@@ -81,12 +81,12 @@ int show_node(Call& call, const std::string& id, bool verbose) {
 
 int node_status(Call& call) {
   NodeFlags flags;
-  call.flags.add("verbose", flags.verbose, "Show whole ids and more detail.");
+  call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
   call.flags.add("allocs", flags.allocs, "Count the running allocations of each node.");
-  call.flags.add("self", flags.self, "Show the node of the agent that is asked.");
-  call.flags.add("stats", flags.stats, "Show the use of processors, memory and disks in detail.");
+  call.flags.add("self", flags.self, "Show the agent's own node.");
+  call.flags.add("stats", flags.stats, "Show detailed CPU, memory and disk usage.");
   call.flags.add("short", flags.brief, "Show the node and its allocations only.");
-  call.flags.add("quiet", flags.quiet, "Print whole ids only.");
+  call.flags.add("quiet", flags.quiet, "Print only the full node IDs.");
   call.flags.add("os", flags.os, "Show the operating system.");
   flags.list.add_to(call);
   call.takes_ui_flag();
@@ -94,18 +94,18 @@ int node_status(Call& call) {
   if (call.args.size() > 1) return call.usage("This command takes either one or no arguments");
   std::string wanted = call.args.empty() ? "" : call.args[0];
   if (wanted.empty() && !flags.self) {
-    if (flags.brief) return call.usage("-short is for one node, and none is named");
+    if (flags.brief) return call.usage("-short requires a node ID");
     if (flags.quiet && call.wants_format()) return call.usage("-quiet cannot be used with -json or -t");
     return list_nodes(call, flags);
   }
   if (!flags.list.query().empty())
-    return call.fail("The -filter, -per-page and -page-token flags are for the list of nodes, not for one");
-  if (flags.quiet) return call.usage("-quiet cannot be used when one node is named");
+    return call.fail("The -filter, -per-page and -page-token flags cannot be used with a node ID");
+  if (flags.quiet) return call.usage("-quiet cannot be used with a node ID");
   if (flags.self) {
     auto self = call.api().get("/v1/agent/self");
     if (!self) return call.fail("Error querying agent info: " + self.error().text);
     wanted = text(at(*self, {"stats", "client", "node_id"}));
-    if (wanted.empty()) return call.fail("Agent is not running as a client: -self names no node");
+    if (wanted.empty()) return call.fail("Agent is not running as a client: cannot use -self");
   }
   const auto found = find_node(call, wanted);
   return found ? show_details(call, *found, flags) : found.error();

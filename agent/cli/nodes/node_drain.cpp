@@ -23,7 +23,7 @@ struct DrainFlags {
   std::vector<std::string> meta;
 };
 
-/// What is wrong with the flags together; empty: nothing.
+/// Returns an error message if the flags conflict, or "".
 std::string_view conflict(const DrainFlags& flags) {
   if (flags.monitor && (flags.enable || flags.disable))
     return "The -monitor flag cannot be used with the '-enable' or '-disable' flags";
@@ -46,10 +46,10 @@ std::expected<std::string, int> wanted_node(Call& call, bool self) {
   if (!answer) return std::unexpected(call.fail("Error querying agent info: " + answer.error().text));
   auto id = text(at(*answer, {"stats", "client", "node_id"}));
   if (!id.empty()) return id;
-  return std::unexpected(call.fail("Agent is not running as a client: -self names no node"));
+  return std::unexpected(call.fail("Agent is not running as a client: cannot use -self"));
 }
 
-/// Follows a drain: a line for each thing that happens, until the node says that it is over.
+/// Prints a line for each drain event until the drain completes.
 class DrainMonitor {
  public:
   DrainMonitor(Call& call, std::string id, bool ignore_system)
@@ -128,25 +128,25 @@ boost::json::object meta_of(const DrainFlags& flags, const Json& node) {
 
 int node_drain(Call& call) {
   DrainFlags flags;
-  call.flags.add("enable", flags.enable, "Empty the node.");
-  call.flags.add("disable", flags.disable, "Stop emptying it.");
-  call.flags.add("deadline", "duration", "By when what is left is stopped. Default 1h.",
+  call.flags.add("enable", flags.enable, "Start draining the node.");
+  call.flags.add("disable", flags.disable, "Stop draining the node.");
+  call.flags.add("deadline", "duration", "Time after which the remaining allocations are stopped. Default 1h.",
                  [&](std::string_view value) -> std::expected<void, std::string> {
                    const auto parsed = core::describe::parse_duration(value);
                    if (!parsed) return std::unexpected("parse error");
                    flags.deadline = *parsed;
                    return {};
                  });
-  call.flags.add("detach", flags.detach, "Return at once, without following the drain.");
-  call.flags.add("force", flags.force, "Stop everything at once.");
-  call.flags.add("no-deadline", flags.no_deadline, "Wait for as long as it takes.");
+  call.flags.add("detach", flags.detach, "Return immediately instead of monitoring the drain.");
+  call.flags.add("force", flags.force, "Stop all allocations immediately.");
+  call.flags.add("no-deadline", flags.no_deadline, "Drain without a deadline.");
   call.flags.add("ignore-system", flags.ignore_system, "Leave system jobs running.");
-  call.flags.add("keep-ineligible", flags.keep_ineligible, "With -disable: let nothing new be placed there either.");
-  call.flags.add("m", flags.message, "Why, for those who look at the node later.", "message");
-  call.flags.add("meta", flags.meta, "KEY=VALUE to note down with the drain. May be given several times.");
-  call.flags.add("monitor", flags.monitor, "Follow a drain that is under way.");
-  call.flags.add("self", flags.self, "The node of the agent that is asked.");
-  call.flags.add("yes", flags.yes, "Answer yes to the question.");
+  call.flags.add("keep-ineligible", flags.keep_ineligible, "With -disable, keep the node ineligible for scheduling.");
+  call.flags.add("m", flags.message, "Message to record with the drain.", "message");
+  call.flags.add("meta", flags.meta, "Metadata to record with the drain, as KEY=VALUE. Can be repeated.");
+  call.flags.add("monitor", flags.monitor, "Monitor a drain in progress.");
+  call.flags.add("self", flags.self, "Use the agent's own node.");
+  call.flags.add("yes", flags.yes, "Skip the confirmation prompt.");
   if (!call.parse()) return call.exit();
   if (const auto why = conflict(flags); !why.empty()) return call.usage(why);
   const auto id = wanted_node(call, flags.self);
@@ -189,9 +189,9 @@ int node_drain(Call& call) {
 
 int node_eligibility(Call& call) {
   bool enable = false, disable = false, self = false;
-  call.flags.add("enable", enable, "Let new allocations be placed there.");
-  call.flags.add("disable", disable, "Let no new allocations be placed there.");
-  call.flags.add("self", self, "The node of the agent that is asked.");
+  call.flags.add("enable", enable, "Mark the node eligible for new allocations.");
+  call.flags.add("disable", disable, "Mark the node ineligible for new allocations.");
+  call.flags.add("self", self, "Use the agent's own node.");
   if (!call.parse()) return call.exit();
   if (enable == disable) return call.usage("Either the '-enable' or '-disable' flag must be set");
   const auto id = wanted_node(call, self);

@@ -44,7 +44,7 @@ std::string format_pool(const Json& pool, const Paint& paint) {
          (scheduler.empty() ? "No scheduler configuration" : format_pairs(scheduler));
 }
 
-/// The pool of this name, or the only one whose name begins so.
+/// Finds a node pool by exact name or unique prefix.
 std::expected<Json, int> find_pool(Call& call, const std::string& prefix) {
   auto pools = call.api().get(pools_path, {{"prefix", prefix}});
   if (!pools) return std::unexpected(call.fail("Error retrieving node pool: " + pools.error().text));
@@ -64,7 +64,7 @@ std::expected<Json, std::string> read_pool(const std::string& bytes, const std::
   return core::describe::to_json(*pool);
 }
 
-/// `what` of the pool that is named, as a list: "nodes", "jobs".
+/// Lists the contents of the named pool. `what` is "nodes" or "jobs".
 int list_of_pool(Call& call, const ListFlags& flags, const std::string& what,
                  const std::function<std::string(const Json&)>& format) {
   if (!call.parse()) return call.exit();
@@ -95,7 +95,7 @@ int show_node_pool(Call& call, const std::string& name) {
 
 int node_pool_apply(Call& call) {
   bool json = false;
-  call.flags.add("json", json, "The file holds the JSON of the HTTP API rather than HCL.");
+  call.flags.add("json", json, "Parse the file as HTTP API JSON instead of HCL.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <input>");
   const std::string& path = call.args[0];
@@ -158,7 +158,7 @@ int node_pool_nodes(Call& call) {
   ListFlags flags;
   bool verbose = false;
   flags.add_to(call);
-  call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
   return list_of_pool(call, flags, "nodes",
                       [&](const Json& nodes) { return format_nodes(nodes, {.verbose = verbose, .pool = false}); });
 }

@@ -1,4 +1,4 @@
-// node config, node meta: what operators change of a client while it runs.
+// `node config` and `node meta`, which change a running client.
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
 
@@ -9,7 +9,7 @@ namespace {
 
 constexpr const char* metadata_path = "/v1/client/metadata";
 
-/// The whole id of the node that is named; "": the one of the agent that is asked.
+/// Returns the full ID of the named node, or "" for the agent's own node.
 std::expected<std::string, int> wanted_node(Call& call, const std::string& prefix) {
   return prefix.empty() ? std::expected<std::string, int>("") : find_node(call, prefix);
 }
@@ -24,9 +24,8 @@ std::string format_values(const Json& values) {
 
 int node_config(Call& call) {
   bool lists = false, updates = false;
-  call.flags.add("servers", lists, "List the servers that the client talks to.")
-      .add("update-servers", updates,
-           "Have it talk to the servers that are named, from now on until it is started again.");
+  call.flags.add("servers", lists, "List the servers that the client connects to.")
+      .add("update-servers", updates, "Replace the client's server list with the arguments until the agent restarts.");
   if (!call.parse()) return call.exit();
   if (!lists && !updates) return call.usage("The '-servers' or '-update-servers' flag(s) must be set");
   if (updates) {
@@ -48,9 +47,8 @@ int node_config(Call& call) {
 
 int node_meta_apply(Call& call) {
   std::string unset, prefix;
-  call.flags
-      .add("node-id", prefix, "The client whose metadata changes. Default: that of the agent that is asked.", "node")
-      .add("unset", unset, "Keys to take away, with commas between them.", "keys");
+  call.flags.add("node-id", prefix, "Node to update. Defaults to the agent's own node.", "node")
+      .add("unset", unset, "Comma-separated metadata keys to remove.", "keys");
   if (!call.parse()) return call.exit();
   if (unset.empty() && call.args.empty()) return call.fail("Must specify -unset or at least 1 key=value pair");
   boost::json::object meta;
@@ -72,8 +70,7 @@ int node_meta_apply(Call& call) {
 
 int node_meta_read(Call& call) {
   std::string prefix;
-  call.flags.add("node-id", prefix, "The client whose metadata to show. Default: that of the agent that is asked.",
-                 "node");
+  call.flags.add("node-id", prefix, "Node to show. Defaults to the agent's own node.", "node");
   call.formats();
   if (!call.parse_flags_only()) return call.exit();
   const auto node = wanted_node(call, prefix);

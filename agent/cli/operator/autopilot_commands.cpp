@@ -43,23 +43,25 @@ int autopilot_set_config(Call& call) {
   call.flags.add("cleanup-dead-servers", cleanup, "Remove servers that have failed.");
   call.flags.add("last-contact-threshold", contact, "How long a healthy server may be out of contact with the leader.",
                  "duration");
-  call.flags.add("max-trailing-logs", trailing, "How many log entries a healthy server may lack.");
-  call.flags.add("min-quorum", quorum, "How many voters stay, whatever becomes of them.");
+  call.flags.add("max-trailing-logs", trailing,
+                 "Maximum number of log entries that a healthy server may lag behind the leader.");
+  call.flags.add("min-quorum", quorum, "Minimum number of voters to keep when removing dead servers.");
   call.flags.add("server-stabilization-time", stabilization, "How long a new server has to be healthy before it votes.",
                  "duration");
-  call.flags.add("enable-redundancy-zones", zones, "Kept, and without effect.");
-  call.flags.add("disable-upgrade-migration", no_migration, "Kept, and without effect.");
-  call.flags.add("enable-custom-upgrades", upgrades, "Kept, and without effect.");
+  call.flags.add("enable-redundancy-zones", zones, "Stored for compatibility; has no effect.");
+  call.flags.add("disable-upgrade-migration", no_migration, "Stored for compatibility; has no effect.");
+  call.flags.add("enable-custom-upgrades", upgrades, "Stored for compatibility; has no effect.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   for (const auto& [name, text] :
        {std::pair{"last-contact-threshold", contact}, std::pair{"server-stabilization-time", stabilization}})
     if (text && !core::describe::parse_duration(*text))
       return call.fail(
-          fmt::format("invalid value {} for flag -{}: wanted a duration such as \"200ms\"", quoted(*text), name));
+          fmt::format("invalid value {} for flag -{}: expected a duration such as \"200ms\"", quoted(*text), name));
   auto config = call.api().get(configuration_path);
   if (!config) return call.fail("Error querying for Autopilot configuration: " + config.error().text);
-  if (!config->is_object()) return call.fail("Error querying for Autopilot configuration: no object came");
+  if (!config->is_object())
+    return call.fail("Error querying for Autopilot configuration: the response is not a JSON object");
   boost::json::object& body = config->get_object();
   set_if(body, "CleanupDeadServers", cleanup);
   set_if(body, "LastContactThreshold", contact);

@@ -1,4 +1,4 @@
-// operator client-state: what a client keeps on its disk, read while no agent runs on it.
+// `nomad operator client-state` prints the stored state of a stopped client.
 #include <filesystem>
 
 #include <fmt/format.h>

@@ -52,7 +52,7 @@ std::expected<void, ApiError> DebugBundle::download(const std::string& file, con
                                                     const Query& query, core::Duration time) {
   return api_for(time).stream(path, query, [&](std::string_view bytes) {
     if (append(file, bytes)) return true;
-    add_error(file, "the file has reached its size limit; the rest is left out");
+    add_error(file, "the file reached its size limit and was truncated");
     return false;
   });
 }

@@ -17,20 +17,20 @@ class DebugBundle {
  public:
   DebugBundle(Streams io, ApiOptions options, bool stale, bool verbose);
 
-  /// False when the file has reached its limit.
+  /// Returns false if the file has reached its size limit.
   bool append(const std::string& file, std::string_view bytes);
   void add_error(const std::string& file, const std::string& error);
-  /// Stores the answer of a route, or the error in its place, and returns it.
+  /// Requests `path`, stores the response or the error, and returns it.
   std::expected<Json, ApiError> ask(const std::string& file, const std::string& path, Query query = {});
-  /// The same where the answer is not needed.
+  /// Like ask(), but does not return the response.
   void collect(const std::string& file, const std::string& path, const Query& query = {}) {
     std::ignore = ask(file, path, query);
   }
-  /// Stores what a route sends within `time`; no file if that is nothing.
+  /// Stores the data streamed from `path` within `time`. Creates no file if there is no data.
   std::expected<void, ApiError> download(const std::string& file, const std::string& path, const Query& query,
                                          core::Duration time);
 
-  /// Both add an index, and leave the bundle empty. What they write is for its owner alone.
+  /// Both functions add an index and leave the bundle empty. The output is readable only by its owner.
   std::expected<void, std::string> write_folder(const std::string& path);
   std::expected<void, std::string> write_archive(const std::string& path, const std::string& top_folder);
 
@@ -48,7 +48,7 @@ class DebugBundle {
   std::map<std::string, std::string> files_;  // guarded by mutex_
 };
 
-/// A name from the cluster as one part of a file's path: it cannot lead out of the bundle, and fits into tar's header.
+/// Sanitizes a name for use as a path component, so that it cannot escape the bundle and fits in a tar header.
 std::string bundle_name(std::string_view name);
 
 }  // namespace agent::cli

@@ -22,7 +22,7 @@ HttpCall service_call(std::string address, bool ssl, const core::world::ClientTl
   return out;
 }
 
-// Whether there was an answer. Its status does not matter: Vault describes its health with error codes.
+// Returns whether a response arrived. Any status counts, because Vault reports its health with error codes.
 bool store_service_answer(DebugBundle& bundle, const std::string& file, HttpCall request, const std::string& path) {
   request.url += path;
   const auto answer = bundle.io().http(request);
@@ -45,20 +45,20 @@ void DebugServices::add_flags(Call& call) {
     call.flags.add(flag, into, fmt::format("{}. Default: {}.", what, name));
   };
   consul_ssl_ = config::parse_bool(variable("CONSUL_HTTP_SSL")).value_or(false);
-  add("consul-http-addr", consul_.address, "CONSUL_HTTP_ADDR", "The Consul agent to collect from");
+  add("consul-http-addr", consul_.address, "CONSUL_HTTP_ADDR", "Address of the Consul agent");
   add("consul-auth", consul_auth_, "CONSUL_HTTP_AUTH", "user:password for Consul");
   add("consul-token", consul_.token, "CONSUL_HTTP_TOKEN", "The token for Consul");
   add("consul-token-file", consul_token_file_, "CONSUL_HTTP_TOKEN_FILE", "A file with the token for Consul");
-  add("consul-client-cert", consul_.tls.cert_file, "CONSUL_CLIENT_CERT", "The certificate to show to Consul");
-  add("consul-client-key", consul_.tls.key_file, "CONSUL_CLIENT_KEY", "The key of that certificate");
-  add("consul-ca-cert", consul_.tls.ca_file, "CONSUL_CACERT", "Consul's certificate authority");
-  add("consul-ca-path", consul_.tls.ca_path, "CONSUL_CAPATH", "A folder of Consul's certificate authorities");
-  add("vault-address", vault_.address, "VAULT_ADDR", "The Vault whose health to collect");
+  add("consul-client-cert", consul_.tls.cert_file, "CONSUL_CLIENT_CERT", "Client certificate file for Consul");
+  add("consul-client-key", consul_.tls.key_file, "CONSUL_CLIENT_KEY", "Client key file for Consul");
+  add("consul-ca-cert", consul_.tls.ca_file, "CONSUL_CACERT", "CA certificate file for Consul");
+  add("consul-ca-path", consul_.tls.ca_path, "CONSUL_CAPATH", "Directory of CA certificates for Consul");
+  add("vault-address", vault_.address, "VAULT_ADDR", "Address of the Vault server");
   add("vault-token", vault_.token, "VAULT_TOKEN", "The token for Vault");
-  add("vault-client-cert", vault_.tls.cert_file, "VAULT_CLIENT_CERT", "The certificate to show to Vault");
-  add("vault-client-key", vault_.tls.key_file, "VAULT_CLIENT_KEY", "The key of that certificate");
-  add("vault-ca-cert", vault_.tls.ca_file, "VAULT_CACERT", "Vault's certificate authority");
-  add("vault-ca-path", vault_.tls.ca_path, "VAULT_CAPATH", "A folder of Vault's certificate authorities");
+  add("vault-client-cert", vault_.tls.cert_file, "VAULT_CLIENT_CERT", "Client certificate file for Vault");
+  add("vault-client-key", vault_.tls.key_file, "VAULT_CLIENT_KEY", "Client key file for Vault");
+  add("vault-ca-cert", vault_.tls.ca_file, "VAULT_CACERT", "CA certificate file for Vault");
+  add("vault-ca-path", vault_.tls.ca_path, "VAULT_CAPATH", "Directory of CA certificates for Vault");
 }
 
 void DebugServices::collect_consul(Call& call, DebugBundle& bundle) const {
@@ -73,7 +73,7 @@ void DebugServices::collect_consul(Call& call, DebugBundle& bundle) const {
   if (!token.empty()) request.headers["X-Consul-Token"] = token;
   if (!consul_auth_.empty()) request.headers["Authorization"] = "Basic " + core::base::to_base64(consul_auth_);
   if (!store_service_answer(bundle, "cluster/consul-leader.json", request, "/v1/status/leader"))
-    return call.warn("Consul - Skipping: it does not answer");
+    return call.warn("Consul - Skipping: no response");
   for (const std::string what : {"host", "members", "metrics", "self"})
     store_service_answer(bundle, "cluster/consul-agent-" + what + ".json", request, "/v1/agent/" + what);
 }

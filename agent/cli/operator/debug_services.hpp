@@ -1,4 +1,5 @@
-// What `nomad operator debug` asks of Consul and Vault. Only one that a flag or the environment names is asked.
+// Collects Consul and Vault data for `nomad operator debug`. A service is contacted only if a flag or environment
+// variable gives its address.
 #pragma once
 
 #include <string>

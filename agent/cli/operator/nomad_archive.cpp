@@ -24,7 +24,8 @@ std::string format_waiting(std::string_view heading, const std::vector<migration
   return fmt::format("\n{}\n{}", heading, format_table(rows));
 }
 
-// Identities name the region, and jobs are found in theirs. Empty: the cluster has it.
+// Returns an error message if the snapshot is from a different region, or "". Identities and jobs both refer to the
+// region by name.
 std::string refusal_of_region(Call& call, const core::state::State& state) {
   std::string region;
   state.jobs("*", "", [&](const core::state::Ref<core::model::Job>& job) {
@@ -36,19 +37,22 @@ std::string refusal_of_region(Call& call, const core::state::State& state) {
   if (!members) return members.error().text;
   const std::string here = text(*members, "ServerRegion");
   return here == region ? ""
-                        : fmt::format("it is of the region {}, and this one is {}: give the new servers the same name",
-                                      agent::cli::quoted(region), agent::cli::quoted(here));
+                        : fmt::format(
+                              "the snapshot is from region {}, but this region is {}: configure the new servers with "
+                              "the same region name",
+                              agent::cli::quoted(region), agent::cli::quoted(here));
 }
 
-// A second import would undo all that has happened since the first. Empty: the cluster has no jobs and no variables.
+// Returns an error message if the cluster has jobs or variables, or "". A second import would undo all changes since
+// the first.
 std::string refusal_of_used_cluster(Call& call) {
   for (const auto& [path, what] : {std::pair{"/v1/jobs", "jobs"}, std::pair{"/v1/vars", "variables"}}) {
     const auto list = call.api().get(path, {{"namespace", "*"}, {"per_page", "1"}});
     if (!list) return list.error().text;
     if (!items(*list).empty())
       return fmt::format(
-          "this cluster already has {}, and an import replaces its whole state\n\n"
-          "Nothing was changed. Save the present state, then use -replace to import.",
+          "this cluster already has {}, and an import replaces its whole state\n\nNothing was changed. Save the "
+          "current state, then use -replace to import.",
           what);
   }
   return "";
@@ -70,7 +74,7 @@ int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, Im
   left.insert(left.end(), moved.left_behind.begin(), moved.left_behind.end());
   if (!left.empty() && !options.leave_behind)
     return fail(
-        fmt::format("not all of it can be imported\n{}\n\nNothing was changed. Use -leave-behind to import the rest.",
+        fmt::format("some records cannot be imported\n{}\n\nNothing was changed. Use -leave-behind to import the rest.",
                     format_left_behind(left)));
   if (const std::string why = refusal_of_region(call, moved.state); !why.empty()) return fail(why);
   if (!options.replace)
@@ -79,7 +83,8 @@ int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, Im
   core::raft::SnapshotMeta meta;
   meta.index = {moved.state.index()};
   meta.term = {files.meta.term};
-  meta.configuration.servers.push_back({"imported", "nowhere"});  // an archive needs one, and a restore ignores it
+  // An archive must list a server, but a restore ignores it.
+  meta.configuration.servers.push_back({"imported", "nowhere"});
   core::server::SaveArchive save(std::move(moved.state), std::move(meta), now);
   save.run();
   auto bytes = save.take();
@@ -102,7 +107,8 @@ std::expected<ExportedArchive, std::string> export_nomad_archive(Call& call, con
   if (!written) return std::unexpected(written.error());
   std::vector<std::string>& left = written->left_behind;
   left.insert(left.end(), moved.left_behind.begin(), moved.left_behind.end());
-  std::string notes = format_waiting("Paused in the file, until they are run again there", moved.waiting);
+  std::string notes =
+      format_waiting("Paused in the snapshot until they are run again in HashiCorp's Nomad", moved.waiting);
   if (!notes.empty() && !left.empty()) notes += '\n';
   return ExportedArchive{std::move(written->bytes), notes + format_left_behind(left)};
 }

@@ -1,5 +1,5 @@
-// What `operator snapshot restore` and `save` do with archives of HashiCorp's Nomad. The conversion runs here, on the
-// operator's machine: servers get and give archives of our own format only.
+// Converts archives of HashiCorp's Nomad for `operator snapshot restore` and `save`. The conversion runs in the CLI,
+// because servers handle only our own format.
 #pragma once
 
 #include <expected>
@@ -12,10 +12,10 @@
 namespace agent::cli {
 
 struct ImportOptions {
-  bool leave_behind = false;  // import although parts of the archive cannot be imported
-  bool replace = false;       // import although the cluster has jobs or variables
+  bool leave_behind = false;  // import even if parts of the archive must be skipped
+  bool replace = false;       // import even if the cluster has jobs or variables
 };
-/// Imports the archive into the region. The exit code.
+/// Imports the archive into the region. Returns the exit code.
 int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, ImportOptions options);
 
 struct ExportedArchive {
@@ -24,7 +24,7 @@ struct ExportedArchive {
 };
 std::expected<ExportedArchive, std::string> export_nomad_archive(Call& call, const core::server::Archive& archive);
 
-/// A heading, and a line for each entry below it. Empty without entries.
+/// Returns a heading and one line per entry, or "" if there are no entries.
 std::string format_left_behind(const std::vector<std::string>& entries);
 
 }  // namespace agent::cli

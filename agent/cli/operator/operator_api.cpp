@@ -1,4 +1,4 @@
-// operator api and operator metrics: what the HTTP API says, as it says it.
+// `operator api` and `operator metrics`, which print raw HTTP API responses.
 #include <algorithm>
 #include <cctype>
 
@@ -18,7 +18,7 @@ struct ApiFlags {
 
 bool has_scheme(std::string_view url) { return url.starts_with("http://") || url.starts_with("https://"); }
 
-/// Whether the query of `url` names a parameter.
+/// Whether the query string of `url` contains the parameter.
 bool asks_for(std::string_view url, std::string_view name) {
   const auto question = url.find('?');
   std::string_view query = question == std::string_view::npos ? "" : url.substr(question + 1);
@@ -30,7 +30,8 @@ bool asks_for(std::string_view url, std::string_view name) {
   return false;
 }
 
-/// The whole URL of "/v1/jobs", "localhost:4646/v1/jobs" or "https://...", with what flags and environment ask for.
+/// Expands "/v1/jobs", "localhost:4646/v1/jobs" or "https://..." to a full URL, with parameters from flags and the
+/// environment.
 std::string whole_url(std::string_view typed, const ApiOptions& options, const std::string& filter) {
   std::string out(typed);
   if (typed.starts_with('/')) {
@@ -51,14 +52,15 @@ std::string whole_url(std::string_view typed, const ApiOptions& options, const s
   return out;
 }
 
-/// A word as a shell takes it for one.
+/// Quotes a word for the shell.
 std::string in_quotes(std::string_view word) {
   std::string out = "'";
   for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
   return out + "'";
 }
 
-/// The same call for curl. Secrets of the environment stay there; a token that was typed is repeated.
+/// Returns the equivalent curl command. Secrets from the environment appear as variable references; a token passed by
+/// flag is printed.
 std::string curl_command(Call& call, const ApiFlags& flags, const std::string& url) {
   std::vector<std::string> parts{"curl"};
   const core::world::ClientTls& tls = call.api().options().tls;
@@ -86,12 +88,11 @@ std::string curl_command(Call& call, const ApiFlags& flags, const std::string& u
 
 int operator_api(Call& call) {
   ApiFlags flags;
-  call.flags
-      .add("X", flags.method, "The method. Default GET, and POST where standard input is a file or a pipe.", "method")
-      .add("H", flags.headers, "A header more: \"Name: value\". It may be given several times.", "header")
-      .add("filter", flags.filter, "An expression that what is listed must meet.")
-      .add("dryrun", flags.dry_run, "Print the command of curl that does the same, and do nothing.")
-      .add("verbose", flags.verbose, "Print what is sent and received beside the body, on standard error.");
+  call.flags.add("X", flags.method, "HTTP method. Default GET, or POST if standard input is a file or pipe.", "method")
+      .add("H", flags.headers, "Additional HTTP header, as \"Name: value\". Can be repeated.", "header")
+      .add("filter", flags.filter, "Filter the results with an expression.")
+      .add("dryrun", flags.dry_run, "Print the equivalent curl command instead of sending the request.")
+      .add("verbose", flags.verbose, "Print request and response details to standard error.");
   if (!call.parse()) return call.exit();
   if (call.args.empty()) return call.usage("A path or URL is required");
   if (call.args.size() > 1)
@@ -110,7 +111,7 @@ int operator_api(Call& call) {
   for (const std::string& header : flags.headers) {
     const auto colon = header.find(':');
     if (colon == std::string::npos || colon == 0)
-      return call.usage(fmt::format("{} is no header: \"Name: value\" is one", quoted(header)));
+      return call.usage(fmt::format("Invalid header {}: expected \"Name: value\"", quoted(header)));
     http.headers[header.substr(0, colon)] = trimmed(header.substr(colon + 1));
   }
   if (call.io().has_input) {
@@ -138,7 +139,7 @@ int operator_metrics(Call& call) {
   bool pretty = false;
   std::string format;
   call.flags.add("pretty", pretty, "Indent the JSON.")
-      .add("format", format, "\"prometheus\" for its text format; otherwise it is JSON.", "format");
+      .add("format", format, "Set to \"prometheus\" for the Prometheus text format. The default is JSON.", "format");
   call.formats();
   if (!call.parse_flags_only()) return call.exit();
   Query query;

@@ -1,4 +1,4 @@
-// operator debug: what helps others to find out what is wrong with a cluster, in one archive of Nomad's layout.
+// `nomad operator debug` collects a debug bundle with the same layout as Nomad's.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -17,7 +17,7 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr seconds debug_download_time{60};  // beyond what a profile or the capture takes by design
+constexpr seconds debug_download_time{60};  // added to the duration of a profile or capture
 
 struct DebugFlags {
   core::Duration duration = std::chrono::minutes(5), interval = seconds(30);
@@ -28,23 +28,25 @@ struct DebugFlags {
 
   void add_to(config::Flags& flags) {
     flags.add("duration", duration, "How long to collect logs and metrics. Default 5m.")
-        .add("interval", interval, "How often to ask for lists and metrics meanwhile. Default 30s.")
+        .add("interval", interval, "Interval between captures of cluster state and metrics. Default 30s.")
         .add("pprof-duration", pprof_duration, "The length of each CPU profile and trace. Default 1s.")
         .add("pprof-interval", pprof_interval, "How often to take profiles. Default 30s.")
-        .add("event-topic", topics, "Events to collect: \"all\", or TOPIC[:KEY] with commas. Default \"none\".",
-             "topics")
-        .add("event-index", event_index, "Collect events from this index on.")
-        .add("log-level", log_level, "The least level of the log lines to collect. Default TRACE.", "level")
-        .add("log-include-location", location, "Name the place in the source of each log line. Default true.")
-        .add("log-lookback", lookback, "Also collect this much of the journal of each agent's unit \"nomad\".")
+        .add("event-topic", topics,
+             "Event topics to collect: \"all\", or a comma-separated list of TOPIC[:KEY]. Default \"none\".", "topics")
+        .add("event-index", event_index, "Collect events starting at this index.")
+        .add("log-level", log_level, "Minimum log level to collect. Default TRACE.", "level")
+        .add("log-include-location", location, "Include the source location in each log line. Default true.")
+        .add("log-lookback", lookback,
+             "Also collect the journal of each agent's \"nomad\" systemd unit, going back this far.")
         .add("log-file-export", log_file, "Also collect each agent's log_file.")
-        .add("max-nodes", most_nodes, "How many clients to collect from, at most; 0: all. Default 10.")
-        .add("node-class", node_class, "Only clients of this class.", "class")
-        .add("node-id", nodes, "The clients, by their IDs or prefixes, with commas. Default \"all\".", "nodes")
-        .add("server-id", servers, "The servers, by name, with commas, or \"leader\". Default \"all\".", "servers")
-        .add("stale", stale, "Let any server answer, also without a leader.")
-        .add("output", output, "Write the files to a new folder in this one, instead of an archive.", "folder")
-        .add("verbose", verbose, "Say what is collected.");
+        .add("max-nodes", most_nodes, "Maximum number of clients to collect from, or 0 for no limit. Default 10.")
+        .add("node-class", node_class, "Collect only from clients of this node class.", "class")
+        .add("node-id", nodes, "Comma-separated node IDs or prefixes to collect from. Default \"all\".", "nodes")
+        .add("server-id", servers, "Comma-separated server names to collect from, or \"leader\". Default \"all\".",
+             "servers")
+        .add("stale", stale, "Allow stale responses from any server, even if there is no leader.")
+        .add("output", output, "Write the files to a new subdirectory of this directory instead of an archive.", "dir")
+        .add("verbose", verbose, "Print the name of each collected file.");
   }
 
   std::string problem() const {
@@ -55,7 +57,7 @@ struct DebugFlags {
     return "";
   }
 
-  // Without addresses and tokens.
+  // Returns the flag values, omitting addresses and tokens.
   Json shown() const {
     return boost::json::object{{"duration", go_duration(duration.count())},
                                {"interval", go_duration(interval.count())},
@@ -95,7 +97,7 @@ std::vector<std::string> wanted_nodes(const Json& nodes, const DebugFlags& flags
   return out;
 }
 
-/// "2026-12-24-150405Z".
+/// Formats a time as "2026-12-24-150405Z".
 std::string time_stamp(std::int64_t nanos) {
   const std::chrono::sys_seconds at{seconds{nanos / 1'000'000'000}};
   const auto day = std::chrono::floor<std::chrono::days>(at);
@@ -121,7 +123,7 @@ std::vector<std::string> wanted_servers(const Json& members, const std::string& 
 
 struct DebugTarget {
   std::string folder;  // "server/one.global/"
-  Query query;         // that names it
+  Query query;         // parameters that select this agent
 
   Query with(Query more) const {
     more.insert(query.begin(), query.end());
@@ -131,7 +133,7 @@ struct DebugTarget {
 
 std::atomic<bool> debug_interrupted = false;
 
-// One run's collecting. Its threads share it, because after an interrupt they are not waited for.
+// The state of one capture. Its threads share ownership, because they are not joined after an interrupt.
 class DebugCapture {
  public:
   DebugCapture(Call& call, const DebugFlags& flags)
@@ -175,9 +177,9 @@ class DebugCapture {
     return std::max<core::Duration>(seconds(1), std::min(flags_.pprof_duration, flags_.duration));
   }
 
-  // Until the duration is over, or `round` returns false.
+  // Calls `round` until the duration has elapsed or it returns false.
   void repeat(core::Duration interval, const std::function<bool(int)>& round) {
-    constexpr std::int64_t step = 100'000'000;  // between checks for an interrupt
+    constexpr std::int64_t step = 100'000'000;  // interval between checks for an interrupt
     const Streams& io = bundle.io();
     const std::int64_t began = io.now(), end = began + flags_.duration.count();
     for (int number = 0; round(number); ++number) {
@@ -202,7 +204,7 @@ class DebugCapture {
     if (!done) bundle.add_error(file, done.error().text);
   }
 
-  // False: the agent does not allow it.
+  // Returns false if the agent denies profiling.
   bool take_profiles(const DebugTarget& target, int round) {
     for (const auto& [name, debug] : {std::pair{"profile", 0},
                                       {"goroutine", 1},
@@ -226,8 +228,9 @@ class DebugCapture {
       }
       if (done) continue;
       const bool is_denied = done.error().status == 403;
-      bundle.io().err(fmt::format("Failed to retrieve {}: {}{}\n", file, done.error().text,
-                                  is_denied ? ". Profiles need agent:write, or enable_debug where ACLs are off." : ""));
+      bundle.io().err(
+          fmt::format("Failed to retrieve {}: {}{}\n", file, done.error().text,
+                      is_denied ? ". Profiles require agent:write, or enable_debug if ACLs are disabled." : ""));
       return !is_denied;
     }
     return true;
@@ -252,7 +255,7 @@ class DebugCapture {
   DebugFlags flags_;
 };
 
-// An interrupt ends it early, with what has been collected; a second one ends the program.
+// The first interrupt stops the capture and keeps the collected data. A second interrupt exits the program.
 void capture_cluster(const std::shared_ptr<DebugCapture>& capture, const std::vector<DebugTarget>& targets) {
   struct sigaction action{}, before{};
   action.sa_handler = [](int) { debug_interrupted = true; };
@@ -270,7 +273,7 @@ void capture_cluster(const std::shared_ptr<DebugCapture>& capture, const std::ve
   ::sigaction(SIGINT, &before, nullptr);
 }
 
-// Finds the agents to collect from, and says which they are. A cluster without a leader still has servers to ask.
+// Finds and prints the agents to collect from. Servers can be found even if the cluster has no leader.
 std::expected<std::vector<DebugTarget>, std::string> debug_targets(Call& call, const DebugFlags& flags,
                                                                    DebugBundle& bundle) {
   const auto members = bundle.ask("cluster/members.json", "/v1/agent/members");

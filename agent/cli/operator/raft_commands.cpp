@@ -47,7 +47,7 @@ std::expected<DataDirectory, std::string> open_directory(const std::string& give
   const auto folder = raft_folder(given);
   if (!folder)
     return std::unexpected(
-        fmt::format("{} holds no log of a server: wanted a folder \"wal\" in it, in {}/raft or in {}/server/raft",
+        fmt::format("no Raft log found in {}: expected a \"wal\" directory there, in {}/raft or in {}/server/raft",
                     given, given, given));
   DataDirectory out{.path = *folder, .server_id = {}, .log = {}, .snapshot = {}, .notes = {}};
   core::storage::SnapshotStore store({.directory = *folder + "/snapshots"});
@@ -98,7 +98,7 @@ raft::Configuration latest_configuration(const DataDirectory& directory) {
 
 int raft_info(Call& call) {
   bool verbose = false;
-  call.flags.add("verbose", verbose, "Show the term, the vote, the snapshot and the servers, too.");
+  call.flags.add("verbose", verbose, "Also show the term, vote, snapshot and servers.");
   const auto directory = opened(call);
   if (!directory) return directory.error();
   // Nomad's four lines.
@@ -137,7 +137,7 @@ int raft_logs(Call& call) {
 
 int raft_migrate_backend(Call& call) {
   bool yes = false;
-  call.flags.add("yes", yes, "Has no effect: nothing is changed, so nothing is asked.");
+  call.flags.add("yes", yes, "Ignored, because this command changes nothing and never prompts.");
   const auto directory = opened(call);
   if (!directory) return directory.error();
   call.output(fmt::format("Nothing to migrate: {} has a write-ahead log already, up to index {}.", directory->path,
@@ -148,8 +148,8 @@ int raft_migrate_backend(Call& call) {
 int raft_state(Call& call) {
   std::int64_t last_index = 0;
   call.flags.add("last-index", last_index,
-                 "Apply the log up to this entry only. Without it: all of it, although the last entries may not have "
-                 "been committed.");
+                 "Apply the log only up to this index. By default all entries are applied, even if the last ones were "
+                 "not committed.");
   const auto directory = opened(call);
   if (!directory) return directory.error();
   core::state::State state;
@@ -162,8 +162,8 @@ int raft_state(Call& call) {
   }
   const auto wanted = static_cast<std::uint64_t>(std::max<std::int64_t>(0, last_index));
   if (wanted != 0 && (wanted < applied || wanted > directory->last().value))
-    return call.fail(fmt::format("-last-index: found {}, wanted an index from {} to {}, which this directory has",
-                                 wanted, std::max<std::uint64_t>(applied, 1), directory->last().value));
+    return call.fail(fmt::format("Invalid -last-index value {}: this directory has indexes from {} to {}", wanted,
+                                 std::max<std::uint64_t>(applied, 1), directory->last().value));
   for (const raft::Entry& entry : directory->log.entries) {
     if (entry.index.value <= applied || !core::server::is_command(entry)) continue;
     if (wanted != 0 && entry.index.value > wanted) break;
@@ -179,26 +179,25 @@ int raft_state(Call& call) {
 
 int raft_peers_json(Call& call) {
   std::vector<std::string> keep, addresses;
-  call.flags.add("keep", keep, "The id of a server that is to stay; may be given several times. Without it all stay.",
-                 "id");
-  call.flags.add("address", addresses, "A server's new address; may be given several times.", "id=ip:port");
+  call.flags.add("keep", keep, "ID of a server to keep. Can be repeated. By default all servers are kept.", "id");
+  call.flags.add("address", addresses, "New address of a server. Can be repeated.", "id=ip:port");
   const auto directory = opened(call);
   if (!directory) return directory.error();
   raft::Configuration configuration = latest_configuration(*directory);
   if (configuration.servers.empty())
     return call.fail(
-        fmt::format("the log in {} knows of no servers: this one was never part of a cluster", directory->path));
+        fmt::format("the Raft log in {} lists no servers: this server was never part of a cluster", directory->path));
   std::string known;
   for (const raft::Server& server : configuration.servers) known += (known.empty() ? "" : ", ") + server.id;
   for (const std::string& id : keep)
     if (!configuration.contains(id))
-      return call.fail(fmt::format("-keep: found {}, wanted one of {}", agent::cli::quoted(id), known));
+      return call.fail(fmt::format("Invalid -keep value {}: expected one of {}", agent::cli::quoted(id), known));
   for (const std::string& given : addresses) {
     const auto equals = given.find('=');
     const std::string id = given.substr(0, equals);
     if (equals == std::string::npos || !configuration.contains(id) || !core::Address::parse(given.substr(equals + 1)))
-      return call.fail(
-          fmt::format("-address: found {}, wanted ID=IP:PORT with an id of {}", agent::cli::quoted(given), known));
+      return call.fail(fmt::format("Invalid -address value {}: expected ID=IP:PORT, where ID is one of {}",
+                                   agent::cli::quoted(given), known));
     for (raft::Server& server : configuration.servers)
       if (server.id == id) server.address = given.substr(equals + 1);
   }
@@ -206,7 +205,7 @@ int raft_peers_json(Call& call) {
     std::erase_if(configuration.servers,
                   [&](const raft::Server& server) { return std::ranges::find(keep, server.id) == keep.end(); });
   if (const std::string wrong = raft::why_invalid(configuration); !wrong.empty())
-    return call.fail("that is no configuration: " + wrong);
+    return call.fail("invalid Raft configuration: " + wrong);
   call.output(core::server::write_peers(configuration));
   return 0;
 }

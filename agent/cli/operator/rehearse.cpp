@@ -1,4 +1,4 @@
-// nomad operator rehearse: hands over to nomad-sim, so that the agent's program need not contain the simulator.
+// `nomad operator rehearse` runs nomad-sim, so that the agent binary does not have to include the simulator.
 #include "agent/cli/operator/rehearse.hpp"
 
 #include <unistd.h>
@@ -19,36 +19,37 @@ constexpr int rehearsal_error = 2;
 
 struct RehearseFlag {
   const char* name;
-  const char* value;  // empty: a switch
+  const char* value;  // empty for a boolean flag
   const char* help;
 };
 
 constexpr std::array rehearse_flags{
-    RehearseFlag{"from", "source", "A snapshot archive, or the address of an agent. Default: as -address."},
+    RehearseFlag{"from", "source", "Snapshot archive or agent address to copy the cluster from. Defaults to -address."},
     RehearseFlag{"kill", "nodes",
-                 "These machines lose power: a name, an ID, a datacenter, leader, or KEY=VALUE such as meta.rack=r3."},
-    RehearseFlag{"drain", "nodes", "These nodes are drained."},
-    RehearseFlag{"deadline", "duration", "The deadline of drains. Default 1h."},
+                 "Power off these machines: a name, an ID, a datacenter, leader, or KEY=VALUE such as meta.rack=r3."},
+    RehearseFlag{"drain", "nodes", "Drain these nodes."},
+    RehearseFlag{"deadline", "duration", "Drain deadline. Default 1h."},
     RehearseFlag{"partition", "sides",
-                 "The network is cut between these sides: 'dc1 | dc2', or 'meta.rack=r3 | rest'."},
-    RehearseFlag{"run", "file", "This job file is submitted."},
-    RehearseFlag{"fails", "", "The tasks of the -run before it exit with an error at each start: a bad update."},
-    RehearseFlag{"var", "name=value", "Sets a variable of the job files."},
-    RehearseFlag{"var-file", "file", "Reads variables of the job files from this file."},
-    RehearseFlag{"add", "count", "So many new nodes join."},
-    RehearseFlag{"like", "node", "The node that those of the -add before it are copies of."},
-    RehearseFlag{"survey", "", "Tries the loss of each node, server, rack and datacenter, and ranks the weak spots."},
-    RehearseFlag{"rack", "key", "The key of a node's metadata that names its rack. Default rack."},
-    RehearseFlag{"for", "duration", "How long the story lasts. Default 10m."},
-    RehearseFlag{"seeds", "count", "Plays the story so many times, and gives odds. Default 1."},
+                 "Partition the network into these sides, such as 'dc1 | dc2' or 'meta.rack=r3 | rest'."},
+    RehearseFlag{"run", "file", "Submit this job file."},
+    RehearseFlag{"fails", "", "Simulate a bad update: tasks of the preceding -run fail on every start."},
+    RehearseFlag{"var", "name=value", "Set a job file variable."},
+    RehearseFlag{"var-file", "file", "Read job file variables from this file."},
+    RehearseFlag{"add", "count", "Add this number of nodes."},
+    RehearseFlag{"like", "node", "Node to copy for the preceding -add."},
+    RehearseFlag{"survey", "", "Simulate the loss of each node, server, rack and datacenter, and rank them by impact."},
+    RehearseFlag{"rack", "key", "Node metadata key that identifies the rack. Default rack."},
+    RehearseFlag{"for", "duration", "Simulated duration. Default 10m."},
+    RehearseFlag{"seeds", "count", "Number of runs with different seeds, used to estimate probabilities. Default 1."},
     RehearseFlag{"seed", "number", "The seed of the first run. Default 1."},
-    RehearseFlag{"expect", "what",
-                 "What must hold: leader, room, counts, recovered, 'recovered within 2m', deployed, or 'JOB >= N'."},
-    RehearseFlag{"json", "", "Prints the answer as JSON."},
-    RehearseFlag{"html", "file", "Also writes the run as a page."},
-    RehearseFlag{"verbose", "", "Prints all rows of long tables."}};
+    RehearseFlag{
+        "expect", "what",
+        "Expectation to check: leader, room, counts, recovered, 'recovered within 2m', deployed, or 'JOB >= N'."},
+    RehearseFlag{"json", "", "Print the result as JSON."},
+    RehearseFlag{"html", "file", "Also write an HTML report to this file."},
+    RehearseFlag{"verbose", "", "Print all rows of long tables."}};
 
-// The token goes by the environment, where other users cannot read it.
+// Pass the token in the environment, where other users cannot read it.
 std::vector<std::string> simulator_environment(Call& call) {
   const ApiOptions& options = call.api().options();
   std::map<std::string, std::string> variables = call.io().environment;
@@ -93,10 +94,10 @@ void RehearseFlags::add_to(config::Flags& flags) {
 int operator_rehearse(Call& call) {
   RehearseFlags flags;
   flags.add_to(call.flags);
-  // Exit code 1 would tell a pipeline that an expectation failed.
+  // Exit code 1 is reserved for failed expectations.
   if (!call.parse()) return call.exit() == 0 ? 0 : rehearsal_error;
   if (!call.io().runs_programs) {
-    call.error("Error rehearsing: no program can be started here");
+    call.error("Error rehearsing: running external programs is disabled");
     return rehearsal_error;
   }
   std::vector<std::string> words{"nomad-sim", "rehearse"};
@@ -109,10 +110,9 @@ int operator_rehearse(Call& call) {
   if (!folder.empty())
     ::execve((folder / "nomad-sim").c_str(), null_terminated(words).data(), null_terminated(environment).data());
   ::execvpe("nomad-sim", null_terminated(words).data(), null_terminated(environment).data());
-  call.error(
-      fmt::format("Error rehearsing: cannot run nomad-sim, neither from {} nor from the PATH: {}. "
-                  "It comes in the same package as nomad.",
-                  folder.string(), std::strerror(errno)));
+  call.error(fmt::format(
+      "Error rehearsing: cannot run nomad-sim from {} or from the PATH: {}. It comes in the same package as nomad.",
+      folder.string(), std::strerror(errno)));
   return rehearsal_error;
 }
 

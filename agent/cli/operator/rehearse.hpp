@@ -11,10 +11,10 @@
 namespace agent::cli {
 
 inline constexpr std::string_view rehearse_help =
-    "Copies the region's nodes, jobs and allocations into the simulator, plays a story there, and tells what stays "
-    "up.\n"
-    "It changes nothing in the cluster. The story is given by flags, by a scenario file, or both.\n"
-    "Exits with 1 if an expectation failed, with 2 after an error, and with 4 if the answer may be too good.";
+    "Copies the region's nodes, jobs and allocations into the simulator, runs a scenario, and reports\n"
+    "which jobs stay available. The real cluster is not changed. Define the scenario with flags, a\n"
+    "scenario file, or both. Exits with 1 if an expectation failed, 2 on error, and 4 if the result may\n"
+    "be too optimistic.";
 
 struct RehearseFlags {
   std::vector<std::pair<std::string, std::string>> given;  // name and value, in order; a switch is "true" or "false"

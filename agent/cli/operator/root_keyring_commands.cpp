@@ -1,4 +1,4 @@
-// What rests on the servers' keys: operator root keyring list, remove, rotate, and node intro create.
+// The `operator root keyring` commands and `node intro create`.
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -21,7 +21,7 @@ std::string format_root_keys(std::span<const Json> keys, const Style& style) {
 
 int operator_root_keyring_list(Call& call) {
   bool verbose = false;
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   const auto keys = call.api().get("/v1/operator/keyring/keys");
@@ -32,7 +32,8 @@ int operator_root_keyring_list(Call& call) {
 
 int operator_root_keyring_remove(Call& call) {
   bool force = false;
-  call.flags.add("force", force, "Remove a key that has sealed variables, too: they are sealed anew first.");
+  call.flags.add("force", force,
+                 "Remove the key even if variables are encrypted with it. They are re-encrypted first.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1 || call.args[0].empty()) return call.usage("This command requires one argument: <key ID>");
   const std::string& prefix = call.args[0];
@@ -56,19 +57,19 @@ int operator_root_keyring_rotate(Call& call) {
   bool now = false;
   bool verbose = false;
   core::Duration prepublish{};
-  call.flags.add("full", full,
-                 "Seal all variables anew by the new key. The leader does it after this command has ended.");
-  call.flags.add("now", now, "Use the new key at once.");
-  call.flags.add("prepublish", prepublish,
-                 "Use it after this time only, so that whoever checks identities has its public key by then.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("full", full, "Re-encrypt all variables with the new key. The leader does this in the background.");
+  call.flags.add("now", now, "Activate the new key immediately.");
+  call.flags.add(
+      "prepublish", prepublish,
+      "Publish the public key now and activate the key after this duration, so that verifiers can fetch it first.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   if (now == (prepublish != core::Duration{}))
     return call.fail(
-        "One of \"-now\" or \"-prepublish\" must be used.\n\nIf somebody else has the key, use \"-now\". Otherwise "
-        "\"-prepublish <duration>\" lets those who\ncheck workload identities learn of the new key before it signs "
-        "any.");
+        "One of \"-now\" or \"-prepublish\" must be used.\n\nUse \"-now\" if the key is compromised. Otherwise use "
+        "\"-prepublish <duration>\", so that services\nthat verify workload identities can fetch the new key before it "
+        "is used.");
   Query query;
   if (full) query["full"] = "true";
   if (prepublish > core::Duration{}) query["publish_time"] = std::to_string(call.io().now() + prepublish.count());
@@ -83,8 +84,9 @@ int node_intro_create(Call& call) {
   core::Duration ttl{};
   std::string name;
   std::string pool;
-  call.flags.add("ttl", ttl, "How long the token is valid. Default: as the servers say, 5m.");
-  call.flags.add("node-name", name, "The name of the client that it is for. Default: any.", "name");
+  call.flags.add("ttl", ttl, "Lifetime of the token. Defaults to the servers' setting, which is 5m unless configured.");
+  call.flags.add("node-name", name, "Restrict the token to the node with this name. By default any name is allowed.",
+                 "name");
   call.flags.add("node-pool", pool, "The node pool of the client. Default \"default\".", "pool");
   call.formats();
   if (!call.parse()) return call.exit();

@@ -49,28 +49,33 @@ int scheduler_set_config(Call& call) {
     std::optional<bool> said{};
   };
   Switch switches[] = {
-      {"memory-oversubscription", "MemoryOversubscriptionEnabled", "Tasks may use their memory_max."},
-      {"reject-job-registration", "RejectJobRegistration", "No job is registered, dispatched or scaled."},
-      {"pause-eval-broker", "PauseEvalBroker", "Nothing is scheduled: evaluations wait."}};
-  Switch preemption[] = {{"preempt-batch-scheduler", "BatchSchedulerEnabled", "Whether batch jobs do."},
-                         {"preempt-service-scheduler", "ServiceSchedulerEnabled", "Whether services do."},
-                         {"preempt-sysbatch-scheduler", "SysBatchSchedulerEnabled", "Whether sysbatch jobs do."},
-                         {"preempt-system-scheduler", "SystemSchedulerEnabled",
-                          "Whether system jobs end allocations of less important jobs where there is no room."}};
+      {"memory-oversubscription", "MemoryOversubscriptionEnabled", "Allow tasks to use memory up to their memory_max."},
+      {"reject-job-registration", "RejectJobRegistration", "Reject requests to register, dispatch or scale jobs."},
+      {"pause-eval-broker", "PauseEvalBroker", "Pause the eval broker, which stops all scheduling."}};
+  Switch preemption[] = {
+      {"preempt-batch-scheduler", "BatchSchedulerEnabled", "Allow batch jobs to preempt lower-priority allocations."},
+      {"preempt-service-scheduler", "ServiceSchedulerEnabled",
+       "Allow service jobs to preempt lower-priority allocations."},
+      {"preempt-sysbatch-scheduler", "SysBatchSchedulerEnabled",
+       "Allow sysbatch jobs to preempt lower-priority allocations."},
+      {"preempt-system-scheduler", "SystemSchedulerEnabled",
+       "Allow system jobs to preempt lower-priority allocations."}};
   std::optional<std::int64_t> check_index, node_limit;
   std::optional<std::string> algorithm;
-  call.flags.add("check-index", check_index, "Change it only if its modify index is this.");
-  call.flags.add("scheduler-algorithm", algorithm, "binpack: fill clients up; spread: use them alike.", "algorithm");
+  call.flags.add("check-index", check_index, "Update the configuration only if its modify index matches this value.");
+  call.flags.add("scheduler-algorithm", algorithm,
+                 "Scheduler algorithm: binpack fills nodes, spread distributes allocations evenly.", "algorithm");
   for (Switch& one : switches) call.flags.add(one.flag, one.said, one.help);
   for (Switch& one : preemption) call.flags.add(one.flag, one.said, one.help);
   call.flags.add("node-limit-for-feasibility-checks", node_limit,
-                 "How many clients are compared for a job with affinities or spreads; 0: 100.");
+                 "Number of nodes to score for a job with affinities or spreads. 0 means 100.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   auto answer = call.api().get(scheduler_path);
   if (!answer) return call.fail("Error querying for scheduler configuration: " + answer.error().text);
   Json config = at(*answer, "SchedulerConfig");
-  if (!config.is_object()) return call.fail("Error querying for scheduler configuration: no object came");
+  if (!config.is_object())
+    return call.fail("Error querying for scheduler configuration: the response is not a JSON object");
   const std::int64_t index = number(config, "ModifyIndex");
   if (check_index && *check_index > 0 && *check_index != index)
     return call.fail(fmt::format(

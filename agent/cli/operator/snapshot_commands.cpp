@@ -21,12 +21,12 @@
 namespace agent::cli {
 namespace {
 
-// A filter runs on the operator's own machine here.
+// The filter runs locally, so it needs no cost limit.
 constexpr core::base::Cost unlimited{std::uint64_t{1} << 62, std::uint64_t{1} << 62};
 
 constexpr const char* snapshot_path = "/v1/operator/snapshot";
 
-// "20261126-1795349797": the day, UTC, and the seconds since 1970.
+// Returns the UTC date and Unix seconds, such as "20261126-1795349797".
 std::string stamp(std::int64_t nanos) {
   constexpr std::int64_t second = 1'000'000'000, day = 86'400;
   const std::int64_t seconds = nanos / second;
@@ -39,7 +39,7 @@ std::string stamp(std::int64_t nanos) {
 struct Opened {
   core::server::PackedBytes packed;
   core::server::ArchiveFiles files;
-  core::server::Archive archive;  // empty where the files are Nomad's
+  core::server::Archive archive;  // empty for an archive from HashiCorp's Nomad
 };
 
 std::string unreadable_snapshot(const std::string& path, const std::string& why) {
@@ -69,7 +69,7 @@ std::expected<core::state::State, std::string> state_in(const Opened& opened) {
   return std::move(read->state);
 }
 
-/// When it was saved: its ID ends in the milliseconds since 1970.
+/// Returns the time of the snapshot, taken from the Unix milliseconds at the end of its ID.
 std::int64_t saved_at(const core::server::ArchiveMeta& meta) {
   constexpr std::int64_t millisecond = 1'000'000;
   const std::int64_t time = number(parse_json(meta.id.substr(meta.id.rfind('-') + 1)).value_or(Json()));
@@ -81,9 +81,10 @@ Json archive_meta_json(const core::server::ArchiveMeta& meta) {
       {"ID", meta.id}, {"Size", meta.size}, {"Index", meta.index}, {"Term", meta.term}, {"Version", meta.version}};
 }
 
-/// The archive without the secret parts of root keys. They become inactive: servers that restore it make a new one.
+/// Returns the archive without root key material. The keys are marked inactive, so servers generate a new key after a
+/// restore.
 std::expected<std::string, std::string> redacted_archive(const core::server::Archive& archive) {
-  // This refuses the snapshot of a newer release, which may have secrets in fields that are not known here.
+  // This rejects a snapshot from a newer release, which may have secrets in unknown fields.
   if (const auto whole = core::server::open_snapshot(archive.snapshot); !whole) return std::unexpected(whole.error());
   core::state::Restore restore;
   const auto read = core::server::for_each_record(archive.snapshot, [&](core::state::SnapshotEntry entry, std::size_t) {
@@ -111,7 +112,7 @@ Row tally_row(const Tally& one) {
   return {one.name, std::to_string(one.count), binary_bytes(static_cast<double>(one.bytes))};
 }
 
-/// By kind of record.
+/// Counts the records and bytes of each record type.
 std::expected<std::vector<Tally>, std::string> tally_records(const core::raft::Snapshot& snapshot) {
   std::vector<Tally> out;
   const auto& kinds = core::describe::type_of<core::state::SnapshotEntry>().fields.front().type().alternatives;
@@ -141,7 +142,7 @@ std::expected<std::vector<Tally>, std::string> tally_nomad_records(const core::s
   return std::move(read->tallies);
 }
 
-/// A row that lacks a field of the filter does not match: one filter is tried on rows of every kind.
+/// The filter is applied to all tables, so a row that lacks a filtered field does not match.
 void keep_matching_rows(Json& tables, const core::api::Filter& filter) {
   core::base::Budget budget(unlimited);
   for (auto& table : tables.as_object())
@@ -156,22 +157,23 @@ void keep_matching_rows(Json& tables, const core::api::Filter& filter) {
 int snapshot_save(Call& call) {
   bool stale = false, redact = false;
   std::string format = "own";
-  call.flags.add("format", format, "`own`, or `nomad` for a file that HashiCorp's Nomad 2.0 restores.", "format");
-  call.flags.add("redact", redact, "Leave the root keys out, as `operator snapshot redact` does.");
-  call.flags.add("stale", stale, "Let any server answer, with what it knows, not only the leader.");
+  call.flags.add("format", format,
+                 "Snapshot format: `own`, or `nomad` for a file that HashiCorp's Nomad 2.0 can restore.", "format");
+  call.flags.add("redact", redact, "Omit the root keys, as `operator snapshot redact` does.");
+  call.flags.add("stale", stale, "Allow a stale snapshot from a follower.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes one argument at most: [<file>]");
   if (format != "own" && format != "nomad")
-    return call.usage(fmt::format("-format: found {}, wanted own or nomad", agent::cli::quoted(format)));
+    return call.usage(fmt::format("Invalid -format value {}: expected own or nomad", agent::cli::quoted(format)));
   if (redact && format == "nomad") return call.usage("-redact cannot be used with -format nomad");
   const std::string path =
       call.args.empty() ? fmt::format("nomad-state-{}.snap", stamp(call.io().now())) : call.args[0];
   if (file_exists(call.io(), path)) return call.usage("Destination file already exists: " + agent::cli::quoted(path));
   auto bytes = call.api().bytes(snapshot_path, stale ? Query{{"stale", "true"}} : Query{});
   if (!bytes) return call.fail("Error requesting a snapshot: " + bytes.error().text);
-  // A backup that cannot be read is none: better told now.
+  // Verify the snapshot now, so that corruption is found before a restore is needed.
   const auto archive = core::server::open_archive(*bytes);
-  if (!archive) return call.fail("Error verifying the snapshot that came: " + archive.error());
+  if (!archive) return call.fail("Error verifying the downloaded snapshot: " + archive.error());
   if (redact) {
     auto redacted = redacted_archive(*archive);
     if (!redacted) return call.fail("Failed to redact snapshot: " + redacted.error());
@@ -194,9 +196,10 @@ int snapshot_save(Call& call) {
 int snapshot_restore(Call& call) {
   ImportOptions options;
   call.flags.add("leave-behind", options.leave_behind,
-                 "Import a snapshot of HashiCorp's Nomad although parts of it cannot be imported.");
-  call.flags.add("replace", options.replace,
-                 "Import a snapshot of HashiCorp's Nomad although this cluster has jobs or variables. They are lost.");
+                 "Import a snapshot from HashiCorp's Nomad even if some records must be skipped.");
+  call.flags.add(
+      "replace", options.replace,
+      "Import a snapshot from HashiCorp's Nomad even if this cluster has jobs or variables. They are deleted.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
   auto opened = open_file(call, call.args[0]);
@@ -213,7 +216,7 @@ int snapshot_restore(Call& call) {
 
 int snapshot_inspect(Call& call) {
   bool json = false;
-  call.flags.add("json", json, "Print it as JSON.");
+  call.flags.add("json", json, "Print the result as JSON.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
   const auto opened = open_file(call, call.args[0]);
@@ -222,7 +225,7 @@ int snapshot_inspect(Call& call) {
   std::vector<std::string> left_behind;
   auto tallies = opened->files.is_of_nomad ? tally_nomad_records(opened->files, call.io().now(), left_behind)
                                            : tally_records(opened->archive.snapshot);
-  // The records of a newer release may be unreadable; what the archive says of itself is shown all the same.
+  // Records from a newer release may be unreadable, but the metadata is still shown.
   if (tallies)
     std::ranges::stable_sort(*tallies, std::greater{}, &Tally::bytes);
   else
@@ -259,7 +262,7 @@ int snapshot_redact(Call& call) {
   const auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
   if (opened->files.is_of_nomad)
-    return call.fail("Failed to redact snapshot: it is one of HashiCorp's Nomad, whose own command redacts it");
+    return call.fail("Failed to redact snapshot: it was saved by HashiCorp's Nomad; use HashiCorp's CLI to redact it");
   const auto redacted = redacted_archive(opened->archive);
   if (!redacted) return call.fail("Failed to redact snapshot: " + redacted.error());
   if (const auto done = replace_file(call.io(), call.args[0], *redacted); !done)
@@ -271,7 +274,7 @@ int snapshot_redact(Call& call) {
 int snapshot_state(Call& call) {
   core::base::Budget budget(unlimited);
   std::string filter;
-  call.flags.add("filter", filter, "Print only the rows that meet this expression.");
+  call.flags.add("filter", filter, "Print only the rows that match this expression.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
   const auto wanted = core::api::Filter::parse(filter, budget);

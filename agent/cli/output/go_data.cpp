@@ -26,14 +26,14 @@ namespace {
 using FieldKind = core::describe::Kind;
 using TemplateValue = core::templates::Value;
 
-/// The kinds that fields of the API's objects have, by the fields' names. JSON does not say them.
+/// Maps API field names to their types, which JSON does not carry.
 class FieldKinds {
  public:
   FieldKinds() {
     namespace model = core::model;
     add_all<model::Job, model::Allocation, model::Evaluation, model::Deployment, model::Node, model::NodePool,
             model::AclToken>();
-    // Of answers that no type of the model describes.
+    // Fields of responses that have no model type.
     for (const char* const name : {"Items", "Dynamic", "Static", "Tags"}) text_maps_.insert(name);
     for (const char* const name : {"Items", "Dynamic", "Static", "Tags", "Summary"})
       kinds_[name].insert(FieldKind::map);
@@ -76,12 +76,12 @@ TemplateValue null_field(const FieldKinds& kinds, std::string_view name) {
   if (kinds.is_text_map(name)) return TemplateValue::zero(templates::types::text_map);
   if (kinds.may_be(name, FieldKind::map) || kinds.may_be(name, FieldKind::json))
     return TemplateValue::zero(templates::types::map);
-  // The end of a token is a pointer in Go, and stays nil.
+  // A token's expiration time is a pointer in Go, so it stays nil.
   const bool is_time = kinds.may_be(name, FieldKind::wall_time) && name != "ExpirationTime";
   return is_time ? templates::go_time_of({}) : TemplateValue();
 }
 
-/// `name` is that of the struct's field that holds the value; empty for what is in a list or a map.
+/// `name` is the struct field that holds the value. It is empty for list and map elements.
 TemplateValue field_value(const FieldKinds& kinds, std::string_view name, const Json& value) {
   namespace templates = core::templates;
   if (value.is_null()) return null_field(kinds, name);

@@ -1,5 +1,5 @@
-// The API's JSON as Nomad's own commands see it: decoded into Go structs. -json and -t print those, not the bytes that
-// came.
+// Converts the API's JSON to the shape of Nomad's Go structs. In Nomad, -json and -t print those structs, not the raw
+// response.
 #pragma once
 
 #include "agent/cli/json.hpp"
@@ -7,11 +7,11 @@
 
 namespace agent::cli {
 
-/// What -t works on: with maps told from structs, durations and times as Go has them, and empty lists and maps for
-/// null.
+/// Returns the input for -t. Distinguishes maps from structs, converts durations and times to Go's types, and replaces
+/// null lists and maps with empty ones.
 core::templates::Value template_data(const Json& value);
 
-/// An allocation or an evaluation, or a list of evaluations, with the empty fields that the API leaves out.
+/// These add the empty fields that the API omits to an allocation, an evaluation or a list of evaluations.
 Json with_all_alloc_fields(Json alloc);
 Json with_all_eval_fields(Json evals);
 

@@ -32,7 +32,7 @@ using Key = std::unique_ptr<EVP_PKEY, Free<::EVP_PKEY_free>>;
 using Number = std::unique_ptr<BIGNUM, Free<::BN_free>>;
 using Bytes = std::unique_ptr<BIO, Free<::BIO_free>>;
 
-constexpr int serial_bits = 127;  // positive whatever the first bit is
+constexpr int serial_bits = 127;  // leaves the sign bit clear
 constexpr std::int64_t seconds_a_day = 24 * 60 * 60;
 
 std::string openssl_error() {
@@ -105,7 +105,7 @@ std::expected<Unsigned, std::string> begin_certificate(std::int64_t days) {
   const std::time_t now = std::time(nullptr);
   ::ASN1_TIME_set(::X509_getm_notBefore(out.certificate.get()), now);
   if (::ASN1_TIME_set(::X509_getm_notAfter(out.certificate.get()), now + days * seconds_a_day) == nullptr)
-    return std::unexpected("a certificate cannot be valid for so many days");
+    return std::unexpected("the certificate's validity period is too long");
   ::X509_set_pubkey(out.certificate.get(), out.key.get());
   return out;
 }
@@ -122,7 +122,7 @@ KeyPair in_pem(const Unsigned& made) {
           })};
 }
 
-// What OpenSSL reads from a text has commas and line ends between names: a name that holds some is none.
+// OpenSSL treats commas and newlines as separators, so a name must not contain them.
 bool is_dns_name(std::string_view name) {
   constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.*";
   return !name.empty() && name.find_first_not_of(letters) == std::string_view::npos;
@@ -142,7 +142,7 @@ std::string ip_text(const ASN1_OCTET_STRING* ip) {
   return out.data();
 }
 
-// The last part first, as Go shows it.
+// Formats the subject in reverse order, as Go does.
 std::string subject_of(const X509* certificate) {
   const Bytes out(::BIO_new(::BIO_s_mem()));
   ::X509_NAME_print_ex(out.get(), ::X509_get_subject_name(certificate), 0, XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB);
@@ -170,7 +170,7 @@ void read_names(const X509* certificate, CertificateInfo& into) {
   ::NAME_CONSTRAINTS_free(limits);
 }
 
-// An authority that was made for some domains signs others in vain: nobody would trust such a certificate.
+// Checks the CA's name constraints, because peers would reject a certificate that violates them.
 std::string refused_by(X509* authority, X509* certificate) {
   std::unique_ptr<X509_STORE, Free<::X509_STORE_free>> store(::X509_STORE_new());
   std::unique_ptr<X509_STORE_CTX, Free<::X509_STORE_CTX_free>> context(::X509_STORE_CTX_new());
@@ -189,9 +189,10 @@ std::expected<KeyPair, std::string> make_authority(const NewAuthority& wanted) {
   X509* const certificate = made->certificate.get();
   X509_NAME* const subject = ::X509_get_subject_name(certificate);
   for (const auto& [field, value] : wanted.subject)
-    if (!add_name(subject, field, value)) return std::unexpected(fmt::format("{} is not fit for a certificate", value));
+    if (!add_name(subject, field, value))
+      return std::unexpected(fmt::format("{} is not a valid certificate subject value", value));
   if (!add_name(subject, "CN", wanted.common_name + ' ' + decimal(::X509_get0_serialNumber(certificate))))
-    return std::unexpected(fmt::format("{} is not fit for a certificate", wanted.common_name));
+    return std::unexpected(fmt::format("{} is not a valid certificate common name", wanted.common_name));
   ::X509_set_issuer_name(certificate, subject);
   for (const std::string& domain : wanted.permitted_domains)
     if (!is_dns_name(domain)) return std::unexpected(fmt::format("\"{}\" is not a DNS name", domain));
@@ -211,14 +212,14 @@ std::expected<KeyPair, std::string> make_certificate(const NewCertificate& wante
   const auto issuer = certificate_of(authority.certificate);
   if (!issuer) return std::unexpected(issuer.error());
   const Key signer(::PEM_read_bio_PrivateKey(from_text(authority.key).get(), nullptr, nullptr, nullptr));
-  if (!signer) return std::unexpected("no private key found in the authority's key file");
+  if (!signer) return std::unexpected("no private key found in the CA key file");
   if (::X509_check_private_key(issuer->get(), signer.get()) != 1)
-    return std::unexpected("the key is not that of the authority's certificate");
+    return std::unexpected("the CA key does not match the CA certificate");
   auto made = begin_certificate(wanted.days);
   if (!made) return std::unexpected(made.error());
   X509* const certificate = made->certificate.get();
   if (!add_name(::X509_get_subject_name(certificate), "CN", wanted.common_name))
-    return std::unexpected(fmt::format("{} is not fit for a certificate", wanted.common_name));
+    return std::unexpected(fmt::format("{} is not a valid certificate common name", wanted.common_name));
   ::X509_set_issuer_name(certificate, ::X509_get_subject_name(issuer->get()));
   for (const std::string& each : wanted.dns_names)
     if (!is_dns_name(each)) return std::unexpected(fmt::format("\"{}\" is not a DNS name", each));

@@ -1,4 +1,4 @@
-// Certificates for a cluster: an authority, what it signs, and what is in them. All of it is text in PEM form.
+// Creates and inspects CA and agent certificates in PEM format.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +16,10 @@ struct KeyPair {
 };
 
 struct NewAuthority {
-  std::vector<std::pair<const char*, std::string>> subject;  // "O", "OU", ...; the common name is last, and apart
-  std::string common_name;                                   // its serial number is added, so that no two are alike
+  std::vector<std::pair<const char*, std::string>> subject;  // "O", "OU", ...; common_name is appended
+  std::string common_name;                                   // the serial number is appended to make it unique
   std::int64_t days = 0;
-  std::vector<std::string> permitted_domains;  // empty: all
+  std::vector<std::string> permitted_domains;  // empty permits all domains
 };
 std::expected<KeyPair, std::string> make_authority(const NewAuthority& wanted);
 
@@ -29,12 +29,12 @@ struct NewCertificate {
   std::vector<std::string> dns_names;
   std::vector<std::string> ip_addresses;
 };
-/// For servers and clients alike. The error also says when the authority may not sign such names.
+/// Creates a server or client certificate. Also fails if the CA's name constraints forbid the names.
 std::expected<KeyPair, std::string> make_certificate(const NewCertificate& wanted, const KeyPair& authority);
 
 struct CertificateInfo {
   std::string serial_number;
-  std::string issuer;   // its common name
+  std::string issuer;   // the issuer's common name
   std::string subject;  // "CN=server.global.nomad,O=..."
   std::int64_t expires_unix = 0;
   std::vector<std::string> dns_names;

@@ -13,7 +13,7 @@
 namespace agent::cli {
 namespace {
 
-/// What an argument is called in a command's usage, and the context of /v1/search that knows its values.
+/// Maps an argument name in a usage line to its /v1/search context.
 struct Searched {
   std::string_view argument;
   std::string_view context;
@@ -22,7 +22,7 @@ constexpr std::array searched{
     Searched{"<allocation>", "allocs"}, Searched{"<evaluation>", "evals"},     Searched{"<job>", "jobs"},
     Searched{"<node>", "nodes"},        Searched{"<node-pool>", "node_pools"}, Searched{"<namespace>", "namespaces"}};
 
-/// The words of the line after the program's name; the last one is being typed, and may be empty.
+/// Returns the words after the program name. The last word is incomplete and may be empty.
 std::vector<std::string> split_words(std::string_view line) {
   std::vector<std::string> out{""};
   for (const char c : line) {
@@ -63,7 +63,8 @@ config::Flags flags_of(const Command& command, Streams& io) {
   return out;
 }
 
-/// What the usage calls the argument at this place: "<job>" for the second one of "[options] <job> [<job>...]".
+/// Returns the name of the argument at `place`, such as "<job>" for the second argument of "[options] <job>
+/// [<job>...]".
 std::string_view argument_at(std::string_view usage, std::size_t place) {
   std::string_view last;
   for (std::size_t from = usage.find('<'); from != std::string_view::npos; from = usage.find('<', from + 1)) {
@@ -76,7 +77,7 @@ std::string_view argument_at(std::string_view usage, std::size_t place) {
 std::set<std::string> ids_from_agent(const Command& command, std::string_view argument, const std::string& typed,
                                      Streams& io) {
   const auto found = std::ranges::find(searched, argument, &Searched::argument);
-  // What `server force-leave` calls a node is a server.
+  // The <node> argument of `server force-leave` is a server, not a client.
   if (found == searched.end() || command.name.starts_with("server")) return {};
   Call call(command, {}, io);
   call.api().options().patience = std::chrono::seconds(1);

@@ -1,5 +1,5 @@
-// What the shell offers after TAB. bash asks as `complete -C nomad nomad` tells it to: it runs the program with the
-// line that is being typed in COMP_LINE and the cursor's place in it in COMP_POINT, and reads one word a line.
+// Shell completion. With `complete -C nomad nomad`, bash runs this program with the command line in COMP_LINE and the
+// cursor position in COMP_POINT, and reads one candidate per line.
 #pragma once
 
 #include <string>
@@ -10,11 +10,11 @@
 
 namespace agent::cli {
 
-/// The words that can stand where `line` ends: subcommands, flags, and the ids that the agent knows. None where a file
-/// or a value of the user's own is wanted, or where no agent answers within a second.
+/// Returns the subcommands, flags or IDs that can complete `line`. Returns no candidates for files and free-form
+/// values, or if the agent does not respond within a second.
 std::vector<std::string> completions(std::string_view line, Streams& io);
 
-/// Answers the shell, if it is what started the program.
+/// Prints the candidates and returns true if the shell started the program for completion.
 bool complete_for_shell(Streams& io);
 
 }  // namespace agent::cli

@@ -16,7 +16,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The lines of one file that belong to completion.
+/// The completion lines of one shell configuration file.
 struct ShellLines {
   fs::path file;
   bool is_own = false;  // nothing else is in the file
@@ -26,7 +26,7 @@ struct ShellLines {
 std::optional<fs::path> home_of(Streams& io) {
   const auto home = io.environment.find("HOME");
   if (home != io.environment.end() && !home->second.empty()) return home->second;
-  io.err("HOME is not set: there is no configuration of a shell to change\n");
+  io.err("Cannot find shell configuration files: HOME is not set\n");
   return std::nullopt;
 }
 
@@ -51,7 +51,7 @@ std::vector<ShellLines> shells_in(const fs::path& home) {
   return out;
 }
 
-/// Lets `change` work on the lines of a file, and writes them if it says so. Whether all went well.
+/// Calls `change` on the file's lines and writes them back if it returns true. Returns false on error.
 template <class Change>
 bool change_lines(Streams& io, const fs::path& file, const Change& change) {
   std::error_code ignored;
@@ -74,7 +74,7 @@ bool change_lines(Streams& io, const fs::path& file, const Change& change) {
 }
 
 int no_shell(Streams& io) {
-  io.err("There is no configuration of bash, zsh or fish here\n");
+  io.err("No bash, zsh or fish configuration found\n");
   return 1;
 }
 
@@ -108,7 +108,7 @@ int uninstall_completion(Streams& io) {
       fs::remove(shell.file, error);
       continue;
     }
-    // bashcompinit may serve others.
+    // Keep the bashcompinit line, which other programs may need.
     const auto remove = [&](std::vector<std::string>& lines) { return std::erase(lines, shell.lines.back()) > 0; };
     if (!change_lines(io, shell.file, remove)) code = 1;
   }

@@ -1,12 +1,12 @@
-// `nomad -autocomplete-install`: completion for the shells that an operator has.
+// `nomad -autocomplete-install` sets up shell completion.
 #pragma once
 
 #include "agent/cli/streams.hpp"
 
 namespace agent::cli {
 
-/// Adds the lines that make bash, zsh and fish ask this program what can follow, each to its own configuration, or
-/// takes them away. Lines that HashiCorp's Nomad has added count as the same. The exit code.
+/// These add or remove the completion lines in the bash, zsh and fish configuration files, and return the exit code.
+/// Lines added by HashiCorp's Nomad are recognized too.
 int install_completion(Streams& io);
 int uninstall_completion(Streams& io);
 

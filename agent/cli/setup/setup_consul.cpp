@@ -1,4 +1,4 @@
-// setup consul: the ACL objects with which Consul gives tokens to services and tasks for their workload identities.
+// `nomad setup consul` creates the ACL objects that let Consul exchange workload identities for tokens.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -16,7 +16,7 @@
 namespace agent::cli {
 namespace {
 
-/// A call to Consul's ACL API without its path, from the variables that Consul's own program reads.
+/// Builds a base request for Consul's ACL API from the standard CONSUL_* environment variables.
 std::expected<io_real::net::http::HttpCall, std::string> consul_from_environment(const Streams& io) {
   const auto variable = [&](const char* name) {
     const auto found = io.environment.find(name);
@@ -62,10 +62,10 @@ std::expected<Json, std::string> ask_consul_acl(const Streams& io, io_real::net:
 
 struct ConsulAclObject {
   std::string what;  // for messages
-  std::string kind;  // the path at which one is created
-  std::string list;  // the path at which all are listed
+  std::string kind;  // API path for creating the object
+  std::string list;  // API path for listing objects of this kind
   boost::json::object body;
-  std::string id{};  // by which it is deleted; empty: Consul does not have it
+  std::string id{};  // used for deletion; empty if the object does not exist
 
   bool is(const Json& listed) const {
     const Json wanted = body;
@@ -74,7 +74,7 @@ struct ConsulAclObject {
   }
 };
 
-/// In the order of their creation. The names are those of HashiCorp's Nomad, so each program finds the other's.
+/// Returns the objects in creation order. The names match HashiCorp's Nomad, so either program can manage them.
 std::vector<ConsulAclObject> consul_acl_objects(const std::string& jwks_url, const std::string& ca) {
   using boost::json::array;
   using boost::json::object;
@@ -108,14 +108,14 @@ std::vector<ConsulAclObject> consul_acl_objects(const std::string& jwks_url, con
        object{{"Name", role}, {"Policies", array{object{{"Name", policy}}}}}}};
 }
 
-/// Creates the objects, or deletes them, once the operator has agreed. The exit code.
+/// Asks for confirmation, then creates or deletes the objects. Returns the exit code.
 int change_consul(Call& call, const io_real::net::http::HttpCall& consul, const std::vector<ConsulAclObject>& objects,
                   bool destroy, bool yes) {
   const std::string verb = destroy ? "deleted" : "created";
-  std::string question = fmt::format("In the Consul at {} this is {}:\n", consul.url, verb);
+  std::string question = fmt::format("In Consul at {}, the following will be {}:\n", consul.url, verb);
   for (const ConsulAclObject& one : objects) question += fmt::format("  {}\n", one.what);
   if (!yes)
-    if (const auto code = refused(call, question + "Go on? [y/N]", "Nothing was " + verb, "-y")) return *code;
+    if (const auto code = refused(call, question + "Continue? [y/N]", "Nothing was " + verb, "-y")) return *code;
   for (const ConsulAclObject& one : objects) {
     const auto done = destroy ? ask_consul_acl(call.io(), consul, "DELETE", one.kind + "/" + url_escaped(one.id))
                               : ask_consul_acl(call.io(), consul, "PUT", one.kind, one.body);
@@ -124,8 +124,8 @@ int change_consul(Call& call, const io_real::net::http::HttpCall& consul, const 
   }
   if (!destroy)
     call.warn(
-        "Consul accepts workload identities now. For jobs to get them, set service_identity and task_identity in "
-        "the servers' consul block.");
+        "Consul now accepts workload identities. To issue them to jobs, set service_identity and task_identity in the "
+        "servers' consul block.");
   return 0;
 }
 
@@ -134,10 +134,11 @@ int change_consul(Call& call, const io_real::net::http::HttpCall& consul, const 
 int setup_consul(Call& call) {
   std::string jwks_url = "http://localhost:4646/.well-known/jwks.json", ca_file;
   bool destroy = false, yes = false;
-  call.flags.add("jwks-url", jwks_url, "Where Consul finds the public keys of Nomad's servers.", "url")
-      .add("jwks-ca-file", ca_file, "The authority's certificate, where that is an HTTPS address.", "file")
-      .add("destroy", destroy, "Delete what this command has set up.")
-      .add("y", yes, "Do not ask.");
+  call.flags
+      .add("jwks-url", jwks_url, "URL from which Consul fetches the public keys (JWKS) of the Nomad servers.", "url")
+      .add("jwks-ca-file", ca_file, "CA certificate file for an HTTPS -jwks-url.", "file")
+      .add("destroy", destroy, "Delete the objects that this command created.")
+      .add("y", yes, "Skip the confirmation prompt.");
   if (!call.parse_flags_only()) return call.exit();
   const auto ca = ca_file.empty() ? std::string() : read_text_input(call.io(), ca_file);
   if (!ca) return call.fail("Error reading -jwks-ca-file: " + ca.error());
@@ -147,10 +148,10 @@ int setup_consul(Call& call) {
   std::vector<ConsulAclObject> objects = consul_acl_objects(jwks_url, *ca);
   for (ConsulAclObject& one : objects) {
     const auto all = ask_consul_acl(call.io(), *consul, "GET", one.list);
-    if (!all) return call.fail("Error asking Consul: " + all.error());
+    if (!all) return call.fail("Error querying Consul: " + all.error());
     for (const Json& listed : items(*all))
       if (one.is(listed)) one.id = text(listed, one.kind == "auth-method" ? "Name" : "ID");
-    if (!destroy && !one.id.empty()) call.output(fmt::format("Consul has {} already", one.what));
+    if (!destroy && !one.id.empty()) call.output(fmt::format("Consul already has {}", one.what));
   }
   std::erase_if(objects, [&](const ConsulAclObject& one) { return one.id.empty() == destroy; });
   if (destroy) std::ranges::reverse(objects);

@@ -1,5 +1,4 @@
-// setup vault: what Vault needs to know before it gives secrets to the tasks of jobs. Each task shows its workload
-// identity, a JWT that Nomad's servers sign.
+// `nomad setup vault` configures Vault to accept workload identities, the JWTs that Nomad servers sign for tasks.
 #include <ranges>
 #include <string>
 #include <vector>
@@ -16,9 +15,9 @@
 namespace agent::cli {
 namespace {
 
-// As HashiCorp's Nomad names them: what one program has set up, the other finds.
+// The names match HashiCorp's Nomad, so either program can manage the objects.
 constexpr const char* auth_path = "jwt-nomad";
-constexpr const char* workloads = "nomad-workloads";  // the role, and its policy
+constexpr const char* workloads = "nomad-workloads";  // name of both the role and its policy
 constexpr std::uint16_t status_not_found = 404;
 
 struct VaultSetupFlags {
@@ -26,7 +25,7 @@ struct VaultSetupFlags {
   bool destroy = false, yes = false, check = false, verbose = false;
 };
 
-/// Vault's HTTP API, by the variables that Vault's own program reads.
+/// A Vault HTTP client configured from the standard VAULT_* environment variables.
 class Vault {
  public:
   explicit Vault(Streams& io) : io_(io) {
@@ -58,12 +57,12 @@ class Vault {
           answer->status, fmt::format("{} {}: status {} ({})", method, path, answer->status, trimmed(answer->body))});
     return parse_json(answer->body).value_or(Json());
   }
-  /// Nothing: it could not be found out, which has been told.
+  /// Returns whether the path exists. If the request fails, prints the error and returns nullopt.
   std::optional<bool> has(Call& call, const std::string& path) {
     const auto found = ask("GET", path);
-    // Vault answers 400 for what is below an auth method that there is none of.
+    // Vault returns 400 for paths under an auth method that does not exist.
     if (found || found.error().status == status_not_found || found.error().status == 400) return found.has_value();
-    call.error("Error asking Vault: " + found.error().text);
+    call.error("Error querying Vault: " + found.error().text);
     return std::nullopt;
   }
 
@@ -78,7 +77,7 @@ class Vault {
   core::world::ClientTls tls_;
 };
 
-/// Each task may read what is under its job's name, in the folder of its namespace.
+/// Returns a policy that lets each task read the secrets under NAMESPACE/JOB.
 std::string policy_text(const std::string& accessor, const std::string& mount) {
   const auto claim = [&](const char* name) {
     return fmt::format("{{{{identity.entity.aliases.{}.metadata.{}}}}}", accessor, name);
@@ -107,10 +106,10 @@ Json role_body() {
                              {"token_policies", boost::json::array{workloads}}};
 }
 
-/// What there is to be set up, in the order in which one rests on the other.
+/// A Vault object to create. vault_parts() lists them in dependency order.
 struct VaultPart {
   const char* what;
-  std::string path;  // 200 when it is there
+  std::string path;  // returns 200 if the object exists
 };
 std::vector<VaultPart> vault_parts() {
   return {{"the JWT auth method \"jwt-nomad\"", fmt::format("auth/{}/config", auth_path)},
@@ -124,7 +123,7 @@ std::expected<Json, ApiError> make_auth_method(Vault& vault, const VaultSetupFla
                              {"default_role", workloads}};
   if (!ca.empty()) config["jwks_ca_pem"] = ca;
   auto enabled = vault.ask("POST", fmt::format("sys/auth/{}", auth_path), boost::json::object{{"type", "jwt"}});
-  // An earlier try may have come so far.
+  // An earlier attempt may have enabled the auth method already.
   if (!enabled && enabled.error().text.find("path is already in use") == std::string::npos) return enabled;
   return vault.ask("PUT", fmt::format("auth/{}/config", auth_path), config);
 }
@@ -146,8 +145,8 @@ int destroy_setup(Call& call, Vault& vault, const std::vector<VaultPart>& there,
   std::string list;
   for (const VaultPart& part : there) list += fmt::format("  {}\n", part.what);
   if (!yes)
-    if (const auto code =
-            refused(call, "In Vault this is deleted:\n" + list + "Go on? [y/N]", "Nothing was deleted", "-y"))
+    if (const auto code = refused(call, "The following will be deleted from Vault:\n" + list + "Continue? [y/N]",
+                                  "Nothing was deleted", "-y"))
       return *code;
   for (const VaultPart& part : std::views::reverse(there)) {
     const bool is_method = part.path.ends_with("/config");
@@ -179,14 +178,15 @@ int check_vault_identities(Call& call, bool verbose) {
 
 int setup_vault(Call& call) {
   VaultSetupFlags flags;
-  call.flags.add("jwks-url", flags.jwks_url, "Where Vault finds the public keys of Nomad's servers.", "url")
-      .add("jwks-ca-file", flags.ca_file, "The authority's certificate, where that is an HTTPS address.", "file")
-      .add("kv-path", flags.kv_path,
-           "Where the secrets are: the mount of a KV engine of version 2. Default \"secret\".", "path")
-      .add("destroy", flags.destroy, "Delete what this command has set up.")
-      .add("y", flags.yes, "Do not ask.")
+  call.flags
+      .add("jwks-url", flags.jwks_url, "URL from which Vault fetches the public keys (JWKS) of the Nomad servers.",
+           "url")
+      .add("jwks-ca-file", flags.ca_file, "CA certificate file for an HTTPS -jwks-url.", "file")
+      .add("kv-path", flags.kv_path, "Mount path of the KV version 2 secrets engine. Default \"secret\".", "path")
+      .add("destroy", flags.destroy, "Delete the objects that this command created.")
+      .add("y", flags.yes, "Skip the confirmation prompt.")
       .add("check", flags.check, "Change nothing; list the jobs and nodes that cannot use workload identities.")
-      .add("verbose", flags.verbose, "With -check, show whole ids.");
+      .add("verbose", flags.verbose, "With -check, show full IDs.");
   call.formats();
   if (!call.parse_flags_only()) return call.exit();
   if (flags.check) return check_vault_identities(call, flags.verbose);
@@ -210,12 +210,12 @@ int setup_vault(Call& call) {
     (*found ? there : lacking).push_back(part);
   }
   if (flags.destroy) return destroy_setup(call, vault, there, flags.yes);
-  for (const VaultPart& part : there) call.output(fmt::format("Vault has {} already", part.what));
+  for (const VaultPart& part : there) call.output(fmt::format("Vault already has {}", part.what));
   std::string list;
   for (const VaultPart& part : lacking) list += fmt::format("  {}\n", part.what);
   if (!lacking.empty() && !flags.yes) {
     const std::string question =
-        fmt::format("In the Vault at {} this is created:\n{}Go on? [y/N]", vault.address(), list);
+        fmt::format("In Vault at {}, the following will be created:\n{}Continue? [y/N]", vault.address(), list);
     if (const auto code = refused(call, question, "Nothing was created", "-y")) return *code;
   }
   for (const VaultPart& part : lacking) {

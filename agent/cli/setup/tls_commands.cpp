@@ -18,7 +18,7 @@ constexpr std::int64_t certificate_days = 365;
 constexpr int for_all_to_read = 0644;
 constexpr int for_its_owner = 0600;
 
-/// A certificate and its key under new names; 1 and an error when a file is there or cannot be written.
+/// Writes a certificate and its key to new files. Prints an error and returns 1 if a file exists or cannot be written.
 int save(Call& call, const KeyPair& made, const std::string& kind, const std::string& certificate,
          const std::string& key) {
   if (const auto written = write_new_file(call.io(), certificate, made.certificate, for_all_to_read); !written)
@@ -65,20 +65,20 @@ int tls_ca_create(Call& call) {
   std::string organization;
   std::string unit;
   call.flags
-      .add("additional-domain", more_domains,
-           "A further domain that the authority may sign names of, with -name-constraint. May be repeated.", "domain")
-      .add("common-name", wanted.common_name, "The authority's name. Default \"Nomad Agent CA\".", "name")
-      .add("country", country, "Its country.", "code")
-      .add("days", wanted.days, "For how many days it is valid. Default 1825.")
+      .add("additional-domain", more_domains, "Additional domain to permit with -name-constraint. Can be repeated.",
+           "domain")
+      .add("common-name", wanted.common_name, "Common name of the CA. Default \"Nomad Agent CA\".", "name")
+      .add("country", country, "Country of the CA.", "code")
+      .add("days", wanted.days, "Number of days that the CA is valid. Default 1825.")
       .add("domain", domain, "The cluster's domain, with -name-constraint. Default \"nomad\".", "domain")
-      .add("locality", locality, "Its town.", "name")
+      .add("locality", locality, "Locality of the CA.", "name")
       .add("name-constraint", constrained,
-           "The authority may sign names of -domain, -additional-domain, \"nomad\" and \"localhost\" only.")
-      .add("organization", organization, "Its organization.", "name")
-      .add("organizational-unit", unit, "The part of that.", "name")
-      .add("postal-code", postal_code, "Its postal code.", "code")
-      .add("province", province, "Its province or state.", "name")
-      .add("street-address", street_address, "Its street.", "text");
+           "Restrict the CA to names in -domain, -additional-domain, \"nomad\" and \"localhost\".")
+      .add("organization", organization, "Organization of the CA.", "name")
+      .add("organizational-unit", unit, "Organizational unit of the CA.", "name")
+      .add("postal-code", postal_code, "Postal code of the CA.", "code")
+      .add("province", province, "Province or state of the CA.", "name")
+      .add("street-address", street_address, "Street address of the CA.", "text");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   const bool custom =
@@ -130,17 +130,19 @@ int tls_cert_create(Call& call) {
   bool cli = false;
   call.flags
       .add("additional-dnsname", wanted.dns_names,
-           "A further name that the certificate is valid for. \"localhost\" always is one. May be repeated.", "name")
+           "Additional DNS name for the certificate. \"localhost\" is always included. Can be repeated.", "name")
       .add("additional-ipaddress", wanted.ip_addresses,
-           "A further IP address that it is valid for. Of agents, 127.0.0.1 always is one. May be repeated.", "ip")
-      .add("ca", ca, "The authority's certificate. Default DOMAIN-agent-ca.pem.", "file")
-      .add("cli", cli, "For the command line.")
-      .add("client", client, "For a client.")
-      .add("days", wanted.days, "For how many days it is valid. Default 365.")
-      .add("domain", domain, "The last part of the name. Default \"nomad\", which agents ask for.", "domain")
-      .add("key", ca_key, "The authority's key. Default DOMAIN-agent-ca-key.pem.", "file")
-      .add("region", region, "The region that it is for. Default \"global\", or NOMAD_REGION.", "name")
-      .add("server", server, "For a server.");
+           "Additional IP address for the certificate. Agent certificates always include 127.0.0.1. Can be repeated.",
+           "ip")
+      .add("ca", ca, "CA certificate file. Default DOMAIN-agent-ca.pem.", "file")
+      .add("cli", cli, "Create a CLI certificate.")
+      .add("client", client, "Create a client certificate.")
+      .add("days", wanted.days, "Number of days that the certificate is valid. Default 365.")
+      .add("domain", domain, "Domain suffix of the certificate name. Default \"nomad\", which agents require.",
+           "domain")
+      .add("key", ca_key, "CA key file. Default DOMAIN-agent-ca-key.pem.", "file")
+      .add("region", region, "Region of the certificate. Overrides NOMAD_REGION. Default \"global\".", "name")
+      .add("server", server, "Create a server certificate.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   if (int{server} + int{client} + int{cli} != 1) return call.usage("Please provide either -server, -client, or -cli");
@@ -163,8 +165,8 @@ int tls_cert_create(Call& call) {
   if (!signer) return call.fail(fmt::format("Error reading CA key: open {}: {}", ca_key, signer.error()));
   if (server)
     call.error(
-        "==> WARNING: who has a server's certificate and its key can become a server, and read and\n"
-        "    change all that the cluster knows. Keep both on the servers only, as safe as the CA key.");
+        "==> WARNING: anyone with a server certificate and its key can act as a server, and read or\n    change all "
+        "cluster state. Keep both only on servers, and protect them like the CA key.");
   call.output(fmt::format("==> Using CA file {} and CA key {}", ca, ca_key));
   const auto made = make_certificate(wanted, {std::move(*authority), std::move(*signer)});
   if (!made) return call.fail(made.error());

@@ -14,13 +14,13 @@ namespace agent::cli {
 namespace {
 
 constexpr std::string_view example_var_hcl =
-    R"(# Where the variable is to be, unless `nomad var put` names another path.
+    R"(# The variable's path. A path argument to `nomad var put` overrides it.
 # path = "path/to/variable"
 
-# Its namespace, unless -namespace names another.
+# The variable's namespace. The -namespace flag overrides it.
 # namespace = "default"
 
-# The items are all that is needed. They are encrypted as a whole. Names without dots are easier to use in templates.
+# Only the items are required. They are encrypted together. Names without dots are easier to use in templates.
 items {
   key1 = "value 1"
   key2 = "value 2"
@@ -59,7 +59,7 @@ int var_get(Call& call) {
   VarOutput shown;
   std::string item;
   shown.add_to(call, "table");
-  call.flags.add("item", item, "Print the value of this item alone, and no newline after it.", "name");
+  call.flags.add("item", item, "Print only the value of this item, without a trailing newline.", "name");
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
@@ -87,14 +87,12 @@ int var_list(Call& call) {
   std::string form = call.io().is_terminal ? "table" : "json";
   std::string words;
   ListFlags flags;
-  call.flags.add("out", form,
-                 "How to print the list: go-template, json, table or terse. Default json, and table on a "
-                 "terminal.",
-                 "form");
+  call.flags.add("out", form, "Output format: go-template, json, table or terse. Default json, or table on a terminal.",
+                 "format");
   call.flags.add("template", words, "The template for -out=go-template.", "template");
-  call.flags.add("filter", flags.filter, "An expression that what is listed must meet.");
-  call.flags.add("per-page", flags.per_page, "How many to list at most.");
-  call.flags.add("page-token", flags.token, "Where to go on, as the page before has said.");
+  call.flags.add("filter", flags.filter, "Filter the results with an expression.");
+  call.flags.add("per-page", flags.per_page, "Maximum number of results per page.");
+  call.flags.add("page-token", flags.token, "Token of the next page.");
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes flags and either no arguments or one: <prefix>");
@@ -124,7 +122,7 @@ int var_list(Call& call) {
 
 int var_purge(Call& call) {
   std::optional<std::int64_t> index;
-  call.flags.add("check-index", index, "Do it only if the variable's modify index is this.");
+  call.flags.add("check-index", index, "Delete the variable only if its modify index matches this value.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
   if (call.api().options().name_space == "*") return call.fail(no_wildcard);

@@ -23,7 +23,7 @@ std::string object_of_texts(const Json& value, std::string_view indent) {
   return out.empty() ? "{}" : fmt::format("{{\n{}\n{}}}", out, indent);
 }
 
-// Other names than those of attributes have quotes.
+// Quotes a name that is not a valid HCL identifier.
 std::string hcl_name(const std::string& name) {
   const auto is_plain = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
@@ -33,7 +33,7 @@ std::string hcl_name(const std::string& name) {
   return is_attribute ? name : quoted(name);
 }
 
-// Words in lines of that width, each after `before`.
+// Wraps the text and prefixes each line with `before`.
 std::string wrapped(std::string_view words, std::string_view before) {
   std::string out;
   std::string line;
@@ -55,7 +55,7 @@ std::string wrapped(std::string_view words, std::string_view before) {
 }  // namespace
 
 std::string var_path(const std::string& path) {
-  // Slashes stay: the path is the end of the route's.
+  // Slashes are not escaped, because the variable path is part of the URL path.
   std::string out = "/v1/var/";
   for (std::size_t from = 0; from <= path.size();) {
     const std::size_t slash = std::min(path.find('/', from), path.size());
@@ -68,10 +68,10 @@ std::string var_path(const std::string& path) {
 
 void VarOutput::add_to(Call& call, const std::string& on_a_terminal) {
   form = call.io().is_terminal ? on_a_terminal : "json";
-  call.flags.add("out", form,
-                 "How to print the variable: go-template, hcl, json, none or table. Default json, and " +
-                     on_a_terminal + " on a terminal.",
-                 "form");
+  call.flags.add(
+      "out", form,
+      "Output format: go-template, hcl, json, none or table. Default json, or " + on_a_terminal + " on a terminal.",
+      "format");
   call.flags.add("template", text, "The template for -out=go-template.", "template");
 }
 

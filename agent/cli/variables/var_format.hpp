@@ -1,4 +1,4 @@
-// Variables as the commands print them.
+// Formats variables for output.
 #pragma once
 
 #include <cstdint>
@@ -16,18 +16,18 @@ struct VarOutput {
   std::string text;  // the template
 
   void add_to(Call& call, const std::string& on_a_terminal);
-  /// What is wrong with them; empty: nothing.
+  /// Returns an error message if the flags are invalid, or "".
   std::string mistake() const;
-  /// The exit code.
+  /// Prints the variable and returns the exit code.
   int print(Call& call, const Json& variable) const;
 };
 
 std::string var_path(const std::string& path);
-/// With the fields in the order that Nomad's client has, indented by two.
+/// Returns JSON with two-space indentation and the same field order as Nomad's CLI.
 std::string var_json(const Json& variable);
 std::string var_hcl(const Json& variable);
 std::string format_var(const Json& variable, const Paint& paint);
-/// Says what stood in the way of a write that rested on another index. Always 1.
+/// Prints a check-and-set conflict. Always returns 1.
 int tell_var_conflict(Call& call, std::uint64_t index, const std::string& body);
 
 }  // namespace agent::cli

@@ -1,4 +1,4 @@
-// var lock: runs a program on this machine while a variable is locked for it.
+// `nomad var lock` runs a local program while holding a variable lock.
 #include <csignal>
 #include <cstdlib>
 #include <optional>
@@ -21,10 +21,10 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::int64_t look_at_program_every = 50'000'000;  // nanoseconds
-constexpr std::int64_t between_tries = 1'000'000'000;       // nanoseconds, after an error of the servers
+constexpr std::int64_t between_tries = 1'000'000'000;       // nanoseconds to wait after a server error
 constexpr std::int64_t shortest_wait = 1'000'000;           // nanoseconds
 
-// To be passed on to the program; 0: none.
+// The signal to forward to the child process, or 0.
 volatile std::sig_atomic_t caught_signal = 0;
 void catch_signal(int signal) { caught_signal = signal; }
 
@@ -56,12 +56,12 @@ class VariableLock {
   VariableLock(Call& call, const VarSpec& spec, const LockFlags& flags) : call_(call), flags_(flags) {
     path_ = var_path(spec.path);
     body_ = var_body(spec);
-    if (spec.items.empty()) body_.get_object().erase("Items");  // what is there stays
+    if (spec.items.empty()) body_.get_object().erase("Items");  // keep the existing items
     body_.get_object()["Lock"] = {{"TTL", core::describe::duration_text(flags.ttl)},
                                   {"LockDelay", core::describe::duration_text(flags.delay)}};
   }
 
-  /// False: another holds it.
+  /// Returns false if the lock is already held.
   std::expected<bool, std::string> acquire() {
     const auto done = ask("lock-acquire");
     if (!done && done.error().status == 409) return false;
@@ -82,7 +82,7 @@ class VariableLock {
   }
 
  private:
-  // Errors of the servers are ridden out.
+  // Retries on server errors.
   std::expected<Json, ApiError> ask(const std::string& operation) {
     for (std::int64_t left = flags_.tries;; --left) {
       auto done = call_.api().put(path_, {{operation, ""}}, &body_);
@@ -97,7 +97,7 @@ class VariableLock {
   Json body_;
 };
 
-// The program runs until it ends or the lock is lost. The error is to be printed.
+// Runs the program until it exits or the lock is lost. The caller prints the error.
 std::expected<void, std::string> run_locked(Call& call, VariableLock& lock, const LockFlags& flags,
                                             const std::vector<std::string>& words) {
   struct sigaction action{};
@@ -137,19 +137,19 @@ std::expected<void, std::string> run_locked(Call& call, VariableLock& lock, cons
 int var_lock(Call& call) {
   LockFlags flags;
   call.flags.add("ttl", flags.ttl, "How long the variable stays locked without a renewal.");
-  call.flags.add("delay", flags.delay, "How long nobody gets a lock that was not renewed.");
-  call.flags.add("max-retry", flags.tries, "How often to try again when the servers fail.");
-  call.flags.add("early-return", flags.early_return, "End when another holds the lock, rather than wait for it.");
-  call.flags.add("backoff", flags.backoff, "How long to wait between two tries to get it. Default 1.1 times the ttl.");
-  call.flags.add("shell", flags.shell, "Run the program by a shell: that of SHELL, or /bin/sh.");
-  call.flags.add("verbose", flags.verbose, "Say on standard error what is done.");
+  call.flags.add("delay", flags.delay, "How long an expired lock stays unavailable before it can be acquired again.");
+  call.flags.add("max-retry", flags.tries, "Maximum number of retries after server errors.");
+  call.flags.add("early-return", flags.early_return, "Exit instead of waiting if the lock is already held.");
+  call.flags.add("backoff", flags.backoff, "Time between attempts to acquire the lock. Default 1.1 times the TTL.");
+  call.flags.add("shell", flags.shell, "Run the program with $SHELL, or /bin/sh if it is not set.");
+  call.flags.add("verbose", flags.verbose, "Print progress messages to standard error.");
   std::string form;
-  call.flags.add("out", form, "Has no effect, as in Nomad: the variable is not printed.", "form");
+  call.flags.add("out", form, "Has no effect, as in Nomad: the variable is not printed.", "format");
   if (!call.parse()) return call.exit();
   if (call.api().options().name_space == "*") return call.fail(no_wildcard);
   if (call.args.size() < 2)
     return call.usage(fmt::format("Not enough arguments (expected >2, got {})", call.args.size()));
-  if (!call.io().runs_programs) return call.fail("Programs cannot be run here");
+  if (!call.io().runs_programs) return call.fail("Running external programs is disabled");
 
   const auto note = [&](const std::string& words) {
     if (flags.verbose) call.io().err(words + "\n");

@@ -1,4 +1,4 @@
-// var put: a variable of a file, of standard input and of KEY=VALUE arguments.
+// `nomad var put` writes a variable from a file, standard input or KEY=VALUE arguments.
 #include <optional>
 
 #include <fmt/format.h>
@@ -16,10 +16,11 @@ int var_put(Call& call) {
   bool force = false;
   bool verbose = false;
   shown.add_to(call, "none");
-  call.flags.add("in", form, "In which form standard input is: hcl or json.", "form");
-  call.flags.add("check-index", index, "Do it only if the variable's modify index is this; 0: if there is none.");
-  call.flags.add("force", force, "Do it whatever is there.");
-  call.flags.add("verbose", verbose, "Say on standard error what is done.");
+  call.flags.add("in", form, "Input format: hcl or json.", "format");
+  call.flags.add("check-index", index,
+                 "Write the variable only if its modify index matches this value. Use 0 for a new variable.");
+  call.flags.add("force", force, "Overwrite the variable regardless of its modify index.");
+  call.flags.add("verbose", verbose, "Print progress messages to standard error.");
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
   if (call.api().options().name_space == "*") return call.fail(no_wildcard);

@@ -45,14 +45,14 @@ std::expected<VarSpec, std::string> spec_of_hcl(const std::string& bytes) {
 std::expected<VarSpec, std::string> spec_of_json(const std::string& bytes) {
   auto json = parse_json_file(bytes);
   if (!json) return std::unexpected("error unmarshaling json: " + json.error());
-  // As it came from the API: a lock is another's.
+  // JSON from the API may include another holder's lock, so drop it.
   if (json->is_object()) json->get_object().erase("Lock");
   auto spec = core::describe::from_json<VarSpec>(*json);
   if (!spec) return std::unexpected("error unmarshaling json: " + spec.error().text());
   return std::move(*spec);
 }
 
-// Characters that are no part of a name in templates, each once.
+// Returns the characters of `name` that are not valid in a template identifier.
 std::set<std::string> unusual_characters(const std::string& name) {
   std::set<std::string> out;
   for (const char c : name) {
@@ -117,7 +117,7 @@ std::expected<VarSpec, std::string> VarSpecReader::take(std::vector<std::string>
   }
   auto spec = parse(bytes);
   if (!spec) return spec;
-  // What is written to another place than the file's is a copy: its indexes mean nothing there.
+  // A variable written to a different path or namespace is a copy, so the file's indexes do not apply.
   const std::string& name_space = call_.api().options().name_space;
   const bool is_elsewhere =
       (!name_space.empty() && name_space != spec->namespace_) || (!path.empty() && path != spec->path);

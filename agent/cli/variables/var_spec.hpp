@@ -1,4 +1,4 @@
-// What `var put` and `var lock` are to write: of a file, of standard input, of KEY=VALUE arguments.
+// Reads the input of `var put` and `var lock` from a file, standard input or KEY=VALUE arguments.
 #pragma once
 
 #include <cstdint>
@@ -14,33 +14,32 @@
 
 namespace agent::cli {
 
-/// A variable as files have it.
+/// The contents of a variable specification file.
 struct VarSpec {
   std::string namespace_;
   std::string path;
   std::uint64_t create_index = 0;
-  std::uint64_t modify_index = 0;  // that the stored one is to have; 0: there is none
+  std::uint64_t modify_index = 0;  // expected index of the stored variable; 0 if it must not exist
   std::int64_t create_time = 0;
   std::int64_t modify_time = 0;
   std::map<std::string, std::string> items;
 };
 BOOST_DESCRIBE_STRUCT(VarSpec, (), (namespace_, path, create_index, modify_index, create_time, modify_time, items))
 
-/// The body that the API takes.
+/// Returns the API request body.
 Json var_body(const VarSpec& spec);
 
 class VarSpecReader {
  public:
-  /// `note` is told what is done, for -verbose.
+  /// `note` receives progress messages for -verbose.
   VarSpecReader(Call& call, std::string form, std::function<void(const std::string&)> note)
       : call_(call), form_(std::move(form)), note_(std::move(note)) {}
 
-  /// Takes the path, or a file or `-` in its place, and a file after the path, off the front of the arguments. The
-  /// error is to be printed.
+  /// Consumes the leading arguments: a file, `-`, or a path with an optional file. The caller prints the error.
   std::expected<VarSpec, std::string> take(std::vector<std::string>& args, bool takes_stdin);
   /// KEY=VALUE, where a value may be @FILE or `-`; an empty one removes the item. `-` and @FILE alone are JSON objects.
   std::expected<void, std::string> add_items(const std::vector<std::string>& args, VarSpec& into);
-  /// Names that templates reach only by `index`.
+  /// Warnings about item names that templates can access only with `index`.
   const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:

@@ -10,7 +10,7 @@ std::expected<std::string, std::string> find_id(Call& call, const Kind& kind, co
   const auto list = call.api().get(kind.list, {{"type", kind.type}, {"prefix", prefix}});
   if (!list) return std::unexpected(fmt::format("{}: error querying {}: {}", failing, kind.plural, list.error().text));
   const auto found = items(*list);
-  // An empty argument, as from an unset variable, must not choose the only volume there is.
+  // An empty argument, such as an unset shell variable, must not match the only existing volume.
   if (found.empty() || (prefix.empty() && &kind != &csi_plugins))
     return std::unexpected(fmt::format("{}: no {} with prefix or ID {} found", failing, kind.plural, quoted(prefix)));
   const auto is_meant = [&](const Json& one) {
@@ -27,7 +27,7 @@ std::expected<std::string, std::string> find_id(Call& call, const Kind& kind, co
 bool Secrets::send(Call& call) const {
   for (const std::string& one : given_) {
     if (one.contains('=') && one.find_first_of(",\r\n") == std::string::npos) continue;
-    call.error(one.contains('=') ? "A secret of this command cannot contain a comma or a line break"
+    call.error(one.contains('=') ? "A -secret value cannot contain a comma or a line break"
                                  : "Secret must be in the format: -secret key=value");
     return false;
   }

@@ -1,4 +1,4 @@
-// From what was typed to volumes, plugins, claims and secrets.
+// Resolves command arguments to volumes, plugins, claims and secrets.
 #pragma once
 
 #include <expected>
@@ -10,12 +10,12 @@
 
 namespace agent::cli::volumes {
 
-/// A kind of thing that is listed, and found by the start of its ID.
+/// A resource type that can be listed and looked up by ID prefix.
 struct Kind {
   const char* plural;
-  const char* list;  // its path
-  const char* type;  // for the list's query
-  const char* item;  // the path of one, without the ID
+  const char* list;  // API path of the list
+  const char* type;  // value of the `type` query parameter
+  const char* item;  // API path of one item, without the ID
   std::string (*format_list)(const Json&, const Style&);
 
   std::string path_of(const std::string& id) const { return item + url_escaped(id); }
@@ -25,7 +25,8 @@ inline constexpr Kind csi_volumes{"volumes", "/v1/volumes", "csi", "/v1/volume/c
 inline constexpr Kind csi_plugins{"plugins", "/v1/plugins", "csi", "/v1/plugin/csi/", format_plugins};
 inline constexpr Kind sticky_claims{"claims", "/v1/volumes/claims", "host", "/v1/volumes/claim/", format_claims};
 
-/// The whole ID; later calls are made in its namespace. An error begins with `failing`, unless several match.
+/// Returns the full ID and switches later requests to its namespace. Errors start with `failing`, unless the prefix is
+/// ambiguous.
 std::expected<std::string, std::string> find_id(Call& call, const Kind& kind, const std::string& prefix,
                                                 std::string_view failing);
 
@@ -33,9 +34,9 @@ std::expected<std::string, std::string> find_id(Call& call, const Kind& kind, co
 class Secrets {
  public:
   explicit Secrets(Call& call) {
-    call.flags.add("secret", given_, "A secret for the plugin. May be given several times.", "key=value");
+    call.flags.add("secret", given_, "A secret for the plugin. Can be repeated.", "key=value");
   }
-  /// Sends them along with the calls that follow. False: they are malformed, which has been told.
+  /// Attaches the secrets to subsequent requests. Prints an error and returns false if they are malformed.
   bool send(Call& call) const;
   const std::vector<std::string>& given() const { return given_; }
 

@@ -11,12 +11,12 @@
 namespace agent::cli::volumes {
 namespace {
 
-/// Parses the flags that `create` and `register` share, and reads the file. The error is the exit code.
+/// Parses the flags that `create` and `register` share, and reads the file. Returns the exit code on error.
 std::expected<Spec, int> spec_of(Call& call) {
   std::string id;
   bool policy_override = false;
   call.flags.add("id", id, "Update the host volume with this ID.", "id");
-  call.flags.add("policy-override", policy_override, "For Sentinel policies of Nomad Enterprise. Without effect.");
+  call.flags.add("policy-override", policy_override, "Override Sentinel policies (Nomad Enterprise). Has no effect.");
   if (!call.parse_one("<input>")) return std::unexpected(call.exit());
   auto bytes = read_input(call.io(), call.args[0]);
   if (!bytes) return std::unexpected(call.fail("Failed to read file: " + bytes.error()));
@@ -33,7 +33,7 @@ std::expected<Spec, int> spec_of(Call& call) {
   return std::move(*spec);
 }
 
-/// The volume as the servers have stored it.
+/// Submits the volume and returns the stored version.
 std::expected<Json, ApiError> submit(Call& call, const Spec& spec, bool creates) {
   Json body = boost::json::object();
   if (spec.is_host)
@@ -74,7 +74,7 @@ int volume_create(Call& call) {
   bool detach = false;
   bool verbose = false;
   call.flags.add("detach", detach, "Do not wait until a host volume is ready.");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   const auto spec = spec_of(call);
   if (!spec) return spec.error();
   const auto volume = submit(call, *spec, true);
@@ -83,7 +83,7 @@ int volume_create(Call& call) {
     call.output(fmt::format("Created external volume {} with ID {}", text(*volume, "ExternalID"), text(*volume, "ID")));
     return 0;
   }
-  // Also for one that is ready already, so that scripts see the same lines each time.
+  // Print this even if the volume is already ready, so that scripts always see the same lines.
   call.output(fmt::format("{}Created host volume {} with ID {}", detach ? "" : "==> ", text(*volume, "Name"),
                           text(*volume, "ID")));
   return detach ? 0 : wait_until_ready(call, *volume, call.style(verbose));
@@ -106,7 +106,7 @@ int volume_delete(Call& call) {
   bool force = false;
   Secrets secrets(call);
   call.flags.add("type", type, "The type of the volume: csi (the default) or host.", "type");
-  call.flags.add("force", force, "Forget a host volume whose node cannot be reached.");
+  call.flags.add("force", force, "Remove a host volume from the cluster state even if its node is unreachable.");
   if (!call.parse_one("<vol id>")) return call.exit();
   if (type != "csi" && type != "host") return call.fail("No such volume type " + quoted(type));
   if (!secrets.send(call)) return 1;
@@ -125,7 +125,8 @@ int volume_delete(Call& call) {
 
 int volume_deregister(Call& call) {
   bool force = false;
-  call.flags.add("force", force, "Drop the claims of allocations that have ended, without detaching. Asks first.");
+  call.flags.add("force", force,
+                 "Drop the claims of terminal allocations without detaching the volume. Asks for confirmation.");
   if (!call.parse_one("<id>")) return call.exit();
   const auto id = find_id(call, csi_volumes, call.args[0], "Error listing volumes");
   if (!id) return call.fail(id.error());
@@ -143,7 +144,7 @@ int volume_deregister(Call& call) {
 int volume_detach(Call& call) {
   if (!call.parse()) return call.exit();
   if (call.args.size() != 2) return call.usage("This command takes two arguments: <vol id> <node id>");
-  // A whole ID may be that of a node that has been collected.
+  // Do not look up a full ID, because the node may have been garbage collected.
   const auto node = call.args[1].size() == full_id_length ? call.args[1] : find_node(call, call.args[1]);
   if (!node) return node.error();
   const auto id = find_id(call, csi_volumes, call.args[0], "Error listing volumes");

@@ -10,7 +10,7 @@ namespace agent::cli::volumes {
 
 std::span<const Command> volume_family();
 
-/// For `status ID`. `context` is that of the search: "volumes", "host_volumes" or "plugins".
+/// Shows a result of `nomad status ID`. `context` is the search context: "volumes", "host_volumes" or "plugins".
 int show_found(Call& call, std::string_view context, const std::string& id, bool verbose);
 
 int plugin_status(Call& call);

@@ -1,4 +1,4 @@
-// Volumes, claims, snapshots and plugins as text.
+// Formats volumes, claims, snapshots and plugins as text.
 #pragma once
 
 #include <string>
@@ -15,14 +15,14 @@ std::string format_claims(const Json& claims, const Style& style);
 std::string format_snapshots(const Json& snapshots, const Style& style);
 std::string format_plugins(const Json& plugins, const Style& style);
 
-// One of a kind; `brief` is -short.
+// Detail views. `brief` is set by -short.
 std::string format_host_volume(const Json& volume, bool brief, const Style& style);
 std::string format_csi_volume(const Json& volume, bool brief, const Style& style);
 std::string format_plugin(const Json& plugin, bool brief, const Style& style);
 
-/// The tables of what a task mounts, for `alloc status`; each is followed by an empty line.
+/// Formats the tables of a task's volumes for `alloc status`. Each table is followed by an empty line.
 std::string format_task_volumes(const Json& alloc, const std::string& task);
-/// The names of the CSI volumes of those allocations that run, for `node status`.
+/// Returns the names of the CSI volumes used by running allocations, for `node status`.
 std::string csi_volume_names(const Json& allocs);
 
 }  // namespace agent::cli::volumes

@@ -24,8 +24,8 @@ int volume_snapshot_create(Call& call) {
   Secrets secrets(call);
   std::vector<std::string> parameters;
   bool verbose = false;
-  call.flags.add("parameter", parameters, "A parameter for the plugin. May be given several times.", "key=value");
-  call.flags.add("verbose", verbose, "Show longer ids.");
+  call.flags.add("parameter", parameters, "A parameter for the plugin. Can be repeated.", "key=value");
+  call.flags.add("verbose", verbose, "Show longer IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 2) return call.usage("This command takes two arguments: <vol id> <snapshot name>");
   const auto secret_pairs = pairs_of(secrets.given());
@@ -58,10 +58,10 @@ int volume_snapshot_list(Call& call) {
   std::string token;
   std::int64_t per_page = 30;
   bool verbose = false;
-  call.flags.add("plugin", plugin, "The plugin to ask. May be left out when there is only one.", "id");
-  call.flags.add("per-page", per_page, "How many to list at most.");
-  call.flags.add("page-token", token, "Where to go on, as the page before has said.");
-  call.flags.add("verbose", verbose, "Show longer ids.");
+  call.flags.add("plugin", plugin, "Plugin to list snapshots for. Optional if there is only one plugin.", "id");
+  call.flags.add("per-page", per_page, "Maximum number of results per page.");
+  call.flags.add("page-token", token, "Token of the next page.");
+  call.flags.add("verbose", verbose, "Show longer IDs.");
   if (!call.parse_flags_only()) return call.exit();
   const auto id = find_id(call, csi_plugins, plugin, "Error listing plugins");
   if (!id) return call.fail(id.error());

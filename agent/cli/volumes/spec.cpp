@@ -53,7 +53,7 @@ struct CsiKeys {
   std::optional<TopologyKeys> requested_topologies;
   std::map<std::string, std::string> secrets;
   std::map<std::string, std::string> context;
-  std::string access_mode;  // of files older than `capability` blocks: without effect, as in Nomad
+  std::string access_mode;  // predates `capability` blocks; ignored, as in Nomad
   std::string attachment_mode;
 };
 BOOST_DESCRIBE_STRUCT(CsiKeys, (),
@@ -70,7 +70,7 @@ constexpr core::jobspec::KeyRule spec_keys[] = {
     {"HostKeys", "constraints", "constraint", {}},
 };
 
-// "10GiB" becomes a number of bytes, under the API's name.
+// Converts sizes such as "10GiB" to bytes and stores them under the API's field names.
 void convert_sizes(const hcl::Body& body, Spec& spec, hcl::Diagnostics& out) {
   struct Size {
     const char *key, *read_as, *sent_as;
@@ -97,7 +97,7 @@ boost::json::array topologies_of(const Json& blocks) {
 }
 
 constexpr std::string_view host_hcl =
-    R"(# A dynamic host volume: `nomad volume create volume.hcl`. Jobs ask for it by its name.
+    R"(# A dynamic host volume: `nomad volume create volume.hcl`. Jobs request it by name.
 type      = "host"
 name      = "data"
 plugin_id = "mkdir"
@@ -106,19 +106,19 @@ plugin_id = "mkdir"
 # capacity_min = "10GiB"
 # capacity_max = "20GiB"
 
-# Where it is created. `node_id` and `node_pool` narrow the choice, too.
+# Selects the node to create the volume on. You can also set `node_id` or `node_pool`.
 constraint {
   attribute = "${attr.kernel.name}"
   value     = "linux"
 }
 
-# One block for each way in which jobs may use it.
+# Add one block for each combination of modes that jobs may request.
 capability {
   access_mode     = "single-node-writer"
   attachment_mode = "file-system"
 }
 
-# For the plugin. `mkdir` takes mode, uid and gid.
+# Plugin parameters. `mkdir` accepts mode, uid and gid.
 parameters {
   mode = "0755"
 }
@@ -138,7 +138,7 @@ constexpr std::string_view host_json = R"({
 }
 )";
 
-constexpr std::string_view csi_hcl = R"(# A CSI volume: `nomad volume create volume.hcl`. Jobs ask for it by its ID.
+constexpr std::string_view csi_hcl = R"(# A CSI volume: `nomad volume create volume.hcl`. Jobs request it by ID.
 type      = "csi"
 id        = "data"
 name      = "data"
@@ -147,14 +147,14 @@ plugin_id = "storage"
 capacity_min = "10GiB"
 capacity_max = "20GiB"
 
-# To start from a snapshot or from another volume, give the provider's ID of one of them.
+# To start from a snapshot or from another volume, set its ID at the storage provider.
 # snapshot_id = "..."
 # clone_id    = "..."
 
-# For `nomad volume register`: the provider's ID of a volume that exists.
+# For `nomad volume register`: the provider's ID of an existing volume.
 # external_id = "..."
 
-# One block for each way in which jobs may use it.
+# Add one block for each combination of modes that jobs may request.
 capability {
   access_mode     = "single-node-writer"
   attachment_mode = "file-system"
@@ -171,7 +171,7 @@ mount_options {
 #   }
 # }
 
-# The plugin's documentation says what it takes in these.
+# See the plugin's documentation for its parameters and secrets.
 parameters {}
 secrets {}
 )";

@@ -9,11 +9,11 @@
 namespace agent::cli::volumes {
 
 struct Spec {
-  bool is_host = false;  // otherwise CSI
-  Json volume;           // as the API takes it
+  bool is_host = false;  // false for a CSI volume
+  Json volume;           // in the API's format
 };
 
-/// The error is whole, and names the place.
+/// An error is a complete message with the source position.
 std::expected<Spec, std::string> read_spec(std::string bytes, const std::string& path);
 
 std::string_view example_spec(bool is_host, bool json);

@@ -19,8 +19,8 @@ struct StatusFlags {
 
   void add_to(Call& call, std::string types) {
     call.flags.add("type", type, std::move(types), "type");
-    call.flags.add("short", brief, "Show less.");
-    call.flags.add("verbose", verbose, "Show whole ids and more detail.");
+    call.flags.add("short", brief, "Show only basic information.");
+    call.flags.add("verbose", verbose, "Show full IDs and more detail.");
     call.formats();
   }
 };
@@ -94,7 +94,7 @@ int volume_status(Call& call) {
   StatusFlags flags;
   std::string node;
   std::string pool;
-  flags.add_to(call, "Only volumes of this type: host or csi.");
+  flags.add_to(call, "Show only volumes of this type: host or csi.");
   call.flags.add("node", node, "List only the host volumes of this node.", "id");
   call.flags.add("node-pool", pool, "List only the host volumes of this node pool.", "name");
   if (!call.parse()) return call.exit();
@@ -118,7 +118,7 @@ int volume_status(Call& call) {
 
 int plugin_status(Call& call) {
   StatusFlags flags;
-  flags.add_to(call, "The type of plugins. There is only csi.");
+  flags.add_to(call, "Plugin type. Only csi is supported.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes either no arguments or one: <plugin>");
   if (!flags.type.empty() && flags.type != "csi" && flags.type != "CSI")
@@ -130,10 +130,10 @@ int plugin_status(Call& call) {
 int volume_claim_list(Call& call) {
   Query query;
   bool verbose = false;
-  call.flags.add("job", query["job_id"], "Only the claims of this job.", "id");
-  call.flags.add("group", query["task_group"], "Only the claims of this task group.", "name");
-  call.flags.add("volume-name", query["volume_name"], "Only the claims on volumes of this name.", "name");
-  call.flags.add("verbose", verbose, "Show whole ids.");
+  call.flags.add("job", query["job_id"], "List only the claims of this job.", "id");
+  call.flags.add("group", query["task_group"], "List only the claims of this task group.", "name");
+  call.flags.add("volume-name", query["volume_name"], "List only the claims on volumes with this name.", "name");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   call.formats();
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes either no arguments or one: <id>");
@@ -153,7 +153,7 @@ int volume_claim_delete(Call& call) {
   if (id->size() != full_id_length) id = find_id(call, sticky_claims, call.args[0], "Error querying claims");
   if (!id) return call.fail(id.error());
   if (!yes) {
-    call.warn("Without its claim, the next replacement of the allocation may get another volume, with other data.");
+    call.warn("If you delete the claim, a replacement allocation may get a different volume with different data.");
     if (const auto code =
             refused(call, fmt::format("Are you sure you want to delete task group host volume claim {}? [y/N]", *id),
                     "Cancelling claim deletion", "-y"))

@@ -18,7 +18,7 @@ namespace agent::config {
 using core::Duration;
 using namespace std::chrono_literals;
 
-/// What the node keeps for itself. MHz and MB; ports as "22,80,8000-8100".
+/// Resources reserved for the host, in MHz and MB. Ports are written as "22,80,8000-8100".
 struct Reserved {
   std::int32_t cpu = 0;
   std::string cores;
@@ -41,7 +41,7 @@ struct HostNetwork {
 };
 BOOST_DESCRIBE_STRUCT(HostNetwork, (), (cidr, interface, reserved_ports))
 
-/// How artifacts are fetched. Sizes as parse_byte_size reads them.
+/// Artifact download settings. Sizes are parsed by parse_byte_size().
 struct ArtifactConfig {
   Duration http_read_timeout = 30min;
   std::string http_max_size = "100GB";
@@ -61,15 +61,15 @@ BOOST_DESCRIBE_STRUCT(ArtifactConfig, (),
                        decompression_file_count_limit, decompression_size_limit, disable_artifact_inspection,
                        disable_filesystem_isolation, filesystem_isolation_extra_paths, set_environment_variables))
 
-/// How a client is drained that leaves.
+/// Settings for draining a client when it leaves the cluster.
 struct DrainOnShutdown {
   std::optional<Duration> deadline;  // default 1m
-  std::optional<bool> force;         // default: only where nothing else is set here
+  std::optional<bool> force;         // defaults to true only if no other field is set
   bool ignore_system_jobs = false;
 };
 BOOST_DESCRIBE_STRUCT(DrainOnShutdown, (), (deadline, force, ignore_system_jobs))
 
-/// Zero: not given.
+/// Zero means unset.
 struct TemplateWait {
   Duration min{};
   Duration max{};
@@ -111,7 +111,7 @@ struct ClientConfig {
   std::map<std::string, std::string> chroot_env;
   std::string network_interface;
   std::int32_t network_speed = 0;
-  std::int32_t cpu_total_compute = 0;  // MHz; 0: as found
+  std::int32_t cpu_total_compute = 0;  // MHz; 0 uses the detected value
   std::int32_t memory_total_mb = 0;
   std::int32_t disk_total_mb = 0;
   std::int32_t disk_free_mb = 0;
@@ -165,12 +165,12 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                        drain_on_shutdown, intro_token, preferred_address_family, default_ineligible, alloc_mounts_dir,
                        host_volumes_dir, host_volume_plugin_dir, gc_volumes_on_node_gc, common_plugin_dir))
 
-/// Boost.Describe takes 52 members at most. This type only names the further ones of ClientConfig.
+/// Boost.Describe supports at most 52 members, so this type describes the remaining members of ClientConfig.
 struct MoreOfClientConfig : ClientConfig {};
 BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs))
 
 }  // namespace agent::config
 
-/// Its table has the members of both lists (config.cpp).
+/// ClientConfig's field table merges both member lists (see config.cpp).
 template <>
 core::describe::Type& core::describe::detail::make_type(::agent::config::ClientConfig*);

@@ -16,7 +16,7 @@ namespace agent::config {
 using core::Duration;
 using namespace std::chrono_literals;
 
-/// The Consul beside the agent. What is not said here may be in the environment (consul.hpp).
+/// Settings for the local Consul agent. Unset values fall back to environment variables (see consul.hpp).
 struct ConsulConfig {
   std::string name = "default";
   std::string address;
@@ -50,7 +50,7 @@ struct ConsulConfig {
   bool allow_unauthenticated = true;
   std::string service_auth_method = "nomad-workloads";
   std::string task_auth_method = "nomad-workloads";
-  VaultIdentity service_identity;  // Nomad has the same keys for all three
+  VaultIdentity service_identity;  // service, task and Vault identities have the same keys
   VaultIdentity task_identity;
 };
 BOOST_DESCRIBE_STRUCT(ConsulConfig, (),

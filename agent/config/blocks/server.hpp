@@ -17,7 +17,7 @@ namespace agent::config {
 using core::Duration;
 using namespace std::chrono_literals;
 
-/// When plans for one client are refused so often, nothing more is placed there.
+/// Marks a node ineligible when its plans are rejected too often.
 struct PlanRejectionTracker {
   bool enabled = false;
   std::int32_t node_threshold = 100;
@@ -25,7 +25,7 @@ struct PlanRejectionTracker {
 };
 BOOST_DESCRIBE_STRUCT(PlanRejectionTracker, (), (enabled, node_threshold, node_window))
 
-/// As a region is from the start, where nothing else is said.
+/// The initial scheduler configuration of a new region.
 struct SchedulerDefaults {
   std::string scheduler_algorithm = "binpack";
   bool memory_oversubscription_enabled = true;
@@ -37,7 +37,7 @@ BOOST_DESCRIBE_STRUCT(SchedulerDefaults, (),
                       (scheduler_algorithm, memory_oversubscription_enabled, reject_job_registration, pause_eval_broker,
                        preemption_config))
 
-/// Whether clients that the region does not know have to show a token.
+/// Controls whether new clients must present an introduction token.
 struct ClientIntroduction {
   std::string enforcement = "none";  // none, warn, strict
   Duration default_identity_ttl = 5min;
@@ -53,10 +53,10 @@ struct ServerConfig {
   std::string encrypt;   // base64 of 16, 24 or 32 bytes
   std::int32_t raft_protocol = 3;
   std::int32_t raft_multiplier = 1;
-  std::optional<std::int64_t> raft_snapshot_threshold;  // default 8192; these three: zero is no default, but wrong
+  std::optional<std::int64_t> raft_snapshot_threshold;  // default 8192; zero is invalid here and in the next two
   std::optional<Duration> raft_snapshot_interval;       // default 120s
   std::optional<std::int64_t> raft_trailing_logs;       // default 10240
-  std::optional<std::int32_t> num_schedulers;           // default: a core each
+  std::optional<std::int32_t> num_schedulers;           // defaults to one per core
   std::vector<std::string> enabled_schedulers;
   Duration node_gc_threshold = 24h;
   Duration job_gc_interval = 5min;
@@ -76,7 +76,7 @@ struct ServerConfig {
   Duration min_heartbeat_ttl = 10s;
   Duration failover_heartbeat_ttl = 5min;
   double max_heartbeats_per_second = 50.0;
-  std::vector<std::string> start_join;  // these four: the older form of server_join
+  std::vector<std::string> start_join;  // this and the next three are legacy forms of server_join
   std::vector<std::string> retry_join;
   std::int32_t retry_max = 0;
   Duration retry_interval{};
@@ -86,7 +86,7 @@ struct ServerConfig {
   std::int32_t event_buffer_size = 100;
   std::int32_t job_default_priority = 50;
   std::int32_t job_max_priority = 100;
-  std::optional<std::int32_t> job_max_count;  // default 50,000; 0: any number
+  std::optional<std::int32_t> job_max_count;  // default 50,000; 0 means unlimited
   std::string job_max_source_size = "1M";
   std::int32_t job_tracked_versions = 6;
   double deploy_query_rate_limit = 100;

@@ -20,7 +20,7 @@ struct TelemetryConfig {
   bool use_node_name = false;
   bool publish_allocation_metrics = false;
   bool publish_node_metrics = false;
-  std::optional<bool> prometheus_metrics;  // served unless it is false
+  std::optional<bool> prometheus_metrics;  // enabled unless set to false
   bool filter_default = true;
   std::vector<std::string> prefix_filter;
   bool disable_dispatched_job_summary_metrics = false;

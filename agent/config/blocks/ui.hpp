@@ -48,7 +48,7 @@ BOOST_DESCRIBE_STRUCT(UiConfig, (), (enabled, show_cli_hints, content_security_p
 
 }  // namespace agent::config
 
-// As Nomad's API shows them.
+// JSON field names that match Nomad's API.
 namespace core::describe {
 template <>
 struct JsonRules<::agent::config::UiLink> {

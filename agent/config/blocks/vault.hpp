@@ -17,7 +17,7 @@ namespace agent::config {
 using core::Duration;
 using namespace std::chrono_literals;
 
-/// What jobs that name no identity for Vault get: the token that their tasks log in with.
+/// The default workload identity for tasks that do not define one for Vault.
 struct VaultIdentity {
   std::vector<std::string> aud;
   bool env = false;
@@ -54,7 +54,7 @@ BOOST_DESCRIBE_STRUCT(VaultConfig, (),
 
 }  // namespace agent::config
 
-// As Nomad's API shows them.
+// JSON field names that match Nomad's API.
 namespace core::describe {
 template <>
 struct JsonRules<::agent::config::VaultConfig> {

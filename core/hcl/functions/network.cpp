@@ -174,7 +174,7 @@ CallResult subnets(Arguments arguments, Budget&) {
   for (std::size_t i = 1; i < arguments.size(); ++i) {
     const auto added = arguments[i].as_int();
     if (!added || *added < 1 || *added > host_bits)
-      return call_error("must extend the prefix by at least one bit, and not past its end", i);
+      return call_error("must extend the prefix by at least one bit, without exceeding the address length", i);
     const int shift = host_bits - static_cast<int>(*added);
     const Bits size = Bits{1} << shift;
     const Bits start = (next + size - 1) / size * size;

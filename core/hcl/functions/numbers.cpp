@@ -63,7 +63,7 @@ CallResult range(Arguments arguments, Budget&) {
   const Number step = arguments.size() > 2 ? arguments[2].as_number() : Number(end < start ? -1 : 1);
   const bool falls = step < Number(0);
   if (step == Number(0)) return call_error("step must not be zero", 2);
-  if (start != end && (end < start) != falls) return call_error("the step leads away from the end", 2);
+  if (start != end && (end < start) != falls) return call_error("step has the wrong sign to get from start to end", 2);
   Value::List out;
   for (Number at = start; falls ? at > end : at < end;) {
     if (out.size() == max_range_items)

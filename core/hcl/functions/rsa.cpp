@@ -1,4 +1,4 @@
-// rsadecrypt: texts that were encrypted with a public key, such as passwords of new Windows machines.
+// `rsadecrypt` decrypts RSA ciphertext, such as the password of a new Windows machine.
 #include <array>
 #include <memory>
 
@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::uint64_t steps_a_decryption = 1 << 16;  // about a millisecond
 
-// Never asks at a terminal for the password of a key, which is what OpenSSL would do.
+// Prevents OpenSSL from prompting for a key password on the terminal.
 int no_password(char*, int, int, void*) { return 0; }
 
 CallResult rsa_decrypt(Arguments arguments, Budget& budget) {
@@ -28,13 +28,13 @@ CallResult rsa_decrypt(Arguments arguments, Budget& budget) {
                                                        &BIO_free);
   const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
       PEM_read_bio_PrivateKey(text.get(), nullptr, &no_password, nullptr), &EVP_PKEY_free);
-  if (!key) return call_error("failed to parse key: it is no private key in PEM form without a password", 1);
+  if (!key) return call_error("failed to parse key: expected an unencrypted private key in PEM format", 1);
   const std::unique_ptr<EVP_PKEY_CTX, decltype(&EVP_PKEY_CTX_free)> context(EVP_PKEY_CTX_new(key.get(), nullptr),
                                                                             &EVP_PKEY_CTX_free);
   const auto* bytes = reinterpret_cast<const unsigned char*>(cipher->data());
   std::size_t length = 0;
-  // OpenSSL 3.2 returns made-up bytes for wrong padding unless this is off; older ones ignore it. That protects a key
-  // from those who send the ciphertext, and here the job file has both.
+  // With implicit rejection, OpenSSL 3.2 returns random bytes for bad padding; older versions ignore the setting. It
+  // guards against padding oracles, which do not matter here because the job file has both key and ciphertext.
   unsigned implicit_rejection = 0;
   const std::array settings{OSSL_PARAM_construct_uint("implicit-rejection", &implicit_rejection),
                             OSSL_PARAM_construct_end()};
@@ -42,13 +42,13 @@ CallResult rsa_decrypt(Arguments arguments, Budget& budget) {
       EVP_PKEY_CTX_set_rsa_padding(context.get(), RSA_PKCS1_PADDING) != 1 ||
       EVP_PKEY_CTX_set_params(context.get(), settings.data()) != 1 ||
       EVP_PKEY_decrypt(context.get(), nullptr, &length, bytes, cipher->size()) != 1)
-    return call_error("the key cannot decrypt", 1);
+    return call_error("the key cannot be used for decryption", 1);
   std::string out(length, '\0');
   if (EVP_PKEY_decrypt(context.get(), reinterpret_cast<unsigned char*>(out.data()), &length, bytes, cipher->size()) !=
       1)
     return call_error("decryption error", 0);
   out.resize(length);
-  if (find_invalid_utf8(out)) return call_error("what was encrypted is not valid UTF-8", 0);
+  if (find_invalid_utf8(out)) return call_error("the decrypted text is not valid UTF-8", 0);
   return Value(std::move(out));
 }
 

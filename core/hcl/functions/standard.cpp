@@ -20,9 +20,9 @@ Functions standard_functions() {
   const auto refuse = [&](const char* reason, std::initializer_list<const char*> names) {
     for (const char* name : names) out[name].unavailable = reason;
   };
-  refuse("it reads files, and files are read only by the command line, for the job files of its own machine",
+  refuse("it reads files, which is allowed only when the CLI parses a local job file",
          {"abspath", "file", "filebase64", "fileexists", "fileset", "pathexpand", "templatefile"});
-  refuse("its result depends on chance or on the clock, and parsing here has neither",
+  refuse("it needs random numbers or the clock, which are not available to this parser",
          {"bcrypt", "timestamp", "uuidv4"});
   return out;
 }

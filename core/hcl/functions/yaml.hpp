@@ -1,4 +1,4 @@
-// YAML as `yamlencode` writes it and `yamldecode` reads it.
+// YAML support for `yamlencode` and `yamldecode`.
 #pragma once
 
 #include <string>
@@ -7,11 +7,12 @@
 
 namespace core::hcl {
 
-/// One document in block style, byte for byte as Nomad writes it: texts in double quotes, or `|` over several lines.
+/// Returns one block-style document, identical to Nomad's output. Strings are double-quoted, or use `|` if they span
+/// lines.
 std::string to_yaml(const Value& value);
 
-/// The one document of `text`. What YAML can say and a value cannot (an infinite number, a list as a key, unknown
-/// tags) is an error. Aliases cost the weight of what they stand for.
+/// Parses a single YAML document. Infinite numbers, lists as keys and unknown tags are errors. Each alias is charged to
+/// the budget at its expanded size.
 CallResult from_yaml(const std::string& text, Budget& budget);
 
 }  // namespace core::hcl

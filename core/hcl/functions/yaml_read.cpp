@@ -1,4 +1,4 @@
-// The reader of YAML: libfyaml's events to values, with the types that Nomad gives to plain words.
+// Converts libfyaml events to values, resolving plain scalars to the same types as Nomad.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -25,7 +25,7 @@ std::string token_text(fy_token* token) {
   return text != nullptr ? std::string(text, size) : std::string();
 }
 
-// "!!str", "!mine"; empty when there is none.
+// Returns the tag, such as "!!str" or "!mine", or "" if there is none.
 std::string token_tag(fy_token* token) {
   if (token == nullptr) return {};
   std::size_t handle_size = 0;
@@ -42,7 +42,7 @@ bool is_one_of(std::string_view word, std::initializer_list<std::string_view> wo
   return std::ranges::find(words, word) != words.end();
 }
 
-// The number that digits stand for; 0 for none.
+// Parses decimal digits. Returns 0 for an empty string.
 int number_of(const std::string& digits) {
   int out = 0;
   std::from_chars(digits.data(), digits.data() + digits.size(), out);
@@ -54,7 +54,7 @@ int days_of(int year, int month) {
   return month == 4 || month == 6 || month == 9 || month == 11 ? 30 : 31;
 }
 
-// A date, with or without a time, is the text of that moment (RFC 3339).
+// Converts a date with an optional time to an RFC 3339 string.
 std::optional<std::string> plain_time(const std::string& word) {
   static const RE2 date(R"((\d{4})-(\d{1,2})-(\d{1,2})(.*))");
   static const RE2 with_zone(R"([Tt](\d{1,2}):(\d{1,2}):(\d{1,2})(?:\.\d+)?(Z|[+-]\d\d:\d\d))");
@@ -90,7 +90,7 @@ std::optional<Value> plain_number(const std::string& word) {
   return parse_number(digits);
 }
 
-// What a plain word stands for. Texts are what is left.
+// Resolves the type of a plain scalar. Anything unrecognized is a string.
 CallResult plain_word(const std::string& word) {
   if (is_one_of(word, {"", "~", "null", "Null", "NULL"})) return Value();
   if (is_one_of(word, {"y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"})) return Value(true);
@@ -115,9 +115,9 @@ class YamlReader {
   }
 
   CallResult document() {
-    // The parser would take these bytes for the end of the text.
+    // The parser would treat these bytes as the end of the input.
     if (!is_text_) return call_error("the YAML has a zero byte, or is not valid UTF-8", 0);
-    if (!parser_) return call_error("there is no memory for the YAML parser");
+    if (!parser_) return call_error("failed to allocate the YAML parser");
     if (next().type != FYET_STREAM_START) return failed("missing start of document");
     if (next().type != FYET_DOCUMENT_START) return failed("missing start of document");
     CallResult value = read(next());
@@ -130,7 +130,7 @@ class YamlReader {
  private:
   struct Event {
     fy_event_type type = FYET_NONE;
-    std::string text;  // of a scalar, or the name of an alias
+    std::string text;  // scalar value or alias name
     std::string tag;
     std::string anchor;
     bool is_plain = false;
@@ -153,7 +153,7 @@ class YamlReader {
     return out;
   }
 
-  // The parser's own reason, when it has one.
+  // Returns the parser's error if there is one, or else `otherwise`.
   CallResult failed(const std::string& otherwise) {
     fy_diag* const diag = fy_parser_get_diag(parser_.get());
     void* at = nullptr;
@@ -251,7 +251,7 @@ class YamlReader {
 }  // namespace
 
 CallResult from_yaml(const std::string& text, Budget& budget) {
-  // Some hundred bytes are made for each byte that is read.
+  // Parsing allocates a few hundred bytes per input byte.
   if (!budget.spend(text.size() * 16)) return too_much();
   return YamlReader(text, budget).document();
 }

@@ -1,5 +1,5 @@
-// The writer of YAML. Its choices (quotes, folding at column 80, `|` and its hints) are libyaml's, whose port Nomad
-// has: a template's text, and with it a job's version, must not change with the program that reads the job file.
+// The YAML encoder. Quoting, folding at column 80 and `|` hints follow libyaml, of which Nomad uses a port. Different
+// output would change a template's text and so create a new job version.
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -16,7 +16,7 @@ constexpr std::size_t yaml_width = 80;
 constexpr std::size_t yaml_indent = 2;
 constexpr std::size_t longest_yaml_key = 128;
 
-// As libyaml has it: a tab and what lies beyond U+FFFF are written as escapes.
+// As in libyaml, tabs and code points above U+FFFF are escaped.
 bool yaml_printable(std::uint32_t code) {
   return code == '\n' || (code >= 0x20 && code <= 0x7e) ||
          (code >= 0xa0 && code <= 0xfffd && code != 0xfeff && !(code >= 0xd800 && code < 0xe000));
@@ -45,13 +45,13 @@ class YamlWriter {
   std::string document(const Value& value) {
     node(value, 0, true);
     out_ += '\n';
-    // A plain word alone has no end of its own.
+    // A top-level plain scalar needs a document end marker.
     if (!value.is_string() && !value.is_list() && !value.is_object()) out_ += "...\n";
     return std::move(out_);
   }
 
  private:
-  // `inline_start`: the reading place is already where the first line of a collection at `indent` begins.
+  // `inline_start` means that the output is already positioned at `indent` for the collection's first line.
   void node(const Value& value, std::size_t indent, bool inline_start) {
     switch (value.kind()) {
       case Value::Kind::null:
@@ -93,12 +93,12 @@ class YamlWriter {
       text(key, indent, true);
       const bool block = (item.is_list() && !item.as_list().empty()) || (item.is_object() && !item.as_object().empty());
       put(block ? ":" : ": ");
-      // The items of a list stand under their key, those of an object further in.
+      // List items align with their key; object entries are indented.
       node(item, item.is_object() ? indent + yaml_indent : indent, false);
     }
   }
 
-  // What follows "- ": a collection goes on in the same line.
+  // Writes the value after "- ". A collection starts on the same line.
   void child(const Value& item, std::size_t indent) {
     const bool collection = item.is_list() || item.is_object();
     node(item, collection ? indent + yaml_indent : indent, true);
@@ -139,7 +139,7 @@ class YamlWriter {
       out_ += rest.substr(0, end);
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
-    column_ = yaml_width;  // not looked at before the next line
+    column_ = yaml_width;  // unused until the next line
   }
 
   void quoted(const std::string& value, std::size_t indent, bool may_fold) {
