@@ -1,4 +1,4 @@
-"""Figure 16 of the Raft paper, redone: how long nobody leads after a crash, by the range of election timeouts."""
+"""Reproduces Figure 16 of the Raft paper: the time without a leader after a crash, for each range of election timeouts."""
 import argparse
 import json
 import math
@@ -6,10 +6,10 @@ import os
 import subprocess
 import sys
 
-# What the paper's text says of its own trials (§9.3).
+# The results that the paper reports (§9.3).
 PAPER = {(150, 150): "more than 10,000 for some", (150, 155): "median 287", (150, 200): "longest 513",
          (12, 24): "mean 35, longest 152"}
-LAST_IN_FIRST_PANEL = 6  # the spread at 150 ms; the second panel has the ranges that double, whose silence nobody tells of
+LAST_IN_FIRST_PANEL = 6  # the ranges that start at 150 ms; the second panel has the ranges from T to 2T
 COLOURS = ["#b5471f", "#d98e04", "#6a994e", "#2a6f97", "#6d4c8d", "#111111"]
 
 
@@ -31,7 +31,7 @@ def table(rows):
 
 
 def panel(title, rows, left):
-    """The share of trials that had a leader after so long; time is logarithmic, as in the paper."""
+    """Plots the share of trials that had a leader by each time; time is logarithmic, as in the paper."""
     width, height, top, low, high = 380, 260, 40, 10, 10_000
     x = lambda ms: left + (math.log10(min(max(ms, low), high)) - 1) / 3 * width
     y = lambda share: top + (1 - share) * height
@@ -67,9 +67,9 @@ def picture(rows):
 def main():
     root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
     parser = argparse.ArgumentParser(prog="scripts/elections", description=__doc__)
-    parser.add_argument("--trials", type=int, default=1000, help="of each range (1000)")
-    parser.add_argument("--into", default=os.path.join(root, "docs", "performance"),
-                        help="where elections.md and elections.svg go")
+    parser.add_argument("--trials", type=int, default=1000, help="trials for each range (default: 1000)")
+    parser.add_argument("--into", default=os.path.join(root, "docs", "internals"),
+                        help="output folder for elections.md and elections.svg")
     parser.add_argument("--program", default=os.path.join(root, "build", "release", "bin", "raft_elections"))
     arguments = parser.parse_args()
     out = subprocess.run([arguments.program, str(arguments.trials)], check=True, capture_output=True, text=True)
@@ -79,23 +79,26 @@ def main():
     os.makedirs(arguments.into, exist_ok=True)
     with open(os.path.join(arguments.into, "elections.svg"), "w", encoding="utf-8") as file:
         file.write(picture(rows))
-    text = (f"# How long nobody leads after a crash\n\nMade by `scripts/elections`, {arguments.trials:,} trials a line, in "
-            "milliseconds: Figure 16 of the Raft paper (§9.3) with this Raft. The world is the paper's, as far as it tells: five "
-            "servers, some 15 ms for a round of messages with its disk writes, two of the four who are left cannot win, the "
-            "leader dies at a random time between two heartbeats, and nobody is told.\n\n![elections](elections.svg)\n\n"
-            + table(rows) + "\n" + NOTES)
+    text = INTRODUCTION.format(trials=arguments.trials) + table(rows) + "\n" + NOTES
     with open(os.path.join(arguments.into, "elections.md"), "w", encoding="utf-8") as file:
         file.write(text)
     print(table(rows))
 
 
-NOTES = """- Without any randomness there is a leader all the same: candidates that ask first whether they could win (pre-vote) split
-  few votes, the time that messages take parts those who ask at once, and a vote that splits is tried again within a few times
-  what it took.
-- An election is three waits for a message's round or a disk here, some 30 ms in this world: the pre-vote, the candidate's own
-  disk before it asks (its vote for itself must not be forgotten), and the others' disks before they answer. So timeouts of
-  12–24 ms, which were best in the paper's, are too short here: those of 25–50 ms are better.
-- The last line is how a killed process is noticed: its connections close, within 20 ms here, and no timeout is waited for.
+INTRODUCTION = """# Leader election times
+
+`scripts/elections` reproduces Figure 16 of the Raft paper (§9.3): milliseconds without a leader, with {trials:,} trials per row.
+As in the paper, there are five servers, a message round with disk writes takes about 15 ms, and two followers cannot win.
+The leader crashes silently at a random time between heartbeats.
+
+![elections](elections.svg)
+
+"""
+NOTES = """- Elections succeed even with fixed timeouts. Pre-vote avoids most split votes, network jitter separates simultaneous candidates,
+  and split votes are retried quickly.
+- An election takes about 30 ms here: the pre-vote, the candidate persisting its own vote, and the voters persisting theirs.
+  The paper's best timeouts, 12–24 ms, are therefore too short; 25–50 ms is better.
+- The last row models a killed process. Its connections close within 20 ms, so followers do not wait for a timeout.
 """
 
 if __name__ == "__main__":
