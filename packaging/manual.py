@@ -11,8 +11,9 @@ import pathlib
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 
-SHARED = "Options of every command that asks an agent:"
+SHARED = "General options:"
 
 
 def help_of(program: str, *words: str) -> str:
@@ -71,20 +72,24 @@ def subcommands(text: str, title: str) -> list[str]:
     return re.findall(r"^ +([a-z][a-z-]*)", listed[1], re.MULTILINE) if listed else []
 
 
-def section(program: str, words: list[str]) -> tuple[list[str], str]:
-    """Returns the troff for a command and its subcommands, and the text of the general options."""
+def commands(program: str, words: list[str]) -> Iterator[tuple[str, str, str]]:
+    """Yields the name, the help and the general options of each command that begins with `words`."""
     text = help_of(program, *words)
     below = subcommands(text, "Subcommands" if words else "Commands")
-    name = os.path.basename(program)
-    if below:
-        parts = [section(program, [*words, word]) for word in below]
-        return [line for part, _ in parts for line in part], next((shared for _, shared in parts if shared), "")
-    own, _, shared = text.partition(SHARED)
+    for word in below:
+        yield from commands(program, [*words, word])
+    if not below:
+        own, _, shared = text.partition(SHARED)
+        yield " ".join([os.path.basename(program), *words]), own, shared
+
+
+def section(command: str, own: str) -> list[str]:
+    """Returns the troff for a command's help."""
     first, rest = re.match(r"(Usage:[^\n]*\n(?: {7}\S[^\n]*\n)*)(.*)", own, re.DOTALL).groups()  # type: ignore[union-attr]
-    lines = [f'.SS "{escaped(" ".join([name, *words]))}"']
+    lines = [f'.SS "{escaped(command)}"']
     for line in first.splitlines():
-        lines += [usage(line, name), ".br"]
-    return lines[:-1] + [".PP"] + body(rest.splitlines()), shared
+        lines += [usage(line, command.split()[0]), ".br"]
+    return lines[:-1] + [".PP"] + body(rest.splitlines())
 
 
 def page(program: str, what: str, about: str, version: str, neighbour: str) -> str:
@@ -92,10 +97,12 @@ def page(program: str, what: str, about: str, version: str, neighbour: str) -> s
     name = os.path.basename(program)
     moment = int(os.environ.get("SOURCE_DATE_EPOCH", pathlib.Path(program).stat().st_mtime))
     date = datetime.datetime.fromtimestamp(moment, datetime.timezone.utc).date()
-    commands, shared = section(program, [])
+    found = list(commands(program, []))
+    sections = [line for command, own, _ in found for line in section(command, own)]
+    shared = next((options for _, _, options in found if options), "")
     out = [f'.TH {name.upper()} 1 "{date}" "{version}" "User Commands"', ".SH NAME", f"{escaped(name)} \\- {what}",
            ".SH SYNOPSIS", f"\\fB{escaped(name)}\\fR \\fIcommand\\fR [\\fIoptions\\fR] [\\fIarguments\\fR]",
-           ".SH DESCRIPTION", *about.splitlines(), ".SH COMMANDS", *commands]
+           ".SH DESCRIPTION", *about.splitlines(), ".SH COMMANDS", *sections]
     if shared:
         out += [".SH GENERAL OPTIONS", *body(shared.splitlines())]
     exits = re.search(r"^Exit codes\n(.*)", help_of(program), re.MULTILINE | re.DOTALL)
@@ -118,4 +125,5 @@ def main() -> None:
         "The same seed gives the same run.", f"nomad {version}", "nomad"))
 
 
-main()
+if __name__ == "__main__":
+    main()

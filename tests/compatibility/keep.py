@@ -67,7 +67,7 @@ def routes(agent: Any) -> list[str]:
 
 def all_routes() -> list[str]:
     """Every route as `METHOD PATH`, from the manual's table, which `tests/docs/tables_test.py` keeps equal to the program's."""
-    with open(os.path.join(support.ROOT, "docs", "compatibility.md"), encoding="utf-8") as file:
+    with open(os.path.join(support.ROOT, "docs/reference/http-api.md"), encoding="utf-8") as file:
         table = file.read().split("<!-- table: routes -->")[1].split("<!-- end of table -->")[0]
     return [f"{method} {path}" for path, methods in re.findall(r"^\| `(/[^`]*)` \|(.*)", table, re.M)
             for method in re.findall(r"\b(?:GET|PUT|DELETE)\b", methods)]

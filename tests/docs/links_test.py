@@ -1,6 +1,6 @@
-"""Links of Markdown files lead somewhere: to a file that is there and a heading that it has; so do paths that are named
-in backticks. What a page quotes of a source is still there. Every page of the manual is in the table of the front page, whose
-figures are those that were measured."""
+"""Checks the Markdown files: links and anchors resolve, quoted paths exist, and quoted code is still in its file. Every page of
+the manual is at most two clicks from the README, whose figures are those of the performance page.
+Pages that sources name exist."""
 
 from __future__ import annotations
 
@@ -16,8 +16,10 @@ _QUOTE = re.compile(r"`([\w./-]+)`[^`\n]*:\n\n```(?:cpp|cmake)\n(.*?)^```$", re.
 _FIGURE = re.compile(r"\*\*(\d[\d.,]* [^*\n]+)\*\*")  # on the front page: **22 ms**
 _LINK = re.compile(r"\]\(([^)\s]+)\)")
 _HEADING = re.compile(r"^#+ +(.*)$", re.MULTILINE)
-# Notes from which the project was written, and which its readers do not have.
-_NOT_OURS = re.compile(r"(?<![\w-])reference/[\w-]+|\b(?:DESIGN|STYLE)\.md")
+# Design notes that are not part of the repository.
+_NOT_OURS = re.compile(r"\b(?:DESIGN|STYLE)\.md")
+_REFERENCE = re.compile(r"(?<![\w-])reference/[\w-]+")
+MAX_README_LINKS = 8
 
 
 def markdown_files() -> list[pathlib.Path]:
@@ -54,7 +56,7 @@ def wrong_links(path: pathlib.Path, text: str) -> list[str]:
 
 
 def wrong_paths(path: pathlib.Path, text: str, folders: set[str]) -> list[str]:
-    """Paths in backticks, from the project's folder or the page's on, that are not there."""
+    """Paths in backticks that exist neither below the project's root nor beside the page."""
     wrong = []
     for code in _CODE.findall(text):
         if code.split("/")[0] in folders and re.fullmatch(r"[\w.-]+(/[\w.-]+)+/?", code):
@@ -65,35 +67,50 @@ def wrong_paths(path: pathlib.Path, text: str, folders: set[str]) -> list[str]:
 
 
 def wrong_quotes(text: str) -> list[str]:
-    """Code that a page has "from `some/file.cpp`:" and that is not in that file."""
-    return [f"{name} does not say this any more: {block.strip().splitlines()[0]}"
+    """Code blocks after "`some/file.cpp`:" that the file does not contain."""
+    return [f"{name} does not contain this code: {block.strip().splitlines()[0]}"
             for name, block in _QUOTE.findall(text)
             if (ROOT / name).is_file() and block.strip() not in (ROOT / name).read_text(encoding="utf-8")]
 
 
+def linked_pages(path: pathlib.Path) -> list[pathlib.Path]:
+    names = [link.partition("#")[0] for link in _LINK.findall(path.read_text(encoding="utf-8"))]
+    return [target for name in names if name.endswith(".md") and (target := (path.parent / name).resolve()).exists()]
+
+
+def wrong_readme() -> list[str]:
+    readme = ROOT / "README.md"
+    measured = (ROOT / "docs/internals/performance.md").read_text(encoding="utf-8")
+    wrong = [f"the figure {figure} is not in docs/internals/performance.md"
+             for figure in _FIGURE.findall(readme.read_text(encoding="utf-8")) if figure not in measured]
+    first = linked_pages(readme)
+    if len(first) > MAX_README_LINKS:
+        wrong.append(f"it has {len(first)} links; the limit is {MAX_README_LINKS}")
+    reached = {ROOT / "docs/README.md", *first, *(second for page in first for second in linked_pages(page))}
+    return wrong + [f"{path.relative_to(ROOT)} is more than two clicks away; add it to its section's README.md"
+                    for path in sorted((ROOT / "docs").rglob("*.md")) if path not in reached]
+
+
+def missing_pages_in_sources() -> list[str]:
+    found = subprocess.run(["git", "grep", "-IoE", r"\bdocs/[A-Za-z0-9/-]+\.md", "--", ":!*.md"], cwd=ROOT, check=True,
+                           capture_output=True, text=True).stdout
+    return [f"{source}: there is no {page}" for source, page in (line.split(":") for line in found.splitlines())
+            if not (ROOT / page).exists()]
+
+
 def main() -> int:
     folders = {entry.name for entry in ROOT.iterdir() if entry.is_dir()} - {"build"}
-    failed = False
+    problems = [f"README.md: {problem}" for problem in wrong_readme()] + missing_pages_in_sources()
     for path in markdown_files():
         whole = path.read_text(encoding="utf-8")
         text = _FENCE.sub("", whole)
         wrong = wrong_links(path, text) + wrong_paths(path, text, folders) + wrong_quotes(whole)
-        wrong += [f"{note}: its readers do not have that" for note in _NOT_OURS.findall(text)]
-        for words in wrong:
-            print(f"{path.relative_to(ROOT)}: {words}")
-        failed = failed or bool(wrong)
-    front = (ROOT / "README.md").read_text(encoding="utf-8")
-    measured = (ROOT / "docs" / "performance.md").read_text(encoding="utf-8")
-    for figure in _FIGURE.findall(front):
-        if figure not in measured:
-            print(f"README.md: docs/internals/performance.md does not say {figure}")
-            failed = True
-    for path in sorted((ROOT / "docs").rglob("*.md")):
-        name = str(path.relative_to(ROOT))
-        if f"({name})" not in front:
-            print(f"README.md: its table lacks {name}")
-            failed = True
-    return 1 if failed else 0
+        notes = _NOT_OURS.findall(text) + [name for name in _REFERENCE.findall(text) if not (ROOT / f"docs/{name}.md").exists()]
+        wrong += [f"{note} is not part of the repository" for note in notes]
+        problems += [f"{path.relative_to(ROOT)}: {problem}" for problem in wrong]
+    for problem in problems:
+        print(problem)
+    return 1 if problems else 0
 
 
 if __name__ == "__main__":

@@ -1,11 +1,11 @@
-"""Tables of the manual that a program makes: a page has each between two comments, which name it.
+"""Checks the generated parts of the manual. Each stands between two comments:
 
     <!-- table: settings -->
     ...
     <!-- end of table -->
 
-    python3 tests/docs/tables_test.py            says which are not what the program makes now
-    python3 tests/docs/tables_test.py --write    puts them right (scripts/manual does that)
+    python3 tests/docs/tables_test.py            lists the pages that are out of date
+    python3 tests/docs/tables_test.py --write    updates them (scripts/manual runs this)
 """
 
 from __future__ import annotations
@@ -17,43 +17,70 @@ import re
 import subprocess
 import sys
 
+import environment
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "packaging"))
+
+import manual  # noqa: E402
+
 _TABLE = re.compile(r"(?<=<!-- table: )([\w-]+)( -->\n)(.*?)(?=<!-- end of table -->)", re.DOTALL)
 
 
 def library() -> str:
-    """The scenarios there are, each with the sentence that it begins with."""
-    rows = ["| scenario | the story |", "| --- | --- |"]
+    """Every scenario with its leading comment."""
+    rows = ["| scenario | description |", "| --- | --- |"]
     for path in sorted((ROOT / "scenarios").glob("*.yaml")):
         story = itertools.takewhile(lambda line: line.startswith("#"), path.read_text(encoding="utf-8").splitlines())
         rows.append(f"| `{path.stem}` | {' '.join(line.strip('# ') for line in story)} |")
     return "\n".join(rows)
 
 
-def made(name: str) -> str:
-    if name == "library":
-        return library()
-    if name == "scenarios":
-        command = [os.environ["NOMAD_SIM_BIN"], "schema", "--tables"]
-    else:
-        command = [os.environ["MANUAL_TABLES_BIN"], name]
-    return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+def help_sections(program: str) -> str:
+    """The help of every command. The general options are shown once."""
+    general, sections = "", ""
+    for name, own, shared in manual.commands(program, []):
+        sections += f"## {name}\n\n```text\n{own.strip()}\n```\n\n"
+        if shared:
+            sections += "It also takes the [general options](#general-options).\n\n"
+            general = "## General options\n\n```text\n" + shared.strip("\n") + "\n```\n\n"
+    return general + sections
+
+
+def output_of(*command: str) -> str:
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def generate(name: str) -> str:
+    match name:
+        case "library":
+            return library()
+        case "environment":
+            return environment.tables(ROOT)
+        case "help":
+            return help_sections(os.environ["NOMAD_BIN"])
+        case "simulator-help":
+            return help_sections(os.environ["NOMAD_SIM_BIN"])
+        case "scenarios":
+            return output_of(os.environ["NOMAD_SIM_BIN"], "schema", "--tables")
+        case _:
+            return output_of(os.environ["MANUAL_TABLES_BIN"], name)
 
 
 def main() -> int:
     write = "--write" in sys.argv[1:]
-    wrong = []
+    stale = []
     for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "scenarios" / "README.md"]:
         text = path.read_text(encoding="utf-8")
-        fresh = _TABLE.sub(lambda found: f"{found[1]}{found[2]}{made(found[1]).strip()}\n", text)
+        fresh = _TABLE.sub(lambda found: f"{found[1]}{found[2]}{generate(found[1]).strip()}\n", text)
         if fresh == text:
             continue
-        wrong.append(str(path.relative_to(ROOT)))
+        stale.append(str(path.relative_to(ROOT)))
         if write:
             path.write_text(fresh, encoding="utf-8")
-    if wrong and not write:
-        print(f"tables are not what the program makes now: {', '.join(wrong)}; run scripts/manual")
-    return 1 if wrong and not write else 0
+    if stale and not write:
+        print(f"generated tables are out of date in {', '.join(stale)}; run scripts/manual")
+    return 1 if stale and not write else 0
 
 
 if __name__ == "__main__":

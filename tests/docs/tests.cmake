@@ -1,4 +1,4 @@
-# The manual: what its pages tell their readers to do is done, their links lead somewhere, their tables are the program's.
+# Tests of the manual: its examples, its links and its generated tables.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME docs.links COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/links_test.py)
 if(TARGET nomad AND TARGET nomad-sim)
@@ -8,7 +8,7 @@ if(TARGET nomad AND TARGET nomad-sim)
   set(docs_environment NOMAD_BIN=$<TARGET_FILE:nomad> NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim> PYTHONDONTWRITEBYTECODE=1)
   add_test(NAME docs.tables COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/tables_test.py)
   set_tests_properties(docs.tables PROPERTIES ENVIRONMENT
-    "MANUAL_TABLES_BIN=$<TARGET_FILE:manual_tables>;NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>;PYTHONDONTWRITEBYTECODE=1")
+    "MANUAL_TABLES_BIN=$<TARGET_FILE:manual_tables>;${docs_environment}")
   add_test(NAME docs.tls_under_load COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/tls_under_load_test.py)
   set_tests_properties(docs.tls_under_load PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77 LABELS processes
     ENVIRONMENT "${docs_environment}")

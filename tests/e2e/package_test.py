@@ -23,7 +23,7 @@ import page  # noqa: E402
 
 # The first pages that a user of the package reads. The package has an equivalent of the project folder that they refer
 # to.
-FIRST_PAGES = ["jobs.md", "simulator/start.md"]
+FIRST_PAGES = ["start.md", "simulator/start.md"]
 FOLDER = "/usr/share/nomad"
 SECOND_KEY = "tniAi2vqX5N9rPCYFbyhD+I2h4/ijTZm43X68b3PF3E="
 MORE_OF_A_SERVER = """

@@ -11,7 +11,7 @@ from histories.generate import BATCH_SIZE, CLUSTER_ACTIONS, history
 from histories.known import RULES
 from histories.observe import Alloc, Deployment, JobState, Point
 
-MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "docs", "compatibility.md")
+MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "docs/reference/compatibility.md")
 SEED = 9  # a service
 RUNNING = Alloc("one", "job", "g", 0, 0, "run", "running", False, True, "a", 0, "")
 JOB = JobState("job", "running", False, 0, True)

@@ -32,7 +32,7 @@ def main() -> int:
             unit = pathlib.Path(folder, source.name.removeprefix("nomad."))
             shutil.copy(source, unit)
             found[unit.name] = exposure(unit)
-    told = dict(ROW.findall((ROOT / "docs" / "security.md").read_text(encoding="utf-8")))
+    told = dict(ROW.findall((ROOT / "docs/operating/security.md").read_text(encoding="utf-8")))
     if told != found:
         print(f"docs/operating/security.md has {told}, and systemd-analyze says {found}")
         return 1

@@ -1,4 +1,5 @@
-// Commands and routes: what there is, and what of Nomad's is not here.
+// The lists of commands and HTTP routes, and of those in Nomad that are not supported.
+#include <algorithm>
 #include <map>
 #include <string>
 #include <string_view>
@@ -9,34 +10,63 @@
 
 #include "agent/cli/commands.hpp"
 #include "core/api/catalogue.hpp"
+#include "core/api/route.hpp"
 #include "tests/docs/tables/tables.hpp"
 
 namespace tests::docs {
+namespace {
+
+std::string_view answered_by(core::api::By by) {
+  switch (by) {
+    using enum core::api::By;
+    case agent:
+      return "this agent";
+    case region:
+      return "any agent of the region";
+    case server:
+      return "any server";
+    case follower:
+      return "leader, or any server with `stale`";
+    case leader:
+      return "leader";
+    case authority:
+      return "leader of the authoritative region";
+    case authority_if_global:
+      return "leader; for a global token, that of the authoritative region";
+  }
+  return "";
+}
+
+}  // namespace
 
 std::string commands_table() {
-  std::string out = "| command | |\n| --- | --- |\n";
+  std::string out = "| command | description |\n| --- | --- |\n";
   for (const agent::cli::Command& command : agent::cli::commands()) {
-    const bool is_family = command.run == nullptr && command.name != "agent";
-    if (!is_family) out += fmt::format("| `nomad {}` | {} |\n", command.name, command.synopsis);
+    if (command.run == nullptr && command.name != "agent") continue;  // only groups other commands
+    std::string anchor(command.name);
+    std::ranges::replace(anchor, ' ', '-');
+    out += fmt::format("| [`nomad {}`](#nomad-{}) | {} |\n", command.name, anchor, command.synopsis);
   }
-  return out + fmt::format("\nNomad has these, too, and this program says that it has not: `{}`.\n",
+  return out + fmt::format("\nThese commands of Nomad are not supported: `{}`.\n",
                            fmt::join(agent::cli::missing_commands(), "`, `"));
 }
 
 std::string routes_table() {
-  std::string out = "| here | and what Nomad's ACL asks for it |\n| --- | --- |\n";
-  for (const core::api::KnownRoute& route : core::api::known_routes()) {
-    std::string methods;
-    for (const auto& [name, capability] : route.methods)
-      methods += fmt::format("{}{} `{}`", methods.empty() ? "" : ", ", name, capability);
-    out += fmt::format("| `{}` | {} |\n", route.path, methods);
-  }
+  std::string out = "| path | method | required ACL | answered by | blocking |\n| --- | --- | --- | --- | --- |\n";
+  // known_routes() groups the rows of routes() by path, in the same order.
+  auto row = core::api::routes().begin();
+  for (const core::api::KnownRoute& route : core::api::known_routes())
+    for (const auto& [method, capability] : route.methods) {
+      out += fmt::format("| `{}` | {} | `{}` | {} | {} |\n", route.path, method, capability, answered_by(row->by),
+                         row->waits == core::api::Waits::for_a_change ? "yes" : "");
+      ++row;
+    }
   std::map<std::string_view, std::vector<std::string>> missing;
   for (const core::api::MissingRoute& route : core::api::missing_routes())
     missing[route.what].push_back(fmt::format("`{}{}{}`", route.before,
                                               route.after.empty() ? (route.before.ends_with('/') ? "..." : "") : ":id",
                                               route.after));
-  out += "\n| not here: status 501 | |\n| --- | --- |\n";
+  out += "\n| not supported (status 501) | paths |\n| --- | --- |\n";
   for (const auto& [what, paths] : missing) out += fmt::format("| {} | {} |\n", what, fmt::join(paths, ", "));
   return out;
 }
