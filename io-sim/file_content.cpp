@@ -10,7 +10,7 @@ namespace io_sim {
 namespace {
 
 constexpr std::size_t block_bytes = 128 << 10;
-constexpr std::size_t least_packed_bytes = 16 << 10;
+constexpr std::size_t min_packed_bytes = 16 << 10;
 constexpr int packing_level = -1;  // negative levels skip the entropy coding, which would take most of the time
 
 }  // namespace
@@ -89,7 +89,7 @@ void FileContent::flip(std::uint64_t bit) {
 void FileContent::pack() {
   for (Block& block : blocks_) {
     const std::string& plain = block.bytes;
-    if (block.packed_from != 0 || plain.size() < least_packed_bytes) continue;
+    if (block.packed_from != 0 || plain.size() < min_packed_bytes) continue;
     std::string packed;
     packed.resize_and_overwrite(ZSTD_compressBound(plain.size()), [&](char* room, std::size_t room_bytes) {
       const std::size_t size = ZSTD_compress(room, room_bytes, plain.data(), plain.size(), packing_level);

@@ -29,7 +29,7 @@ class Unit(NamedTuple):
     flags: tuple[str, ...]
 
 
-def look_at(unit: Unit) -> tuple[set[str], str]:
+def check_unit(unit: Unit) -> tuple[set[str], str]:
     """The files with findings, and the findings as text."""
     # Concatenate the sources, because clang-tidy checks included files less thoroughly.
     lines: list[str] = []
@@ -48,7 +48,7 @@ def look_at(unit: Unit) -> tuple[set[str], str]:
     if "[clang-diagnostic-error" in done.stdout and len(unit.files) > 1:
         # Files that define the same names cannot be combined, so split the unit.
         half = len(unit.files) // 2
-        first, second = (look_at(Unit(part, unit.flags)) for part in (unit.files[:half], unit.files[half:]))
+        first, second = (check_unit(Unit(part, unit.flags)) for part in (unit.files[:half], unit.files[half:]))
         return first[0] | second[0], first[1] + second[1]
 
     def place(found: re.Match[str]) -> str:
@@ -82,7 +82,7 @@ def main() -> int:
     units = units_of({file: flags[file] for file in flags if file not in clean})
     wrong: set[str] = set()
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for unit, (found, text) in zip(units, pool.map(look_at, units)):
+        for unit, (found, text) in zip(units, pool.map(check_unit, units)):
             print(text, end="", flush=True)
             wrong |= found
             clean.add(file for file in unit.files if file not in found)

@@ -121,8 +121,8 @@ class OwnServices {
     if (!names.auto_advertise) return out;
     const Addresses& at = addresses_;
     if (config_.server.enabled) {
-      const auto add = [&](const char* tag, const core::Address& told, const consul::Check& check) {
-        out.push_back(service("server", names.server_service_name, tag, told, check));
+      const auto add = [&](const char* tag, const core::Address& advertised, const consul::Check& check) {
+        out.push_back(service("server", names.server_service_name, tag, advertised, check));
       };
       consul::Check http = http_check(names.server_http_check_name, "server");
       http.failures_before_warning = names.server_failures_before_warning;
@@ -141,8 +141,8 @@ class OwnServices {
   }
 
  private:
-  core::Address checked(const core::Address& listens, const core::Address& told) const {
-    return config_.consul.checks_use_advertise ? told : reachable(listens);
+  core::Address checked(const core::Address& bind_address, const core::Address& advertised) const {
+    return config_.consul.checks_use_advertise ? advertised : reachable(bind_address);
   }
   consul::Check http_check(const std::string& name, const char* half) const {
     // Consul has no client certificate, so use a TCP check.
@@ -157,16 +157,17 @@ class OwnServices {
     out.timeout = http_timeout;
     return out;
   }
-  consul::Check tcp_check(const std::string& name, const core::Address& listens, const core::Address& told) const {
+  consul::Check tcp_check(const std::string& name, const core::Address& bind_address,
+                          const core::Address& advertised) const {
     consul::Check out;
     out.name = name;
-    out.tcp = checked(listens, told).text();
+    out.tcp = checked(bind_address, advertised).text();
     out.interval = tcp_interval;
     out.timeout = tcp_timeout;
     return out;
   }
-  consul::Registration service(const char* role, const std::string& name, const char* tag, const core::Address& told,
-                               consul::Check check) const {
+  consul::Registration service(const char* role, const std::string& name, const char* tag,
+                               const core::Address& advertised, consul::Check check) const {
     core::describe::Hasher hasher;
     for (const std::string_view part : {std::string_view(config_.region), std::string_view(config_.name),
                                         std::string_view(name), std::string_view(tag)})
@@ -176,8 +177,8 @@ class OwnServices {
     out.name = name;
     out.tags = {tag};
     out.tags.insert(out.tags.end(), config_.consul.tags.begin(), config_.consul.tags.end());
-    out.address = told.ip_text();
-    out.port = told.port;
+    out.address = advertised.ip_text();
+    out.port = advertised.port;
     out.meta = {{"external-source", "nomad"}};
     check.id = consul::check_id(out.id, check);
     out.checks.push_back(std::move(check));

@@ -77,7 +77,7 @@ std::string variable_key(std::string_view name_space, std::string_view path) {
 }
 
 // A workload's own paths are `nomad/jobs` and the job, group and task paths below it.
-bool is_kept_for(const Workload& workload, std::string_view name_space, std::string_view path) {
+bool is_workload_path(const Workload& workload, std::string_view name_space, std::string_view path) {
   if (name_space != workload.namespace_) return false;
   std::string kept = "nomad/jobs";
   if (path == kept) return true;
@@ -147,7 +147,7 @@ Allowed<VariableCapability> Rights::on_variable(std::string_view name_space, std
   if (management_) return Allowed<VariableCapability>::everything();
   const std::string key = variable_key(name_space, path);
   if (const Allowed<VariableCapability>* rule = variables_.find(key)) return *rule;
-  if (!workload || !is_kept_for(*workload, name_space, path)) return variables_.match(key);
+  if (!workload || !is_workload_path(*workload, name_space, path)) return variables_.match(key);
   Allowed<VariableCapability> kept;
   kept.add("list");
   kept.add("read");

@@ -6,7 +6,7 @@
 namespace core::agent {
 
 Duration Clock::advance(Now& now, base::FunctionRef<Instant()> deadline) {
-  now.instant = now.instant - stood_still_;
+  now.instant = now.instant - total_paused_;
   const std::optional<Instant> before = std::exchange(last_, now.instant);
   if (!before || now.instant - *before < least_standstill) return {};
   const Instant due = std::max(*before, deadline());
@@ -14,7 +14,7 @@ Duration Clock::advance(Now& now, base::FunctionRef<Instant()> deadline) {
   if (late < least_standstill) return {};
   now.instant = due;
   last_ = due;
-  stood_still_ += late;
+  total_paused_ += late;
   return late;
 }
 

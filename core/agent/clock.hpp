@@ -17,11 +17,11 @@ class Clock {
   /// returns the requested wake-up time on this clock, and is called only after a long gap.
   Duration advance(Now& now, base::FunctionRef<Instant()> deadline);
   /// Converts an instant from this clock to the shell's.
-  Instant outside(Instant own) const { return own == Instant::never() ? own : own + stood_still_; }
+  Instant outside(Instant own) const { return own == Instant::never() ? own : own + total_paused_; }
 
  private:
   std::optional<Instant> last_;  // time of the last event
-  Duration stood_still_{};       // total pause time, by which this clock lags
+  Duration total_paused_{};      // total pause time, by which this clock lags
 };
 
 }  // namespace core::agent

@@ -28,7 +28,7 @@ Awaits<world::HttpAnswered> awaits(const world::CallHttp& effect) {
   return {"an HTTP response from " + host_in_url(effect.url)};
 }
 Awaits<world::TcpConnected> awaits(const world::ConnectTcp& effect) { return {"a connection to " + effect.address}; }
-Awaits<world::HostFingerprinted> awaits(const world::FingerprintHost&) { return {"the fingerprint of the host"}; }
+Awaits<world::HostFingerprinted> awaits(const world::FingerprintHost&) { return {"the host fingerprint"}; }
 Awaits<world::HostMeasured> awaits(const world::MeasureHost&) { return {"the resource usage of the host"}; }
 Awaits<world::ProcessInspected> awaits(const world::InspectProcess&) {
   return {"a profile, report or log export of the agent"};

@@ -122,7 +122,7 @@ void Computation::cancel() {
 
 void Computation::run() {
   const Served& first = served_.front();
-  const base::Cost most{2 * first.budget.limit().steps, std::max(max_copied_bytes, first.budget.limit().bytes / 2)};
+  const base::Cost maximum{2 * first.budget.limit().steps, std::max(max_copied_bytes, first.budget.limit().bytes / 2)};
   base::Cost spent;
   std::optional<Answer> shared;
   for (Served& one : served_) {
@@ -132,7 +132,7 @@ void Computation::run() {
         serve(*view_, one.request, one.admitted, one.occasion, rng_, one.budget, shares ? &shared : nullptr));
     spent.steps += one.budget.spent().steps;
     if (const auto* const answer = std::get_if<Answer>(&*one.outcome)) spent.bytes += answer->body.size();
-    if (!one.budget.spend(0) || spent.steps > most.steps || spent.bytes > most.bytes) break;
+    if (!one.budget.spend(0) || spent.steps > maximum.steps || spent.bytes > maximum.bytes) break;
   }
   // Release the view off the event loop, because it may hold the last reference to an old state.
   view_.reset();

@@ -1,4 +1,4 @@
-// Size and cost limits per request. They are documented in docs/operating/security.md.
+// Size and cost limits per request. They are documented in docs/reference/limits.md.
 #pragma once
 
 #include <cstddef>

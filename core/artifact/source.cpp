@@ -25,15 +25,15 @@ bool has_dot_dot(std::string_view path) {
 }
 
 // The raw parts of a source string, before URL parsing.
-struct Written {
+struct RawSource {
   std::string forced;  // the forced protocol, such as "git" in "git::..."
   std::string place;   // the location, without query and subdirectory
   std::string subdir;
   std::string query;  // includes the leading "?"
 };
 
-Written take_apart(std::string_view text) {
-  Written written;
+RawSource take_apart(std::string_view text) {
+  RawSource written;
   const auto letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9'); };
   if (const auto end = text.find("::"); end != std::string_view::npos && end > 0 && end + 2 < text.size() &&
                                         std::ranges::all_of(text.substr(0, end), letter)) {
@@ -52,7 +52,7 @@ Written take_apart(std::string_view text) {
 }
 
 // Splits "github.com/user/repo/dir" into the repository and the subdirectory.
-std::expected<void, std::string> detect_forge(Written& written, std::string_view forge) {
+std::expected<void, std::string> detect_forge(RawSource& written, std::string_view forge) {
   const auto user_end = written.place.find('/', forge.size());
   if (user_end == std::string::npos || user_end + 1 == written.place.size())
     return Error("source " + in_quotes(written.place) + ": a repository must have the form " + std::string(forge) +
@@ -67,7 +67,7 @@ std::expected<void, std::string> detect_forge(Written& written, std::string_view
 }
 
 // Detects the scp-style form "git@host:path".
-bool detect_scp(Written& written) {
+bool detect_scp(RawSource& written) {
   const auto at = written.place.find('@');
   const auto colon = written.place.find(':');
   if (colon == std::string::npos || colon + 1 == written.place.size()) return false;
@@ -81,7 +81,7 @@ bool detect_scp(Written& written) {
   return true;
 }
 
-std::expected<void, std::string> detect(Written& written) {
+std::expected<void, std::string> detect(RawSource& written) {
   if (!parse_url(written.place).scheme.empty()) return {};
   for (const std::string_view forge : {"github.com/", "gitlab.com/", "bitbucket.org/"})
     if (written.place.starts_with(forge)) return detect_forge(written, forge);
@@ -194,7 +194,7 @@ std::expected<Source, std::string> parse_source(std::string_view text,
   if (text.empty()) return Error("the artifact source is empty");
   if (mode != "any" && mode != "file" && mode != "dir") return Error("unknown artifact mode " + in_quotes(mode));
 
-  Written written = take_apart(text);
+  RawSource written = take_apart(text);
   if (auto detected = detect(written); !detected) return Error(detected.error());
   Source source;
   source.url = parse_url(written.place + written.query);

@@ -33,7 +33,7 @@ void Discovery::begin(std::string service, std::string tag, std::size_t datacent
                       world::Effects& effects) {
   service_ = std::move(service);
   tag_ = std::move(tag);
-  most_ = datacenters;
+  limit_ = datacenters;
   found_ = {};
   open_.clear();
   datacenters_call_ = connection.get("/v1/catalog/datacenters", effects);
@@ -47,7 +47,7 @@ std::optional<Discovery::Found> Discovery::answered(const world::HttpAnswered& a
     if (!why.empty()) return Found{{}, why};
     for (const json::value& name : array_in(answer)) {
       const json::string* const text = name.if_string();
-      if (text == nullptr || open_.size() == most_) continue;
+      if (text == nullptr || open_.size() == limit_) continue;
       const std::string path = fmt::format("/v1/catalog/service/{}?tag={}&dc={}", escaped(service_), escaped(tag_),
                                            escaped(std::string_view(*text)));
       open_.emplace(connection.get(path, effects), *text);

@@ -29,7 +29,7 @@ class Discovery {
 
  private:
   std::string service_, tag_;
-  std::size_t most_ = 0;
+  std::size_t limit_ = 0;
   std::optional<world::WorkToken> datacenters_call_;
   std::map<world::WorkToken, std::string> open_;  // the datacenter of each pending request
   Found found_;

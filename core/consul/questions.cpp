@@ -10,19 +10,19 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration held_back = 60s;      // blocking query wait; Consul adds up to 1/16 as jitter
-constexpr Duration patience = 75s;       // request timeout
-constexpr Duration between_asking = 1s;  // minimum interval between repeats of a query
-constexpr Duration without_index = 15s;  // poll interval for endpoints that do not block
+constexpr Duration blocking_wait = 60s;      // blocking query wait; Consul adds up to 1/16 as jitter
+constexpr Duration patience = 75s;           // request timeout
+constexpr Duration min_query_interval = 1s;  // minimum interval between repeats of a query
+constexpr Duration poll_interval = 15s;      // poll interval for endpoints that do not block
 constexpr std::uint16_t denied = 403;
-constexpr std::uint16_t not_there = 404;
-constexpr char before_secret = ' ';  // cannot occur in a path
+constexpr std::uint16_t status_not_found = 404;
+constexpr char secret_separator = ' ';  // cannot occur in a path
 
-std::string path_of(const std::string& question) { return question.substr(0, question.find(before_secret)); }
+std::string path_of(const std::string& question) { return question.substr(0, question.find(secret_separator)); }
 
 // Parses a response, or returns nullopt on failure. Consul returns 404 only for keys; any other 404 comes from a proxy.
 std::optional<json::value> value_of(const std::string& question, const world::HttpAnswered& answer) {
-  if (answer.error.empty() && answer.status == not_there && question.starts_with("/v1/kv/"))
+  if (answer.error.empty() && answer.status == status_not_found && question.starts_with("/v1/kv/"))
     return json::value(nullptr);
   if (!failure_of(answer).empty()) return std::nullopt;
   json::error_code error;
@@ -34,7 +34,7 @@ std::optional<json::value> value_of(const std::string& question, const world::Ht
 }  // namespace
 
 std::string Questions::with_token(const std::string& path, const std::string& secret) {
-  return secret.empty() ? path : path + before_secret + secret;
+  return secret.empty() ? path : path + secret_separator + secret;
 }
 
 void Questions::forget(const std::string& question, const world::TaskKey& who) {
@@ -46,7 +46,7 @@ void Questions::put_due(Now now, Connection& connection, world::Effects& effects
   for (auto& [text, question] : questions_) {
     if (question.call || question.due > now.instant) continue;
     const std::string path = path_of(text);
-    question.call = connection.send("GET", target(path, question, held_back) + "&stale", "", patience, effects,
+    question.call = connection.send("GET", target(path, question, blocking_wait) + "&stale", "", patience, effects,
                                     text.substr(std::min(path.size() + 1, text.size())));
   }
 }
@@ -62,7 +62,7 @@ std::optional<std::vector<world::TaskKey>> Questions::answered(Now now, const wo
     return fail(now, question, failure_of(answer), answer.status == denied, rng);
   }
   const std::uint64_t index = index_in(answer.headers, "x-consul-index");
-  question.due = now.instant + (index == 0 ? without_index : between_asking);
+  question.due = now.instant + (index == 0 ? poll_interval : min_query_interval);
   return take(question, index, std::move(*value));
 }
 

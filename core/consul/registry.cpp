@@ -13,7 +13,7 @@ namespace json = boost::json;
 
 constexpr std::string_view own_prefix = "_nomad-";
 constexpr std::uint16_t no_such_service = 404;
-constexpr std::size_t most_open = 8;  // maximum number of concurrent changes
+constexpr std::size_t max_open = 8;  // maximum number of concurrent changes
 
 // Returns the ID of a sidecar's parent service, or "" if `id` is not a sidecar ID.
 std::string parent_of(const std::string& id) {
@@ -126,10 +126,10 @@ bool Registry::is_to_go(const std::string& id, const json::object& service) cons
 }
 
 Registry::Answer Registry::compare(Connection& connection, world::Effects& effects) {
-  std::map<std::string, std::set<std::string>> checks_there;  // our registered checks, by service
+  std::map<std::string, std::set<std::string>> registered_checks;  // our registered checks, by service
   for (const auto& [id, check] : *checks_)
     if (std::string_view(id).starts_with(check_prefix) && check.is_object())
-      checks_there[text_in(check.get_object(), "ServiceID")].emplace(id);
+      registered_checks[text_in(check.get_object(), "ServiceID")].emplace(id);
   read_results(*checks_);
   for (auto& [id, wanted] : wanted_) {
     if (wanted.service.waits_for_token) continue;
@@ -139,8 +139,8 @@ Registry::Answer Registry::compare(Connection& connection, world::Effects& effec
     std::set<std::string> checks;
     for (const Check& check : wanted.service.checks) checks.insert(check.id);
     const bool tags_count = wanted.edited || !wanted.service.enable_tag_override;
-    if (!there.empty() && is_same(wanted.service, there, tags_count) && checks_there[id] == checks && !lacks_sidecar &&
-        !wanted.has_new_token) {
+    if (!there.empty() && is_same(wanted.service, there, tags_count) && registered_checks[id] == checks &&
+        !lacks_sidecar && !wanted.has_new_token) {
       wanted.edited = false;
       continue;
     }
@@ -169,7 +169,7 @@ void Registry::read_results(const json::object& checks) {
 }
 
 Registry::Answer Registry::go_on(Connection& connection, world::Effects& effects) {
-  while (!changes_.empty() && open_.size() < most_open) {
+  while (!changes_.empty() && open_.size() < max_open) {
     Change change = std::move(changes_.back());
     changes_.pop_back();
     const world::WorkToken token = connection.put(change.path, std::move(change.body), effects, change.secret);

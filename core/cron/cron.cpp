@@ -230,8 +230,8 @@ bool Cron::may_match_in_month(const Date& date) const {
 }
 
 std::optional<std::int64_t> Cron::next_of_day(std::int64_t from) const {
-  const auto first_of = [](const auto& set, std::int64_t least) -> std::optional<std::int64_t> {
-    for (auto value = static_cast<std::size_t>(least); value < set.size(); ++value)
+  const auto first_of = [](const auto& set, std::int64_t minimum) -> std::optional<std::int64_t> {
+    for (auto value = static_cast<std::size_t>(minimum); value < set.size(); ++value)
       if (set.test(value)) return static_cast<std::int64_t>(value);
     return std::nullopt;
   };
@@ -246,9 +246,9 @@ std::optional<std::int64_t> Cron::next_of_day(std::int64_t from) const {
 }
 
 std::optional<std::int64_t> Cron::next(std::int64_t after, const Zone& zone) const {
-  const std::int64_t least = after + 1;
+  const std::int64_t minimum = after + 1;
   const std::vector<std::int64_t> offsets = zone.offsets();
-  for (std::int64_t day = (least + offsets.front()) / seconds_a_day;; ++day) {
+  for (std::int64_t day = (minimum + offsets.front()) / seconds_a_day;; ++day) {
     const Date date = date_of(day);
     if (date.year > last_year) return std::nullopt;
     if (date.year < first_year || !may_match_in_month(date)) {
@@ -261,7 +261,7 @@ std::optional<std::int64_t> Cron::next(std::int64_t after, const Zone& zone) con
     // On the day of a clock change, a local time may occur once, twice or not at all.
     for (const std::int64_t ahead : offsets) {
       const auto holds = [&](std::int64_t second) { return zone.offset_at(midnight + second - ahead) == ahead; };
-      auto time = next_of_day(std::max<std::int64_t>(0, least + ahead - midnight));
+      auto time = next_of_day(std::max<std::int64_t>(0, minimum + ahead - midnight));
       // Clocks change at most once a day, so the offset either takes effect later that day or not at all.
       if (time && !holds(*time)) {
         const auto later = std::views::iota(*time, seconds_a_day);

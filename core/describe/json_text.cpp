@@ -76,10 +76,10 @@ void JsonWriter::close(char bracket) {
 
 template <class Number>
 void JsonWriter::write_number(Number number) {
-  constexpr std::size_t most_digits = 20;
-  if (buffer_.size() - used_ < most_digits) flush();
+  constexpr std::size_t max_digits = 20;
+  if (buffer_.size() - used_ < max_digits) flush();
   char* const at = buffer_.data() + used_;
-  used_ += static_cast<std::size_t>(std::to_chars(at, at + most_digits, number).ptr - at);
+  used_ += static_cast<std::size_t>(std::to_chars(at, at + max_digits, number).ptr - at);
 }
 
 void JsonWriter::write_string(std::string_view text) {

@@ -93,7 +93,7 @@ bool is_of_string(const Piece& left, const Piece& right) {
 
 /// Whether to put a space between `left` and `right`. `before` precedes `left` and may be null. The first matching rule
 /// wins.
-bool is_apart(const Piece* before, const Piece& left, const Piece& right) {
+bool needs_space(const Piece* before, const Piece& left, const Piece& right) {
   using enum TokenKind;
   if (right.is(newline)) return false;
   if (left.is(identifier) && right.is(left_paren)) return false;  // a call
@@ -112,7 +112,7 @@ bool is_apart(const Piece* before, const Piece& left, const Piece& right) {
 
 void space(Pieces cell) {
   for (std::size_t i = 1; i < cell.size(); ++i)
-    cell[i].spaces = is_apart(i > 1 ? &cell[i - 2] : nullptr, cell[i - 1], cell[i]) ? 1 : 0;
+    cell[i].spaces = needs_space(i > 1 ? &cell[i - 2] : nullptr, cell[i - 1], cell[i]) ? 1 : 0;
 }
 
 std::size_t width(Pieces cell) {

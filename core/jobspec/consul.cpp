@@ -55,13 +55,13 @@ bool has_transparent_proxy(const model::Service& service) {
 }
 
 // An explicit constraint on the same attribute takes precedence.
-void ask_for_version(Constraints& all, std::string_view target, std::string_view versions) {
+void add_version_constraint(Constraints& all, std::string_view target, std::string_view versions) {
   if (std::ranges::find(all, target, &model::Constraint::l_target) == all.end())
     all.push_back({std::string(target), std::string(versions), "semver"});
 }
 
 // Returns true if a constraint was added.
-bool ask_for_partition(const std::optional<model::Consul>& block, Constraints& all, Constraints::iterator at) {
+bool add_partition_constraint(const std::optional<model::Consul>& block, Constraints& all, Constraints::iterator at) {
   constexpr const char* target = "${attr.consul.partition}";
   if (!block || block->partition.empty()) return false;
   const auto is_it = [&](const model::Constraint& one) {
@@ -103,21 +103,22 @@ std::size_t add_consul_constraints(model::TaskGroup& group, std::size_t written)
   constexpr std::string_view consul_versions = ">= 1.8.0";
   Constraints& all = group.constraints;
   const auto end_of_written = [&] { return all.begin() + static_cast<std::ptrdiff_t>(written); };
-  if (ask_for_partition(group.consul, all, end_of_written())) ++written;
-  for (model::Task& task : group.tasks) ask_for_partition(task.consul, task.constraints, task.constraints.end());
+  if (add_partition_constraint(group.consul, all, end_of_written())) ++written;
+  for (model::Task& task : group.tasks) add_partition_constraint(task.consul, task.constraints, task.constraints.end());
   if (!needs_consul(group)) return written;
   // In a previously stored job, the Consul preference is among the explicit constraints.
   const auto wishes = static_cast<std::size_t>(std::count_if(all.begin(), end_of_written(), model::is_wish_for_consul));
   reword_implied(all, written);
-  if (has_consul_service(group.services)) ask_for_version(all, model::consul_target, consul_versions);
+  if (has_consul_service(group.services)) add_version_constraint(all, model::consul_target, consul_versions);
   for (model::Task& task : group.tasks)
-    if (has_consul_service(task.services)) ask_for_version(task.constraints, model::consul_target, consul_versions);
+    if (has_consul_service(task.services))
+      add_version_constraint(task.constraints, model::consul_target, consul_versions);
   if (!group.networks.empty() && group.networks.front().mode == "bridge")
     for (const char* const plugin : {"bridge", "firewall", "host-local", "loopback", "portmap"})
-      ask_for_version(all, fmt::format("${{attr.plugins.cni.version.{}}}", plugin), ">= 0.4.0");
+      add_version_constraint(all, fmt::format("${{attr.plugins.cni.version.{}}}", plugin), ">= 0.4.0");
   if (std::ranges::any_of(group.services, has_transparent_proxy)) {
-    ask_for_version(all, "${attr.plugins.cni.version.consul-cni}", ">= 1.4.2");
-    ask_for_version(all, nomad_target, ">= 1.8.0-dev");
+    add_version_constraint(all, "${attr.plugins.cni.version.consul-cni}", ">= 1.4.2");
+    add_version_constraint(all, nomad_target, ">= 1.8.0-dev");
   }
   if (has_any_identity(group)) all.push_back({std::string(nomad_target), ">= 1.7.0-a", "semver"});
   return written - wishes;

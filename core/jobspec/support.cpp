@@ -155,8 +155,8 @@ class IgnoredFinder {
     // A group row and a task row may share the same warning.
     std::vector<std::string> out;
     for (const auto& [words, places] : found_) {
-      std::vector<std::string> shown(places.begin(), places.begin() + std::min(most_shown, std::ssize(places)));
-      if (std::ssize(places) > most_shown) shown.push_back(fmt::format("{} more", std::ssize(places) - most_shown));
+      std::vector<std::string> shown(places.begin(), places.begin() + std::min(max_shown, std::ssize(places)));
+      if (std::ssize(places) > max_shown) shown.push_back(fmt::format("{} more", std::ssize(places) - max_shown));
       const std::string where = fmt::format("{}", fmt::join(shown, ", "));
       out.push_back(where.empty() ? std::string(words) : fmt::format("{} ({})", words, where));
     }
@@ -164,7 +164,7 @@ class IgnoredFinder {
   }
 
  private:
-  static constexpr std::ptrdiff_t most_shown = 3;
+  static constexpr std::ptrdiff_t max_shown = 3;
 
   void visit(const Type& type, const void* at, const Wanted& wanted) {
     switch (type.kind) {

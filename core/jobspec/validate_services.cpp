@@ -13,7 +13,7 @@
 namespace core::jobspec::checks {
 namespace {
 
-constexpr Duration least_check_time = 1s;
+constexpr Duration min_check_time = 1s;
 
 template <class... Words>
 bool is_one_of(std::string_view word, Words... words) {
@@ -29,11 +29,11 @@ bool needs_port(const model::ServiceCheck& check) { return is_one_of(check.type,
 void check_times(const model::ServiceCheck& check, Errors& out) {
   if (check.interval == Duration{})
     out.emplace_back("missing required value interval. Interval cannot be less than 1s");
-  else if (check.interval < least_check_time)
+  else if (check.interval < min_check_time)
     out.push_back(fmt::format("interval ({}) cannot be lower than 1s", describe::duration_text(check.interval)));
   if (check.timeout == Duration{})
     out.emplace_back("missing required value timeout. Timeout cannot be less than 1s");
-  else if (check.timeout < least_check_time)
+  else if (check.timeout < min_check_time)
     out.push_back(
         fmt::format("timeout ({}) is lower than required minimum timeout 1s", describe::duration_text(check.timeout)));
 }

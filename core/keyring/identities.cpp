@@ -19,7 +19,7 @@ namespace json = boost::json;
 constexpr std::int64_t second = 1'000'000'000;
 
 // Dispatched and periodic child jobs use their parent's ID.
-std::string speaks_for(const model::Job& job) { return job.parent_id.empty() ? job.id : job.parent_id; }
+std::string identity_job_id(const model::Job& job) { return job.parent_id.empty() ? job.id : job.parent_id; }
 
 std::optional<std::int64_t> time_claim(const json::object& claims, std::string_view name) {
   const json::value* const found = claims.if_contains(name);
@@ -56,7 +56,7 @@ json::object claims_of(const model::Allocation& alloc, const model::Job& job, co
                        const model::WorkloadIdentity& identity, const Issuer& issuer, const std::string& token_id,
                        WallTime now, json::object extra) {
   const std::string name = identity.name.empty() ? "default" : identity.name;
-  const std::string job_id = speaks_for(job);
+  const std::string job_id = identity_job_id(job);
   json::object out{{"nomad_namespace", alloc.namespace_},
                    {"nomad_job_id", job_id},
                    {"nomad_allocation_id", alloc.id},

@@ -29,7 +29,7 @@ constexpr std::size_t memory_a_byte = 4;  // a real archive needs about 2, and i
 // Small archives may be denser, for example with one job that has a long list.
 constexpr std::size_t memory_a_first_byte = 12;
 constexpr std::size_t first_bytes = std::size_t{8} << 20;
-constexpr std::size_t least_memory = std::size_t{1} << 20;
+constexpr std::size_t min_memory = std::size_t{1} << 20;
 constexpr std::uint64_t highest_index = std::uint64_t{1} << 52;
 // Nomad computes these from other fields, or has dropped them itself.
 constexpr std::array<std::string_view, 4> derived_fields{".Hash", ".RulesJSON", "Service.Namespace", ".Allocations"};
@@ -43,7 +43,7 @@ state::Ref<model::Job> imported(const model::Job& stored) {
 }
 
 std::size_t memory_for(std::size_t state_bytes) {
-  return least_memory + memory_a_first_byte * std::min(state_bytes, first_bytes) + memory_a_byte * state_bytes;
+  return min_memory + memory_a_first_byte * std::min(state_bytes, first_bytes) + memory_a_byte * state_bytes;
 }
 
 class StateReader {

@@ -6,7 +6,7 @@
 namespace core::model {
 namespace {
 
-Capacity most(const Capacity& a, const Capacity& b) {
+Capacity maximum(const Capacity& a, const Capacity& b) {
   return {std::max(a.cpu, b.cpu), std::max(a.memory_mb, b.memory_mb), std::max(a.disk_mb, b.disk_mb)};
 }
 
@@ -34,7 +34,7 @@ Capacity used_by(const AllocatedResources& resources) {
     if (lifecycle != nullptr && lifecycle->hook == "poststop") sum = &after;
     *sum += {task.cpu.cpu_shares, task.memory.memory_mb, 0};
   }
-  Capacity total = sidecars + most(main, most(before, after));
+  Capacity total = sidecars + maximum(main, maximum(before, after));
   total.disk_mb += resources.shared.disk_mb;
   total.allocs = 1;
   return total;

@@ -65,9 +65,9 @@ void Classifier::classify_silent(Claim& claim, bool node_is_gone) const {
     if (claim.lost_at > now_for(alloc)) claim.standing = Standing::cut_off;
     return;
   }
-  const auto patience = lost_after(*group);
-  if (node_is_gone || !patience || alloc.client_status == ClientStatus::pending) return;
-  claim.lost_at = since + *patience;
+  const auto timeout = lost_after(*group);
+  if (node_is_gone || !timeout || alloc.client_status == ClientStatus::pending) return;
+  claim.lost_at = since + *timeout;
   if (claim.lost_at <= now_for(alloc)) return;
   claim.standing = Standing::away;
   if (!forbids_replacement(claim)) claim.replace_at = next_attempt(alloc, since);

@@ -8,7 +8,7 @@ namespace core::scheduler {
 namespace {
 
 constexpr std::int32_t least_difference = 10;  // minimum priority difference, as in Nomad
-constexpr std::size_t most_nodes = 100;        // nodes tried per allocation
+constexpr std::size_t max_nodes = 100;         // nodes tried per allocation
 
 std::int32_t priority_of(const model::Allocation& alloc) { return alloc.job != nullptr ? alloc.job->priority : 0; }
 
@@ -110,7 +110,7 @@ std::optional<std::pair<SlotIndex, Preemption::Victims>> Preemption::make_room_a
     return std::tuple(highest, room.victims.size(), !room.is_free_now);
   };
   std::size_t tried = 0;
-  for (SlotIndex slot = 0; slot < cluster_->size() && tried < most_nodes; ++slot) {
+  for (SlotIndex slot = 0; slot < cluster_->size() && tried < max_nodes; ++slot) {
     if (!selector.feasible(group, slot)) continue;
     auto room = find_room(selector, group, slot);
     if (!room) continue;

@@ -91,14 +91,14 @@ std::int32_t Rollout::may_change(const model::TaskGroup& group, const Part& part
 
 std::size_t Rollout::first_to_go(const model::TaskGroup& group, const std::vector<const model::Allocation*>& kept,
                                  std::vector<const model::Allocation*>& replaced, std::int32_t allowed) const {
-  const auto most = std::min(replaced.size(), static_cast<std::size_t>(std::max(0, allowed)));
-  if (!governs(group) || most == 0) return most;
+  const auto maximum = std::min(replaced.size(), static_cast<std::size_t>(std::max(0, allowed)));
+  if (!governs(group) || maximum == 0) return maximum;
   const auto well = std::ranges::stable_partition(replaced, [](const auto* alloc) { return !is_well(*alloc); });
   const auto unwell = std::ssize(replaced) - std::ssize(well);
   const auto unwell_kept = std::ranges::count_if(
       kept, [](const model::Allocation* alloc) { return !alloc->terminal() && !is_well(*alloc); });
   const auto spare = std::max<std::ptrdiff_t>(0, group.update->max_parallel - unwell_kept - unwell);
-  return std::min(most, static_cast<std::size_t>(unwell + spare));
+  return std::min(maximum, static_cast<std::size_t>(unwell + spare));
 }
 
 void Rollout::settle(const model::TaskGroup& group, Part part, bool begins, bool open) {

@@ -80,10 +80,10 @@ class SystemSurvey {
   /// eventually finish.
   bool is_waited_for(const model::Allocation& alloc, const model::TaskGroup& group, bool down) const {
     if (!is_sysbatch_) return true;
-    const auto patience = lost_after(group);
-    if (down || !patience) return false;
+    const auto timeout = lost_after(group);
+    if (down || !timeout) return false;
     const auto since = away_since(alloc);
-    return !since || now_ < *since + *patience;
+    return !since || now_ < *since + *timeout;
   }
 
   void look_at_live(Group& group, const model::Allocation& alloc) {

@@ -124,18 +124,18 @@ void Deployments::look(Now now, const model::Deployment& deployment, Effects& ef
     setbacks_.erase(deployment.id);
   } else {
     const std::set<std::string> done = done_groups(leader_.state(), deployment, *job);
-    WallTime patience;
+    WallTime timeout;
     bool rolls_back = false;
     for (const auto& [name, group] : deployment.task_groups) {
       WallTime due = progress_due(now, deployment, name, done.contains(name));
       if (!due.is_set()) continue;
       if (const auto released = released_at_.find(deployment.id); released != released_at_.end())
         due = std::max(due, released->second + group.progress_deadline);
-      if (!patience.is_set() || due < patience) patience = due;
+      if (!timeout.is_set() || due < timeout) timeout = due;
       rolls_back |= group.auto_revert;
     }
-    if (patience.is_set() && patience <= now.wall) return fail(now, deployment, text::no_progress, rolls_back, effects);
-    if (patience.is_set()) look_at(deployment.id, now.instant + std::min(patience - now.wall, longest_wait));
+    if (timeout.is_set() && timeout <= now.wall) return fail(now, deployment, text::no_progress, rolls_back, effects);
+    if (timeout.is_set()) look_at(deployment.id, now.instant + std::min(timeout - now.wall, longest_wait));
   }
 
   const bool all_canaries = std::ranges::all_of(deployment.task_groups, [&](const auto& group) {

@@ -15,7 +15,7 @@ using wire::protobuf::Newer;
 
 // Whether a user supplied the field. A job always counts as user data. Agent bookkeeping never does, even inside a
 // user's command.
-bool is_a_users(const Newer& newer, Wish wish) {
+bool is_user_data(const Newer& newer, Wish wish) {
   // The scaling event and the job source are only informational.
   if (newer.path == "register_job.scaling" || newer.path == "register_job.source") return false;
   // These fields only repeat, at apply time, checks that the leader has already made.
@@ -60,7 +60,7 @@ std::expected<EncodedCommand, std::string> encode_command(const state::LogEntry&
   bytes.shrink_to_fit();  // the log keeps it in memory
   if (level > known) {
     for (const Newer& newer : wire::protobuf::newer_than(static_cast<std::uint8_t>(known), entry)) {
-      if (!newer.can_be_left_out || is_a_users(newer, wish)) return std::unexpected(in_the_command(newer.path));
+      if (!newer.can_be_left_out || is_user_data(newer, wish)) return std::unexpected(in_the_command(newer.path));
       out.left_out.push_back(in_the_command(newer.path));
     }
     bytes.clear();

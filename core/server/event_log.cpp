@@ -13,7 +13,7 @@
 namespace core::server {
 namespace {
 
-constexpr std::size_t most_kept = 100;  // commands, as Nomad's event_buffer_size
+constexpr std::size_t max_kept = 100;  // commands, as Nomad's event_buffer_size
 
 struct TypeOf {
   std::string_view operator()(const state::RegisterNode&) const { return "NodeRegistration"; }
@@ -69,7 +69,7 @@ void add_volume(std::vector<Change>& to, const state::State& state, const state:
 void keep(std::deque<Changes>& log, Changes changes) {
   if (changes.rows.empty()) return;
   log.push_back(std::move(changes));
-  if (log.size() > most_kept) log.pop_front();
+  if (log.size() > max_kept) log.pop_front();
 }
 
 void add_garbage(std::vector<Change>& to, const state::DeleteEvals& garbage, const state::State& state) {
@@ -88,20 +88,20 @@ bool was_spared(const Change& garbage, const state::State& state) {
 
 /// The event types of the ACL tables.
 template <class Table>
-struct Told {
+struct AclEventTypes {
   std::string_view put;
   std::string_view deleted;
 };
-constexpr std::tuple acl_tables{Told<state::AclPolicies>{"ACLPolicyUpserted", "ACLPolicyDeleted"},
-                                Told<state::AclTokens>{"ACLTokenUpserted", "ACLTokenDeleted"},
-                                Told<state::AclRoles>{"ACLRoleUpserted", "ACLRoleDeleted"},
-                                Told<state::AuthMethods>{"ACLAuthMethodUpserted", "ACLAuthMethodDeleted"},
-                                Told<state::BindingRules>{"ACLBindingRuleUpserted", "ACLBindingRuleDeleted"}};
+constexpr std::tuple acl_tables{AclEventTypes<state::AclPolicies>{"ACLPolicyUpserted", "ACLPolicyDeleted"},
+                                AclEventTypes<state::AclTokens>{"ACLTokenUpserted", "ACLTokenDeleted"},
+                                AclEventTypes<state::AclRoles>{"ACLRoleUpserted", "ACLRoleDeleted"},
+                                AclEventTypes<state::AuthMethods>{"ACLAuthMethodUpserted", "ACLAuthMethodDeleted"},
+                                AclEventTypes<state::BindingRules>{"ACLBindingRuleUpserted", "ACLBindingRuleDeleted"}};
 
 /// Calls add(row, type) if `table` is an ACL table and has a row with `key`.
 template <class Add>
 void for_acl_row(const state::State& state, state::Table table, const std::string& key, bool deleted, Add&& add) {
-  const auto try_table = [&]<class Table>(const Told<Table>& told) {
+  const auto try_table = [&]<class Table>(const AclEventTypes<Table>& told) {
     if (table != Table::id) return;
     if (auto row = state.row<Table>(key)) add(std::move(row), deleted ? told.deleted : told.put);
   };

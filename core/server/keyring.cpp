@@ -14,7 +14,7 @@ using model::RootKeyState;
 using model::VariableChange;
 
 constexpr Duration until_levels_are_known = 1s;
-constexpr Duration until_others_are_known = 1min;  // time for gossip to report peers before assuming an older release
+constexpr Duration peer_discovery_timeout = 1min;  // time for gossip to report peers before assuming an older release
 constexpr Duration after_refusal = 5s;
 constexpr std::size_t sealed_at_once = 64;
 
@@ -47,15 +47,15 @@ void Keyring::applied(Now now, const state::Command& command, const state::Appli
 }
 
 void Keyring::wake(Now now, Effects& effects) {
-  if (look_at_ > now.instant || under_way_ > 0) return;
+  if (look_at_ > now.instant || pending_proposals_ > 0) return;
   look_at_ = now.instant + leader_.config().keyring.interval;
   look(now, effects);
 }
 
 void Keyring::propose(Now now, state::Command command, Effects& effects) {
-  ++under_way_;
+  ++pending_proposals_;
   const auto then = [this](Now at, const Outcome& outcome, Effects&) {
-    --under_way_;
+    --pending_proposals_;
     look_at_ = at.instant + (outcome.is_applied() ? Duration{} : after_refusal);
   };
   leader_.propose(now, std::move(command), {.then = then}, effects);
@@ -66,7 +66,7 @@ void Keyring::look(Now now, Effects& effects) {
   if (active == nullptr) {
     if (!region_begins_) return;
     if (!leader_.knows(level_of_root_keys)) {
-      region_begins_ = now.instant < began_ + until_others_are_known;
+      region_begins_ = now.instant < began_ + peer_discovery_timeout;
       look_at_ = now.instant + until_levels_are_known;
       return;
     }
@@ -128,7 +128,7 @@ bool Keyring::computed(Now now, world::ComputeToken token, Effects& effects) {
   making_.reset();
   const auto there = leader_.state().row<state::RootKeys>(made.key_id);
   // This write could undo a pending change to the row. The next check generates another RSA key.
-  if (there == nullptr || under_way_ > 0) return true;
+  if (there == nullptr || pending_proposals_ > 0) return true;
   model::RootKey next = *there;
   next.wrapped_rsa = made.wrapped_rsa;
   propose(now, state::PutRows{{keyring::row_of(std::move(next))}, now.wall}, effects);

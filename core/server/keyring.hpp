@@ -23,7 +23,7 @@ class Keyring {
   void wake(Now now, Effects& effects);
   /// Returns false if the computation does not belong to this duty.
   bool computed(Now now, world::ComputeToken token, Effects& effects);
-  Instant deadline() const { return under_way_ > 0 ? Instant::never() : look_at_; }
+  Instant deadline() const { return pending_proposals_ > 0 ? Instant::never() : look_at_; }
 
  private:
   void look(Now now, Effects& effects);
@@ -37,7 +37,7 @@ class Keyring {
   Instant look_at_ = Instant::never();
   bool region_begins_ = false;
   Instant began_;
-  std::size_t under_way_ = 0;  // pending proposals
+  std::size_t pending_proposals_ = 0;  // pending proposals
   class MakeRsa;
   std::optional<std::pair<world::ComputeToken, std::shared_ptr<MakeRsa>>> making_;
 };

@@ -196,7 +196,7 @@ bool Nodes::is_second_agent(const Caller& caller, const std::string& node_id, Tw
                             Effects& effects) {
   if (verdict == Twins::Verdict::found)
     log(effects, world::LogLevel::error, "nomad",
-        "two agents have the same node ID because a client's data directory was copied. The first keeps the ID, and "
+        "two agents run under one node ID because a client's data directory was copied. The first keeps the ID, and "
         "the other registers as a new node",
         {{"node_id", node_id}});
   if (verdict == Twins::Verdict::fine) return false;

@@ -4,7 +4,7 @@ namespace core::server {
 namespace {
 
 // A scheduler bug must not make the whole region ineligible.
-constexpr std::size_t most_given_up = 50;
+constexpr std::size_t max_given_up = 50;
 constexpr Duration given_up_window = std::chrono::minutes(10);
 
 void forget_before(std::deque<Instant>& times, Instant now, Duration window) {
@@ -19,9 +19,9 @@ bool Rejections::add(Instant now, const std::string& node_id) {
   forget_before(times, now, config_.window);
   times.push_back(now);
   if (times.size() < config_.threshold) return false;
-  forget_before(given_up_, now, given_up_window);
-  if (given_up_.size() >= most_given_up) return false;
-  given_up_.push_back(now);
+  forget_before(marked_ineligible_at_, now, given_up_window);
+  if (marked_ineligible_at_.size() >= max_given_up) return false;
+  marked_ineligible_at_.push_back(now);
   times_.erase(node_id);
   return true;
 }

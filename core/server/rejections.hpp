@@ -30,7 +30,7 @@ class Rejections {
  private:
   RejectionConfig config_;
   std::map<std::string, std::deque<Instant>> times_;  // by node
-  std::deque<Instant> given_up_;                      // times at which nodes were marked ineligible
+  std::deque<Instant> marked_ineligible_at_;          // times at which nodes were marked ineligible
 };
 
 }  // namespace core::server

@@ -18,8 +18,8 @@
 namespace core::server {
 namespace {
 
-constexpr std::size_t size_bytes = 4;                  // length prefix of each record
-constexpr std::size_t most_command_bytes = 256 << 10;  // a command always holds at least one row
+constexpr std::size_t size_bytes = 4;                 // length prefix of each record
+constexpr std::size_t max_command_bytes = 256 << 10;  // a command always holds at least one row
 
 /// Calls visit(table, index) for each table in SharedTables.
 template <class Visit>
@@ -64,7 +64,7 @@ class Puts {
  public:
   Puts(std::vector<state::Command>& out, WallTime now) : out_(out), now_(now) {}
   void add(const SharedRows::Row& row) {
-    if (bytes_ + row.bytes > most_command_bytes) finish();
+    if (bytes_ + row.bytes > max_command_bytes) finish();
     rows_.push_back(row.entry);
     bytes_ += row.bytes;
   }

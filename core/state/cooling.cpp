@@ -6,7 +6,7 @@
 namespace core::state {
 namespace {
 
-constexpr std::size_t least_rows_packed = 64;       // minimum packing budget per command
+constexpr std::size_t min_rows_packed = 64;         // minimum packing budget per command
 constexpr std::size_t max_rows_of_a_packed = 4096;  // larger jobs stay hot, because a job is packed as a whole
 constexpr std::string_view view_of_a_job = "job:";  // watch.hpp
 
@@ -125,7 +125,7 @@ void Cooling::after(const std::vector<Touched>& touched, std::uint64_t log_index
   if (dead_.empty() || log_index < entries_until_packed) return;
   const std::string due = sortable(log_index - entries_until_packed);
   // Scale the work with the command's size, so that packing keeps up with jobs ending.
-  for (std::size_t rows = 0; rows < least_rows_packed + touched.size() && !dead_.empty(); ++rows) {
+  for (std::size_t rows = 0; rows < min_rows_packed + touched.size() && !dead_.empty(); ++rows) {
     if (dead_.begin()->key.compare(0, due.size(), due) > 0) return;
     const std::string entry = dead_.begin()->key;
     dead_.erase(entry);

@@ -23,12 +23,12 @@ Apply::Error Apply::check_variable(const ChangeVariable& command, const model::V
   if (!next.key_id.empty() && tables_.rows<RootKeys>().find(next.key_id) == nullptr)
     return fmt::format("root key {} not found", next.key_id);
 
-  const bool is_about_what_is_there = change == VariableChange::release_lock || change == VariableChange::renew_lock ||
-                                      change == VariableChange::expire_lock || change == VariableChange::reseal;
-  if (is_about_what_is_there && before == nullptr) return "variable doesn't exist";
+  const bool requires_lock = change == VariableChange::release_lock || change == VariableChange::renew_lock ||
+                             change == VariableChange::expire_lock || change == VariableChange::reseal;
+  if (requires_lock && before == nullptr) return "variable doesn't exist";
   if (change == VariableChange::reseal) return {};
   const std::string held_by = before != nullptr ? before->lock.id : "";
-  if (is_about_what_is_there && held_by.empty()) return "variable is not locked";
+  if (requires_lock && held_by.empty()) return "variable is not locked";
   const bool is_late = change == VariableChange::renew_lock && before->lock.free_at.is_set();
   if ((!held_by.empty() && next.lock.id != held_by) || is_late)
     return with_code(ErrorCode::conflict, "variable is locked by another holder");

@@ -342,13 +342,13 @@ class Formatter {
 
   void write_digits(std::string digits, std::string_view prefix, bool negative, const Directive& how) {
     const auto sign = sign_of(negative, how);
-    std::size_t least = static_cast<std::size_t>(how.precision.value_or(0));
+    std::size_t minimum = static_cast<std::size_t>(how.precision.value_or(0));
     if (how.precision == 0 && digits == "0") return pad("", how);
     if (!how.precision && how.zero && !how.minus && how.width) {
-      least = static_cast<std::size_t>(*how.width) -
-              std::min<std::size_t>(sign.size(), static_cast<std::size_t>(*how.width));
+      minimum = static_cast<std::size_t>(*how.width) -
+                std::min<std::size_t>(sign.size(), static_cast<std::size_t>(*how.width));
     }
-    if (digits.size() < least) digits.insert(0, least - digits.size(), '0');
+    if (digits.size() < minimum) digits.insert(0, minimum - digits.size(), '0');
     pad(sign + std::string(prefix) + digits, how);
   }
 

@@ -151,11 +151,11 @@ class TimeReader {
   void expect(std::string_view word) { fits_ = take(word) && fits_; }
   bool has_digit(std::size_t at) const { return at < rest_.size() && rest_[at] >= '0' && rest_[at] <= '9'; }
 
-  int number(std::size_t least_digits, std::size_t most_digits, int highest) {
+  int number(std::size_t min_digits, std::size_t max_digits, int highest) {
     int out = 0;
     std::size_t count = 0;
-    for (; count < most_digits && has_digit(0); ++count, rest_.remove_prefix(1)) out = out * 10 + (rest_[0] - '0');
-    fits_ = fits_ && count >= least_digits && out <= highest;
+    for (; count < max_digits && has_digit(0); ++count, rest_.remove_prefix(1)) out = out * 10 + (rest_[0] - '0');
+    fits_ = fits_ && count >= min_digits && out <= highest;
     return out;
   }
 
@@ -166,8 +166,8 @@ class TimeReader {
     return 1;
   }
 
-  void read_seconds(std::size_t least_digits) {
-    at_.second = number(least_digits, 2, 59);
+  void read_seconds(std::size_t min_digits) {
+    at_.second = number(min_digits, 2, 59);
     if (!has_digit(1) || !(take(".") || take(","))) return;
     for (std::int64_t worth = 100'000'000; has_digit(0); worth /= 10, rest_.remove_prefix(1))
       at_.nanoseconds += worth * (rest_[0] - '0');
@@ -189,7 +189,7 @@ class TimeReader {
   }
 
   void read(std::string_view name) {
-    const std::size_t least = name.starts_with('0') ? 2 : 1;
+    const std::size_t minimum = name.starts_with('0') ? 2 : 1;
     while (name.starts_with('_') && take(" ")) {
     }
     if (name == "January" || name == "Jan")
@@ -211,15 +211,15 @@ class TimeReader {
     else if (name == "15")
       at_.hour = number(1, 2, 23);
     else if (name.ends_with('1'))
-      at_.month = number(least, 2, 12);
+      at_.month = number(minimum, 2, 12);
     else if (name.ends_with('2'))
-      at_.day = number(least, 2, 31);
+      at_.day = number(minimum, 2, 31);
     else if (name.ends_with('3'))
-      at_.hour = number(least, 2, 12);
+      at_.hour = number(minimum, 2, 12);
     else if (name.ends_with('4'))
-      at_.minute = number(least, 2, 59);
+      at_.minute = number(minimum, 2, 59);
     else
-      read_seconds(least);
+      read_seconds(minimum);
   }
 
   static constexpr std::array<std::string_view, 2> upper_halves{"AM", "PM"}, lower_halves{"am", "pm"};

@@ -16,7 +16,7 @@ constexpr std::size_t max_pattern = std::size_t{64} << 10;
 constexpr std::int64_t max_memory = std::int64_t{8} << 20;
 
 /// Maps an RE2 error code to Go's message.
-std::string_view complaint(re2::RE2::ErrorCode code) {
+std::string_view go_error_text(re2::RE2::ErrorCode code) {
   switch (code) {
     case re2::RE2::ErrorBadEscape:
       return "invalid escape sequence";
@@ -77,7 +77,7 @@ class Pattern {
   std::optional<std::string> error() const {
     if (too_long_) return "error parsing regexp: expression too large";
     if (compiled_.ok()) return std::nullopt;
-    return fmt::format("error parsing regexp: {}: `{}`", complaint(compiled_.error_code()), compiled_.error_arg());
+    return fmt::format("error parsing regexp: {}: `{}`", go_error_text(compiled_.error_code()), compiled_.error_arg());
   }
   const re2::RE2& compiled() const { return compiled_; }
 

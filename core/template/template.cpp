@@ -18,12 +18,12 @@ std::span<const std::string> default_denylist() {
 
 std::vector<std::string> lacking_functions(std::string_view text, std::string_view left_delimiter,
                                            std::string_view right_delimiter) {
-  constexpr std::size_t most = 10;
+  constexpr std::size_t maximum = 10;
   std::set<std::string> names;
   const auto note = [&](std::string_view name) {
     const bool works =
         name == "and" || name == "or" || (functions().contains(name) && name != "plugin" && name != "writeToFile");
-    if (!works && names.size() < most) names.emplace(name);
+    if (!works && names.size() < maximum) names.emplace(name);
     return true;
   };
   // Parsing stops at a syntax error, which the client reports later.

@@ -10,7 +10,7 @@ namespace {
 using Range = std::pair<std::uint32_t, std::uint32_t>;
 
 // Non-ASCII ranges that are neither letters nor digits: signs, punctuation, symbols and spaces.
-constexpr std::array<Range, 25> no_letters{
+constexpr std::array<Range, 25> non_letters{
     {{0x80, 0xa9},     {0xab, 0xb4},     {0xb6, 0xb9},     {0xbb, 0xbf},     {0xd7, 0xd7},
      {0xf7, 0xf7},     {0x2c2, 0x2c5},   {0x2d2, 0x2df},   {0x300, 0x36f},   {0x37e, 0x37e},
      {0x2000, 0x2070}, {0x2072, 0x207e}, {0x2080, 0x208f}, {0x20a0, 0x20ff}, {0x2190, 0x2bff},
@@ -119,7 +119,7 @@ std::string_view first_code_points(std::string_view text, std::size_t count) {
 
 bool is_letter(std::uint32_t code) {
   if (code < 0x80) return (code >= 'a' && code <= 'z') || (code >= 'A' && code <= 'Z');
-  return code <= 0x10ffff && !among(no_letters, code) && !is_digit(code);
+  return code <= 0x10ffff && !among(non_letters, code) && !is_digit(code);
 }
 bool is_digit(std::uint32_t code) {
   return (code >= '0' && code <= '9') || (code >= 0x660 && code <= 0x669) || (code >= 0xff10 && code <= 0xff19);

@@ -12,11 +12,11 @@ namespace {
 namespace json = boost::json;
 
 constexpr Duration shortest_wait = 1s;
-constexpr std::int64_t near_its_end = 3;  // read again if a renewal gives less than 1/3 of the initial lease
-constexpr double late_in_lease = 0.9;     // fraction of a non-renewable lease before reading again
-constexpr double spread = 0.05;           // jitter around that time, in both directions
-constexpr std::uint16_t not_there = 404;
-constexpr std::size_t most_open = 16;  // maximum concurrent requests per task
+constexpr std::int64_t min_renewal_divisor = 3;  // read again if a renewal gives less than 1/3 of the initial lease
+constexpr double reread_fraction = 0.9;          // fraction of a non-renewable lease before reading again
+constexpr double spread = 0.05;                  // jitter around that time, in both directions
+constexpr std::uint16_t status_not_found = 404;
+constexpr std::size_t max_open = 16;  // maximum concurrent requests per task
 
 // Returns the part of a response that holds the lease duration and the renewable flag.
 const json::object& terms_in(const json::object& answer) {
@@ -25,7 +25,7 @@ const json::object& terms_in(const json::object& answer) {
 }
 
 // Ignores the request ID and the remaining lease time, which differ in every response.
-bool says_the_same(const json::object& left, const json::object& right) {
+bool is_same_result(const json::object& left, const json::object& right) {
   return text_in(left, "lease_id") == text_in(right, "lease_id") &&
          std::ranges::all_of(std::array{"data", "auth", "wrap_info"},
                              [&](const char* name) { return object_in(left, name) == object_in(right, name); });
@@ -46,7 +46,7 @@ Duration good_for(const json::object& answer, WallTime now, Duration without_lea
       lease = seconds_of(number_in(data, "secret_id_ttl") + 1);
   }
   if (lease <= Duration{}) lease = without_lease;
-  const double part = late_in_lease + (rng.unit() - 0.5) * 2 * spread;
+  const double part = reread_fraction + (rng.unit() - 0.5) * 2 * spread;
   return Duration(static_cast<std::int64_t>(static_cast<double>(lease.count()) * part));
 }
 
@@ -151,7 +151,7 @@ std::vector<world::CallHttp> Secrets::take_due(Now now, const Config& config, co
   std::vector<world::CallHttp> out;
   std::size_t open = count_open();
   for (auto& [question, one] : all_) {
-    if (one.call || one.due > now.instant || open == most_open) continue;
+    if (one.call || one.due > now.instant || open == max_open) continue;
     ++open;
     out.push_back(request(question, one, config, access));
     out.back().token = next();
@@ -181,7 +181,7 @@ bool Secrets::take_text(One& one, const world::HttpAnswered& http) {
   const bool renews =
       truth_in(terms_in(answer), "renewable") && !(one.lease_id.empty() && one.token.empty()) && one.lease > Duration{};
   one.step = renews ? Step::renewal : Step::read;
-  const bool is_new = one.answer == nullptr || !says_the_same(*one.answer, answer);
+  const bool is_new = one.answer == nullptr || !is_same_result(*one.answer, answer);
   if (is_new) one.text = std::make_shared<const json::value>(json::string(answer.empty() ? "{}" : http.body));
   one.answer = std::make_shared<const json::object>(std::move(answer));
   return is_new;
@@ -201,7 +201,7 @@ bool Secrets::take(One& one, const world::HttpAnswered& http, Rng& rng) const {
 void Secrets::renewed(One& one, const json::object& answer) {
   const Duration lease = seconds_of(number_in(terms_in(answer), "lease_duration"));
   one.due = one.asked_at.instant + std::max(shortest_wait, lease * 2 / 3);
-  const bool goes_on = truth_in(terms_in(answer), "renewable") && lease >= one.lease / near_its_end;
+  const bool goes_on = truth_in(terms_in(answer), "renewable") && lease >= one.lease / min_renewal_divisor;
   one.step = goes_on ? Step::renewal : Step::read;
 }
 
@@ -212,7 +212,7 @@ void Secrets::failed(Now now, One& one, Heard& heard, Failure failure, Rng& rng)
     return;
   }
   // A missing secret may be created later, so keep retrying.
-  const bool is_refusal = failure.is_refusal && failure.status != not_there;
+  const bool is_refusal = failure.is_refusal && failure.status != status_not_found;
   one.due = one.failures.add(now.instant, failure.text, is_refusal, retry_, rng);
   if (one.failures.is_news()) heard.failure = std::move(failure);
 }
@@ -230,7 +230,7 @@ std::optional<Secrets::Heard> Secrets::answered(Now now, const world::HttpAnswer
     one.due = now.instant;
     return heard;
   }
-  if (failure && failure->status == not_there && one.step == Step::read) {
+  if (failure && failure->status == status_not_found && one.step == Step::read) {
     // A missing list is an empty list. A missing secret may be created later.
     if (question.kind == Question::Kind::list) {
       failure.reset();
@@ -257,7 +257,7 @@ std::size_t Secrets::count_open() const {
 
 Instant Secrets::deadline() const {
   Instant out = Instant::never();
-  if (count_open() == most_open) return out;  // continue after the next response
+  if (count_open() == max_open) return out;  // continue after the next response
   for (const auto& [question, one] : all_)
     if (!one.call) out = std::min(out, one.due);
   return out;

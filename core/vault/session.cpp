@@ -11,16 +11,16 @@ namespace json = boost::json;
 constexpr Duration first_retry = 5s;
 constexpr Duration longest_retry = 60s;
 constexpr Duration shortest_retry = 1s;
-constexpr Duration between_looks = 60s;  // interval between clock comparisons
-constexpr Duration most_drift = 10s;     // tolerated clock drift per interval
+constexpr Duration clock_check_interval = 60s;  // interval between clock comparisons
+constexpr Duration max_drift = 10s;             // tolerated clock drift per interval
 constexpr std::int64_t tries_until_end = 4;
-constexpr std::int64_t near_the_maximum = 3;  // log in again if a renewal gives less than 1/3 of the initial lease
+constexpr std::int64_t max_ttl_divisor = 3;  // log in again if a renewal gives less than 1/3 of the initial lease
 
 // True if one clock advanced much more than the other, because the time was set or the machine was suspended.
 bool clocks_differ(Now before, Now now) {
   if (!before.wall.is_set() || !now.wall.is_set()) return false;
   const Duration drift = (now.wall - before.wall) - (now.instant - before.instant);
-  return drift > most_drift || drift < -most_drift;
+  return drift > max_drift || drift < -max_drift;
 }
 
 }  // namespace
@@ -40,7 +40,7 @@ std::optional<world::CallHttp> Session::take_due(Now now, const Config& config) 
   if (call_ != Call::none) return std::nullopt;
   const bool was_suspended = clocks_differ(seen_, now);
   seen_ = now;
-  look_at_ = now.instant + between_looks;
+  clock_check_at_ = now.instant + clock_check_interval;
   if (due_ == Instant::never() || (due_ > now.instant && !was_suspended)) return std::nullopt;
   asked_at_ = now;
   if (!token_.empty() && !is_known_ && !is_refused_) {
@@ -82,7 +82,7 @@ Session::News Session::answered(Now now, const world::HttpAnswered& answer, Rng&
   take_lease(lease, truth_in(auth, "renewable"), rng);
   lease_ = first;
   // The token is close to its maximum TTL, so request the next one while it is still valid.
-  is_refused_ = lease < first / near_the_maximum;
+  is_refused_ = lease < first / max_ttl_divisor;
   return {};
 }
 
@@ -113,7 +113,7 @@ void Session::take_lease(Duration lease, bool is_renewable, Rng& rng) {
   // Vault reports a TTL of 0 for a token that never expires.
   ends_ = lease > Duration{} ? asked_at_.instant + lease : Instant::never();
   if (lease <= Duration{} || wish_.may_expire) {
-    due_ = look_at_ = Instant::never();
+    due_ = clock_check_at_ = Instant::never();
     return;
   }
   // Renew at half the TTL, as Nomad does, minus some jitter to spread out the renewals of many tasks.
@@ -145,12 +145,12 @@ void Session::retry(Now now, Rng& rng) {
 
 void Session::set_due(Now now, Duration after) {
   due_ = now.instant + after;
-  look_at_ = now.instant + between_looks;
+  clock_check_at_ = now.instant + clock_check_interval;
 }
 
 Instant Session::deadline() const {
   const bool waits = call_ != Call::none || waits_for_identity_ || due_ == Instant::never();
-  return waits ? Instant::never() : std::min(due_, look_at_);
+  return waits ? Instant::never() : std::min(due_, clock_check_at_);
 }
 
 }  // namespace core::vault

@@ -86,7 +86,7 @@ class Session {
   Instant due_ = Instant::never();  // time of the next request
   // The wall and monotonic clocks are compared periodically, because the monotonic clock stops while the machine is
   // suspended.
-  Instant look_at_ = Instant::never();
+  Instant clock_check_at_ = Instant::never();
   Now seen_;
   std::uint32_t failures_ = 0;  // consecutive failures
 };

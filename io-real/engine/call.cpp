@@ -78,7 +78,7 @@ class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
   }
   void connect();
   void connect_to(const asio::generic::stream_protocol::endpoint& address, const std::string& name);
-  void not_there(const std::string& why);
+  void on_connect_failed(const std::string& why);
   void watch();
   void try_again_in(std::chrono::nanoseconds pause);
   void send();
@@ -144,26 +144,26 @@ void Call::Impl::connect() {
                     world::ErrorCode::not_connected);
     return connect_to(asio::local::stream_protocol::endpoint(endpoint_.path), endpoint_.text());
   }
-  resolver_.async_resolve(endpoint_.host, std::to_string(endpoint_.port),
-                          then([](Impl& self, const Error& error, const auto& found) {
-                            if (error || found.empty())
-                              return self.not_there("dial tcp: lookup " + self.endpoint_.host + ": no such host");
-                            self.connect_to(found.begin()->endpoint(), self.endpoint_.text());
-                          }));
+  resolver_.async_resolve(
+      endpoint_.host, std::to_string(endpoint_.port), then([](Impl& self, const Error& error, const auto& found) {
+        if (error || found.empty())
+          return self.on_connect_failed("dial tcp: lookup " + self.endpoint_.host + ": no such host");
+        self.connect_to(found.begin()->endpoint(), self.endpoint_.text());
+      }));
 }
 
 void Call::Impl::connect_to(const asio::generic::stream_protocol::endpoint& address, const std::string& name) {
   Error ignored;
   socket_.close(ignored);
-  socket_.async_connect(address, then([name](Impl& self, const Error& error) {
-                          if (error)
-                            return self.not_there("dial " + name + ": connect: " + net::go_error(error.value()));
-                          self.watch_.reset();
-                          self.send();
-                        }));
+  socket_.async_connect(
+      address, then([name](Impl& self, const Error& error) {
+        if (error) return self.on_connect_failed("dial " + name + ": connect: " + net::go_error(error.value()));
+        self.watch_.reset();
+        self.send();
+      }));
 }
 
-void Call::Impl::not_there(const std::string& why) {
+void Call::Impl::on_connect_failed(const std::string& why) {
   if (!what_.when_there) return finish(why, world::ErrorCode::not_connected);
   if (tries_left_ > 0) {
     --tries_left_;

@@ -34,8 +34,8 @@ constexpr auto first_pause = 200ms;
 constexpr auto longest_pause = 10s;
 // How long to wait for an unreachable engine. If the engine returns later, the agent starts a new collector.
 constexpr auto patience = 10min;
-constexpr auto answer_patience = 60s;
-constexpr auto look_patience = 2s;  // short, because output is pending and an idle collector may be killed
+constexpr auto answer_timeout = 60s;
+constexpr auto look_timeout = 2s;  // short, because output is pending and an idle collector may be killed
 
 template <class Number>
 bool read_number(const std::string& text, Number& number) {
@@ -165,8 +165,8 @@ class Collecting {
     Backlog backlog;
     const auto answer =
         ask(std::string("/logs?stdout=1&stderr=1&timestamps=1&follow=") + (wait ? "1" : "0") + "&since=" + since,
-            wait ? core::Duration{} : answer_patience, [&](std::string_view bytes) {
-              if (wait && backlog.is_time_to_look(bytes.size()) && is_running(inspect(look_patience)) == false)
+            wait ? core::Duration{} : answer_timeout, [&](std::string_view bytes) {
+              if (wait && backlog.is_time_to_look(bytes.size()) && is_running(inspect(look_timeout)) == false)
                 return false;
               splitter.take(bytes);
               note_progress();
@@ -183,7 +183,7 @@ class Collecting {
 
   // Checks whether the response ended because the container exited or because the engine stopped.
   bool look() {
-    const auto answer = inspect(answer_patience);
+    const auto answer = inspect(answer_timeout);
     if (answer && answer->status == 404) return finish("");
     const std::optional<bool> running = is_running(answer);
     // Read once more without following, because the engine may end the response before the last lines.
@@ -214,11 +214,11 @@ class Collecting {
 // Opens and locks the journal. Returns an empty Fd if another collector holds it for the same container. Waits if the
 // holder is still finishing the task's previous container.
 host::Fd lock_journal(const CollectSpec& spec) {
-  constexpr auto look_again = 50ms;
+  constexpr auto poll_interval = 50ms;
   host::Fd file(::open(spec.journal.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   while (file && ::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
     if (const auto other = read_journal(spec.journal); other && other->container == spec.container) return {};
-    std::this_thread::sleep_for(look_again);
+    std::this_thread::sleep_for(poll_interval);
   }
   return file;
 }

@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 // Limits the restarts of a collector that gets killed.
 constexpr int max_starts = 5;
 // A stopping collector is killed after it has written nothing for this long.
-constexpr std::chrono::seconds longest_silence{3};
+constexpr std::chrono::seconds idle_timeout{3};
 
 CollectSpec spec_of(const CollectorPlace& place, const core::world::CollectContainerLogs& what) {
   return {.alloc_id = what.key.alloc_id,
@@ -65,7 +65,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
   void end() { ended_ = true; }
   void stop() {
     if (!process_) return;
-    silence_.expires_after(longest_silence);
+    silence_.expires_after(idle_timeout);
     silence_.async_wait([self = shared_from_this(), before = written_at()](const boost::system::error_code& error) {
       if (error || !self->process_) return;
       if (self->written_at() != before) return self->stop();

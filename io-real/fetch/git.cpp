@@ -22,20 +22,21 @@ namespace {
 namespace fs = std::filesystem;
 
 // Reduces git's output to a one-line error by dropping the progress messages.
-std::string said(std::string_view output) {
+std::string error_line(std::string_view output) {
   std::string text;
   while (!output.empty()) {
     const auto line = output.substr(0, output.find('\n'));
     output.remove_prefix(std::min(output.size(), line.size() + 1));
-    const bool tells = !line.empty() && !line.starts_with("Cloning into") && !line.starts_with("Submodule ");
-    if (tells) text.append(text.empty() ? "" : "; ").append(line);
+    const bool is_error = !line.empty() && !line.starts_with("Cloning into") && !line.starts_with("Submodule ");
+    if (is_error) text.append(text.empty() ? "" : "; ").append(line);
   }
   return text;
 }
 
 std::string explain(const Ran& ran) {
-  if (ran.exit_code < 0 && !ran.output.empty()) return "git must be available and on the PATH: " + said(ran.output);
-  return "git exited with " + std::to_string(ran.exit_code) + ": " + said(ran.output);
+  if (ran.exit_code < 0 && !ran.output.empty())
+    return "git must be available and on the PATH: " + error_line(ran.output);
+  return "git exited with " + std::to_string(ran.exit_code) + ": " + error_line(ran.output);
 }
 
 bool write_secret(const std::string& path, std::string_view text) {

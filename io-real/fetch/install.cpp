@@ -87,9 +87,9 @@ std::string Move::place(int from, const std::string& name, int to, const std::st
   struct stat fresh{};
   struct stat old{};
   if (::fstatat(from, name.c_str(), &fresh, AT_SYMLINK_NOFOLLOW) != 0) return errno_text(where, errno);
-  const bool is_there = ::fstatat(to, to_name.c_str(), &old, AT_SYMLINK_NOFOLLOW) == 0;
+  const bool exists = ::fstatat(to, to_name.c_str(), &old, AT_SYMLINK_NOFOLLOW) == 0;
   // Replace .git instead of merging it, because a mix of two clones is not a valid repository.
-  if (is_there && S_ISDIR(fresh.st_mode) && S_ISDIR(old.st_mode) && to_name != ".git") {
+  if (exists && S_ISDIR(fresh.st_mode) && S_ISDIR(old.st_mode) && to_name != ".git") {
     const Fd inner_from = open_folder(from, name);
     const Fd inner_to = open_folder(to, to_name);
     if (!inner_from || !inner_to) return errno_text(where, errno);
@@ -98,14 +98,14 @@ std::string Move::place(int from, const std::string& name, int to, const std::st
     return "";
   }
   // The agent, drivers and existing symlinks rely on directories remaining directories.
-  if (is_there && S_ISDIR(old.st_mode) && S_ISLNK(fresh.st_mode))
+  if (exists && S_ISDIR(old.st_mode) && S_ISLNK(fresh.st_mode))
     return where + ": the artifact would replace a directory with a symlink";
-  Step step{path, to_name, is_there ? fresh_name() : ""};
-  if (is_there && ::renameat(to, to_name.c_str(), aside_.get(), step.replaced.c_str()) != 0)
+  Step step{path, to_name, exists ? fresh_name() : ""};
+  if (exists && ::renameat(to, to_name.c_str(), aside_.get(), step.replaced.c_str()) != 0)
     return errno_text(where, errno);
   if (::renameat(from, name.c_str(), to, to_name.c_str()) != 0) {
     const int error = errno;
-    if (is_there) ::renameat(aside_.get(), step.replaced.c_str(), to, to_name.c_str());
+    if (exists) ::renameat(aside_.get(), step.replaced.c_str(), to, to_name.c_str());
     return errno_text(where, error);
   }
   steps_.push_back(std::move(step));
@@ -135,15 +135,15 @@ bool on_one_mount(int one, int other) {
 }
 
 // A temporary directory next to the destination, for artifacts that must be copied. The destructor removes it.
-class Landing {
+class TemporaryFolder {
  public:
-  explicit Landing(const Folder& beside) : beside_(beside), name_(".artifact-" + std::to_string(::getpid())) {
+  explicit TemporaryFolder(const Folder& beside) : beside_(beside), name_(".artifact-" + std::to_string(::getpid())) {
     ::mkdirat(beside_.get(), name_.c_str(), 0700);
     folder_ = open_folder(beside_.get(), name_);
   }
-  ~Landing() { beside_.remove(name_); }
-  Landing(const Landing&) = delete;
-  Landing& operator=(const Landing&) = delete;
+  ~TemporaryFolder() { beside_.remove(name_); }
+  TemporaryFolder(const TemporaryFolder&) = delete;
+  TemporaryFolder& operator=(const TemporaryFolder&) = delete;
   const Fd& folder() const { return folder_; }
 
  private:
@@ -176,7 +176,7 @@ Fd make_aside(const Fd& folder) {
 // directory's mount contains both the staging area and the destination. Returns nullopt if the artifact must be copied
 // instead.
 std::optional<std::string> move_beneath_mount(const Destination& destination, const std::string& workplace,
-                                              const Folder& beside, bool is_there) {
+                                              const Folder& beside, bool exists) {
   const std::string path = destination.alloc.path_of(beside.fd());
   // The task's folder holds the mount for secrets, which the clone lacks.
   if (path == destination.key.task || !on_one_mount(destination.alloc.get(), beside.get())) return std::nullopt;
@@ -188,7 +188,7 @@ std::optional<std::string> move_beneath_mount(const Destination& destination, co
   if (!from || !place) return std::nullopt;
   Move move(plain, make_aside(from));
   const Folder none;
-  std::string error = move_from(plain, from, is_there ? none : place, is_there ? place : none, move);
+  std::string error = move_from(plain, from, exists ? none : place, exists ? place : none, move);
   if (error.empty()) move.keep();
   return error;
 }
@@ -260,7 +260,7 @@ std::string install(const Destination& destination, const std::string& workplace
     move.keep();
     return settle(beside);
   }
-  const Landing landing(beside);
+  const TemporaryFolder landing(beside);
   if (auto error = copy_tree(from.get(), landing.folder().get(), result_name); !error.empty()) return error;
   Move second(destination, make_aside(landing.folder()));
   if (auto error = move_from(destination, landing.folder(), parent, there, second); !error.empty()) return error;

@@ -104,14 +104,14 @@ Report Child::wait(core::Duration time) {
   if (!error_.empty()) return {error_};
   const auto begin = Clock::now();
   while (true) {
-    int patience_ms = -1;
+    int timeout_ms = -1;
     if (time.count() > 0) {
       const auto left = std::chrono::ceil<std::chrono::milliseconds>(time - (Clock::now() - begin)).count();
       if (left <= 0) return {"timed out after " + std::to_string(time / std::chrono::seconds(1)) + "s"};
-      patience_ms = static_cast<int>(std::min<std::int64_t>(left, std::numeric_limits<int>::max()));
+      timeout_ms = static_cast<int>(std::min<std::int64_t>(left, std::numeric_limits<int>::max()));
     }
     pollfd waiting[2] = {{result_.get(), POLLIN, 0}, {agent_fd, 0, 0}};
-    if (::poll(waiting, 2, patience_ms) <= 0) continue;
+    if (::poll(waiting, 2, timeout_ms) <= 0) continue;
     if (waiting[1].revents != 0) return {abandoned};
     char bytes[max_report_bytes];
     const auto count = ::read(result_.get(), bytes, sizeof bytes);

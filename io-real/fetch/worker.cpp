@@ -227,9 +227,9 @@ Report fetch_confined(const Order& order, const Source& source, const std::strin
   const auto archive = load_archive();
   if (!archive) return {archive.error()};
   const std::uint64_t bytes = order.artifact.limits.bytes;
-  const std::uint64_t most = bytes == 0 || order.unpacked_bytes == 0 ? 0 : std::max(bytes, order.unpacked_bytes);
-  const Confined confined =
-      confine({.folder = folder, .isolate = order.isolate, .extra_paths = order.extra_paths, .max_file_bytes = most});
+  const std::uint64_t maximum = bytes == 0 || order.unpacked_bytes == 0 ? 0 : std::max(bytes, order.unpacked_bytes);
+  const Confined confined = confine(
+      {.folder = folder, .isolate = order.isolate, .extra_paths = order.extra_paths, .max_file_bytes = maximum});
   if (!confined.error.empty()) return {confined.error};
   set_environment(order, confined.folder);
   curl->global_init(CURL_GLOBAL_DEFAULT);

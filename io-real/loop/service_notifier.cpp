@@ -73,16 +73,18 @@ bool ServiceNotifier::send(const std::string& message) const {
 
 // A failed start sends no notification, so that `systemctl start` fails.
 void ServiceNotifier::follow(Phase phase) {
-  if (phase == told_ || phase == Phase::starting || (phase == Phase::stopping && told_ == Phase::starting)) return;
-  if (send(phase == Phase::running ? "READY=1" : "STOPPING=1")) told_ = phase;
+  if (phase == reported_ || phase == Phase::starting || (phase == Phase::stopping && reported_ == Phase::starting))
+    return;
+  if (send(phase == Phase::running ? "READY=1" : "STOPPING=1")) reported_ = phase;
 }
 
 void ServiceNotifier::reloading() {
-  if (told_ == Phase::running) send(fmt::format("RELOADING=1\nMONOTONIC_USEC={}", clock::monotonic_now().ns / 1000));
+  if (reported_ == Phase::running)
+    send(fmt::format("RELOADING=1\nMONOTONIC_USEC={}", clock::monotonic_now().ns / 1000));
 }
 
 void ServiceNotifier::reloaded(std::string_view error) {
-  if (told_ != Phase::running) return;
+  if (reported_ != Phase::running) return;
   std::string status(error);
   std::ranges::replace(status, '\n', ' ');
   constexpr std::size_t max_status = 1024;
@@ -92,7 +94,8 @@ void ServiceNotifier::reloaded(std::string_view error) {
 // The start timeout is not extended, so that a start blocked by a full disk fails.
 void ServiceNotifier::beat() {
   if (config_.watchdog.count() > 0) send("WATCHDOG=1");
-  if (told_ == Phase::stopping) send(fmt::format("EXTEND_TIMEOUT_USEC={}", (beats_a_timeout * longest_beat).count()));
+  if (reported_ == Phase::stopping)
+    send(fmt::format("EXTEND_TIMEOUT_USEC={}", (beats_a_timeout * longest_beat).count()));
 }
 
 std::chrono::microseconds ServiceNotifier::beat_interval() const {

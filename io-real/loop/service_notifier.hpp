@@ -41,7 +41,7 @@ class ServiceNotifier {
 
   ServiceConfig config_;
   int socket_ = -1;
-  core::world::Phase told_ = core::world::Phase::starting;
+  core::world::Phase reported_ = core::world::Phase::starting;
 };
 
 }  // namespace io_real::loop

@@ -200,12 +200,12 @@ std::string TlsChannel::failure() const {
 
 std::string TlsChannel::seal(std::string_view plain) {
   core::check(is_open(), "nothing is sent before the handshake is done");
-  constexpr std::size_t most_at_once = std::size_t{1} << 30;
+  constexpr std::size_t max_at_once = std::size_t{1} << 30;
   wire_->out.reserve(wire_->out.size() + plain.size() + plain.size() / 256 + 64);
   while (!plain.empty()) {
     ::ERR_clear_error();
     // The transport never blocks, so this fails only if the connection has already failed.
-    const int count = ::SSL_write(wire_->ssl, plain.data(), static_cast<int>(std::min(plain.size(), most_at_once)));
+    const int count = ::SSL_write(wire_->ssl, plain.data(), static_cast<int>(std::min(plain.size(), max_at_once)));
     if (count <= 0) break;
     plain.remove_prefix(static_cast<std::size_t>(count));
   }

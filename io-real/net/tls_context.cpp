@@ -150,7 +150,7 @@ std::expected<TlsContext, std::string> agent_context(const TlsFiles& files) {
   return context;
 }
 
-bool shows_nothing(const TlsFiles& files) { return files.cert_file.empty() || files.key_file.empty(); }
+bool lacks_certificate(const TlsFiles& files) { return files.cert_file.empty() || files.key_file.empty(); }
 
 }  // namespace
 
@@ -181,7 +181,8 @@ core::WallTime certificate_end(const std::string& cert_file) {
 
 std::expected<TlsContext, std::string> server_context(const TlsFiles& files, bool asks) {
   if (asks && files.ca_file.empty()) return std::unexpected("VerifyIncoming set, and no CA certificate provided!");
-  if (shows_nothing(files)) return std::unexpected("tls.http needs a certificate and its key: cert_file and key_file");
+  if (lacks_certificate(files))
+    return std::unexpected("tls.http needs a certificate and its key: cert_file and key_file");
   auto context = agent_context(files);
   if (context && asks) ::SSL_CTX_set_verify(context->get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   return context;
@@ -189,7 +190,7 @@ std::expected<TlsContext, std::string> server_context(const TlsFiles& files, boo
 
 std::expected<TlsContext, std::string> rpc_context(const TlsFiles& files) {
   if (files.ca_file.empty()) return std::unexpected("VerifyOutgoing set, and no CA certificate provided!");
-  if (shows_nothing(files)) return std::unexpected("VerifyIncoming set, and no Cert/Key pair provided!");
+  if (lacks_certificate(files)) return std::unexpected("VerifyIncoming set, and no Cert/Key pair provided!");
   auto context = agent_context(files);
   if (context) ::SSL_CTX_set_verify(context->get(), SSL_VERIFY_PEER, [](int, X509_STORE_CTX*) { return 1; });
   return context;

@@ -25,7 +25,7 @@ class Inspector::Job {
   void end() { thread_.request_stop(); }
   void go_on() {
     const std::scoped_lock lock(mutex_);
-    may_go_on_ = true;
+    may_continue_ = true;
     changed_.notify_one();
   }
 
@@ -101,14 +101,14 @@ class Inspector::Job {
   bool hand_over(const std::string& part, const std::stop_token& stop) {
     owner_.report_(world::ProcessInspected{what_.token, part, true});
     std::unique_lock lock(mutex_);
-    return changed_.wait(lock, stop, [this] { return std::exchange(may_go_on_, false); });
+    return changed_.wait(lock, stop, [this] { return std::exchange(may_continue_, false); });
   }
 
   Inspector& owner_;
   world::InspectProcess what_;
   std::mutex mutex_;
   std::condition_variable_any changed_;
-  bool may_go_on_ = false;  // guarded by mutex_
+  bool may_continue_ = false;  // guarded by mutex_
   std::atomic<bool> done_ = false;
   std::jthread thread_;  // declared last because it uses the other members
 };

@@ -10,7 +10,7 @@ namespace world = core::world;
 
 namespace {
 
-constexpr world::EngineCallId nobody{~std::uint64_t{0}};  // the ID for calls that the agent has abandoned
+constexpr world::EngineCallId abandoned_call{~std::uint64_t{0}};  // the ID for calls that the agent has abandoned
 
 // The container that holds a group's network is not a task.
 bool is_task(const Launch& launch) { return launch.env.contains("NOMAD_ALLOC_ID"); }
@@ -92,9 +92,9 @@ void EngineSocket::on(const world::CallEngine& call) {
 void EngineSocket::arrive(world::CallEngine call, std::uint64_t life) {
   if (frozen_) return while_frozen_.push_back([this, call, life] { arrive(call, life); });
   const bool is_awaited = life == link_.life() && open_.contains(call.call);
-  if (!is_awaited) call.call = nobody;
+  if (!is_awaited) call.call = abandoned_call;
   engine_->call(link_.now(), call);
-  if (!is_awaited) engine_->end_call(nobody);
+  if (!is_awaited) engine_->end_call(abandoned_call);
   advance();
 }
 

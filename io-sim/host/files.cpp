@@ -35,7 +35,7 @@ std::vector<std::string> usual_folders(const std::vector<std::string>& tasks) {
   return out;
 }
 
-bool lies_in_memory(std::string_view path) {
+bool is_in_memory(std::string_view path) {
   if (path.starts_with("alloc/") || !path.contains('/')) return false;
   path.remove_prefix(path.find('/'));
   return path.starts_with("/secrets/") || path.starts_with("/private/");
@@ -61,7 +61,7 @@ AllocFiles::FileName AllocFiles::resolve(const std::string& alloc_id, std::strin
 
 std::string AllocFiles::why_not_writable(const FileName& name) const {
   if (!folders_.contains(name.first)) return "open " + name.second + no_such_file;
-  if (link_.is_disk_full() && !lies_in_memory(name.second)) return "write " + name.second + ": No space left on device";
+  if (link_.is_disk_full() && !is_in_memory(name.second)) return "write " + name.second + ": No space left on device";
   return "";
 }
 
@@ -255,7 +255,7 @@ void AllocFiles::on(const world::ListAllocDir& list) const {
 }
 
 void AllocFiles::lose_memory() {
-  const auto is_lost = [](const auto& each) { return lies_in_memory(each.first.second); };
+  const auto is_lost = [](const auto& each) { return is_in_memory(each.first.second); };
   std::erase_if(contents_, is_lost);
   std::erase_if(details_, is_lost);
 }

@@ -47,11 +47,11 @@ world::ProbeResult probe_result(const Machinery& machinery, const world::Probe& 
     return {.output = "/usr/bin/qemu-system-x86_64\nQEMU emulator version 7.2.17\n", .path = "/bin/sh"};
   if (probe.name != "cni") return {.error = "executable file not found in $PATH"};
   if (!machinery.networks) return {};
-  std::string said = "has iptables\n";
+  std::string printed = "has iptables\n";
   for (const char* const type : {"bridge", "firewall", "host-local", "loopback", "portmap"})
-    said.append("plugin /opt/cni/bin/").append(type).append("\nCNI ").append(type).append(" plugin v1.4.0\n");
-  if (machinery.consul_cni) said += "plugin /opt/cni/bin/consul-cni\nCNI consul-cni plugin v1.8.0\n";
-  return {.output = std::move(said)};
+    printed.append("plugin /opt/cni/bin/").append(type).append("\nCNI ").append(type).append(" plugin v1.4.0\n");
+  if (machinery.consul_cni) printed += "plugin /opt/cni/bin/consul-cni\nCNI consul-cni plugin v1.8.0\n";
+  return {.output = std::move(printed)};
 }
 
 }  // namespace

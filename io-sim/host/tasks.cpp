@@ -12,8 +12,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr std::int32_t killed_by = 128;            // the exit code is this plus the signal number
-constexpr std::uint64_t most_log_lines = 100'000;  // per run of a task
+constexpr std::int32_t killed_by = 128;           // the exit code is this plus the signal number
+constexpr std::uint64_t max_log_lines = 100'000;  // per run of a task
 
 std::set<std::uint16_t> ports_of(const world::StartTask& start, const std::string& prefix) {
   std::set<std::uint16_t> out;
@@ -161,7 +161,7 @@ void Tasks::write_logs(const std::string& alloc_id) {
     const core::Duration every = task.life.prints_every;
     const auto again = every > 0s ? static_cast<std::uint64_t>((link_.now() - task.runs_since) / every) : 0;
     const bool is_lost = !files_.why_not_writable(name).empty();
-    for (; task.printed < std::min(1 + again, most_log_lines); ++task.printed)
+    for (; task.printed < std::min(1 + again, max_log_lines); ++task.printed)
       if (!is_lost) (files_.contents()[name] += task.life.prints) += '\n';
   }
 }

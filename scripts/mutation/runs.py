@@ -49,7 +49,7 @@ def failure_of(code: int, output: str) -> tuple[str, str]:
         return "", ""
     if code == -signal.SIGXCPU or "std::bad_alloc" in output:
         return "no end", "CPU time limit exceeded" if code == -signal.SIGXCPU else "memory limit exceeded"
-    if "wanted a scenario in which time passes" in output:
+    if "without virtual time advancing" in output:
         return "no end", last_line
     if code < 0:
         return "crash", signal.Signals(-code).name

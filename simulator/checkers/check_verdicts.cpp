@@ -47,7 +47,7 @@ std::optional<HealthTerms> health_terms_of(const AllocSight& sight) {
 }
 
 // Whether the main tasks and sidecars are running and all other tasks have finished.
-bool is_at_work(const AllocSight& sight) {
+bool has_all_tasks_up(const AllocSight& sight) {
   return std::ranges::all_of(sight.group.tasks, [&](const core::model::Task& task) {
     if (!task.lifecycle || (task.lifecycle->sidecar && task.lifecycle->hook != "poststop"))
       return sight.runs(task.name) && !sight.is_ending(task.name);
@@ -95,7 +95,7 @@ std::optional<std::string> CheckVerdicts::look(const AllocSight& sight) {
   const bool is_same = std::exchange(modify_index_, sight.alloc.alloc_modify_index) == sight.alloc.alloc_modify_index;
   if (!is_undecided && !was_undecided) return std::nullopt;
   const auto terms = sight.alloc.terminal() ? std::nullopt : health_terms_of(sight);
-  if (!terms || !is_same || !was_undecided || !is_at_work(sight))
+  if (!terms || !is_same || !was_undecided || !has_all_tasks_up(sight))
     running_since_ = io_sim::TrueTime::never();
   else
     running_since_ = std::min(running_since_, sight.at);

@@ -9,7 +9,7 @@
 namespace simulator::checkers {
 namespace {
 
-constexpr core::Duration listing_patience{2'000'000'000};
+constexpr core::Duration listing_timeout{2'000'000'000};
 
 enum class Listing { wanted, unwanted, unclear };
 
@@ -106,7 +106,7 @@ std::optional<std::string> Listings::look(const AllocSight& sight) {
   for (const core::model::Task& task : sight.group.tasks)
     compare(task.services, task.name, listing_of_task(sight, task));
   for (const auto& [text, since] : faults_)
-    if (sight.at - since > listing_patience) return text;
+    if (sight.at - since > listing_timeout) return text;
   return std::nullopt;
 }
 

@@ -32,7 +32,7 @@ bool has_volumes(const core::model::Node& node, const agent::config::ClientConfi
 }
 
 // Returns the name of a node property that is wrong, or an empty string.
-std::string_view untrue_fact(const core::model::Node& node, const NodePlan& plan) {
+std::string_view mismatched_property(const core::model::Node& node, const NodePlan& plan) {
   const agent::config::ClientConfig& client = plan.config->client;
   const auto& has = node.node_resources;
   const auto& keeps = node.reserved_resources;
@@ -88,7 +88,7 @@ std::optional<std::string> NodeFacts::committed(const Commit& commit) {
   if (!client) return fmt::format("a node registered as {}, but no client has that name", node.name);
   if (!is_first && keeps_data_ && !cluster_.was_replaced(*client))
     return fmt::format("{} registered with a new ID although it kept its data", node.name);
-  const std::string_view untrue = is_first && keeps_settings_ ? untrue_fact(node, cluster_.plan(*client)) : "";
+  const std::string_view untrue = is_first && keeps_settings_ ? mismatched_property(node, cluster_.plan(*client)) : "";
   if (untrue.empty()) return std::nullopt;
   return fmt::format("the registration of {} does not match its machine and configuration: wrong {}", node.name,
                      untrue);

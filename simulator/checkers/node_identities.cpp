@@ -16,7 +16,7 @@ constexpr std::size_t clients_a_round = 32;
 constexpr std::size_t enough_heartbeats = 3;  // the first response may already have been in flight
 
 // Parses the identity without verifying its signature, which the servers do.
-std::optional<core::keyring::NodeIdentity> said_by(const std::string& text) {
+std::optional<core::keyring::NodeIdentity> parse_identity_claims(const std::string& text) {
   const auto token = core::crypto::parse_token(text);
   if (!token) return std::nullopt;
   const auto claim = [&](const char* name) {
@@ -69,7 +69,7 @@ std::optional<std::string> NodeIdentities::look_at(const Round& round, Client& c
   if (part->identity() != client.token) {
     if (client.identity && !part->identity().empty()) coverage_.reached("a node's identity was renewed");
     client.token = part->identity();
-    client.identity = said_by(client.token);
+    client.identity = parse_identity_claims(client.token);
     client.is_due = false;
   }
   const core::WallTime now = round.cluster.world().clock_reading(leader).wall;

@@ -15,8 +15,8 @@ namespace model = core::model;
 namespace state = core::state;
 
 /// Counts the deployment's allocations that the scheduler could see were not yet healthy.
-std::int32_t unsure_of(const state::State& state, const model::Deployment& deployment, const std::string& group,
-                       const std::vector<model::AllocStop>& stops) {
+std::int32_t count_not_yet_healthy(const state::State& state, const model::Deployment& deployment,
+                                   const std::string& group, const std::vector<model::AllocStop>& stops) {
   std::int32_t count = 0;
   state.allocs_of_job(deployment.namespace_, deployment.job_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->deployment_id != deployment.id || alloc->task_group != group || alloc->terminal()) return true;
@@ -46,7 +46,7 @@ std::optional<std::string> Rollout::committed(const Commit& commit) {
   for (const auto& [name, count] : replaced) {
     const model::TaskGroup* const group = plan->job->find_group(name);
     if (group == nullptr || !group->update || group->update->max_parallel <= 0) continue;
-    const std::int32_t unsure = goes_on ? unsure_of(*commit.before, *deployment, name, plan->stops) : 0;
+    const std::int32_t unsure = goes_on ? count_not_yet_healthy(*commit.before, *deployment, name, plan->stops) : 0;
     if (count + unsure > group->update->max_parallel)
       return fmt::format(
           "{} allocations of group {} of job {} are being replaced while {} new ones are not yet healthy; its update "

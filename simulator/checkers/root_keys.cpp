@@ -14,7 +14,7 @@ namespace {
 using core::model::RootKeyState;
 
 constexpr core::Duration key_clock_error{2'000'000'000};
-constexpr core::Duration key_patience{20'000'000'000};  // longer than a leader can last without a quorum
+constexpr core::Duration key_timeout{20'000'000'000};  // longer than a leader can last without a quorum
 
 bool is_key_in_use(const core::state::State& state, const core::model::RootKey& key) {
   bool is_used = false;
@@ -63,7 +63,7 @@ std::optional<std::string> RootKeys::at_intervals(const Round& round) {
   const auto what = overdue(now, server->state());
   if (!what || leader_ != before || !late_ || late_->first != *what)
     late_ = what ? std::optional(std::pair(*what, round.at)) : std::nullopt;
-  return late_ && round.at - late_->second > 2 * interval_ + key_patience ? what : std::nullopt;
+  return late_ && round.at - late_->second > 2 * interval_ + key_timeout ? what : std::nullopt;
 }
 
 std::optional<std::string> RootKeys::judge_change(core::WallTime now, const Keys& keys) const {

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t weight_of_a_result = 2 << 10;
 // The lower limit serves servers that restart and replay their log. The upper limit serves servers that lag.
 constexpr std::size_t weight_always_kept = 1 << 20;
-constexpr std::size_t most_weight_kept = 16 << 20;
+constexpr std::size_t max_weight_kept = 16 << 20;
 
 std::uint64_t hash_of_both(std::string_view first, std::string_view second) {
   core::describe::Hasher hasher;
@@ -84,7 +84,7 @@ core::state::Applied RememberedResults::apply(core::state::State& state, core::s
 }
 
 void RememberedResults::forget_old() {
-  while (kept_weight_ > (kept_.empty() || kept_.front()->uses < servers_ ? most_weight_kept : weight_always_kept)) {
+  while (kept_weight_ > (kept_.empty() || kept_.front()->uses < servers_ ? max_weight_kept : weight_always_kept)) {
     Reading& oldest = *kept_.front();
     kept_.pop_front();
     kept_weight_ -= oldest.weight;

@@ -38,7 +38,7 @@ Terminal::Shared Terminal::open(core::world::ApiRequested request) {
   const auto tell = [exchange, &world = world_, go_on = go_on_] {
     if (std::exchange(exchange->is_awaited, false)) world.at(world.now(), go_on);
   };
-  world_.at(world_.now() + patience_, [exchange, tell] {
+  world_.at(world_.now() + timeout_, [exchange, tell] {
     if (exchange->status != 0 || exchange->end) return;
     exchange->end = std::unexpected("context deadline exceeded (Client.Timeout exceeded while awaiting headers)");
     tell();

@@ -18,7 +18,7 @@ class Terminal {
  public:
   /// `go_on` resumes the command's fiber, unless the command has ended meanwhile.
   Terminal(io_sim::World& world, io_sim::NodeId node, core::Duration patience, std::function<void()> go_on)
-      : world_(world), node_(node), patience_(patience), go_on_(std::move(go_on)) {}
+      : world_(world), node_(node), timeout_(patience), go_on_(std::move(go_on)) {}
 
   // Called on the command's stack; they return when the simulated world has answered.
   void sleep(Fiber& fiber, core::Duration time);
@@ -44,7 +44,7 @@ class Terminal {
 
   io_sim::World& world_;
   io_sim::NodeId node_;
-  core::Duration patience_;  // how long to wait for the start of a response
+  core::Duration timeout_;  // how long to wait for the start of a response
   std::function<void()> go_on_;
 };
 

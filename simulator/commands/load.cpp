@@ -12,18 +12,18 @@
 namespace simulator::commands {
 namespace {
 
-constexpr std::uint64_t most_load_clients = 100'000;
+constexpr std::uint64_t max_load_clients = 100'000;
 
 void declare(Options& options, load::LoadSettings& settings) {
   const core::Duration shortest = std::chrono::milliseconds(1);
-  options.number("--clients", settings.clients, "N", "number of clients", 1, most_load_clients);
+  options.number("--clients", settings.clients, "N", "number of clients", 1, max_load_clients);
   options.custom("--server", "ADDRESS", "HOST[:PORT] of a server's RPC port (4647); may be repeated",
                  [&settings](const std::string& text) {
                    settings.servers.push_back(text);
                    return std::string(text.empty() ? "expects an address" : "");
                  });
   options.duration("--time", settings.time, "T", "duration of the load test (1m)", shortest);
-  options.number("--rate", settings.starts_per_second, "N", "clients to start per second (500)", 1, most_load_clients);
+  options.number("--rate", settings.starts_per_second, "N", "clients to start per second (500)", 1, max_load_clients);
   options.text("--node-pool", settings.node_pool, "NAME", "node pool of the clients (load)");
   options.text("--region", settings.region, "NAME", "the servers' region (global)");
   options.text("--datacenter", settings.datacenter, "NAME", "datacenter of the clients (dc1)");

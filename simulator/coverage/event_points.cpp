@@ -15,12 +15,12 @@ constexpr std::string_view member_joined = "serf: EventMemberJoin: ";
 
 // What agents say of themselves in their logs, at the level INFO, which is all that is kept of them.
 constexpr Line server_lines[] = {
-    {"the disk does not answer", "a leader found its disk stalled"},
+    {"the disk is not responding", "a leader found its disk stalled"},
     {"failed to contact quorum", "a leader missed its quorum"},
     {"starting leadership transfer", "leadership was handed over"},
     {"Promoting server", "a non-voter was promoted"},
-    {"removing a server that is dead", "a dead server was cleaned up"},
-    {"cutting ", "a torn write was cut off at a restart"},
+    {"removing dead server", "a dead server was cleaned up"},
+    {"truncating ", "a torn write was cut off at a restart"},
     {"memberlist: Suspect ", "a member was suspected"},
     {"memberlist: Refuting", "a member refuted a suspicion"},
     {"serf: EventMemberFailed", "a member was declared failed"},
@@ -28,7 +28,7 @@ constexpr Line server_lines[] = {
     {"plan for node rejected", "a plan was rejected for a node"},
     {"a server of another cluster has joined", "a server met one of another cluster"},
     {"two agents run under one node ID", "two agents ran under one node ID"},
-    {"this process stood still", "an agent noticed that it had stood still"},
+    {"the process was paused", "an agent noticed that it had stood still"},
 };
 
 // "NAME ADDRESS", after what the line begins with.

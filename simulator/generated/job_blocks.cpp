@@ -81,9 +81,9 @@ void add_templates(const Drawing& drawing, json::object& task) {
 
 json::value draw_tasks(const Drawing& drawing) {
   Dice& dice = drawing.dice;
-  constexpr std::int64_t least_memory = 10;
+  constexpr std::int64_t min_memory = 10;
   const std::int64_t whole = drawing.nodes.front()->node_resources.memory.memory_mb;
-  const std::int64_t memory = std::max(least_memory, whole * dice.one_of({5, 5, 5, 10, 30, 45, 60}) / 100);
+  const std::int64_t memory = std::max(min_memory, whole * dice.one_of({5, 5, 5, 10, 30, 45, 60}) / 100);
   json::object env = draw_main_behaviour(drawing);
   env["BUILD"] = std::to_string(dice.below(1000));
   json::object main = task_of(drawing, "main", memory, std::move(env));
@@ -99,7 +99,7 @@ json::value draw_tasks(const Drawing& drawing) {
     json::object behaviour;
     if (!sidecar) behaviour[ends_after_name] = "1";
     if (!sidecar && dice.chance(15)) behaviour[exit_code_name] = "1";
-    json::object task = task_of(drawing, hook, least_memory, std::move(behaviour));
+    json::object task = task_of(drawing, hook, min_memory, std::move(behaviour));
     task["Lifecycle"] = json::object{{"Hook", hook}, {"Sidecar", sidecar}};
     tasks.push_back(std::move(task));
   }

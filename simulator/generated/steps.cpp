@@ -340,8 +340,8 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   const auto is_allowed = [&](const StepKind& kind) {
     return kind.name == "change" || std::ranges::find(mix.without, kind.name) == mix.without.end();
   };
-  constexpr int most_tries = 6;
-  for (int tries = 0; tries < most_tries && (scene.job != nullptr || dice.chance(25)); ++tries)
+  constexpr int max_tries = 6;
+  for (int tries = 0; tries < max_tries && (scene.job != nullptr || dice.chance(25)); ++tries)
     if (Drawn step = dice.by_weight(kinds_of_steps, is_allowed).draw(scene)) return std::move(*step);
   return *change(scene);
 }

@@ -19,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // A client that switches servers keeps its old connection open. Only a few clients do this.
-constexpr std::uint64_t clients_a_spare_file = 4;
+constexpr std::uint64_t clients_per_spare_file = 4;
 constexpr std::uint64_t files_of_the_process = 32;
 constexpr int steps_between_polls = 1024;
 constexpr core::Duration longest_poll = 100ms;
@@ -77,7 +77,7 @@ class Load final : io_sim::Watcher {
       around_.sockets.poll(is_caught_up ? std::min(around_.world.next() - now(), longest_poll) : 0s);
       report_progress();
       if (std::string why = around_.limits.verdict(wall_clock()); !why.empty()) return std::unexpected(std::move(why));
-      if (tally.registered == 0 && (elapsed() > first_registration_within || all_were_turned_away())) break;
+      if (tally.registered == 0 && (elapsed() > first_registration_within || all_were_rejected())) break;
     }
     if (tally.registered == 0 && !tally.problems.empty())
       return std::unexpected("no client could register: " + tally.commonest_problem());
@@ -90,7 +90,7 @@ class Load final : io_sim::Watcher {
   io_sim::TrueTime now() const { return io_sim::TrueTime{} + elapsed(); }
 
   // Whether every client has been rejected by every server, so there is no point in waiting for a retry.
-  bool all_were_turned_away() const {
+  bool all_were_rejected() const {
     std::uint64_t logged = 0;
     for (const auto& [text, count] : around_.tally.problems) logged += count;
     return elapsed() > 2s && logged >= settings_.clients * config_.client.servers.size();
@@ -168,7 +168,7 @@ class Load final : io_sim::Watcher {
 std::expected<bool, std::string> run(const LoadSettings& settings, const std::atomic<bool>& stop) {
   auto config = client_config(settings);
   if (!config) return std::unexpected(std::move(config.error()));
-  const std::uint64_t needed = settings.clients + settings.clients / clients_a_spare_file + files_of_the_process;
+  const std::uint64_t needed = settings.clients + settings.clients / clients_per_spare_file + files_of_the_process;
   if (const std::uint64_t limit = raise_file_limit(); limit < needed)
     return std::unexpected(fmt::format(
         "{} clients need {} open files, but the hard limit is {}: raise it (ulimit -Hn), or run fewer clients",

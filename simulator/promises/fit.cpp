@@ -140,8 +140,8 @@ bool breaks_distinct(const State& state, const model::Job& job, const model::Tas
       const auto there = state.node(other->node_id);
       return there != nullptr && value_of(constraint->l_target, *there) == value;
     };
-    const long most = std::max(1L, std::strtol(constraint->r_target.c_str(), nullptr, 10));
-    return !value || std::ranges::count_if(others, shares_value) >= most;
+    const long maximum = std::max(1L, std::strtol(constraint->r_target.c_str(), nullptr, 10));
+    return !value || std::ranges::count_if(others, shares_value) >= maximum;
   });
 }
 

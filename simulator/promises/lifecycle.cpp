@@ -38,7 +38,7 @@ class Lifecycle final : public Promise {
     const model::Task& task = *group.find_task(process.task);
     const auto processes = moment.hosts.processes();
     for (const Process& other : *processes)
-      if (other.alloc_id == alloc->id && turn_of(*group.find_task(other.task)) < turn_of(task))
+      if (other.alloc_id == alloc->id && stop_order_of(*group.find_task(other.task)) < stop_order_of(task))
         return fmt::format("task {} of {} is signalled while {} still runs", task.name, title_of(*alloc), other.task);
     return std::nullopt;
   }
@@ -96,7 +96,7 @@ class Lifecycle final : public Promise {
   }
 
   // Returns the task's position in the stop order.
-  static int turn_of(const model::Task& task) {
+  static int stop_order_of(const model::Task& task) {
     if (has_hook(task, "poststop")) return 3;
     return task.leader ? 0 : task.lifecycle && task.lifecycle->sidecar ? 2 : 1;
   }
@@ -118,9 +118,9 @@ class Lifecycle final : public Promise {
       const auto state = alloc.task_states.find(other.name);
       const bool is_dead = state != alloc.task_states.end() && state->second.state == model::TaskRunState::dead;
       if (is_dead && (other.leader || state->second.failed)) return true;
-      is_other_left = is_other_left || (!is_dead && turn_of(other) < 2);
+      is_other_left = is_other_left || (!is_dead && stop_order_of(other) < 2);
     }
-    return !is_other_left && turn_of(task) == 2;
+    return !is_other_left && stop_order_of(task) == 2;
   }
 
   Wrong judge_complete(const model::Allocation& alloc, const Seen& seen) const {

@@ -59,10 +59,11 @@ class Placement final : public Promise {
     Amount needed;
     for (const Alloc& other : Outlook{state}.of_node(node->id))
       if (!other->terminal()) needed += needs_of(spec_of(*other), *node);
-    const Amount most = capacity_of(*node);
-    if (needed.is_within(most)) return std::nullopt;
+    const Amount maximum = capacity_of(*node);
+    if (needed.is_within(maximum)) return std::nullopt;
     return fmt::format("whose allocations then need {} MHz, {} MB of memory and {} MB of disk, of {}, {} and {}",
-                       needed.cpu_mhz, needed.memory_mb, needed.disk_mb, most.cpu_mhz, most.memory_mb, most.disk_mb);
+                       needed.cpu_mhz, needed.memory_mb, needed.disk_mb, maximum.cpu_mhz, maximum.memory_mb,
+                       maximum.disk_mb);
   }
 };
 

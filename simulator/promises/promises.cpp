@@ -51,7 +51,7 @@ constexpr std::array listed{
     Listed{"CORES", make_cores},
 };
 
-constexpr std::size_t most_earlier_states = 2000;
+constexpr std::size_t max_earlier_states = 2000;
 
 template <class Row>
 void note_edit(std::vector<Edit<Row>>& edits, Ref<Row> before, Ref<Row> after) {
@@ -118,7 +118,7 @@ void Promises::committed(WallTime now, std::uint64_t log_index, const state::Com
 void Promises::applied(WallTime now, const state::Command& command, const state::Applied& result, State state) {
   is_restored_ = is_restored_ || result.replaced;
   while (!earlier_.empty() &&
-         (earlier_.front().replaced_at + terms_.decision_age < now || earlier_.size() > most_earlier_states))
+         (earlier_.front().replaced_at + terms_.decision_age < now || earlier_.size() > max_earlier_states))
     earlier_.pop_front();
   Change change{now, state_, state, earlier_, oldest_index_for(command)};
   for (const state::Touched& row : result.touched) note_edits(change, row);

@@ -44,12 +44,12 @@ class Reasons final : public Promise {
   }
 
   static Wrong judge_sums(const model::AllocMetric& metric) {
-    constexpr std::int32_t most_shown = 5;
+    constexpr std::int32_t max_shown = 5;
     if (sum_of(metric.constraint_filtered) != metric.nodes_filtered ||
         sum_of(metric.dimension_exhausted) != metric.nodes_exhausted)
       return "its metrics do not give exactly one reason per rejected node";
     const std::int32_t scored = metric.nodes_evaluated - metric.nodes_filtered - metric.nodes_exhausted;
-    if (std::ssize(metric.score_meta_data) != std::min(scored, most_shown))
+    if (std::ssize(metric.score_meta_data) != std::min(scored, max_shown))
       return "its numbers of evaluated, filtered, exhausted and scored nodes do not add up";
     if (!std::ranges::is_sorted(metric.score_meta_data, std::greater{}, &model::NodeScore::norm_score))
       return "its scores are not sorted in descending order";

@@ -32,7 +32,7 @@ bool has_blocked_evaluation(const State& state, const model::Job& job) {
 }
 
 // The group without the settings that change in place.
-model::TaskGroup what_runs(model::TaskGroup group) {
+model::TaskGroup without_in_place_settings(model::TaskGroup group) {
   group.count.reset();
   group.update.reset();
   group.migrate.reset();
@@ -217,8 +217,9 @@ Update update_between(const model::Job& before, const model::Job& after, std::st
       !core::describe::equal(old_group->volumes, new_group->volumes) ||
       !core::describe::equal(old_group->ephemeral_disk, new_group->ephemeral_disk))
     return Update::destructive;
-  const bool is_same = before.meta == after.meta && before.type == after.type &&
-                       core::describe::equal(what_runs(*old_group), what_runs(*new_group));
+  const bool is_same =
+      before.meta == after.meta && before.type == after.type &&
+      core::describe::equal(without_in_place_settings(*old_group), without_in_place_settings(*new_group));
   return is_same ? Update::in_place : Update::either;
 }
 

@@ -16,7 +16,7 @@
 namespace simulator::promises {
 namespace {
 
-constexpr std::size_t most_placements_judged = 5;  // the check may try every permutation
+constexpr std::size_t max_placements_judged = 5;  // the check may try every permutation
 constexpr std::size_t scores_shown = 5;
 constexpr double score_rounding = 1e-9;
 
@@ -179,7 +179,7 @@ class Scores final : public Promise {
         placed.push_back(after);
       }
     }
-    if (placed.size() > (moves ? 1 : most_placements_judged) || !change.is_undisturbed_since(change.oldest_index))
+    if (placed.size() > (moves ? 1 : max_placements_judged) || !change.is_undisturbed_since(change.oldest_index))
       return std::nullopt;
     return judge_in_some_order(change, outlook, placed);
   }
@@ -192,7 +192,7 @@ class Scores final : public Promise {
   }
 
   // The rows do not record the placement order. Each placement frees the resources of the allocation that it replaces.
-  // NOLINTNEXTLINE(misc-no-recursion): as deep as most_placements_judged
+  // NOLINTNEXTLINE(misc-no-recursion): as deep as max_placements_judged
   static Wrong judge_in_some_order(const Change& change, const Outlook& outlook, const Allocs& waiting) {
     Wrong first;
     Wrong deeper;

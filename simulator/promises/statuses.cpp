@@ -17,15 +17,15 @@ class Statuses final : public Promise {
   using Promise::Promise;
 
   Wrong changed(const Change& change) override {
-    constexpr int most_in_vain = 8;
+    constexpr int max_in_vain = 8;
     if (!change.allocs.empty() || !change.jobs.empty() || !change.nodes.empty() || !change.deployments.empty() ||
         std::exchange(disturbances_, past_.disturbances()) != past_.disturbances())
-      evaluated_in_vain_.clear();
+      evals_without_change_.clear();
     for (const auto& [before, after] : change.evals) {
       if (after == nullptr) continue;
       if (after->create_time == 0 || after->modify_time == 0)
         return fmt::format("evaluation {} of job {} has no create time or modify time", after->id, after->job_id);
-      if (before == nullptr && !after->wait_until.is_set() && ++evaluated_in_vain_[after->job_id] > most_in_vain)
+      if (before == nullptr && !after->wait_until.is_set() && ++evals_without_change_[after->job_id] > max_in_vain)
         return fmt::format("job {} is evaluated repeatedly although nothing changes", after->job_id);
       if (before != nullptr && !before->terminal() && after->status == model::EvalStatus::complete &&
           leaves_follow_up(change.after, *after))
@@ -125,7 +125,7 @@ class Statuses final : public Promise {
   }
 
   std::uint64_t disturbances_ = 0;
-  std::map<std::string, int> evaluated_in_vain_;  // evaluations per job since the last other change
+  std::map<std::string, int> evals_without_change_;  // evaluations per job since the last other change
 };
 
 }  // namespace

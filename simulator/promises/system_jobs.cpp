@@ -77,13 +77,13 @@ class SystemJobs final : public Promise {
   }
 
   bool is_looping(WallTime now, const model::Allocation& placed) {
-    constexpr std::size_t most = 4;
+    constexpr std::size_t maximum = 4;
     constexpr Duration within = 10s;
     Tries& tries = tries_[{placed.name, placed.node_id}];
     if (tries.disturbances != past_.disturbances()) tries = {past_.disturbances(), {}};
     tries.times.push_back(now);
     while (tries.times.front() + within < now) tries.times.pop_front();
-    return tries.times.size() > most;
+    return tries.times.size() > maximum;
   }
 
   std::map<std::pair<std::string, std::string>, Tries> tries_;  // keyed by allocation name and node

@@ -8,7 +8,7 @@
 namespace simulator::quick {
 namespace {
 
-constexpr std::size_t numbers_a_step = 240;  // enough for a job with two groups and every block
+constexpr std::size_t numbers_per_step = 240;  // enough for a job with two groups and every block
 
 Numbers draw_numbers(core::Rng& rng, std::size_t count) {
   Numbers out(count);
@@ -40,7 +40,7 @@ History draw_history(std::uint64_t seed, std::size_t most_steps) {
   core::Rng rng(seed);
   History out{draw_numbers(rng, numbers_of_cluster), {}};
   out.steps.resize(1 + rng.below(most_steps));
-  for (Numbers& step : out.steps) step = draw_numbers(rng, numbers_a_step);
+  for (Numbers& step : out.steps) step = draw_numbers(rng, numbers_per_step);
   return out;
 }
 
@@ -50,8 +50,8 @@ History cut_down(History history, const generated::Mix& mix) {
     const Played played = play(candidate, mix);
     return played.broken && played.broken->invariant == invariant;
   };
-  constexpr int most_rounds = 3;
-  for (int round = 0; round < most_rounds; ++round) {
+  constexpr int max_rounds = 3;
+  for (int round = 0; round < max_rounds; ++round) {
     const History before = history;
     history.steps =
         search::ddmin(history.steps, [&](const std::vector<Numbers>& kept) { return fails({history.cluster, kept}); });

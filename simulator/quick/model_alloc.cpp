@@ -69,12 +69,12 @@ void ModelAlloc::watch_health(core::Now now) {
   const model::MigrateStrategy migrate = group().migrate.value_or(model::MigrateStrategy{1, "checks", 10s, 5min});
   const bool is_deployed = !alloc_->deployment_id.empty();
   if (is_deployed && (!group().update || group().update->max_parallel == 0)) return;
-  const core::Duration least = is_deployed ? group().update->min_healthy_time : migrate.min_healthy_time;
-  const core::Duration most = is_deployed ? group().update->healthy_deadline : migrate.healthy_deadline;
+  const core::Duration minimum = is_deployed ? group().update->min_healthy_time : migrate.min_healthy_time;
+  const core::Duration maximum = is_deployed ? group().update->healthy_deadline : migrate.healthy_deadline;
   const bool uses_checks = (is_deployed ? group().update->health_check : migrate.health_check) == "checks";
   will_be_healthy_ = !(behaviour_.never_healthy && uses_checks && !group().services.empty()) &&
-                     behaviour_.ends_after.value_or(most) > least;
-  verdict_at_ = now.instant + (will_be_healthy_ ? least : most);
+                     behaviour_.ends_after.value_or(maximum) > minimum;
+  verdict_at_ = now.instant + (will_be_healthy_ ? minimum : maximum);
 }
 
 void ModelAlloc::set_health(core::Now now, bool is_healthy) {

@@ -21,7 +21,7 @@ using generated::Dice;
 
 constexpr core::Duration look_interval = 4s;
 constexpr core::Duration aftermath = 80s;  // how long checking continues after the last step
-constexpr std::uint64_t most_events = 2'000'000;
+constexpr std::uint64_t max_events = 2'000'000;
 
 // Yields the numbers in order, then zeros.
 class Reader {
@@ -128,7 +128,7 @@ class Play final : private promises::Hosts {
     while (!promises_.broken()) {
       const core::Instant wake_at = leader_.deadline();
       if (std::min(wake_at, agenda_.next()) > end) return agenda_.pass_until(end);
-      core::check(++events_ < most_events, "the servers must become idle between steps");
+      core::check(++events_ < max_events, "the servers must become idle between steps");
       if (agenda_.next() <= wake_at) {
         agenda_.do_next();
       } else {

@@ -15,12 +15,12 @@ namespace {
 
 using agent::cli::Row;
 
-constexpr std::size_t most_rows = 20;
+constexpr std::size_t max_rows = 20;
 
 // The first row has the headings.
 std::string table_text(std::vector<Row> rows, bool verbose) {
   if (rows.size() == 1) return "";
-  const std::size_t left_out = verbose || rows.size() <= most_rows + 1 ? 0 : rows.size() - most_rows - 1;
+  const std::size_t left_out = verbose || rows.size() <= max_rows + 1 ? 0 : rows.size() - max_rows - 1;
   rows.resize(rows.size() - left_out);
   return fmt::format("\n{}\n{}", agent::cli::format_table(rows),
                      left_out == 0 ? "" : fmt::format("({} more; -verbose shows all)\n", left_out));

@@ -20,12 +20,12 @@ using agent::cli::Call;
 
 constexpr Duration usual_length = std::chrono::minutes(10);
 constexpr Duration time_to_recover = std::chrono::minutes(5);  // after the last fault of a scenario
-constexpr Duration api_patience = std::chrono::minutes(1);
+constexpr Duration api_timeout = std::chrono::minutes(1);
 
 std::expected<Capture, std::string> capture_of(Call& call, const std::string& from) {
   if (from.empty() || from.contains("://")) {
     if (!from.empty()) call.api().options().address = from;
-    call.api().options().patience = api_patience;
+    call.api().options().patience = api_timeout;
     return capture_from_api(call.api(), core::WallTime{call.io().now()});
   }
   const auto bytes = agent::cli::open_packed_file(call.io(), from);

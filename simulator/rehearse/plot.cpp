@@ -101,7 +101,7 @@ std::expected<Scenario, std::string> read_story(const std::string& file, const C
 
 // Returns an error if the selector names an unknown node. The reader accepts any name like "client-2", and the director
 // would silently ignore it.
-std::string refusal_of_selector(const Selector& selector, const Scenario& scenario, const Replica& replica) {
+std::string selector_error(const Selector& selector, const Scenario& scenario, const Replica& replica) {
   if (selector.kind != Selector::Kind::named || scenario.sets.contains(selector.name) ||
       std::ranges::count(replica.members, selector.name, &Member::name) > 0)
     return "";
@@ -111,7 +111,7 @@ std::string refusal_of_selector(const Selector& selector, const Scenario& scenar
 std::string refusal_of_story(const Scenario& scenario, const Replica& replica) {
   std::string out;
   const auto check_selector = [&](const Selector& selector) {
-    if (out.empty()) out = refusal_of_selector(selector, scenario, replica);
+    if (out.empty()) out = selector_error(selector, scenario, replica);
   };
   const auto check_entry = [&](const auto& entry) {
     each_selector(entry.action, check_selector);

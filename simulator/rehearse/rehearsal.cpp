@@ -21,7 +21,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration look_interval = 100ms;
-constexpr Duration setup_patience = 2min;
+constexpr Duration setup_timeout = 2min;
 constexpr std::size_t archive_chunk_bytes = 1 << 20;
 
 Scenario scenario_of(const Replica& replica, const Plot& plot) {
@@ -154,7 +154,7 @@ std::string Rehearsal::start_agents() {
     return leader && cluster_.server(*leader)->state().node_count() == cluster_.clients();
   };
   while (!is_complete())
-    if (!run_for(1s) || world_.now() > TrueTime{} + setup_patience) return "not all clients have registered";
+    if (!run_for(1s) || world_.now() > TrueTime{} + setup_timeout) return "not all clients have registered";
   // A later registration would overwrite the restored node.
   run_for(2s);
   for (NodeId node = 0; node < cluster_.servers(); ++node) {

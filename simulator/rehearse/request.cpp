@@ -11,14 +11,14 @@ namespace simulator::rehearse {
 namespace {
 
 constexpr std::uint64_t most_seeds = 10'000;
-constexpr std::uint64_t most_added = 10'000;
+constexpr std::uint64_t max_added = 10'000;
 
 // These functions return an error message, or an empty string if the value is valid.
 
-std::string take_number(std::uint64_t& into, const std::string& text, std::uint64_t least, std::uint64_t most) {
+std::string take_number(std::uint64_t& into, const std::string& text, std::uint64_t minimum, std::uint64_t maximum) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), into);
-  if (error == std::errc{} && end == text.data() + text.size() && into >= least && into <= most) return "";
-  return fmt::format("found \"{}\", expected a number from {} to {}", text, least, most);
+  if (error == std::errc{} && end == text.data() + text.size() && into >= minimum && into <= maximum) return "";
+  return fmt::format("found \"{}\", expected a number from {} to {}", text, minimum, maximum);
 }
 
 std::string take_duration(core::Duration& into, const std::string& text) {
@@ -27,11 +27,11 @@ std::string take_duration(core::Duration& into, const std::string& text) {
 }
 
 std::string take_addition(Request& out, const std::string& text) {
-  if (std::string wrong = take_number(out.additions.emplace_back().count, text, 1, most_added); !wrong.empty())
+  if (std::string wrong = take_number(out.additions.emplace_back().count, text, 1, max_added); !wrong.empty())
     return wrong;
   std::uint64_t total = 0;
   for (const Request::Addition& addition : out.additions) total += addition.count;
-  return total <= most_added ? "" : fmt::format("cannot add {} nodes in total; the maximum is {}", total, most_added);
+  return total <= max_added ? "" : fmt::format("cannot add {} nodes in total; the maximum is {}", total, max_added);
 }
 
 std::string take_story_flag(Request& out, const std::string& name, const std::string& value) {

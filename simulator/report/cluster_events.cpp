@@ -26,7 +26,7 @@ std::uint64_t allocations_wanted(const model::Job& job) {
 
 bool runs_on_every_node(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
 
-std::string wish_text(const model::Job& job) {
+std::string desired_count_text(const model::Job& job) {
   if (job.is_periodic()) return "periodic";
   if (job.is_parameterized()) return "parameterized";
   if (runs_on_every_node(job)) return "wanted on every eligible node";
@@ -108,12 +108,13 @@ class ClusterEventReader::Reading {
     std::string version;
     if (was) version = was->version == job->version ? " (unchanged)" : fmt::format(" (version {})", job->version);
     region_.starting.emplace(job->namespace_, job->id);
-    add(Kind::version, {job->namespace_, job->id}, fmt::format("is registered: {}{}", wish_text(*job), version));
+    add(Kind::version, {job->namespace_, job->id},
+        fmt::format("is registered: {}{}", desired_count_text(*job), version));
   }
 
   void operator()(const state::LaunchJob& command) {
     if (command.child)
-      add(Kind::version, {command.namespace_, command.child->id}, "is launched: " + wish_text(*command.child));
+      add(Kind::version, {command.namespace_, command.child->id}, "is launched: " + desired_count_text(*command.child));
   }
 
   void operator()(const state::DeregisterJob& command) {

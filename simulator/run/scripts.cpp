@@ -139,7 +139,7 @@ io_sim::FetchLife Scripts::life_of(NodeId node, const core::world::FetchArtifact
   io_sim::Stream& chance = chances_[node];
   out.takes = draw(chance, plan->fetches_in);
   const double fails = draw(chance, plan->fails_to_fetch);
-  if (chance.chance(fails)) out.error = "the script says that it fails";
+  if (chance.chance(fails)) out.error = "simulated failure";
   return out;
 }
 

@@ -30,7 +30,7 @@ class Tables {
   std::string of(const Mapping& mapping) {
     const auto [at, is_new] = told_.insert(mapping.what());
     if (!is_new) return "";
-    std::string out = fmt::format("**{}**\n\n| key | takes | |\n| --- | --- | --- |\n", mapping.what());
+    std::string out = fmt::format("**{}**\n\n| key | type | description |\n| --- | --- | --- |\n", mapping.what());
     for (const Mapping::Key& key : mapping.keys()) out += row(key, false);
     for (const Mapping* kind : mapping.kinds()) {
       // The actions of the timeline are those of the nemeses.

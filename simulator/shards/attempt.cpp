@@ -60,7 +60,7 @@ Answer<std::optional<Ending>> Attempt::look(JobsApi& api, const std::string& job
 Answer<std::optional<Ending>> Attempt::judge_running(JobsApi& api, const cli::Json& alloc) {
   const Clock::duration quiet = Clock::now() - progressed_;
   // Skip the log request for short shards.
-  if (quiet < std::min<Clock::duration>(look_every / 2, patience_)) return std::nullopt;
+  if (quiet < std::min<Clock::duration>(look_every / 2, timeout_)) return std::nullopt;
   const auto log = api.log(cli::text(alloc, "ID"), "stdout");
   if (!log && log.error().status == 403) return std::unexpected(log.error());
   const WorkerOutput output = parse_output(log.value_or(""));
@@ -69,7 +69,7 @@ Answer<std::optional<Ending>> Attempt::judge_running(JobsApi& api, const cli::Js
     progressed_ = Clock::now();
     return std::nullopt;
   }
-  if (quiet < patience_) return std::nullopt;
+  if (quiet < timeout_) return std::nullopt;
   if (!log) return ending(Ending::Kind::lost, one_line(log.error().text));
   if (output.build.empty()) return ending(Ending::Kind::did_not_start, "nomad-sim did not start within --patience");
   return ending(Ending::Kind::failed, "no run finished within --patience");

@@ -28,7 +28,7 @@ struct Ending {
 
 class Attempt {
  public:
-  Attempt(Shard shard, Clock::duration patience) : shard_(shard), patience_(patience) {}
+  Attempt(Shard shard, Clock::duration patience) : shard_(shard), timeout_(patience) {}
 
   /// Queries the cluster if `summary` (JobsApi::list) has changed or a poll is due. Returns nullopt while the attempt
   /// is running.
@@ -46,7 +46,7 @@ class Attempt {
   Answer<std::optional<Ending>> judge_ended(JobsApi& api, const agent::cli::Json& alloc);
 
   Shard shard_;
-  Clock::duration patience_;
+  Clock::duration timeout_;
   std::string summary_;
   Clock::time_point next_look_;
   std::string node_id_;

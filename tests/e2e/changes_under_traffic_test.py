@@ -28,7 +28,7 @@ BLOCKS = """
   }
 """
 # A task that fails must not become healthy first, however long a busy machine takes to report its exit.
-SLOW_TO_TRUST = BLOCKS.replace('"200ms"', '"1h"', 1)
+LONG_HEALTHY_TIME = BLOCKS.replace('"200ms"', '"1h"', 1)
 # An instance is listed before it listens. Without the check it would also be healthy before it listens, and several
 # could refuse connections at the same time. With the check there is at most one, so a visitor's second try succeeds.
 GROUP = """
@@ -174,7 +174,7 @@ class ChangesUnderTrafficTest(support.TestCase):
         wait_until(lambda: self.versions() == [1] * 4, "the others follow", timeout=60)
         wait_until(lambda: self.ask("/v1/job/web/deployment")["Status"] == "successful", "the deployment is over")
 
-        self.run_by_cli("job", "run", "-detach", self.change(3, "exit 1", SLOW_TO_TRUST))
+        self.run_by_cli("job", "run", "-detach", self.change(3, "exit 1", LONG_HEALTHY_TIME))
         self.replace_leader()
         wait_until(lambda: self.versions() == [3] * 4, "the version before runs again", timeout=60)
 

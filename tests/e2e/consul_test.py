@@ -63,7 +63,7 @@ def settings(consul: Consul, more: str = "") -> str:
     return f'consul {{\n  address = "{consul.address}"\n  {more}\n}}\n'
 
 
-class Matters(support.TestCase):
+class SharedCases(support.TestCase):
     """Tests that run against both the double and the real Consul."""
 
     consul: Consul
@@ -113,7 +113,7 @@ class Matters(support.TestCase):
         wait_until(lambda: len(text()[1].split()) == 1, "the template follows the service")
 
 
-class DoubleTest(Matters):
+class DoubleTest(SharedCases):
     consul: ConsulDouble
 
     def setUp(self) -> None:
@@ -222,7 +222,7 @@ class DoubleTest(Matters):
 
 
 @unittest.skipUnless(RealConsul.program, "needs the program consul")
-class RealTest(Matters):
+class RealTest(SharedCases):
     def real(self, keeps: bool = False) -> RealConsul:
         consul = RealConsul(self.folder, keeps).start()
         self.addCleanup(consul.stop)

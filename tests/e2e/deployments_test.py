@@ -17,7 +17,7 @@ CAREFUL = """update {
     progress_deadline = "10s"
   }"""
 # A task that fails must not become healthy first, however long a busy machine takes to report its exit.
-SLOW_TO_TRUST = CAREFUL.replace('"100ms"', '"1h"').replace('"5s"', '"2h"').replace('"10s"', '"3h"')
+LONG_HEALTHY_TIME = CAREFUL.replace('"100ms"', '"1h"').replace('"5s"', '"2h"').replace('"10s"', '"3h"')
 NO_RETRIES = """reschedule {
   attempts  = 0
   unlimited = false
@@ -57,7 +57,7 @@ class DeploymentsTest(support.TestCase):
         wait_until(lambda: self.versions(agent) == [1, 1], "the others follow")
         wait_until(lambda: self.latest(agent)["Status"] == "successful", "the deployment is over")
 
-        self.done(agent, "job", "run", "-detach", self.release(3, "sleep 0.3; exit 1", SLOW_TO_TRUST))
+        self.done(agent, "job", "run", "-detach", self.release(3, "sleep 0.3; exit 1", LONG_HEALTHY_TIME))
         given_up = wait_until(lambda: next((one for one in agent.read("/v1/job/web/deployments")
                                             if one["JobVersion"] == 2 and one["Status"] == "failed"), None),
                               "the broken version is given up")

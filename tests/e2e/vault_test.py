@@ -47,7 +47,7 @@ def settings(vault: Vault, identity: bool = True) -> str:
 """
 
 
-class Matters(support.TestCase):
+class SharedCases(support.TestCase):
     """Tests that run against both the double and the real Vault."""
 
     vault: Vault
@@ -123,7 +123,7 @@ identity { name = "other" aud = ["other"] file = true }""" % vault_double.AUDIEN
                         self.events(agent, alloc))
 
 
-class DoubleTest(Matters):
+class DoubleTest(SharedCases):
     vault: VaultDouble
 
     def setUp(self) -> None:
@@ -223,7 +223,7 @@ template {
 
 
 @unittest.skipUnless(RealVault.program, "needs the program vault")
-class RealTest(Matters):
+class RealTest(SharedCases):
     def setUp(self) -> None:
         super().setUp()
         vault = RealVault(self.folder)

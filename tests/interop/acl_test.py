@@ -211,7 +211,7 @@ class AtTheirAgents(AclCommands):
 
 class AtOwnAgents(AclCommands):
     # Known differences in our servers' responses, with reasons.
-    OTHERWISE = {
+    KNOWN_DIFFERENCES = {
         "$ nomad login -login-token none": "what is no token is refused before keys are looked at",
         "$ nomad namespace apply a b": "one error is told in one line",
         "$ nomad namespace delete web": "what is gone is gone",
@@ -221,7 +221,7 @@ class AtOwnAgents(AclCommands):
     }
 
     def are_the_same(self) -> None:
-        self.differing = [one for one in self.differing if one.split("\n", 1)[0] not in self.OTHERWISE]
+        self.differing = [one for one in self.differing if one.split("\n", 1)[0] not in self.KNOWN_DIFFERENCES]
         super().are_the_same()
 
     def setUp(self) -> None:

@@ -83,14 +83,14 @@ int acl_role_list(Call& call) {
 
 int acl_role_update(Call& call) {
   RoleFlags flags;
-  bool anew = false;
+  bool no_merge = false;
   flags.add_to(call);
-  call.flags.add("no-merge", anew, "Replace the role instead of merging the flags into it. The ID is kept.");
+  call.flags.add("no-merge", no_merge, "Replace the role instead of merging the flags into it. The ID is kept.");
   if (!call.parse_one(role_argument)) return call.exit();
   auto role = call.api().get(acl_role_path(call.args[0]));
   if (!role) return call.fail("Error when retrieving ACL role: " + role.error().text);
   boost::json::object changed;
-  if (anew) {
+  if (no_merge) {
     const auto made = flags.role(call);
     if (!made) return made.error();
     changed = *made;

@@ -26,9 +26,9 @@ struct RuleFlags {
   }
   bool is_empty() const { return description.empty() && selector.empty() && bind_type.empty() && bind_name.empty(); }
   /// Writes the flag values into `rule`. Empty values are written only when the rule is replaced.
-  void write(boost::json::object& rule, bool anew) const {
+  void write(boost::json::object& rule, bool no_merge) const {
     const auto set = [&](const char* key, const std::string& value) {
-      if (anew || !value.empty()) rule[key] = value;
+      if (no_merge || !value.empty()) rule[key] = value;
     };
     set("Description", description);
     set("Selector", selector);
@@ -85,22 +85,22 @@ int binding_rule_list(Call& call) {
 
 int binding_rule_update(Call& call) {
   RuleFlags flags;
-  bool anew = false;
+  bool no_merge = false;
   flags.add_to(call);
-  call.flags.add("no-merge", anew,
+  call.flags.add("no-merge", no_merge,
                  "Replace the binding rule instead of merging the flags into it. The auth method is kept.");
   if (!call.parse_one(rule_argument)) return call.exit();
   const auto rule = call.api().get(binding_rule_path(call.args[0]));
   if (!rule) return call.fail("Error when retrieving ACL binding rule: " + rule.error().text);
-  if (anew && flags.bind_type.empty()) return wants_bind_type(call);
-  if (!anew && flags.is_empty()) return call.usage("Please provide at least one update for the ACL binding rule");
+  if (no_merge && flags.bind_type.empty()) return wants_bind_type(call);
+  if (!no_merge && flags.is_empty()) return call.usage("Please provide at least one update for the ACL binding rule");
   boost::json::object changed;
-  if (anew)
+  if (no_merge)
     changed = {{"ID", text(*rule, "ID")}, {"AuthMethod", text(*rule, "AuthMethod")}};
   else if (rule->is_object())
     changed = rule->as_object();
   changed.erase("Hash");
-  flags.write(changed, anew);
+  flags.write(changed, no_merge);
   const Json body = std::move(changed);
   const auto done = call.api().put(binding_rule_path(text(*rule, "ID")), {}, &body);
   if (!done) return call.fail("Error updating ACL binding rule: " + done.error().text);

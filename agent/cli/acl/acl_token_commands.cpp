@@ -90,11 +90,11 @@ int acl_token_create(Call& call) {
   TokenFlags flags;
   flags.type = "client";
   bool global = false;
-  std::string lasts;
+  std::string ttl_text;
   std::string accessor;
   flags.add_to(call);
   call.flags.add("global", global, "Make the token valid in all regions.");
-  call.flags.add("ttl", lasts, "Lifetime of the token, such as 30m or 8h. By default it never expires.", "duration");
+  call.flags.add("ttl", ttl_text, "Lifetime of the token, such as 30m or 8h. By default it never expires.", "duration");
   call.flags.add(
       "accessor", accessor,
       "Accessor ID of a token to restore. The secret ID is read from the file argument (\"-\" for standard input).",
@@ -109,10 +109,11 @@ int acl_token_create(Call& call) {
                {"Policies", boost::json::array(flags.policies.begin(), flags.policies.end())},
                {"Roles", flags.roles()},
                {"Global", global}};
-  if (!lasts.empty()) {
-    const auto span = core::describe::parse_duration(lasts);
+  if (!ttl_text.empty()) {
+    const auto span = core::describe::parse_duration(ttl_text);
     if (!span)
-      return call.fail(fmt::format("Failed to parse TTL as time duration: time: invalid duration {}", quoted(lasts)));
+      return call.fail(
+          fmt::format("Failed to parse TTL as time duration: time: invalid duration {}", quoted(ttl_text)));
     body.as_object()["ExpirationTTL"] = go_duration(span->count());
   }
   for (const std::string& policy : flags.policies)

@@ -22,7 +22,7 @@ std::optional<std::int64_t> figure(const std::string& words) {
   return error == std::errc{} && end == words.data() + words.size() ? std::optional(out) : std::nullopt;
 }
 
-int check_client(Call& call, const Json& client, std::int64_t least_servers) {
+int check_client(Call& call, const Json& client, std::int64_t min_servers) {
   const auto ttl = core::describe::parse_duration(text(client, "heartbeat_ttl"));
   const auto last = core::describe::parse_duration(text(client, "last_heartbeat"));
   if (!ttl || !last) return is_critical(call, "the agent did not report heartbeat statistics");
@@ -32,18 +32,18 @@ int check_client(Call& call, const Json& client, std::int64_t least_servers) {
                                    quoted(text(client, "last_heartbeat")), quoted(text(client, "heartbeat_ttl"))));
   const std::string servers = text(client, "known_servers");
   const std::int64_t known = servers.empty() ? 0 : std::ranges::count(servers, ',') + 1;
-  if (known < least_servers)
+  if (known < min_servers)
     return is_critical(
-        call, fmt::format("known servers: {}, is less than expected number of servers: {}", known, least_servers));
+        call, fmt::format("known servers: {}, is less than expected number of servers: {}", known, min_servers));
   return passing;
 }
 
 }  // namespace
 
 int agent_check(Call& call) {
-  std::int64_t least_peers = 0, least_servers = 1;
-  call.flags.add("min-peers", least_peers, "Minimum number of Raft peers for a server to be healthy.")
-      .add("min-servers", least_servers, "Minimum number of known servers for a client to be healthy. Default 1.");
+  std::int64_t min_peers = 0, min_servers = 1;
+  call.flags.add("min-peers", min_peers, "Minimum number of Raft peers for a server to be healthy.")
+      .add("min-servers", min_servers, "Minimum number of known servers for a client to be healthy. Default 1.");
   if (!call.parse_flags_only()) return call.exit();
   const auto self = call.api().get("/v1/agent/self");
   if (!self) return is_critical(call, "unable to query agent info: " + self.error().text);
@@ -51,12 +51,12 @@ int agent_check(Call& call) {
   if (has(stats, "nomad")) {
     const auto peers = figure(text(at(stats, {"raft", "num_peers"})));
     if (!peers) return is_critical(call, "unable to get known peers");
-    if (*peers < least_peers)
-      return is_critical(
-          call, fmt::format("known peers: {}, is less than expected number of peers: {}", *peers, least_peers));
+    if (*peers < min_peers)
+      return is_critical(call,
+                         fmt::format("known peers: {}, is less than expected number of peers: {}", *peers, min_peers));
     return passing;
   }
-  return has(stats, "client") ? check_client(call, at(stats, "client"), least_servers) : warning;
+  return has(stats, "client") ? check_client(call, at(stats, "client"), min_servers) : warning;
 }
 
 }  // namespace agent::cli

@@ -55,18 +55,18 @@ std::expected<std::string, int> choose_task(Call& call, const Json& alloc, const
 }
 
 /// A log stream to follow, and the prefix for its lines.
-struct Followed {
+struct FollowedLog {
   std::string task;
   std::string type;
   std::string before;
 };
 
 /// Follows the streams until they end. Multiple streams are printed in whole lines so that they do not mix.
-int follow_outputs(Call& call, const std::string& alloc, const std::vector<Followed>& outputs, std::int64_t lines,
+int follow_outputs(Call& call, const std::string& alloc, const std::vector<FollowedLog>& outputs, std::int64_t lines,
                    const Query& query) {
   std::mutex printing;
   int code = 0;
-  const auto follow = [&](const Followed& one) {
+  const auto follow = [&](const FollowedLog& one) {
     Query its = query;
     its["task"] = one.task;
     its["type"] = one.type;
@@ -100,7 +100,7 @@ int follow_outputs(Call& call, const std::string& alloc, const std::vector<Follo
 
 /// Follows stdout and stderr of the tasks. With several tasks, each line is prefixed with the task name.
 int follow_all(Call& call, const std::string& alloc, const std::vector<std::string>& tasks) {
-  std::vector<Followed> outputs;
+  std::vector<FollowedLog> outputs;
   for (const std::string& task : tasks)
     for (const char* const type : {"stdout", "stderr"})
       outputs.push_back({task, type, tasks.size() == 1 ? "" : task + ": "});

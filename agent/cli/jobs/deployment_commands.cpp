@@ -13,7 +13,7 @@ std::string path_of(const std::string& id) { return "/v1/deployment/" + url_esca
 
 constexpr core::Duration shortest_pause = std::chrono::milliseconds(100);
 
-struct Changing {
+struct DeploymentFlags {
   bool detach = false, verbose = false;
   std::vector<std::string> groups;
 
@@ -24,13 +24,13 @@ struct Changing {
 };
 
 /// Returns the ID of the deployment named by the argument, or the exit code on error.
-std::expected<std::string, int> named(Call& call, const Changing& flags) {
+std::expected<std::string, int> named(Call& call, const DeploymentFlags& flags) {
   if (!call.parse()) return std::unexpected(call.exit());
   if (call.args.size() != 1) return std::unexpected(call.usage("This command takes one argument: <deployment id>"));
   return find_deployment(call, call.args[0], flags.verbose);
 }
 
-int follow(Call& call, const Json& answer, const Changing& flags) {
+int follow(Call& call, const Json& answer, const DeploymentFlags& flags) {
   const auto eval = text(answer, "EvalID");
   if (eval.empty()) return 0;
   if (!flags.detach) return monitor_evaluation(call, eval, flags.verbose);
@@ -55,7 +55,7 @@ std::expected<Json, ApiError> promote(Call& call, const std::string& id, const s
 }
 
 int pause(Call& call, bool paused) {
-  Changing flags;
+  DeploymentFlags flags;
   if (!paused) call.flags.add("detach", flags.detach, "Return immediately instead of monitoring the evaluation.");
   call.flags.add("verbose", flags.verbose, "Show full IDs.");
   const auto id = named(call, flags);
@@ -122,7 +122,7 @@ int deployment_status(Call& call) {
 }
 
 int deployment_promote(Call& call) {
-  Changing flags;
+  DeploymentFlags flags;
   flags.add_to(call.flags);
   call.flags.add("group", flags.groups, "Promote the canaries of this group only. Can be repeated.");
   const auto id = named(call, flags);
@@ -133,7 +133,7 @@ int deployment_promote(Call& call) {
 }
 
 int deployment_fail(Call& call) {
-  Changing flags;
+  DeploymentFlags flags;
   flags.add_to(call.flags);
   const auto id = named(call, flags);
   if (!id) return id.error();
@@ -151,7 +151,7 @@ int deployment_pause(Call& call) { return pause(call, true); }
 int deployment_resume(Call& call) { return pause(call, false); }
 
 int deployment_unblock(Call& call) {
-  Changing flags;
+  DeploymentFlags flags;
   flags.add_to(call.flags);
   const auto id = named(call, flags);
   if (!id) return id.error();
@@ -184,7 +184,7 @@ int job_deployments(Call& call) {
 }
 
 int job_promote(Call& call) {
-  Changing flags;
+  DeploymentFlags flags;
   flags.add_to(call.flags);
   call.flags.add("group", flags.groups, "Promote the canaries of this group only. Can be repeated.");
   if (!call.parse()) return call.exit();

@@ -83,17 +83,17 @@ void leave_defaults_to_servers(Json& job) {
 
 // Removes the policies that groups and tasks inherit from their parents and from the job type. Otherwise, editing the
 // job-level policy in the JSON would have no effect.
-void take_back_inherited(Json& job, const Json& written) {
-  const auto take_back = [](Json& full, const Json& given, std::initializer_list<std::string_view> keys) {
+void remove_inherited_policies(Json& job, const Json& written) {
+  const auto remove_unset = [](Json& full, const Json& given, std::initializer_list<std::string_view> keys) {
     for (const std::string_view key : keys) full.as_object()[key] = at(given, key);
   };
-  take_back(job, written, {"Type", "Priority", "Update", "Migrate", "Reschedule"});
+  remove_unset(job, written, {"Type", "Priority", "Update", "Migrate", "Reschedule"});
   for (std::size_t i = 0; i < items(written, "TaskGroups").size(); ++i) {
     const Json& given = items(written, "TaskGroups")[i];
     Json& group = job.at("TaskGroups").at(i);
-    take_back(group, given, {"Update", "Migrate", "ReschedulePolicy", "RestartPolicy"});
+    remove_unset(group, given, {"Update", "Migrate", "ReschedulePolicy", "RestartPolicy"});
     for (std::size_t k = 0; k < items(given, "Tasks").size(); ++k)
-      take_back(group.at("Tasks").at(k), items(given, "Tasks")[k], {"RestartPolicy"});
+      remove_unset(group.at("Tasks").at(k), items(given, "Tasks")[k], {"RestartPolicy"});
   }
 }
 
@@ -135,7 +135,7 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
   if (job->periodic) job->periodic->spec_type = "cron";  // the only type in job files; HashiCorp's servers require it
   Json out = core::describe::to_json(*job);
   leave_defaults_to_servers(out);
-  if (flags.without_inherited) take_back_inherited(out, written);
+  if (flags.without_inherited) remove_inherited_policies(out, written);
   return out;
 }
 

@@ -25,7 +25,7 @@ using core::hcl::call_error;
 using core::hcl::CallResult;
 using core::hcl::Value;
 
-constexpr std::size_t most_files = 100'000;  // limit on the files that `fileset` scans
+constexpr std::size_t max_files = 100'000;  // limit on the files that `fileset` scans
 
 /// Resolves and reads the files that a job file refers to.
 class JobFiles {
@@ -126,8 +126,8 @@ CallResult JobFiles::list(const std::string& path, const std::string& pattern) c
   std::error_code error;
   fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, error);
   for (; !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
-    if (++seen > most_files)
-      return call_error(fmt::format("{} contains more than {} files", folder.string(), most_files), 0);
+    if (++seen > max_files)
+      return call_error(fmt::format("{} contains more than {} files", folder.string(), max_files), 0);
     std::error_code ignored;
     std::string name = at->path().lexically_relative(folder).generic_string();
     if (at->is_regular_file(ignored) && RE2::FullMatch(name, wanted)) names.push_back(std::move(name));

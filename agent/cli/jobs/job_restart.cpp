@@ -14,8 +14,8 @@
 namespace agent::cli {
 namespace {
 
-constexpr std::int64_t look_interval = 500'000'000;           // nanoseconds
-constexpr std::int64_t still_waiting_every = 60'000'000'000;  // nanoseconds
+constexpr std::int64_t restart_poll_interval = 500'000'000;         // nanoseconds
+constexpr std::int64_t progress_message_interval = 60'000'000'000;  // nanoseconds
 constexpr std::string_view indent = "    ";
 constexpr std::size_t heading_bytes = 31;  // "==> 2026-11-22T12:16:28+01:00: "
 
@@ -37,7 +37,7 @@ std::optional<std::int64_t> nanoseconds_of(std::string_view text) {
 }
 
 /// Parses the flag values. Returns an error message, or "" if they are valid.
-std::string understood(RestartFlags& flags, bool is_interactive) {
+std::string parse_restart_flags(RestartFlags& flags, bool is_interactive) {
   std::string_view size = flags.batch_size;
   flags.is_percentage = size.ends_with('%');
   if (flags.is_percentage) size.remove_suffix(1);
@@ -45,11 +45,11 @@ std::string understood(RestartFlags& flags, bool is_interactive) {
   if (read.ec != std::errc{} || read.ptr != size.data() + size.size() || flags.size == 0)
     return fmt::format("Invalid -batch-size value {}: batch size must be an integer or a percentage, and not 0",
                        quoted(flags.batch_size));
-  const auto needs_somebody = [&](std::string_view flag) {
+  const auto needs_terminal = [&](std::string_view flag) {
     return fmt::format("Invalid -{} value \"ask\": \"ask\" cannot be used when terminal is not interactive", flag);
   };
   flags.asks_between = flags.batch_wait == "ask";
-  if (flags.asks_between && !is_interactive && !flags.yes) return needs_somebody("batch-wait");
+  if (flags.asks_between && !is_interactive && !flags.yes) return needs_terminal("batch-wait");
   if (!flags.asks_between) {
     const auto wait = nanoseconds_of(flags.batch_wait);
     if (!wait || *wait < 0)
@@ -58,7 +58,7 @@ std::string understood(RestartFlags& flags, bool is_interactive) {
   }
   if (flags.on_error != "ask" && flags.on_error != "fail")
     return fmt::format("Invalid -on-error value {}: valid options are \"ask\" and \"fail\"", quoted(flags.on_error));
-  if (flags.on_error == "ask" && !is_interactive && !flags.yes) return needs_somebody("on-error");
+  if (flags.on_error == "ask" && !is_interactive && !flags.yes) return needs_terminal("on-error");
   if (flags.all_tasks && !flags.tasks.empty()) return "The -all-tasks option cannot be used with -task";
   if (flags.reschedule && !flags.tasks.empty()) return "The -reschedule option cannot be used with -task";
   return {};
@@ -86,7 +86,7 @@ std::string errors_told(const std::vector<std::string>& errors, std::size_t inde
 }
 
 /// The state of an allocation before its restart.
-struct Begun {
+struct PendingRestart {
   std::string id;
   std::string group;
   std::map<std::string, std::string> started;  // previous start time of each task to wait for
@@ -197,7 +197,7 @@ class Restart {
   // Restarts all allocations in the batch, then waits for each one.
   std::vector<std::string> restart(std::span<const Json> batch) {
     std::vector<std::string> errors;
-    std::vector<Begun> begun;
+    std::vector<PendingRestart> begun;
     const auto note = [&](const std::string& id, const std::string& why) {
       errors.push_back(fmt::format("Error restarting allocation {}: {}", quoted(style_.id(id)), why));
     };
@@ -208,14 +208,14 @@ class Restart {
       else
         note(text(alloc, "ID"), one.error());
     }
-    for (const Begun& one : begun)
+    for (const PendingRestart& one : begun)
       if (const auto why = flags_.reschedule ? wait_for_next(one) : wait_for_tasks(one); !why.empty())
         note(one.id, why);
     return errors;
   }
 
-  std::expected<Begun, std::string> start_again(const Json& alloc) {
-    Begun out{.id = text(alloc, "ID"), .group = text(alloc, "TaskGroup"), .started = {}};
+  std::expected<PendingRestart, std::string> start_again(const Json& alloc) {
+    PendingRestart out{.id = text(alloc, "ID"), .group = text(alloc, "TaskGroup"), .started = {}};
     const auto where = fmt::format("allocation {} for group {}", quoted(style_.id(out.id)), quoted(out.group));
     std::vector<std::string> tasks;  // an empty name means all running tasks
     if (flags_.tasks.empty()) {
@@ -240,8 +240,8 @@ class Restart {
     return out;
   }
 
-  std::expected<Begun, std::string> stop(const Json& alloc) {
-    Begun out{.id = text(alloc, "ID"), .group = text(alloc, "TaskGroup"), .started = {}};
+  std::expected<PendingRestart, std::string> stop(const Json& alloc) {
+    PendingRestart out{.id = text(alloc, "ID"), .group = text(alloc, "TaskGroup"), .started = {}};
     line(fmt::format("Rescheduling allocation {} for group {}", quoted(style_.id(out.id)), quoted(out.group)));
     const Query query = flags_.no_shutdown_delay ? Query{{"no_shutdown_delay", "true"}} : Query{};
     const auto answer = call_.api().put("/v1/allocation/" + url_escaped(out.id) + "/stop", query);
@@ -264,18 +264,18 @@ class Restart {
   /// Polls `look` until it returns a value: "" for success, or an error message.
   template <class Look>
   std::string wait_until(const std::string& still, const Look& look) {
-    std::int64_t next_word = call_.io().now() + still_waiting_every;
+    std::int64_t next_word = call_.io().now() + progress_message_interval;
     while (true) {
       if (std::optional<std::string> over = look()) return *over;
       if (call_.io().now() >= next_word) {
         line("Still waiting for " + still);
-        next_word += still_waiting_every;
+        next_word += progress_message_interval;
       }
-      call_.io().sleep(look_interval);
+      call_.io().sleep(restart_poll_interval);
     }
   }
 
-  std::string wait_for_tasks(const Begun& begun) {
+  std::string wait_for_tasks(const PendingRestart& begun) {
     const auto name = "allocation " + quoted(style_.id(begun.id));
     return wait_until(name + " to run again", [&]() -> std::optional<std::string> {
       const auto alloc = call_.api().get("/v1/allocation/" + url_escaped(begun.id));
@@ -290,7 +290,7 @@ class Restart {
     });
   }
 
-  std::string wait_for_next(const Begun& begun) {
+  std::string wait_for_next(const PendingRestart& begun) {
     std::string id = begun.id;
     return wait_until(
         fmt::format("allocation {} to be replaced", quoted(style_.id(begun.id))), [&]() -> std::optional<std::string> {
@@ -311,7 +311,7 @@ class Restart {
         });
   }
 
-  std::optional<std::string> placement_failure(const Begun& begun) {
+  std::optional<std::string> placement_failure(const PendingRestart& begun) {
     const auto evals = call_.api().get("/v1/job/" + url_escaped(job_) + "/evaluations");
     if (!evals) return fmt::format("Failed to retrieve evaluations for job {}: {}", quoted(job_), told(evals.error()));
     for (const Json& eval : items(*evals)) {
@@ -377,7 +377,8 @@ int job_restart(Call& call) {
   call.flags.add("yes", flags.yes, "Answer yes to all questions.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
-  if (const auto wrong = understood(flags, call.io().terminal != nullptr); !wrong.empty()) return call.usage(wrong);
+  if (const auto wrong = parse_restart_flags(flags, call.io().terminal != nullptr); !wrong.empty())
+    return call.usage(wrong);
   const auto job = find_job(call, trimmed(call.args[0]));
   if (!job) return job.error();
   if (flags.reschedule) {

@@ -18,14 +18,14 @@
 namespace agent::cli::migrate {
 namespace {
 
-constexpr std::size_t most_names_in_finding = 5;
+constexpr std::size_t max_names_in_finding = 5;
 constexpr std::array<std::string_view, 4> importable_releases{"1.9.", "1.10.", "1.11.", "2.0."};
 constexpr std::array<std::string_view, 7> other_systems{"windows", "darwin",  "freebsd", "openbsd",
                                                         "netbsd",  "solaris", "illumos"};
 
 // Returns null if the value cannot be decoded.
 template <class Row>
-Json as_kept(const Json& given) {
+Json round_trip(const Json& given) {
   const auto read = core::describe::from_json<Row>(given);
   return read ? core::describe::to_json(*read) : Json();
 }
@@ -82,11 +82,11 @@ void ClusterCheck::add_namespace(const Json& name_space) {
   if (!text(name_space, "Quota").empty())
     add(Severity::differs, "enterprise", "Namespaces have a quota, but this agent does not enforce quotas",
         text(name_space, "Name"));
-  add_dropped("Namespaces", name_space, as_kept<core::model::Namespace>(name_space));
+  add_dropped("Namespaces", name_space, round_trip<core::model::Namespace>(name_space));
 }
 
 void ClusterCheck::add_node_pool(const Json& pool) {
-  add_dropped("Node pools", pool, as_kept<core::model::NodePool>(pool));
+  add_dropped("Node pools", pool, round_trip<core::model::NodePool>(pool));
 }
 
 // Each active provider wraps each new key. "aead" keeps its wrapping key in the state.
@@ -114,7 +114,7 @@ std::vector<Finding> ClusterCheck::findings() const {
   std::vector<Finding> out;
   for (const auto& [key, names] : names_) {
     const auto& [severity, kind, message] = key;
-    const auto shown = std::span(names).first(std::min(names.size(), most_names_in_finding));
+    const auto shown = std::span(names).first(std::min(names.size(), max_names_in_finding));
     const std::string more =
         shown.size() < names.size() ? fmt::format(" and {} more", names.size() - shown.size()) : "";
     out.push_back(

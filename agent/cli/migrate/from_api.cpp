@@ -21,7 +21,7 @@ namespace agent::cli::migrate {
 namespace {
 
 constexpr std::size_t items_per_page = 250;
-constexpr std::size_t most_pages = 10'000;
+constexpr std::size_t max_pages = 10'000;
 constexpr std::uint16_t bad_request_status = 400;
 constexpr std::uint16_t not_found_status = 404;
 
@@ -181,7 +181,7 @@ class ClusterReader {
       const std::string next = api_.next_token();
       for (const Json& item : items(*page)) visit(item);
       if (next.empty()) return;
-      if (!tokens.insert(next).second || tokens.size() == most_pages)
+      if (!tokens.insert(next).second || tokens.size() == max_pages)
         return found_.unread.push_back(fmt::format("{}: pagination did not terminate", what));
       query["next_token"] = next;
     }

@@ -13,7 +13,7 @@
 namespace agent::cli {
 namespace {
 
-constexpr core::Duration migrate_patience = std::chrono::seconds(60);  // per request
+constexpr core::Duration migrate_timeout = std::chrono::seconds(60);  // per request
 
 core::cron::TimeZones zones_of_machine(const Streams& io) {
   const auto folder = io.environment.find("ZONEINFO");
@@ -32,7 +32,7 @@ std::expected<migrate::Findings, std::string> findings_in(Call& call, const std:
   ApiOptions& options = call.api().options();
   options.address = source;
   options.name_space.clear();
-  options.patience = migrate_patience;
+  options.patience = migrate_timeout;
   return migrate::check_cluster(call.api(), zones);
 }
 

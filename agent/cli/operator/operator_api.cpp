@@ -19,7 +19,7 @@ struct ApiFlags {
 bool has_scheme(std::string_view url) { return url.starts_with("http://") || url.starts_with("https://"); }
 
 /// Whether the query string of `url` contains the parameter.
-bool asks_for(std::string_view url, std::string_view name) {
+bool has_query_parameter(std::string_view url, std::string_view name) {
   const auto question = url.find('?');
   std::string_view query = question == std::string_view::npos ? "" : url.substr(question + 1);
   while (!query.empty()) {
@@ -43,7 +43,7 @@ std::string whole_url(std::string_view typed, const ApiOptions& options, const s
     out = (is_sealed ? "https://" : "http://") + out;
   }
   const auto add = [&](std::string_view name, const std::string& value) {
-    if (value.empty() || asks_for(out, name)) return;
+    if (value.empty() || has_query_parameter(out, name)) return;
     out += fmt::format("{}{}={}", out.find('?') == std::string::npos ? '?' : '&', name, url_escaped(value));
   };
   add("filter", filter);

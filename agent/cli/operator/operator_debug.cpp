@@ -23,7 +23,7 @@ struct DebugFlags {
   core::Duration duration = std::chrono::minutes(5), interval = seconds(30);
   core::Duration pprof_duration = seconds(1), pprof_interval = seconds(30), lookback{};
   std::string log_level = "TRACE", nodes = "all", servers = "all", topics = "none", node_class, output;
-  std::int64_t most_nodes = 10, event_index = 0;
+  std::int64_t max_nodes = 10, event_index = 0;
   bool stale = false, location = true, verbose = false, log_file = false;
 
   void add_to(config::Flags& flags) {
@@ -39,7 +39,7 @@ struct DebugFlags {
         .add("log-lookback", lookback,
              "Also collect the journal of each agent's \"nomad\" systemd unit, going back this far.")
         .add("log-file-export", log_file, "Also collect each agent's log_file.")
-        .add("max-nodes", most_nodes, "Maximum number of clients to collect from, or 0 for no limit. Default 10.")
+        .add("max-nodes", max_nodes, "Maximum number of clients to collect from, or 0 for no limit. Default 10.")
         .add("node-class", node_class, "Collect only from clients of this node class.", "class")
         .add("node-id", nodes, "Comma-separated node IDs or prefixes to collect from. Default \"all\".", "nodes")
         .add("server-id", servers, "Comma-separated server names to collect from, or \"leader\". Default \"all\".",
@@ -67,7 +67,7 @@ struct DebugFlags {
                                {"node-id", nodes},
                                {"server-id", servers},
                                {"node-class", node_class},
-                               {"max-nodes", most_nodes},
+                               {"max-nodes", max_nodes},
                                {"event-topic", topics},
                                {"stale", stale}};
   }
@@ -90,7 +90,7 @@ std::vector<std::string> wanted_nodes(const Json& nodes, const DebugFlags& flags
     const std::string id = text(node, "ID");
     const bool is_named = flags.nodes == "all" ||
                           std::ranges::any_of(prefixes, [&](const auto& prefix) { return id.starts_with(prefix); });
-    const bool is_room = flags.most_nodes <= 0 || out.size() < static_cast<std::size_t>(flags.most_nodes);
+    const bool is_room = flags.max_nodes <= 0 || out.size() < static_cast<std::size_t>(flags.max_nodes);
     if (is_named && is_room && (flags.node_class.empty() || text(node, "NodeClass") == flags.node_class))
       out.push_back(id);
   }

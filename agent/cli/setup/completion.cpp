@@ -14,13 +14,16 @@ namespace agent::cli {
 namespace {
 
 /// Maps an argument name in a usage line to its /v1/search context.
-struct Searched {
+struct ArgumentContext {
   std::string_view argument;
   std::string_view context;
 };
-constexpr std::array searched{
-    Searched{"<allocation>", "allocs"}, Searched{"<evaluation>", "evals"},     Searched{"<job>", "jobs"},
-    Searched{"<node>", "nodes"},        Searched{"<node-pool>", "node_pools"}, Searched{"<namespace>", "namespaces"}};
+constexpr std::array searched{ArgumentContext{"<allocation>", "allocs"},
+                              ArgumentContext{"<evaluation>", "evals"},
+                              ArgumentContext{"<job>", "jobs"},
+                              ArgumentContext{"<node>", "nodes"},
+                              ArgumentContext{"<node-pool>", "node_pools"},
+                              ArgumentContext{"<namespace>", "namespaces"}};
 
 /// Returns the words after the program name. The last word is incomplete and may be empty.
 std::vector<std::string> split_words(std::string_view line) {
@@ -36,7 +39,7 @@ std::vector<std::string> split_words(std::string_view line) {
 }
 
 /// The next words of all commands whose names begin with `family`.
-std::set<std::string> words_below(std::string_view family) {
+std::set<std::string> subcommand_names(std::string_view family) {
   std::set<std::string> out;
   for (const Command& command : commands()) {
     std::string_view name = command.name;
@@ -76,7 +79,7 @@ std::string_view argument_at(std::string_view usage, std::size_t place) {
 
 std::set<std::string> ids_from_agent(const Command& command, std::string_view argument, const std::string& typed,
                                      Streams& io) {
-  const auto found = std::ranges::find(searched, argument, &Searched::argument);
+  const auto found = std::ranges::find(searched, argument, &ArgumentContext::argument);
   // The <node> argument of `server force-leave` is a server, not a client.
   if (found == searched.end() || command.name.starts_with("server")) return {};
   Call call(command, {}, io);
@@ -101,7 +104,7 @@ std::set<std::string> candidates(std::span<const std::string> words, Streams& io
     name = longer->name;
   }
   const bool is_family = command == nullptr || (command->run == nullptr && name != "agent");
-  if (is_family) return at + 1 == words.size() ? words_below(name) : std::set<std::string>{};
+  if (is_family) return at + 1 == words.size() ? subcommand_names(name) : std::set<std::string>{};
 
   const config::Flags flags = flags_of(*command, io);
   std::size_t arguments = 0;

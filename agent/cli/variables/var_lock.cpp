@@ -20,9 +20,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::int64_t look_at_program_every = 50'000'000;  // nanoseconds
-constexpr std::int64_t between_tries = 1'000'000'000;       // nanoseconds to wait after a server error
-constexpr std::int64_t shortest_wait = 1'000'000;           // nanoseconds
+constexpr std::int64_t child_poll_interval = 50'000'000;  // nanoseconds
+constexpr std::int64_t lock_retry_delay = 1'000'000'000;  // nanoseconds to wait after a server error
+constexpr std::int64_t shortest_wait = 1'000'000;         // nanoseconds
 
 // The signal to forward to the child process, or 0.
 volatile std::sig_atomic_t caught_signal = 0;
@@ -87,7 +87,7 @@ class VariableLock {
     for (std::int64_t left = flags_.tries;; --left) {
       auto done = call_.api().put(path_, {{operation, ""}}, &body_);
       if (done || left <= 0 || (done.error().status != 0 && done.error().status < 500)) return done;
-      call_.io().sleep(between_tries);
+      call_.io().sleep(lock_retry_delay);
     }
   }
 
@@ -128,7 +128,7 @@ std::expected<void, std::string> run_locked(Call& call, VariableLock& lock, cons
         kill(*program, SIGKILL);
       }
     }
-    call.io().sleep(look_at_program_every);
+    call.io().sleep(child_poll_interval);
   }
 }
 

@@ -9,7 +9,7 @@
 namespace core::agent {
 namespace {
 
-constexpr std::size_t most_told = 1024;
+constexpr std::size_t max_told = 1024;
 // Rejections are cached only briefly, because a server without a leader may lack a newly created token.
 constexpr Duration refused_for = 1s;
 constexpr const char* token_question = "token validation by the server";
@@ -22,7 +22,7 @@ bool has_expired(const std::string& secret, WallTime now) {
 }
 
 // Whether the failure means that a server rejected the token.
-bool is_verdict(const wire::rpc::Failure& failure) {
+bool is_rejection(const wire::rpc::Failure& failure) {
   const wire::rpc::FailureCode code = code_of(failure);
   return code == wire::rpc::FailureCode::refused || code == wire::rpc::FailureCode::unspecified;
 }
@@ -39,8 +39,8 @@ std::optional<Identities::Who> Identities::find(const std::string& secret, Now n
     Who own = in_state(secret, now.wall);
     if (own || !leader_to_ask(secret)) return own;
   }
-  const auto found = told_.find(secret);
-  if (found == told_.end() || found->second.until <= now.instant) return std::nullopt;
+  const auto found = cache_.find(secret);
+  if (found == cache_.end() || found->second.until <= now.instant) return std::nullopt;
   const Who& who = found->second.who;
   if (who && who->token != nullptr && who->token->is_expired(now.wall)) return std::unexpected("ACL token expired");
   if (who && has_expired(secret, now.wall)) return std::unexpected("Permission denied");
@@ -48,8 +48,8 @@ std::optional<Identities::Who> Identities::find(const std::string& secret, Now n
 }
 
 void Identities::remember(const std::string& secret, Who who, Instant until) {
-  if (told_.size() >= most_told) told_.clear();
-  told_.insert_or_assign(secret, Told{std::move(who), until});
+  if (cache_.size() >= max_told) cache_.clear();
+  cache_.insert_or_assign(secret, Told{std::move(who), until});
 }
 
 // A server does not cache the result, so that it sees the token's deletion in its own state.
@@ -71,7 +71,7 @@ void Identities::ask(Turn& turn, const Address& server, Lookup lookup) {
 
 void Identities::answered(Turn& turn, Lookup& lookup, const wire::rpc::Body& body) {
   const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
-  if (failure != nullptr && !is_verdict(*failure)) return unanswered(turn, lookup, failure->message);
+  if (failure != nullptr && !is_rejection(*failure)) return unanswered(turn, lookup, failure->message);
   if (const auto* token = std::get_if<wire::rpc::TokenFound>(&body)) {
     api::Holder holder{token->token, {}, {}};
     for (const model::AclPolicy& policy : token->policies)
@@ -90,8 +90,8 @@ void Identities::answered(Turn& turn, Lookup& lookup, const wire::rpc::Body& bod
 void Identities::unanswered(Turn& turn, Lookup& lookup, const std::string& error) {
   if (server_) return held_.until_caught_up(turn, std::move(lookup.request));
   if (const auto next = known_servers_.at(++lookup.attempt)) return ask(turn, *next, std::move(lookup));
-  const auto known = told_.find(lookup.secret);
-  if (known == told_.end()) return replies_.fail(turn, lookup.request.caller, 500, error);
+  const auto known = cache_.find(lookup.secret);
+  if (known == cache_.end()) return replies_.fail(turn, lookup.request.caller, 500, error);
   known->second.until = valid_until(turn.now);
   turn.route(std::move(lookup.request));
 }

@@ -60,7 +60,7 @@ class Identities {
   Replies& replies_;
   Held& held_;
   api::Identities made_;
-  std::map<std::string, Told> told_;  // by secret
+  std::map<std::string, Told> cache_;  // by secret
 };
 
 }  // namespace core::agent

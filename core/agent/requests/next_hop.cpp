@@ -46,8 +46,8 @@ void NextHop::on(Turn& turn, const Routed<api::ToNode>& routed) {
   if (const auto path = node_paths_.find(request.node_id, turn.now.wall); path && rpc_.connections().is_open(*path))
     return send(turn, std::move(request), {.node = *path}, max_servers_tried);
   // Another server may hold the node's connection. A server that receives such a search does not forward it.
-  const bool may_ask_on = request.hops == 0 || (server_ && (!is_searched_for || !request.request.forwarded));
-  if (!may_ask_on) return replies_.no_path_to_node(turn, request.caller);
+  const bool may_forward = request.hops == 0 || (server_ && (!is_searched_for || !request.request.forwarded));
+  if (!may_forward) return replies_.no_path_to_node(turn, request.caller);
   if (const auto likely = node_paths_.server_of(request.node_id))
     return send(turn, std::move(request), {.server = likely}, 0);
   if (const auto first = known_servers_.at(0)) return to_server(turn, std::move(request), *first);

@@ -65,10 +65,10 @@ void Inbox::take_request(Turn& turn, const Caller& caller, wire::rpc::ApiForward
   // A request from another region is treated as a user request, because this region has not checked it yet. The
   // exception is a stream for a release 0.1 agent, which does not acknowledge parts.
   const std::string region = rpc_.connections().region_of(caller.connection);
-  const bool is_a_users =
+  const bool is_user_request =
       server_ && !region.empty() && region != config_.region &&
       (api::waits(request.request) != api::Waits::for_its_reader || request.request.headers.contains(paced_header));
-  request.request.forwarded = !is_a_users;
+  request.request.forwarded = !is_user_request;
   // A client connects only to servers, and they have checked the caller's rights.
   request.request.trusted = !server_ && rpc_.connections().is_ours(caller.connection);
   turn.route(std::move(request));

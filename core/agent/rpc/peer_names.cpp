@@ -16,12 +16,12 @@ bool has(const std::vector<std::string>& names, const std::string& name) {
 
 // The names come from the peer, so limit how much is logged.
 std::string listed(const std::vector<std::string>& names) {
-  constexpr std::size_t most_names = 8;
-  constexpr std::size_t most_bytes = 128;
+  constexpr std::size_t max_names = 8;
+  constexpr std::size_t max_bytes = 128;
   std::vector<std::string> shown;
   for (const std::string& name : names)
-    if (shown.size() < most_names && std::ranges::find(shown, name) == shown.end())
-      shown.push_back(name.substr(0, most_bytes));
+    if (shown.size() < max_names && std::ranges::find(shown, name) == shown.end())
+      shown.push_back(name.substr(0, max_bytes));
   return shown.empty() ? "nobody" : fmt::format("{}", fmt::join(shown, ", "));
 }
 

@@ -14,10 +14,10 @@ namespace {
 // An agent-to-agent header that counts cross-region hops. Some writes are forwarded again to the authoritative region,
 // which would loop if two regions each considered the other authoritative.
 constexpr const char* regions_passed_header = "x-nomad-regions-passed";
-constexpr std::uint32_t most_regions_passed = 2;
+constexpr std::uint32_t max_regions_passed = 2;
 constexpr Duration avoided_for = 10s;
-constexpr std::size_t most_tried = 3;
-constexpr std::size_t most_avoided = 1024;
+constexpr std::size_t max_tried = 3;
+constexpr std::size_t max_avoided = 1024;
 
 std::uint32_t regions_passed(const api::Request& request) {
   const auto found = request.headers.find(regions_passed_header);
@@ -47,7 +47,7 @@ std::optional<Address> RegionServers::next(const std::vector<Address>& alive, co
 }
 
 void RegionServers::failed(const Address& server, Instant now) {
-  if (avoid_until_.size() >= most_avoided) avoid_until_.clear();
+  if (avoid_until_.size() >= max_avoided) avoid_until_.clear();
   avoid_until_[server] = now + avoided_for;
 }
 
@@ -70,7 +70,7 @@ void Regions::on(Turn& turn, const Routed<api::ToRegion>& routed) {
     return next_hop_.to_server(turn, std::move(request), *to);
   }
   const std::uint32_t passed = regions_passed(request.request);
-  if (passed >= most_regions_passed)
+  if (passed >= max_regions_passed)
     return replies_.fail(
         turn, request.caller, 500,
         fmt::format(
@@ -84,7 +84,7 @@ void Regions::on(Turn& turn, const Routed<api::ToRegion>& routed) {
 
 void Regions::ask_next(Turn& turn, ApiRequest request, std::vector<Address> tried, const std::string& error) {
   const Instant now = turn.now.instant;
-  const bool may_try = tried.size() < most_tried && (tried.empty() || now < request.asked + region_patience);
+  const bool may_try = tried.size() < max_tried && (tried.empty() || now < request.asked + region_patience);
   const auto to = may_try ? turns_.next(servers_of(request.region), tried, now) : std::nullopt;
   if (!to) {
     failures_.log(turn,

@@ -17,8 +17,8 @@ namespace {
 constexpr Duration time_to_reconnect = 10s;
 // The peer may keep calling on the old connection until it sees the new one.
 constexpr Duration time_to_replace = 5s;
-constexpr Duration retell_interval = 10s;
-constexpr std::size_t most_refusals_told = 64;
+constexpr Duration rejection_log_interval = 10s;
+constexpr std::size_t max_refusals_told = 64;
 
 }  // namespace
 
@@ -98,8 +98,8 @@ std::string Transport::why_not_heard(Now now, const Connection& connection, cons
 bool Transport::is_news(Now now, const Connection& connection, const std::string& what) {
   const std::string key = connection.peer.ip_text() + ' ' + what;
   if (const auto told = told_.find(key); told != told_.end() && now.instant < told->second) return false;
-  if (told_.size() >= most_refusals_told) told_.clear();
-  told_[key] = now.instant + retell_interval;
+  if (told_.size() >= max_refusals_told) told_.clear();
+  told_[key] = now.instant + rejection_log_interval;
   return true;
 }
 

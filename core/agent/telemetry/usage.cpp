@@ -10,16 +10,16 @@
 namespace core::agent {
 namespace {
 
-constexpr Duration least_between = 250ms;
-constexpr Duration most_between = 2min;  // older readings are stale
+constexpr Duration min_between = 250ms;
+constexpr Duration max_between = 2min;  // older readings are stale
 
 }  // namespace
 
 template <class Measured>
 void Usage::Counters<Measured>::add(Instant at, const Measured& what) {
-  if (now && at - now->first > most_between) now = before = std::nullopt;
+  if (now && at - now->first > max_between) now = before = std::nullopt;
   // Readings that follow each other closely would otherwise never be far enough apart.
-  if (now && at - now->first < least_between) return;
+  if (now && at - now->first < min_between) return;
   before = std::exchange(now, std::pair{at, what});
 }
 
@@ -59,7 +59,7 @@ void Usage::read(Turn& turn, std::uint64_t id) {
   check(measurement.open == 0, "a round of readings begins after the last one has ended");
   measurement.again = Instant::never();
   std::erase_if(tasks_, [&](const auto& entry) {
-    return !entry.second.now || turn.now.instant - entry.second.now->first > most_between;
+    return !entry.second.now || turn.now.instant - entry.second.now->first > max_between;
   });
   // Count one extra for this function, because drivers may respond synchronously.
   measurement.open = 1 + measurement.tasks.size() + (measurement.of_host ? 1 : 0) + (measurement.of_process ? 1 : 0);
@@ -99,7 +99,7 @@ void Usage::one_less(Turn& turn, std::uint64_t id) {
   if (--measurement.open > 0) return;
   const auto usage = usage_of(measurement);
   if (!usage) {
-    measurement.again = turn.now.instant + least_between;
+    measurement.again = turn.now.instant + min_between;
     return;
   }
   const auto done = measurements_.extract(id);

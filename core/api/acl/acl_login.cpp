@@ -124,7 +124,7 @@ Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::
 }
 
 /// Creates the ACL token that the claims grant.
-Outcome let_in(Call& call, const model::AuthMethod& method, const json::object& claims) {
+Outcome create_login_token(Call& call, const model::AuthMethod& method, const json::object& claims) {
   const auto seen = mapped(claims, method.config);
   if (!seen) return failure(500, seen.error());
   auto token = token_by_rules(call.state(), method, *seen, call.now.wall, call.budget);
@@ -186,7 +186,7 @@ Outcome acl_login(Call& call) {
   if (!keys) return std::move(keys.error());
   const auto claims = claims_of(token, *keys, expected_of(by.config), call.now.wall);
   if (!claims) return failure(401, fmt::format("unable to validate provided token: {}", claims.error()));
-  return let_in(call, by, *claims);
+  return create_login_token(call, by, *claims);
 }
 
 Outcome acl_oidc_auth_url(Call& call) {
@@ -260,7 +260,7 @@ Outcome acl_oidc_complete(Call& call) {
     for (const auto& [name, value] : *user)
       if (name != "iss" && name != "sub") (*claims)[name] = value;
   }
-  return let_in(call, **method, *claims);
+  return create_login_token(call, **method, *claims);
 }
 
 }  // namespace core::api

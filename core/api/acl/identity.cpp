@@ -10,7 +10,7 @@ namespace core::api {
 namespace {
 
 // Each cache entry takes a few kilobytes.
-constexpr std::size_t most_kept = 512;
+constexpr std::size_t max_kept = 512;
 constexpr std::string_view anonymous_policy = "anonymous";
 // What else a client may read depends on the allocations that it has (needs.cpp).
 constexpr const char* rules_for_nodes = R"(node { policy = "read" })";
@@ -105,7 +105,7 @@ Identity Identities::of(Holder holder) {
   for (const auto& policy : holder.policies)
     if (auto read = acl::parse(policy->rules)) rules.push_back(std::move(*read));
   auto rights = std::make_shared<const acl::Rights>(acl::Rights::of(rules));
-  if (by_policies_.size() >= most_kept) by_policies_.clear();
+  if (by_policies_.size() >= max_kept) by_policies_.clear();
   by_policies_.emplace(std::move(key), rights);
   return made(std::move(rights));
 }

@@ -76,11 +76,11 @@ Outcome agent_profile(Call& call) {
   if (!may_debug(call)) return permission_denied();
   const auto* const row = std::ranges::find(profile_rows, call.id, &ProfileRow::name);
   if (row == profile_rows.end()) return failure(404, "Pprof profile not found profile: " + call.id);
-  constexpr auto most = static_cast<std::uint64_t>(longest_profile / 1s);
+  constexpr auto maximum = static_cast<std::uint64_t>(longest_profile / 1s);
   const auto seconds = call.query.number("seconds", 1);
-  if (!seconds || *seconds > most)
-    return failure(400,
-                   fmt::format("seconds must be a whole number up to {}, not \"{}\"", most, call.query.get("seconds")));
+  if (!seconds || *seconds > maximum)
+    return failure(
+        400, fmt::format("seconds must be a whole number up to {}, not \"{}\"", maximum, call.query.get("seconds")));
   const bool has_text_form = row->what == Inspection::memory || row->what == Inspection::threads;
   const bool as_text =
       row->what == Inspection::command_line || (has_text_form && call.query.number("debug", 0).value_or(0) > 0);

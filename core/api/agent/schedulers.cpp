@@ -17,7 +17,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::int64_t most_schedulers = 1024;
+constexpr std::int64_t max_schedulers = 1024;
 
 json::array kinds_json(const server::SchedulerWorkers& workers) {
   json::array out;
@@ -37,7 +37,7 @@ Answer configuration(const Call& call, const server::SchedulerWorkers& workers) 
 // Returns nullopt if the body is invalid.
 std::optional<server::SchedulerWorkers> workers_in(const json::object& body) {
   const auto count = number_member(body, "num_schedulers");
-  if (!count || *count < 0 || *count > most_schedulers) return std::nullopt;
+  if (!count || *count < 0 || *count > max_schedulers) return std::nullopt;
   server::SchedulerWorkers out{static_cast<std::uint32_t>(*count), {}};
   const json::value* const kinds = member(body, "enabled_schedulers");
   if (kinds == nullptr || kinds->is_null()) return out;

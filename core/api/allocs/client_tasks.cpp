@@ -33,7 +33,7 @@ std::optional<Answer> no_websocket(const Call& call) {
 }
 
 /// Exec into a task without driver isolation gives access to the host.
-bool may_talk(const Call& call, const std::string& task) {
+bool may_exec(const Call& call, const std::string& task) {
   const auto stored = call.view.state() != nullptr ? call.state().alloc(call.id) : nullptr;
   const model::Allocation* const alloc = stored != nullptr ? stored.get() : call.view.alloc(call.id);
   if (alloc == nullptr || alloc->job == nullptr) return true;  // the request fails later
@@ -116,7 +116,7 @@ Outcome talk_to(Call& call, TalkToTask what) {
   if (!tty) return failure(500, fmt::format("tty value is not a boolean: {}", tty.error()));
   what.tty = *tty;
   if (auto refused = no_websocket(call)) return std::move(*refused);
-  if (!may_talk(call, what.task)) return permission_denied();
+  if (!may_exec(call, what.task)) return permission_denied();
   if (auto there = other_client(call)) {
     // Nomad's clients expect the error on the websocket.
     const auto* const refused = std::get_if<Answer>(&*there);

@@ -19,7 +19,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration until_rsa_is_there = 10s;  // wait for RSA key generation, then sign with the other key
+constexpr Duration rsa_key_timeout = 10s;  // wait for RSA key generation, then sign with the other key
 
 const model::Task* task_named(const model::Allocation& alloc, const std::string& name) {
   if (alloc.job == nullptr) return nullptr;
@@ -119,9 +119,9 @@ Outcome task_identities(Call& call) {
   const std::string name = task != nullptr ? task->name : "";
   const auto root = keyring::active_key(call.state());
   if (root == nullptr) return first_root_key(call);
-  const Instant patience = call.first_asked + until_rsa_is_there;
-  if (call.view.signs_with_rsa() && root->wrapped_rsa.data.empty() && !call.timed_out && call.now.instant < patience)
-    return Wait{{everything(state::Table::root_keys)}, patience};
+  const Instant timeout = call.first_asked + rsa_key_timeout;
+  if (call.view.signs_with_rsa() && root->wrapped_rsa.data.empty() && !call.timed_out && call.now.instant < timeout)
+    return Wait{{everything(state::Table::root_keys)}, timeout};
   const keyring::Issuer issuer{call.view.region(), call.view.issuer()};
   json::object tokens;
   Duration shortest{};  // zero if no token expires

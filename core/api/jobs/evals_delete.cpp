@@ -17,11 +17,11 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t most_evals_at_once = 7281;  // Nomad's limit
-constexpr std::size_t most_by_filter = 50'000;    // per Raft entry; repeat the request for more
+constexpr std::size_t max_evals_at_once = 7281;  // Nomad's limit
+constexpr std::size_t max_by_filter = 50'000;    // per Raft entry; repeat the request for more
 
 // An evaluation is safe to delete if none of its allocations is running or may be rescheduled.
-bool may_go(const state::State& state, const model::Evaluation& eval) {
+bool is_safe_to_delete(const state::State& state, const model::Evaluation& eval) {
   const auto job = state.job(eval.namespace_, eval.job_id);
   if (job == nullptr || job->stop || job->status == model::JobStatus::dead) return true;
   bool may = true;
@@ -48,9 +48,9 @@ std::expected<std::vector<std::string>, Answer> ids_in(const json::object& body)
     if (!id.is_string()) return std::unexpected(failure(400, "EvalIDs: expected strings"));
     out.push_back(stored_id(id.get_string()));
   }
-  if (out.size() > most_evals_at_once)
+  if (out.size() > max_evals_at_once)
     return std::unexpected(failure(
-        400, fmt::format("request includes {} evaluation IDs, must be {} or fewer", out.size(), most_evals_at_once)));
+        400, fmt::format("request includes {} evaluation IDs, must be {} or fewer", out.size(), max_evals_at_once)));
   return out;
 }
 
@@ -62,8 +62,8 @@ std::expected<std::vector<std::string>, Answer> ids_by(RowFilter& filter, const 
   state.scan_evals("", state::every_cold_row, [&](const model::Evaluation& eval, const auto& /*owner*/) {
     const auto said = filter.matches({&eval_shape(), &eval}, nullptr, call.budget);
     if (!said) error = said.error();
-    if (said && *said && may_go(state, eval)) out.push_back(eval.id);
-    return error.empty() && out.size() < most_by_filter;
+    if (said && *said && is_safe_to_delete(state, eval)) out.push_back(eval.id);
+    return error.empty() && out.size() < max_by_filter;
   });
   if (!error.empty()) return std::unexpected(failure(500, error));
   return out;
@@ -85,7 +85,7 @@ Outcome evaluations_delete(Call& call) {
   for (const std::string& id : *ids) {
     const auto eval = call.state().eval(id);
     if (eval == nullptr) return failure(500, "eval not found");
-    if (!may_go(call.state(), *eval)) return failure(500, fmt::format("eval {} is not safe to delete", id));
+    if (!is_safe_to_delete(call.state(), *eval)) return failure(500, fmt::format("eval {} is not safe to delete", id));
   }
   if (!text->empty()) {
     auto filter = RowFilter::parse(*text, call.budget);

@@ -69,10 +69,10 @@ std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const C
       out->variable_flags.emplace(name, value.get_string());
     }
   }
-  const std::uint64_t most = call.view.job_limits().max_source_bytes;
-  if (size <= most) return out;
+  const std::uint64_t maximum = call.view.job_limits().max_source_bytes;
+  if (size <= maximum) return out;
   warnings.push_back(fmt::format("job source size of {} exceeds maximum of {} and will be discarded",
-                                 size_of_source(size), size_of_source(most)));
+                                 size_of_source(size), size_of_source(maximum)));
   return nullptr;
 }
 

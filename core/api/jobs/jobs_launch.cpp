@@ -54,7 +54,7 @@ std::expected<Order, Answer> order_in(const json::object& body, std::int32_t max
 }
 
 /// Validates a dispatch request. Returns an error or an empty string.
-std::string mistake_in(const model::ParameterizedJobConfig& wants, const Order& order) {
+std::string validate_dispatch(const model::ParameterizedJobConfig& wants, const Order& order) {
   if (wants.payload == "required" && order.payload.empty())
     return "Payload is not provided but required by parameterized job";
   if (wants.payload == "forbidden" && !order.payload.empty())
@@ -63,11 +63,11 @@ std::string mistake_in(const model::ParameterizedJobConfig& wants, const Order& 
     return fmt::format("Payload exceeds maximum size; {} > {}", order.payload.size(), largest_payload);
   std::set<std::string_view> permitted(wants.meta_required.begin(), wants.meta_required.end());
   permitted.insert(wants.meta_optional.begin(), wants.meta_optional.end());
-  std::vector<std::string> strange, missing;
+  std::vector<std::string> unpermitted_keys, missing;
   for (const auto& [key, value] : order.meta)
-    if (!permitted.contains(key)) strange.push_back(key);
-  if (!strange.empty())
-    return fmt::format("Dispatch request included unpermitted metadata keys: [{}]", fmt::join(strange, " "));
+    if (!permitted.contains(key)) unpermitted_keys.push_back(key);
+  if (!unpermitted_keys.empty())
+    return fmt::format("Dispatch request included unpermitted metadata keys: [{}]", fmt::join(unpermitted_keys, " "));
   for (const std::string& key : wants.meta_required)
     if (!order.meta.contains(key)) missing.push_back(key);
   return missing.empty() ? ""
@@ -90,7 +90,7 @@ Outcome dispatch_order(Call& call, const Order& order) {
   if (!parent->is_parameterized())
     return failure(500, fmt::format("Specified job \"{}\" is not a parameterized job", call.id));
   if (parent->stop) return failure(500, fmt::format("Specified job \"{}\" is stopped", call.id));
-  if (std::string why = mistake_in(*parent->parameterized_job, order); !why.empty()) return failure(500, why);
+  if (std::string why = validate_dispatch(*parent->parameterized_job, order); !why.empty()) return failure(500, why);
 
   const bool pretty = call.query.pretty();
   const std::string token = call.query.get("idempotency_token");

@@ -119,22 +119,22 @@ std::expected<ScalingOrder, Answer> order_in(const Call& call) {
   if (const auto* given = member(*body, "Count"); given == nullptr || given->is_null()) return out;
   if (*count < 0) return std::unexpected(failure(400, "scaling action count can't be negative"));
   if (*error) return std::unexpected(failure(400, "scaling action should not contain count if error is true"));
-  if (const std::int64_t most = call.view.job_limits().max_count; *count > most)
-    return std::unexpected(failure(400, fmt::format("group count must be at most {}", most)));
+  if (const std::int64_t maximum = call.view.job_limits().max_count; *count > maximum)
+    return std::unexpected(failure(400, fmt::format("group count must be at most {}", maximum)));
   out.event.count = *count;
   return out;
 }
 
 /// Returns an error if the group cannot be scaled to this count.
-std::optional<Answer> why_not(const Call& call, const model::Job& job, const model::TaskGroup& group,
-                              const ScalingOrder& order) {
+std::optional<Answer> validate_count(const Call& call, const model::Job& job, const model::TaskGroup& group,
+                                     const ScalingOrder& order) {
   const std::int64_t count = *order.event.count;
   if (job.type == "system" && count > 1)
     return failure(400, "jobs of type \"system\" can only be scaled between 0 and 1");
   std::int64_t total = count - group.count.value_or(0);
   for (const model::TaskGroup& each : job.task_groups) total += each.count.value_or(0);
-  if (const std::int64_t most = call.view.job_limits().max_count; total > most && count > group.count)
-    return failure(400, fmt::format("total count was greater than configured job_max_count: {} > {}", total, most));
+  if (const std::int64_t maximum = call.view.job_limits().max_count; total > maximum && count > group.count)
+    return failure(400, fmt::format("total count was greater than configured job_max_count: {} > {}", total, maximum));
   if (group.scaling && group.scaling->min && count < *group.scaling->min)
     return failure(
         400, fmt::format("group count was less than scaling policy minimum: {} < {}", count, *group.scaling->min));
@@ -190,7 +190,7 @@ Outcome job_scale(Call& call) {
   order->event.previous_count = group->count.value_or(1);
   std::optional<model::Evaluation> eval;
   if (order->event.count) {
-    if (auto no = why_not(call, job, *group, *order)) return std::move(*no);
+    if (auto no = validate_count(call, job, *group, *order)) return std::move(*no);
     group->count = static_cast<std::int32_t>(*order->event.count);
     job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
     if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_scaling);

@@ -6,7 +6,7 @@
 namespace core::api {
 namespace {
 
-constexpr std::size_t most_changes = 4096;
+constexpr std::size_t max_changes = 4096;
 
 }  // namespace
 
@@ -23,8 +23,8 @@ Outcome client_change_metadata(Call& call) {
   const boost::json::value* const meta = member(*body, "Meta");
   if (meta == nullptr || !meta->is_object() || meta->as_object().empty())
     return failure(400, "missing required Meta object");
-  if (meta->as_object().size() > most_changes)
-    return failure(400, fmt::format("cannot change more than {} metadata keys in one request", most_changes));
+  if (meta->as_object().size() > max_changes)
+    return failure(400, fmt::format("cannot change more than {} metadata keys in one request", max_changes));
   ChangeMetadata out;
   for (const auto& [key, value] : meta->as_object()) {
     if (key.empty()) return failure(400, "metadata keys must not be empty");

@@ -18,7 +18,7 @@ namespace watch = state::watch;
 using state::Table;
 
 constexpr std::size_t longest_name = 128;
-constexpr Duration least_identity_ttl = 10s;  // clients renew their identity with a heartbeat
+constexpr Duration min_identity_ttl = 10s;  // clients renew their identity with a heartbeat
 
 bool is_name(std::string_view name) {
   return !name.empty() && name.size() <= longest_name && std::ranges::all_of(name, [](char c) {
@@ -32,8 +32,8 @@ std::string refusal_of(const model::NodePool& pool) {
     return fmt::format("invalid name \"{}\", must match regex ^[a-zA-Z0-9-_]{{1,{}}}$", pool.name, longest_name);
   if (pool.description.size() > longest_description)
     return fmt::format("description longer than {}", longest_description);
-  if (pool.node_identity_ttl < least_identity_ttl)
-    return fmt::format("node_identity_ttl must be at least {}", describe::duration_text(least_identity_ttl));
+  if (pool.node_identity_ttl < min_identity_ttl)
+    return fmt::format("node_identity_ttl must be at least {}", describe::duration_text(min_identity_ttl));
   const std::string algorithm = pool.scheduler_configuration ? pool.scheduler_configuration->scheduler_algorithm : "";
   if (!algorithm.empty() && algorithm != "binpack" && algorithm != "spread")
     return fmt::format("invalid scheduler algorithm: {}", algorithm);

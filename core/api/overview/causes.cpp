@@ -11,7 +11,7 @@
 namespace core::api {
 namespace {
 
-constexpr std::size_t most_placement_reasons = 4;
+constexpr std::size_t max_placement_reasons = 4;
 
 std::string filter_reason(const model::TaskGroup& group, const std::string& constraint) {
   if (constraint == "missing drivers") {
@@ -118,7 +118,7 @@ std::string placement_cause(const model::Job& job, const model::TaskGroup& group
     return fmt::format("no node is ready and eligible in node pool \"{}\" and datacenters \"{}\"", job.node_pool,
                        fmt::join(job.datacenters, ", "));
   if (reasons.empty()) return fmt::format("no node fits ({} evaluated)", metric.nodes_evaluated);
-  reasons.resize(std::min(reasons.size(), most_placement_reasons));
+  reasons.resize(std::min(reasons.size(), max_placement_reasons));
   return fmt::format("{}", fmt::join(reasons, "; "));
 }
 

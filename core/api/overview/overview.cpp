@@ -16,7 +16,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t most_problems_shown = 50;
+constexpr std::size_t max_problems_shown = 50;
 
 /// A read that waits for a change of any table.
 Outcome read_whole_state(const Call& call, const std::function<Answer(std::uint64_t index)>& make) {
@@ -56,7 +56,7 @@ std::optional<Problem> node_problem(const model::Node& node) {
 json::array problems_json(const std::vector<Problem>& problems) {
   json::array out;
   for (const Problem& problem : problems)
-    if (out.size() < most_problems_shown) out.push_back(problem_json(problem));
+    if (out.size() < max_problems_shown) out.push_back(problem_json(problem));
   return out;
 }
 

@@ -12,7 +12,7 @@
 namespace core::api {
 namespace {
 
-constexpr std::size_t most_jobs_on_node = 12;
+constexpr std::size_t max_jobs_on_node = 12;
 
 /// The resources reserved on a node by the live allocations of one job, or of all jobs.
 struct NodeShare {
@@ -35,7 +35,7 @@ struct NodeShare {
 boost::json::array largest_shares_json(std::vector<NodeShare> shares, const std::string& first) {
   std::ranges::stable_sort(
       shares, {}, [&](const NodeShare& one) { return std::pair(!one.job_id.contains(first), -one.memory_mb); });
-  shares.resize(std::min(shares.size(), most_jobs_on_node));
+  shares.resize(std::min(shares.size(), max_jobs_on_node));
   boost::json::array out;
   for (const NodeShare& share : shares)
     out.push_back(boost::json::object{{"ID", share.job_id},

@@ -25,7 +25,7 @@ namespace json = boost::json;
 using state::Table;
 
 constexpr std::size_t shortest_text = 2;
-constexpr std::size_t most_found = 100;  // results per context
+constexpr std::size_t max_found = 100;  // results per context
 
 char in_lower_case(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
@@ -85,10 +85,10 @@ class FuzzySearch {
     for (const auto& [kind, truncated] : truncated_) truncations[kind] = truncated;
     for (auto& [kind, found] : found_) {
       std::ranges::sort(found, {}, &Match::order);
-      if (found.size() > most_found) truncations[kind] = true;
+      if (found.size() > max_found) truncations[kind] = true;
       json::array& out = matches[kind].emplace_array();
       for (const Match& match : found) {
-        if (out.size() == most_found) break;
+        if (out.size() == max_found) break;
         json::object one{{"ID", match.name}};
         if (!match.scope.empty()) one["Scope"] = json::array(match.scope.begin(), match.scope.end());
         out.push_back(std::move(one));
@@ -129,7 +129,7 @@ std::vector<std::string> ids_with(const Call& call, const std::string& prefix) {
   std::vector<std::string> out;
   (call.state().*visit_rows)(stored_id(prefix), [&](const auto& row) {
     if (call.is_listed(row->namespace_)) out.push_back(row->id);
-    return out.size() <= most_found;
+    return out.size() <= max_found;
   });
   return out;
 }

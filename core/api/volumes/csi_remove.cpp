@@ -8,7 +8,7 @@
 namespace core::api::volumes {
 namespace {
 
-constexpr Duration detach_patience = 1min;
+constexpr Duration detach_timeout = 1min;
 
 }  // namespace
 
@@ -44,7 +44,7 @@ Outcome csi_detach(Call& call) {
     if (claim.node_id != node_id) continue;
     if (!server::is_claim_over(call.state(), claim))
       return failure(500, fmt::format("volume {} is in use by allocation {}", call.id, alloc_id));
-    if (!call.timed_out) return Wait{{state::watch::row<state::CsiVolumes>(key)}, call.first_asked + detach_patience};
+    if (!call.timed_out) return Wait{{state::watch::row<state::CsiVolumes>(key)}, call.first_asked + detach_timeout};
     return failure(500,
                    fmt::format("could not detach from {} yet: the leader keeps retrying; see its log for the cause",
                                claim.state == model::CsiClaimState::unmounted ? "controller" : "node"));

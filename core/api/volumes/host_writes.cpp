@@ -20,7 +20,7 @@ using wire::rpc::VolumeOperation;
 using Stored = state::Ref<DynamicHostVolume>;
 
 /// How long a deletion waits for the tasks of purged jobs to end. It is above a client's default `max_kill_timeout`.
-constexpr Duration purge_patience = 45s;
+constexpr Duration purge_timeout = 45s;
 
 std::string why_invalid(const DynamicHostVolume& volume) {
   static constexpr auto access_modes = std::to_array<std::string_view>(
@@ -62,7 +62,7 @@ std::string inherit(DynamicHostVolume& volume, const DynamicHostVolume& before) 
   return {};
 }
 
-std::string why_not_there(const state::State& state, const DynamicHostVolume& volume) {
+std::string validate_location(const state::State& state, const DynamicHostVolume& volume) {
   const auto node = state.node(volume.node_id);
   if (!volume.node_id.empty() && node == nullptr) return fmt::format("node \"{}\" does not exist", volume.node_id);
   if (volume.node_pool.empty() || volume.node_pool == model::pool_of_all) return {};
@@ -185,7 +185,7 @@ Outcome write_host_volume(Call& call, VolumeOperation operation, acl::NamespaceC
     return failure(500, fmt::format("cannot update volume \"{}\": volume does not exist", volume.id));
   else if (const std::string why = inherit(volume, *before); !why.empty())
     return failure(500, fmt::format("validating volume \"{}\" update failed: {}", volume.id, why));
-  if (const std::string why = why_not_there(call.state(), volume); !why.empty())
+  if (const std::string why = validate_location(call.state(), volume); !why.empty())
     return failure(500, fmt::format("validating volume \"{}\" against state failed: {}", volume.name, why));
 
   if (creates) volume.capacity_bytes = 0;
@@ -223,7 +223,7 @@ Outcome host_delete(Call& call) {
   const Stored volume = call.state().row<state::HostVolumes>(state::pair_key(call.namespace_(), call.id));
   if (volume == nullptr) return failure(500, "no such volume: " + call.id);
   // Nomad deletes the data while such tasks still run. They are about to exit, so waiting gives the same result safely.
-  const Instant until = call.first_asked + purge_patience;
+  const Instant until = call.first_asked + purge_timeout;
   if (!call.timed_out && call.now.instant < until && is_used_only_by_purged_jobs(call.state(), *volume))
     return Wait{{state::watch::node_allocs(volume->node_id)}, until};
 

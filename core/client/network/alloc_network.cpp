@@ -9,10 +9,10 @@
 namespace core::client {
 namespace {
 
-constexpr int most_tries = 3;  // as in Nomad, because concurrent plugin runs can conflict
+constexpr int max_tries = 3;  // as in Nomad, because concurrent plugin runs can conflict
 constexpr Duration try_again = 1s;
-constexpr Duration look_again = 100ms;  // poll interval while another network is being created
-constexpr Duration rules_patience = 30s;
+constexpr Duration poll_interval = 100ms;  // poll interval while another network is being created
+constexpr Duration rules_timeout = 30s;
 constexpr std::uint64_t rules_output = 4096;
 
 // The plugins' rules allow outbound traffic and replies. This rule allows inbound connections.
@@ -29,7 +29,7 @@ allow iptables "$3"
           .env = {},
           .input = {},
           .inside = {},
-          .timeout = rules_patience,
+          .timeout = rules_timeout,
           .output_limit = rules_output};
 }
 
@@ -43,7 +43,7 @@ mount --bind "/proc/$1/ns/net" "$2" || { rm -f "$2"; exit 1; })";
           .env = {},
           .input = {},
           .inside = {},
-          .timeout = rules_patience,
+          .timeout = rules_timeout,
           .output_limit = rules_output};
 }
 
@@ -107,7 +107,7 @@ void AllocNetwork::make(Turn& turn, const Plan& plan) {
 void AllocNetwork::begin(Turn& turn) {
   if (!cni_.may_make(alloc_id_)) {
     phase_ = Phase::resting;
-    retry_at_ = turn.now.instant + look_again;
+    retry_at_ = turn.now.instant + poll_interval;
     return;
   }
   ++tries_;
@@ -214,7 +214,7 @@ void AllocNetwork::unmade(Turn& turn, const std::string& error) {
   phase_ = Phase::none;
   if (!wanted_) return;
   if (tries_ == 0) return begin(turn);
-  if (tries_ < most_tries) {
+  if (tries_ < max_tries) {
     phase_ = Phase::resting;
     retry_at_ = turn.now.instant + try_again + turn.rng.between(Duration{}, try_again);
     return;

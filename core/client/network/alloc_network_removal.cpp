@@ -11,9 +11,9 @@ namespace core::client {
 namespace {
 
 // The retry delay doubles each time, for a total of about 90 seconds.
-constexpr int most_removals = 10;
+constexpr int max_removals = 10;
 constexpr Duration first_pause = 100ms;
-constexpr Duration purge_patience = 30s;
+constexpr Duration purge_timeout = 30s;
 constexpr std::uint64_t purge_output = 4096;
 
 }  // namespace
@@ -49,7 +49,7 @@ void AllocNetwork::listed(Turn& turn, const world::ProgramRan& ran) {
        .env = {},
        .input = std::move(removal),
        .inside = {},
-       .timeout = purge_patience,
+       .timeout = purge_timeout,
        .output_limit = purge_output},
       Phase::purging);
 }
@@ -73,7 +73,7 @@ void AllocNetwork::removal_failed(std::string why) {
 }
 
 bool AllocNetwork::pause_removal(const Turn& turn) {
-  if (removals_ >= most_removals) return false;
+  if (removals_ >= max_removals) return false;
   phase_ = Phase::pausing;
   retry_at_ = turn.now.instant + first_pause * (1 << removals_);
   return true;

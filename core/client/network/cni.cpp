@@ -18,7 +18,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration plugin_patience = 1min;
+constexpr Duration plugin_timeout = 1min;
 constexpr std::uint64_t max_plugin_output = 256 * 1024;
 constexpr const char* interface_name = "eth0";
 constexpr std::string_view newest_specification = "1.1.0";
@@ -211,7 +211,7 @@ world::RunProgram cni_call(CniCommand command, const CniNetwork& network, std::s
                   {"CNI_PATH", search_path}},
           .input = input(command, network, plugin, attachment),
           .inside = {},
-          .timeout = plugin_patience,
+          .timeout = plugin_timeout,
           .output_limit = max_plugin_output,
           .inherits_env = true};
 }

@@ -13,13 +13,13 @@ namespace {
 
 constexpr const char* probe_name = "cni";
 // The upstream install directory of the plugins, followed by the Debian and Fedora directories.
-constexpr std::string_view usual_folder = "/opt/cni/bin";
+constexpr std::string_view default_plugin_dir = "/opt/cni/bin";
 constexpr std::array distribution_folders{"/usr/lib/cni", "/usr/libexec/cni"};
 constexpr std::string_view system_programs = "/usr/sbin:/sbin";
 constexpr std::array bridge_plugins{"bridge", "firewall", "host-local", "loopback", "portmap"};
 
 // A plugin prints its version when it is run without arguments.
-constexpr const char* ask_plugins = R"(PATH="$PATH:/usr/sbin:/sbin"
+constexpr const char* probe_script = R"(PATH="$PATH:/usr/sbin:/sbin"
 command -v iptables >/dev/null && echo "has iptables"
 for folder; do
   for file in "$folder"/*; do
@@ -66,7 +66,7 @@ CniHost::CniHost(const Config& config, Calls& calls, LocalNode& node)
       network_folder_(config.cni_config_dir),
       bridge_(config.bridge),
       maps_by_address_(!config.bind_wildcard_default_host_network || !config.host_networks.empty()) {
-  if (config.cni_path == usual_folder)
+  if (config.cni_path == default_plugin_dir)
     plugin_folders_.insert(plugin_folders_.end(), distribution_folders.begin(), distribution_folders.end());
 }
 
@@ -75,7 +75,7 @@ std::vector<std::string> CniHost::folders() const {
 }
 
 world::Probe CniHost::plugin_probe() const {
-  world::Probe probe{probe_name, {"sh", "-c", ask_plugins, "sh"}};
+  world::Probe probe{probe_name, {"sh", "-c", probe_script, "sh"}};
   probe.argv.insert(probe.argv.end(), plugin_folders_.begin(), plugin_folders_.end());
   return probe;
 }
@@ -93,7 +93,7 @@ void CniHost::on(Turn& turn, const ClientStarted&) {
 }
 
 void CniHost::on(Turn& turn, const LookAtHostAgain&) {
-  if (!judged_) return;
+  if (!is_detected_) return;
   send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {plugin_probe()}, folders()},
                                  "the CNI plugins to print their versions",
                                  [this](Turn& next, const world::HostFingerprinted& host) {
@@ -131,7 +131,7 @@ void CniHost::read_networks(Turn& turn, const world::HostFingerprinted& host) {
 }
 
 void CniHost::read_plugins(const std::string& output) {
-  judged_ = true;
+  is_detected_ = true;
   has_iptables_ = false;
   plugins_.clear();
   std::string type;

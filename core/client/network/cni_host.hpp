@@ -26,7 +26,7 @@ class CniHost {
   void on(Turn& turn, const LookAtHostAgain&);
 
   /// True once the plugin probe has finished. No network is created or removed before that.
-  bool judged() const { return judged_; }
+  bool judged() const { return is_detected_; }
 
   /// Returns the path of a plugin, or "" if it is not installed.
   std::string plugin(const std::string& type) const;
@@ -66,7 +66,7 @@ class CniHost {
   BridgeSettings bridge_;
   bool maps_by_address_ = false;
   bool is_root_ = false;
-  bool judged_ = false;
+  bool is_detected_ = false;
   bool has_iptables_ = false;
   std::string program_path_;
   std::string first_;  // the allocation that is currently creating the first network

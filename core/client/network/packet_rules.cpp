@@ -10,7 +10,7 @@
 namespace core::client {
 namespace {
 
-constexpr Duration listing_patience = 30s;
+constexpr Duration listing_timeout = 30s;
 constexpr std::uint64_t longest_listing = 64 * 1024 * 1024;
 constexpr std::size_t chain_name_length = 28;  // the iptables limit; plugins truncate chain names to it
 
@@ -65,7 +65,7 @@ world::RunProgram list_rules(const std::string& network, const std::string& allo
           .env = {},
           .input = {},
           .inside = {},
-          .timeout = listing_patience,
+          .timeout = listing_timeout,
           .output_limit = longest_listing};
 }
 
@@ -109,7 +109,7 @@ world::RunProgram list_rules_and_users() {
       "iptables-save -t nat && printf %s \"$1\" && { ls /run/netns; "
       "cat /var/run/cni/nomad/* /var/lib/cni/networks/nomad/*; true; }";
   return {.argv = {"sh", "-c", script, "sh", std::string(users_heading)},
-          .timeout = listing_patience,
+          .timeout = listing_timeout,
           .output_limit = longest_listing};
 }
 

@@ -7,8 +7,8 @@
 namespace core::client {
 namespace {
 
-constexpr Duration until_removed = 5s;   // delay before disk usage is measured again
-constexpr Duration between_counts = 1s;  // rate limit, because a count visits every allocation
+constexpr Duration remeasure_delay = 5s;     // delay before disk usage is measured again
+constexpr Duration min_count_interval = 1s;  // rate limit, because a count visits every allocation
 
 double percent(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : 100.0 * static_cast<double>(part) / static_cast<double>(whole);
@@ -36,7 +36,7 @@ void FolderGc::on(Turn& turn, const CollectionRequested& request) {
 }
 
 void FolderGc::on(Turn& turn, const AllocChanged&) {
-  count_at_ = std::min(count_at_, turn.now.instant + between_counts);
+  count_at_ = std::min(count_at_, turn.now.instant + min_count_interval);
 }
 
 // As in Nomad, the count includes running allocations.
@@ -50,7 +50,7 @@ void FolderGc::count(Turn& turn) {
     if (runner->may_remove_folder()) ++removable;
     awaits_report = awaits_report || (runner->may_remove_folder() && reports_.is_unreported(id));
   }
-  if (awaits_report && too_many > 0) count_at_ = turn.now.instant + between_counts;
+  if (awaits_report && too_many > 0) count_at_ = turn.now.instant + min_count_interval;
   for (AllocRunner* const runner : too_many > 0 ? candidates() : std::vector<AllocRunner*>{}) {
     if (too_many-- <= 0) break;
     collect_folder(turn, *runner, "number of allocations is over gc_max_allocs");
@@ -84,7 +84,7 @@ void FolderGc::disk_measured(Turn& turn, const world::DiskUse& disk) {
   const std::vector<AllocRunner*> ended = candidates();
   // count() restarts the timer if some terminal allocations have not been reported yet.
   if (ended.empty()) return count(turn);
-  measure_at_ = turn.now.instant + (reason.empty() ? config_.gc_interval : until_removed);
+  measure_at_ = turn.now.instant + (reason.empty() ? config_.gc_interval : remeasure_delay);
   // Collect one directory at a time. The next measurement shows how much space was freed.
   if (!reason.empty()) collect_folder(turn, *ended.front(), reason);
 }

@@ -11,20 +11,20 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration held_back = 60s;      // wait time of a blocking query
-constexpr Duration between_asking = 1s;  // minimum interval between repeats of a query
+constexpr Duration server_query_wait = 60s;         // wait time of a blocking query
+constexpr Duration min_server_query_interval = 1s;  // minimum interval between repeats of a query
 constexpr Duration tokens_retry = 3s;
-constexpr Duration between_tokens = 5min;  // minimum interval between renewals after a token is rejected
-constexpr std::string_view of_identities = "identities ";
-constexpr char before_owner = ' ';  // cannot occur in a request target
+constexpr Duration min_token_interval = 5min;  // minimum interval between renewals after a token is rejected
+constexpr std::string_view identities_prefix = "identities ";
+constexpr char owner_separator = ' ';  // cannot occur in a request target
 
 std::string identities_question(const world::TaskKey& who) {
-  return std::string(of_identities) + who.alloc_id + '/' + who.task;
+  return std::string(identities_prefix) + who.alloc_id + '/' + who.task;
 }
 
 // Tasks have different permissions, so each task gets a separate query.
 std::string own_question(const std::string& question, const world::TaskKey& who) {
-  return question + before_owner + who.alloc_id + '/' + who.task;
+  return question + owner_separator + who.alloc_id + '/' + who.task;
 }
 
 std::string failure_text(const wire::rpc::Body& body) {
@@ -40,7 +40,7 @@ std::string failure_text(const wire::rpc::Body& body) {
 Instant renewal_of(Now now, const json::value& tokens) {
   const json::value* const after = tokens.as_object().if_contains("RenewAfter");
   const bool ends = after != nullptr && after->is_int64() && after->get_int64() > 0;
-  return ends ? now.instant + std::max(between_asking, Duration{after->get_int64()}) : Instant::never();
+  return ends ? now.instant + std::max(min_server_query_interval, Duration{after->get_int64()}) : Instant::never();
 }
 
 }  // namespace
@@ -88,7 +88,7 @@ std::optional<std::pair<std::string, wire::rpc::ApiForward>> Catalogue::take_due
     if (question.due > now.instant) continue;
     wire::rpc::ApiForward body{.method = "GET", .target = {}, .headers = {}, .body = {}, .node_id = {}};
     const auto owner = asked_as_.find(text);
-    if (text.starts_with(of_identities)) {
+    if (text.starts_with(identities_prefix)) {
       body.method = "PUT";
       body.target = "/v1/allocation/" + owner->second.alloc_id + "/identities";
       body.headers["x-nomad-node-secret"] = node_secret;
@@ -99,10 +99,10 @@ std::optional<std::pair<std::string, wire::rpc::ApiForward>> Catalogue::take_due
         question.due = Instant::never();  // wait until the task has a token
         continue;
       }
-      body.target = target(text.substr(0, text.rfind(before_owner)), question, held_back);
+      body.target = target(text.substr(0, text.rfind(owner_separator)), question, server_query_wait);
       body.headers["x-nomad-token"] = token;
     } else {
-      body.target = target(text, question, held_back);
+      body.target = target(text, question, server_query_wait);
     }
     question.due = now.instant + timeout;
     return std::pair(text, std::move(body));
@@ -118,7 +118,7 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
   if (found == questions_.end()) return {};
   auto& [text, question] = *found;
   question.call.reset();
-  const bool is_tokens = text.starts_with(of_identities);
+  const bool is_tokens = text.starts_with(identities_prefix);
   const auto owner = asked_as_.find(text);
   const auto* reply = std::get_if<wire::rpc::ApiReply>(&body);
   json::error_code error;
@@ -133,7 +133,7 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
     // permission, so limit renewals to avoid notifying the task of new tokens repeatedly.
     if (is_denied && owner != asked_as_.end() && !is_tokens)
       if (const auto tokens = questions_.find(identities_question(owner->second)); tokens != questions_.end())
-        tokens->second.due = std::min(tokens->second.due, signed_at_[tokens->first] + between_tokens);
+        tokens->second.due = std::min(tokens->second.due, signed_at_[tokens->first] + min_token_interval);
     auto told = fail(now, question, failure_text(body), is_denied, rng);
     if (!is_tokens) return told;
     // Do not use `nomad_retry`: it applies to templates and may exceed the token's remaining lifetime.
@@ -141,14 +141,15 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
     return {};
   }
   if (!is_tokens) {
-    question.due = now.instant + between_asking;
+    question.due = now.instant + min_server_query_interval;
     return take(question, index_in(reply->headers, "X-Nomad-Index"), std::move(value));
   }
   question.due = renewal_of(now, value);
   signed_at_[text] = now.instant;
   for (auto& [other, waits] : questions_)
     if (const auto whose = asked_as_.find(other); whose != asked_as_.end() && whose->second == owner->second &&
-                                                  !other.starts_with(of_identities) && waits.due == Instant::never())
+                                                  !other.starts_with(identities_prefix) &&
+                                                  waits.due == Instant::never())
       waits.due = now.instant;
   return take(question, 0, std::move(value));
 }

@@ -6,9 +6,9 @@
 namespace core::client {
 
 void Disconnect::on(Turn& turn, const ClientStarted& started) {
-  heard_at_ = turn.now.instant;
+  last_contact_at_ = turn.now.instant;
   const WallTime due = started.stored->heartbeat_due;
-  if (due.unix_ns > 0 && due < turn.now.wall) silent_before_start_ = turn.now.wall - due;
+  if (due.unix_ns > 0 && due < turn.now.wall) overdue_at_start_ = turn.now.wall - due;
 }
 
 // A registration starts the node's TTL again, unless the servers have marked the node down.
@@ -17,17 +17,17 @@ void Disconnect::on(Turn& turn, const Registered& registered) {
 }
 
 void Disconnect::heard(Turn& turn) {
-  heard_at_ = turn.now.instant;
+  last_contact_at_ = turn.now.instant;
   ttl_ = heartbeat_.ttl();
-  silent_before_start_ = {};
-  due_to_note_ = turn.now.wall + ttl_;
+  overdue_at_start_ = {};
+  due_to_persist_ = turn.now.wall + ttl_;
 }
 
 Instant Disconnect::stop_at(const AllocRunner& runner) const {
   const std::optional<Duration> longest = runner.longest_disconnect();
   if (!longest) return Instant::never();
   // Never stop within a normal heartbeat interval, and give a newly started agent time for one call.
-  return heard_at_ + std::max(*longest - silent_before_start_, ttl_ + Heartbeat::timeout);
+  return last_contact_at_ + std::max(*longest - overdue_at_start_, ttl_ + Heartbeat::timeout);
 }
 
 void Disconnect::wake(Turn& turn) {
@@ -40,9 +40,9 @@ void Disconnect::wake(Turn& turn) {
              {{"alloc_id", id}});
     runner->stop_for_disconnect(turn);
   }
-  if (!has_limits || !due_to_note_.is_set() || !store_.keeps() || calls_.has_open()) return;
+  if (!has_limits || !due_to_persist_.is_set() || !store_.keeps() || calls_.has_open()) return;
   // If the write fails, the older time remains. That can only stop tasks earlier after a restart, never later.
-  store_.write(turn, calls_, store_.put_heartbeat_due(std::exchange(due_to_note_, {})),
+  store_.write(turn, calls_, store_.put_heartbeat_due(std::exchange(due_to_persist_, {})),
                [](Turn&, const std::string&) {});
 }
 

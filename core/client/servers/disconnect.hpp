@@ -30,10 +30,10 @@ class Disconnect {
   Allocations& allocs_;
   const Heartbeat& heartbeat_;
   Calls::Owner calls_;
-  Instant heard_at_;                // time of the last server contact; initially the agent's start time
-  Duration ttl_{};                  // heartbeat TTL from that contact
-  Duration silent_before_start_{};  // how long the heartbeat was overdue at startup; zero after contact
-  WallTime due_to_note_;            // due time to persist; unset if the disk is up to date
+  Instant last_contact_at_;      // time of the last server contact; initially the agent's start time
+  Duration ttl_{};               // heartbeat TTL from that contact
+  Duration overdue_at_start_{};  // how long the heartbeat was overdue at startup; zero after contact
+  WallTime due_to_persist_;      // due time to persist; unset if the disk is up to date
 };
 
 }  // namespace core::client

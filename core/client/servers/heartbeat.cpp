@@ -10,7 +10,7 @@ namespace {
 constexpr Duration first_heartbeat_within = 10s;
 constexpr Duration default_ttl = 10s;    // used if the server sends no TTL
 constexpr Duration servers_grace = 10s;  // the servers' default grace period after the TTL
-constexpr Duration least_grace = 1s;     // lower bound, for servers with a shorter grace period
+constexpr Duration min_grace = 1s;       // lower bound, for servers with a shorter grace period
 
 }  // namespace
 
@@ -69,7 +69,7 @@ void Heartbeat::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
   identity_.signed_by_server(turn, heard.identity);
   // An identity may expire within a few heartbeats.
   if (identity_.renew_at() > now) send_at_ = std::min(send_at_, identity_.renew_at());
-  turn.tell(HeartbeatAnswered{.was_late = since_last > old_ttl + least_grace});
+  turn.tell(HeartbeatAnswered{.was_late = since_last > old_ttl + min_grace});
 }
 
 void Heartbeat::failed(Turn& turn, const CallFailure& failure) {

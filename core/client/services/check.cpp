@@ -14,7 +14,7 @@ namespace core::client {
 namespace {
 
 constexpr std::uint64_t kept_output = 3 * 1024;  // bytes of the response body to keep
-constexpr Duration least_time = 1s;              // minimum interval and timeout; older servers may not validate this
+constexpr Duration min_time = 1s;                // minimum interval and timeout; older servers may not validate this
 constexpr std::string_view deadline_exceeded = "context deadline exceeded";
 
 // Appends 64 bits in little-endian order.
@@ -106,8 +106,8 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
                          .check = check.name},
                 .question = world::ConnectTcp{.address = address},
                 .no_address = reached ? "" : reached.error(),
-                .interval = std::max(check.interval, least_time),
-                .timeout = std::max(check.timeout, least_time),
+                .interval = std::max(check.interval, min_time),
+                .timeout = std::max(check.timeout, min_time),
                 .watched = {}};
       one.watched = {.name = check.name,
                      .service = one.stub.service,
@@ -142,10 +142,10 @@ Finding judge(const world::ConnectTcp& /*question*/, const world::TcpConnected& 
 }
 
 std::optional<world::CallHttp> redirected(const world::CallHttp& question, const world::HttpAnswered& answer) {
-  const bool goes_on = answer.status == 307 || answer.status == 308;  // these keep the method and body
+  const bool keeps_method = answer.status == 307 || answer.status == 308;  // these keep the method and body
   const auto to = answer.headers.find("location");
   if (!answer.error.empty() || to == answer.headers.end() || to->second.empty() ||
-      !(goes_on || (answer.status >= 301 && answer.status <= 303)))
+      !(keeps_method || (answer.status >= 301 && answer.status <= 303)))
     return std::nullopt;
   const std::size_t host = question.url.find("://") + 3;
   const std::size_t path = question.url.find('/', host);
@@ -159,8 +159,8 @@ std::optional<world::CallHttp> redirected(const world::CallHttp& question, const
     out.url = question.url.substr(0, path) + target;
   else
     out.url = question.url.substr(0, question.url.rfind('/', question.url.find('?')) + 1) + target.substr(1);
-  if (!goes_on && out.method != "HEAD") out.method = "GET";
-  if (!goes_on) out.body.clear();
+  if (!keeps_method && out.method != "HEAD") out.method = "GET";
+  if (!keeps_method) out.body.clear();
   return out;
 }
 

@@ -8,13 +8,13 @@ namespace core::client {
 namespace {
 
 // Checks that are due within this window run together, which limits the agent to 50 wake-ups a second.
-constexpr Duration one_wake = 20ms;
+constexpr Duration batch_window = 20ms;
 constexpr std::uint32_t max_redirects = 10;  // same as Go's HTTP client
 constexpr std::int64_t ns_a_second = 1'000'000'000;
 
 Instant next_tick(Instant when) {
-  const std::int64_t since = when.ns % one_wake.count();
-  return since == 0 ? when : when + (one_wake - Duration{since});
+  const std::int64_t since = when.ns % batch_window.count();
+  return since == 0 ? when : when + (batch_window - Duration{since});
 }
 
 bool asks_the_same(const Check& one, const Check& other) {

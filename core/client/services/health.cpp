@@ -14,11 +14,11 @@ namespace {
 using model::TaskRunState;
 
 // Nomad's defaults for groups without a `migrate` block.
-const model::MigrateStrategy usual_migration{
+const model::MigrateStrategy default_migration{
     .max_parallel = 1, .health_check = "checks", .min_healthy_time = 10s, .healthy_deadline = 5min};
 
 // True for a lifecycle task that is expected to run to completion.
-bool is_to_end(const model::Task& task) { return task.lifecycle && !task.lifecycle->sidecar; }
+bool runs_to_completion(const model::Task& task) { return task.lifecycle && !task.lifecycle->sidecar; }
 
 }  // namespace
 
@@ -27,7 +27,7 @@ std::optional<Health::Rules> Health::rules_of(const model::Allocation& alloc) {
   if (group == nullptr || (alloc.job->type != "service" && alloc.job->type != "system")) return std::nullopt;
   if (alloc.server_terminal() || (alloc.deployment_status && alloc.deployment_status->healthy)) return std::nullopt;
   if (alloc.deployment_id.empty()) {
-    const model::MigrateStrategy& migrate = group->migrate ? *group->migrate : usual_migration;
+    const model::MigrateStrategy& migrate = group->migrate ? *group->migrate : default_migration;
     return Rules{migrate.min_healthy_time, migrate.healthy_deadline, migrate.health_check == "checks", ""};
   }
   if (!group->update || group->update->max_parallel == 0 || group->update->health_check == "manual")
@@ -76,7 +76,7 @@ Health::Tasks Health::tasks_of(const model::Allocation& alloc, const model::Task
       continue;
     }
     const model::TaskState& state = found->second;
-    const bool done = state.state == TaskRunState::dead && !state.failed && is_to_end(task);
+    const bool done = state.state == TaskRunState::dead && !state.failed && runs_to_completion(task);
     if (done && has_hook(task, "poststart")) continue;
     if (state.failed || (state.state == TaskRunState::dead && !done)) return Tasks::ended;
     all_run = all_run && state.state != TaskRunState::pending;
@@ -104,7 +104,7 @@ std::string Health::reason(Now now, const model::Task& task, const model::TaskSt
   if (state.failed) return "Unhealthy because of failed task";
   if (state.state == TaskRunState::pending)
     return is_poststop(task) ? "" : fmt::format("Task not running by healthy_deadline of {}", deadline);
-  if (state.state == TaskRunState::dead) return is_to_end(task) ? "" : "Unhealthy because of dead task";
+  if (state.state == TaskRunState::dead) return runs_to_completion(task) ? "" : "Unhealthy because of dead task";
   if (deadline_ > now.instant) return "";  // another task caused the failure
   if (state.started_at + rules_.min_healthy_time > now.wall)
     return fmt::format("Task not running for min_healthy_time of {} by healthy_deadline of {}",

@@ -20,7 +20,7 @@ constexpr std::size_t max_filter_forms = 4096;
 constexpr std::size_t max_filter_bytes = std::size_t{1} << 20;
 // Longer values are matched line by line and in chunks of this size.
 constexpr std::size_t max_form_bytes = 4096;
-constexpr std::string_view in_place_of_secret = "*****";
+constexpr std::string_view redaction_mask = "*****";
 
 // Text with its escapes decoded. Backslashes are dropped and "+" equals a space, so matching works regardless of how
 // the text was quoted.
@@ -159,7 +159,7 @@ std::string SecretFilter::apply(std::string text) const {
   std::string out;
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (!is_secret[at]) out += text[at];
-    if (is_secret[at] && (at == 0 || !is_secret[at - 1])) out += in_place_of_secret;
+    if (is_secret[at] && (at == 0 || !is_secret[at - 1])) out += redaction_mask;
   }
   return out;
 }

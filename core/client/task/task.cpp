@@ -195,8 +195,8 @@ void Task::release_driver(Turn& turn) {
 void Task::wake(Turn& turn) {
   if (is_dead()) return;
   // A container may keep running while its engine is unresponsive, and still needs its socket, tokens and templates.
-  if (serve_unfound_at_ <= turn.now.instant) {
-    serve_unfound_at_ = Instant::never();
+  if (assume_running_at_ <= turn.now.instant) {
+    assume_running_at_ = Instant::never();
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
   }
   if (driver_awaited_until_ && *driver_awaited_until_ <= turn.now.instant) driver_awaited_until_ = Instant::never();
@@ -206,7 +206,7 @@ void Task::wake(Turn& turn) {
 
 Instant Task::deadline() const {
   return is_dead() ? Instant::never()
-                   : std::min({runner_.deadline(), preparation_.deadline(), serve_unfound_at_,
+                   : std::min({runner_.deadline(), preparation_.deadline(), assume_running_at_,
                                driver_awaited_until_.value_or(Instant::never())});
 }
 
@@ -315,7 +315,7 @@ void Task::follow_wait(Turn& turn) {
   if (std::exchange(awaited_, runner_.awaited()) == runner_.awaited()) return;
   pending_.reset();
   const bool may_run = awaited_ == recovery && runner_.stored().run == StoredRun::running;
-  serve_unfound_at_ = may_run ? turn.now.instant + slow_recovery : Instant::never();
+  assume_running_at_ = may_run ? turn.now.instant + slow_recovery : Instant::never();
   if (awaited_ == nothing) return;
   const char* const verb = awaited_ == start ? "start" : awaited_ == recovery ? "find" : "kill";
   pending_.emplace(turn, facilities_.calls,

@@ -43,10 +43,10 @@ std::string add_limits(Parts& parts) {
     host["CpuPeriod"] = period;
     host["CpuQuota"] = engine::cpu_quota(parts.order, parts.host, period);
   }
-  const std::int64_t most_pids = parts.plugin.pids_limit;
-  if (config.pids_limit > 0 && most_pids > 0 && config.pids_limit > most_pids)
-    return fmt::format("pids_limit cannot be greater than nomad plugin config pids_limit: {}", most_pids);
-  host["PidsLimit"] = config.pids_limit > 0 ? config.pids_limit : most_pids > 0 ? most_pids : -1;
+  const std::int64_t max_pids = parts.plugin.pids_limit;
+  if (config.pids_limit > 0 && max_pids > 0 && config.pids_limit > max_pids)
+    return fmt::format("pids_limit cannot be greater than nomad plugin config pids_limit: {}", max_pids);
+  host["PidsLimit"] = config.pids_limit > 0 ? config.pids_limit : max_pids > 0 ? max_pids : -1;
   return "";
 }
 

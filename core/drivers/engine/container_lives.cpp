@@ -9,13 +9,13 @@
 namespace core::drivers::engine {
 namespace {
 
-constexpr Duration engine_patience = 5min;  // a task is lost if its state is unknown for this long
-constexpr Duration look_pause = 5s;         // poll interval while the engine is unresponsive
+constexpr Duration engine_timeout = 5min;  // a task is lost if its state is unknown for this long
+constexpr Duration inspect_interval = 5s;  // poll interval while the engine is unresponsive
 constexpr Duration wait_pause = 100ms;
 constexpr Duration kill_pause = 1s;
 // Maximum time to wait for a task's logs to be written before its exit is reported.
-constexpr Duration output_patience = 5s;
-constexpr Duration removal_patience = 30s;
+constexpr Duration output_timeout = 5s;
+constexpr Duration removal_timeout = 30s;
 constexpr Duration removal_delay = 10s;
 
 }  // namespace
@@ -122,8 +122,8 @@ void Containers::drift(Turn& turn, Life& life, const std::string& why) {
   const bool is_first_look = api_.is_podman() && !life.told && life.lost_at == Instant::never();
   if (!is_network(life) && !is_first_look && !std::exchange(life.said_waiting, true))
     turn.out.news.emplace_back(Said{life.plan.key, "Waiting for the container engine to respond", {{"error", why}}});
-  if (life.lost_at == Instant::never()) life.lost_at = turn.now.instant + engine_patience;
-  again(turn, life, look_pause, &Containers::look);
+  if (life.lost_at == Instant::never()) life.lost_at = turn.now.instant + engine_timeout;
+  again(turn, life, inspect_interval, &Containers::look);
 }
 
 void Containers::on_engine_up(Turn& turn) {
@@ -146,7 +146,7 @@ void Containers::recover(Turn& turn, const world::TaskKey& key, const world::Tas
   life.addresses = handle;     // the engine reports no address for a container in another's network
   life.id = handle.container;  // if the ID was not saved, the container is found by name
   life.stage = Stage::adrift;
-  life.lost_at = turn.now.instant + engine_patience;
+  life.lost_at = turn.now.instant + engine_timeout;
   look(turn, life);
 }
 
@@ -208,7 +208,7 @@ void Containers::end(Turn& turn, Life& life, world::TaskExited exit) {
   // The container had already exited when it was found, so its last output may not be collected yet.
   collect(turn, life);
   if (life.collecting.value == 0) return tell_end(turn, life);
-  again(turn, life, output_patience, &Containers::tell_end);
+  again(turn, life, output_timeout, &Containers::tell_end);
 }
 
 void Containers::tell_end(Turn& turn, Life& life) {
@@ -243,7 +243,7 @@ void Containers::forget(Turn& turn, const world::TaskKey& key) {
   if (life->stage == Stage::prepares) images_.cancel(turn, key);
   life->forgotten = true;
   if (life->stage == Stage::ended && life->collecting.value != 0)
-    return again(turn, *life, removal_patience, &Containers::remove);
+    return again(turn, *life, removal_timeout, &Containers::remove);
   remove(turn, *life);
 }
 

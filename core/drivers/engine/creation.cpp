@@ -138,10 +138,10 @@ std::int64_t stop_seconds(const TaskOrder& order) {
 
 // Shares are scaled down if the node's total MHz exceed the kernel's range.
 std::int64_t cpu_shares(const TaskOrder& order, const HostFacts& host) {
-  constexpr std::int64_t least = 2;
-  constexpr std::int64_t most = 262'144;
+  constexpr std::int64_t minimum = 2;
+  constexpr std::int64_t maximum = 262'144;
   const auto all = static_cast<std::int64_t>(host.cpu_mhz);
-  return std::clamp(all >= most ? order.limits.cpu_mhz * most / all : order.limits.cpu_mhz, least, most);
+  return std::clamp(all >= maximum ? order.limits.cpu_mhz * maximum / all : order.limits.cpu_mhz, minimum, maximum);
 }
 
 std::int64_t cpu_quota(const TaskOrder& order, const HostFacts& host, std::int64_t period) {

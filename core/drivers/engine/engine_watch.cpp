@@ -6,7 +6,7 @@
 namespace core::drivers::engine {
 namespace {
 
-constexpr Duration answer_patience = 1min;
+constexpr Duration answer_timeout = 1min;
 constexpr Duration shortest_stream = 1s;
 constexpr Duration longest_pause = 30s;  // Nomad's fingerprint interval
 
@@ -25,7 +25,7 @@ void EngineWatch::look(Turn& turn, bool when_there) {
   // Omit the API version prefix, because this request discovers the supported versions.
   world::CallEngine call = api_.request("GET", "/version");
   call.target = "/version";
-  call.patience = answer_patience;
+  call.patience = answer_timeout;
   call.when_there = when_there;
   ask(turn, std::move(call), &EngineWatch::on_version);
 }

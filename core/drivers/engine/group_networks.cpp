@@ -13,12 +13,12 @@ namespace core::drivers::engine {
 // that is starting, and up to a minute for one that is not.
 bool Containers::has_joined_tasks(Turn& turn, Life& life) {
   constexpr Duration pause = 250ms;
-  constexpr Duration patience = 1min;
+  constexpr Duration timeout = 1min;
   for (const std::string& task : life.plan.creation.joined_tasks) {
     const Life* const other = find({life.plan.key.alloc_id, task});
     if (other != nullptr && other->stage == Stage::runs) continue;
     const bool is_coming = other != nullptr && (other->stage == Stage::prepares || other->stage == Stage::adrift);
-    if (is_coming || life.joins_until == Instant::never()) life.joins_until = turn.now.instant + patience;
+    if (is_coming || life.joins_until == Instant::never()) life.joins_until = turn.now.instant + timeout;
     if (life.killed)
       refuse(turn, life, "the task was killed before it started", false);
     else if (life.joins_until <= turn.now.instant)

@@ -17,7 +17,7 @@ std::optional<std::uint32_t> number(std::string_view text) {
   return value;
 }
 
-std::string_view trouble_of(std::string_view range) {
+std::string_view range_error_of(std::string_view range) {
   constexpr std::string_view not_valid = "range bound not valid";
   const auto dash = range.find('-');
   const auto first = number(range.substr(0, dash));
@@ -34,7 +34,7 @@ std::string check_id_ranges(std::string_view name, std::string_view list) {
   while (!list.empty()) {
     const auto length = std::min(list.find(','), list.size());
     const auto range = list.substr(0, length);
-    if (const auto trouble = trouble_of(range); !trouble.empty())
+    if (const auto trouble = range_error_of(range); !trouble.empty())
       return fmt::format("invalid range {} \"{}\": {}", name, range, trouble);
     list.remove_prefix(std::min(length + 1, list.size()));
   }

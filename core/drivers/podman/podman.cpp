@@ -113,25 +113,25 @@ class Podman final : public Driver {
   }
 
  private:
-  using Places = std::set<std::size_t>;  // indexes into `sockets_`
+  using SocketIndexes = std::set<std::size_t>;  // indexes into `sockets_`
   using Use = base::FunctionRef<void(Socket&, Out&)>;
 
   bool needs_usual_path() const { return config_ && config_->socket.front().socket_path.empty(); }
   Socket::All::const_iterator find_socket(const boost::json::value& config) const;
-  Places everywhere() const;
-  Places places_of(const world::TaskKey& key) const;
+  SocketIndexes everywhere() const;
+  SocketIndexes places_of(const world::TaskKey& key) const;
   Socket& socket_of(const world::TaskKey& key) { return *sockets_[*places_of(key).begin()]; }
   void use(Now now, std::size_t place, Out& out, Use what);
-  void use_each(Now now, const Places& places, Out& out, Use what);
+  void use_each(Now now, const SocketIndexes& places, Out& out, Use what);
   /// Returns true if `news` should be forwarded to the client.
   bool sift(Now now, std::size_t place, const News& news, Out& out);
-  void tell_found(Out& out) const;
+  void emit_fingerprint(Out& out) const;
 
   std::expected<PluginConfig, std::string> config_;
   Socket::All sockets_;                      // empty if the configuration is invalid
   std::vector<std::optional<Found>> found_;  // the last fingerprint of each socket
   /// The candidate sockets of each task. Handles do not record the socket, so recovery searches all of them.
-  std::map<world::TaskKey, Places> places_;
+  std::map<world::TaskKey, SocketIndexes> places_;
 };
 
 std::vector<world::Probe> Podman::probes() const {
@@ -189,13 +189,13 @@ void Podman::recover(Now now, const world::TaskKey& key, const world::TaskHandle
   use_each(now, everywhere(), out, [&](Socket& socket, Out& own) { socket.recover(now, key, handle, logs, own); });
 }
 
-Podman::Places Podman::everywhere() const {
-  Places all;
+Podman::SocketIndexes Podman::everywhere() const {
+  SocketIndexes all;
   for (std::size_t i = 0; i < sockets_.size(); ++i) all.insert(i);
   return all;
 }
 
-Podman::Places Podman::places_of(const world::TaskKey& key) const {
+Podman::SocketIndexes Podman::places_of(const world::TaskKey& key) const {
   const auto found = places_.find(key);
   return found == places_.end() ? everywhere() : found->second;
 }
@@ -208,14 +208,14 @@ void Podman::use(Now now, std::size_t place, Out& out, Use what) {
     if (sift(now, place, news, out)) out.news.push_back(std::move(news));
 }
 
-void Podman::use_each(Now now, const Places& places, Out& out, Use what) {
+void Podman::use_each(Now now, const SocketIndexes& places, Out& out, Use what) {
   for (const std::size_t place : places) use(now, place, out, what);
 }
 
 bool Podman::sift(Now now, std::size_t place, const News& news, Out& out) {
   if (const auto* const found = std::get_if<Found>(&news)) {
     found_[place] = *found;
-    tell_found(out);
+    emit_fingerprint(out);
     return false;
   }
   const auto key_of = [](const auto& what) -> const world::TaskKey* {
@@ -225,7 +225,7 @@ bool Podman::sift(Now now, std::size_t place, const News& news, Out& out) {
   const world::TaskKey* const key = std::visit(key_of, news);
   const auto search = key == nullptr ? places_.end() : places_.find(*key);
   if (search == places_.end() || search->second.size() == 1) return true;
-  Places& left = search->second;
+  SocketIndexes& left = search->second;
   if (std::holds_alternative<Said>(news)) return false;  // drop the message that this socket is unresponsive
   left.erase(place);
   if (std::holds_alternative<world::TaskLost>(news)) return false;
@@ -234,7 +234,7 @@ bool Podman::sift(Now now, std::size_t place, const News& news, Out& out) {
 }
 
 // Healthy only if all sockets are: the scheduler cannot tell which of them a job needs.
-void Podman::tell_found(Out& out) const {
+void Podman::emit_fingerprint(Out& out) const {
   Found all{.driver = "podman", .health_description = "All Podman sockets are responding.", .attributes = {}};
   Words down;
   for (std::size_t i = 0; i < sockets_.size(); ++i) {

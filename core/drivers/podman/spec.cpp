@@ -48,7 +48,7 @@ std::string add_program(Spec& spec) {
 
 // As with Docker, the task's log files are copied from the engine's container logs.
 std::string add_logging(Spec& spec) {
-  constexpr std::uint64_t least_log_bytes = std::uint64_t{100} << 20;
+  constexpr std::uint64_t min_log_bytes = std::uint64_t{100} << 20;
   const Logging& own = spec.config.logging;
   const Logging& logging = own.driver.empty() && own.options.empty() ? spec.plugin.logging : own;
   const LogLimits& limits = spec.order.logs;
@@ -60,7 +60,7 @@ std::string add_logging(Spec& spec) {
   } else if (!spec.plugin.disable_log_collection) {
     log["driver"] = limits.disabled ? "none" : "k8s-file";
     // Podman does not rotate logs. At this size it truncates the file, and unread output is lost.
-    log["size"] = std::max<std::uint64_t>(limits.max_files * limits.max_file_bytes, least_log_bytes);
+    log["size"] = std::max<std::uint64_t>(limits.max_files * limits.max_file_bytes, min_log_bytes);
     // conmon accepts a tag only for journald and otherwise fails with no message
     log["options"].get_object().erase("tag");
   }

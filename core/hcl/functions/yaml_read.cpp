@@ -91,7 +91,7 @@ std::optional<Value> plain_number(const std::string& word) {
 }
 
 // Resolves the type of a plain scalar. Anything unrecognized is a string.
-CallResult plain_word(const std::string& word) {
+CallResult resolve_plain_scalar(const std::string& word) {
   if (is_one_of(word, {"", "~", "null", "Null", "NULL"})) return Value();
   if (is_one_of(word, {"y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"})) return Value(true);
   if (is_one_of(word, {"n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"}))
@@ -196,7 +196,7 @@ class YamlReader {
     if (event.tag == "!!str" || event.tag == "!!binary" || event.tag == "!") return Value(event.text);
     if (!is_one_of(event.tag, {"", "!!bool", "!!int", "!!float", "!!null", "!!timestamp"}))
       return call_error(fmt::format("unsupported tag \"{}\"", event.tag), 0);
-    if (event.is_plain) return plain_word(event.text);
+    if (event.is_plain) return resolve_plain_scalar(event.text);
     return Value(event.text);
   }
 

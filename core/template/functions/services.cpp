@@ -22,28 +22,28 @@ std::string all_of(Arguments arguments, std::string_view separator) {
   return out;
 }
 
-bool names_nothing(Arguments arguments) { return arguments.empty() || arguments[0].text().empty(); }
+bool has_empty_name(Arguments arguments) { return arguments.empty() || arguments[0].text().empty(); }
 
 Result key(Arguments arguments, Context& context) {
-  if (names_nothing(arguments)) return Value("");
+  if (has_empty_name(arguments)) return Value("");
   return context.read(of_consul("key", arguments[0].text()), Value(""));
 }
 
 Result key_exists(Arguments arguments, Context& context) {
-  if (names_nothing(arguments)) return Value(false);
+  if (has_empty_name(arguments)) return Value(false);
   const Result found = context.read(of_consul("keyExists", arguments[0].text()), Value());
   return found ? Result(Value(!found->is_nil())) : found;
 }
 
 Result key_or_default(Arguments arguments, Context& context) {
-  if (names_nothing(arguments)) return arguments[1];
+  if (has_empty_name(arguments)) return arguments[1];
   const Result found = context.read(of_consul("keyOrDefault", arguments[0].text()), Value());
   return !found || truth(*found) ? found : Result(arguments[1]);
 }
 
 // safeLs and safeTree wait until the result is non-empty.
 Result pairs(const std::string& function, Arguments arguments, Context& context) {
-  if (names_nothing(arguments)) return Value::zero(types::pairs);
+  if (has_empty_name(arguments)) return Value::zero(types::pairs);
   const Dependency wanted = of_consul(function, arguments[0].text());
   Result out = context.read(wanted, Value::zero(types::pairs));
   if (out && !truth(*out) && function.starts_with("safe")) context.note_missing(wanted);
@@ -51,7 +51,7 @@ Result pairs(const std::string& function, Arguments arguments, Context& context)
 }
 
 Result instances(const char* function, Arguments arguments, Context& context) {
-  if (names_nothing(arguments)) return Value::zero(types::health_services);
+  if (has_empty_name(arguments)) return Value::zero(types::health_services);
   return context.read(of_consul(function, all_of(arguments, "|")), Value::zero(types::health_services));
 }
 
@@ -77,7 +77,7 @@ Result listed(const char* function, Arguments arguments, Context& context) {
 }
 
 Result leaf(Arguments arguments, Context& context) {
-  if (names_nothing(arguments)) return Value();
+  if (has_empty_name(arguments)) return Value();
   return context.read(of_consul("caLeaf", arguments[0].text()), Value());
 }
 
@@ -87,7 +87,7 @@ Result exported_services(Arguments arguments, Context& context) {
 }
 
 Result imported_services(Arguments arguments, Context& context) {
-  if (names_nothing(arguments)) return Fault("importedServices: partition name is required");
+  if (has_empty_name(arguments)) return Fault("importedServices: partition name is required");
   return listed("importedServices", arguments, context);
 }
 
@@ -99,7 +99,7 @@ Result of_vault(const char* function, Arguments arguments, const Value& otherwis
 }
 
 Result secrets(Arguments arguments, Context& context) {
-  return of_vault("secrets", names_nothing(arguments) ? Arguments() : arguments, Value::nil_of(types::texts), context);
+  return of_vault("secrets", has_empty_name(arguments) ? Arguments() : arguments, Value::nil_of(types::texts), context);
 }
 
 }  // namespace

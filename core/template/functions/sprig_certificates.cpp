@@ -63,14 +63,14 @@ enum class Issued { authority, self_signed, by_authority };
 // Arguments: common name, IP addresses and DNS names (except for a CA), days, signing CA (if any), key (if any).
 template <Issued issued, bool has_key>
 Result issue(Arguments arguments, Context& context) {
-  constexpr std::int64_t most_days = 73'000;  // nanosecond timestamps overflow in 2262
+  constexpr std::int64_t max_days = 73'000;  // nanosecond timestamps overflow in 2262
   if (!context.spend(has_key ? signature_steps : key_steps)) return Context::too_much();
   CertificateRequest request;
   request.common_name = arguments[0].text();
   request.is_authority = issued == Issued::authority;
   if (!request.is_authority)
     if (const auto added = add_names(request, arguments[1], arguments[2], context); !added) return Fault(added.error());
-  const std::int64_t days = std::clamp(arguments[request.is_authority ? 1 : 3].integer(), -most_days, most_days);
+  const std::int64_t days = std::clamp(arguments[request.is_authority ? 1 : 3].integer(), -max_days, max_days);
   request.not_before = context.request.now.is_set() ? context.request.now : WallTime{0};
   request.not_after = request.not_before + Duration(std::chrono::days(days));
   if (issued == Issued::by_authority) {

@@ -15,16 +15,16 @@ namespace core::templates::sprig {
 namespace {
 
 constexpr std::int64_t ns_a_second = 1'000'000'000;
-constexpr std::int64_t most_seconds = 9'000'000'000;  // larger values overflow as nanoseconds
+constexpr std::int64_t max_seconds = 9'000'000'000;  // larger values overflow as nanoseconds
 
 Duration whole_seconds(std::int64_t seconds) {
-  return Duration(std::clamp(seconds, -most_seconds, most_seconds) * ns_a_second);
+  return Duration(std::clamp(seconds, -max_seconds, max_seconds) * ns_a_second);
 }
 
 // The time since Go's zero time does not fit in a Duration.
 Duration time_since(const Value& time, const Context& context) {
   const WallTime then = wall_time_in(time);
-  if (!then.is_set()) return whole_seconds(most_seconds);
+  if (!then.is_set()) return whole_seconds(max_seconds);
   return whole_seconds(context.request.now.unix_ns / ns_a_second - then.unix_ns / ns_a_second);
 }
 
@@ -34,7 +34,7 @@ Result ago(Arguments arguments, Context& context) {
   if (&date.type() == &types::go_time) since = time_since(date, context);
   if (date.kind() == Type::Kind::integer)
     since = whole_seconds(context.request.now.unix_ns / ns_a_second -
-                          std::clamp(date.integer(), -most_seconds, most_seconds));
+                          std::clamp(date.integer(), -max_seconds, max_seconds));
   return Value(describe::duration_text(since));
 }
 
@@ -51,7 +51,7 @@ Result duration_round(Arguments arguments, Context& context) {
   const Value& given = arguments[0];
   Duration length{};
   if (given.is_text()) length = describe::parse_duration(given.text()).value_or(Duration{});
-  if (&given.type() == &types::int64) length = Duration(std::max(given.integer(), -most_seconds * ns_a_second));
+  if (&given.type() == &types::int64) length = Duration(std::max(given.integer(), -max_seconds * ns_a_second));
   if (&given.type() == &types::go_time) length = time_since(given, context);
   constexpr std::int64_t day = 86'400;
   constexpr std::pair<std::int64_t, std::string_view> units[] = {{365 * day, "y"}, {30 * day, "mo"}, {day, "d"},

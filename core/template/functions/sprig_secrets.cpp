@@ -111,8 +111,8 @@ Result derive_password(Arguments arguments, Context& context) {
   const std::string& password = arguments[2].text();
   const std::string salt = scoped(arguments[3].text());
   std::string key(64, '\0');
-  constexpr std::uint64_t most_memory = std::uint64_t{64} << 20U;
-  if (EVP_PBE_scrypt(password.data(), password.size(), unsigned_bytes(salt), salt.size(), 32768, 8, 2, most_memory,
+  constexpr std::uint64_t max_memory = std::uint64_t{64} << 20U;
+  if (EVP_PBE_scrypt(password.data(), password.size(), unsigned_bytes(salt), salt.size(), 32768, 8, 2, max_memory,
                      reinterpret_cast<unsigned char*>(key.data()), key.size()) != 1)
     return Fault("failed to derive password");
   const std::string seed = crypto::hmac_sha256(key, scoped(arguments[4].text()) + four_bytes(arguments[0].natural()));

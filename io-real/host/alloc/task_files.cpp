@@ -155,12 +155,12 @@ namespace {
 
 // Closing a socket with unread input, such as the greeting of QEMU's monitor, can discard the data that was written.
 void wait_until_read(const Fd& socket) {
-  constexpr int patience_ms = 500;
+  constexpr int timeout_ms = 500;
   ::shutdown(socket.get(), SHUT_WR);
-  const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
+  const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(timeout_ms);
   pollfd wait{.fd = socket.get(), .events = POLLIN, .revents = 0};
   char ignored[1024];
-  while (std::chrono::steady_clock::now() < until && ::poll(&wait, 1, patience_ms) > 0)
+  while (std::chrono::steady_clock::now() < until && ::poll(&wait, 1, timeout_ms) > 0)
     if (::read(socket.get(), ignored, sizeof ignored) <= 0) return;
 }
 

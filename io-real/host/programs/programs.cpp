@@ -26,9 +26,9 @@ struct Programs::Stream {
   // Reads available output. The bound exceeds a pipe's capacity, but keeps a busy writer from blocking the loop.
   // Returns false at EOF.
   bool drain() {
-    constexpr int most_reads = 64;
+    constexpr int max_reads = 64;
     char buffer[16 * 1024];
-    for (int reads = 0; reads < most_reads; ++reads) {
+    for (int reads = 0; reads < max_reads; ++reads) {
       const auto count = ::read(pipe.native_handle(), buffer, sizeof buffer);
       if (count < 0 && errno == EINTR) continue;
       if (count <= 0) return count < 0 && errno == EAGAIN;

@@ -15,7 +15,7 @@
 namespace io_real::host {
 namespace {
 
-constexpr std::uint64_t most_links_passed_over = 16;
+constexpr std::uint64_t max_links_passed_over = 16;
 constexpr std::uint64_t longest_whole_line = std::uint64_t{32} * 1024;
 constexpr std::size_t max_refused_bytes = std::size_t{64} * 1024;
 
@@ -55,7 +55,7 @@ std::string RotatedLog::file_name(std::uint64_t index) const { return name_ + '.
 void RotatedLog::open_file() {
   file_bytes_ = 0;
   if (!folder_ && !open_folder()) return;
-  for (const auto last_try = index_ + most_links_passed_over;; ++index_) {
+  for (const auto last_try = index_ + max_links_passed_over;; ++index_) {
     file_.reset(::openat(folder_.get(), file_name(index_).c_str(),
                          O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0644));
     struct stat status{};

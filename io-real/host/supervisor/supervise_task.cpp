@@ -67,7 +67,7 @@ class Supervisor {
  private:
   std::optional<StartFailure> start();
   std::optional<StartFailure> open_outputs(ChildPipes& pipes);
-  std::optional<StartFailure> let_go(Fd gate, const Fd& words);
+  std::optional<StartFailure> release_task(Fd gate, const Fd& words);
   bool agent_listens() const;
   void report(const std::optional<StartFailure>& failure) const;
 
@@ -183,11 +183,11 @@ std::optional<StartFailure> Supervisor::start() {
   Fd gate = std::move(pipes.gate.write);
   const Fd words = std::move(pipes.words.read);
   pipes = {};  // close the child's ends
-  return let_go(std::move(gate), words);
+  return release_task(std::move(gate), words);
 }
 
 // Write the record before releasing the task. Otherwise an agent killed in between would leave an untracked task.
-std::optional<StartFailure> Supervisor::let_go(Fd gate, const Fd& words) {
+std::optional<StartFailure> Supervisor::release_task(Fd gate, const Fd& words) {
   const auto started = start_ticks(task_);
   if (!started && may_pass(errno)) return StartFailure{"read the task's start time"};
   // A child that was killed immediately has no start time. Its exit is still recorded.
@@ -197,7 +197,7 @@ std::optional<StartFailure> Supervisor::let_go(Fd gate, const Fd& words) {
   write_all(gate.get(), "go");
   gate.reset();
   // The pipe closes when the task's program executes.
-  while (const auto word = hear_child(words)) {
+  while (const auto word = read_child_message(words)) {
     if (word->failed) return StartFailure{word->what, word->error};
     warnings_.push_back(word->what);
   }

@@ -47,14 +47,14 @@ class Child {
   [[noreturn]] void execute();
 
  private:
-  void say(const ChildWord& word) const;
+  void say(const ChildMessage& word) const;
 
   const SupervisorSpec& spec_;
   std::string command_ = spec_.command;
   Fd words_;
 };
 
-void Child::say(const ChildWord& word) const {
+void Child::say(const ChildMessage& word) const {
   Sent sent{.error = word.error, .failed = word.failed};
   word.what.copy(sent.what, sizeof sent.what - 1);
   write_all(words_.get(), {reinterpret_cast<const char*>(&sent), sizeof sent});
@@ -129,7 +129,7 @@ std::vector<char*> pointers(std::vector<std::string>& texts) {
 
 // Resets every signal to its default action with raw system calls. posix_spawn leaves the C library's two internal
 // signals ignored, and the library's wrappers refuse to change them.
-void forget_signal_handlers() {
+void reset_signal_handlers() {
   constexpr std::size_t mask_bytes = NSIG / 8;
   const char by_default[64] = {};  // a zeroed kernel sigaction struct
   for (int signal = 1; signal < NSIG; ++signal) ::syscall(SYS_rt_sigaction, signal, by_default, nullptr, mask_bytes);
@@ -152,17 +152,17 @@ bool open_pipe(Pipe& pipe) {
   return true;
 }
 
-std::optional<ChildWord> hear_child(const Fd& words) {
+std::optional<ChildMessage> read_child_message(const Fd& words) {
   Sent sent;
   ssize_t count = 0;
   do count = ::read(words.get(), &sent, sizeof sent);
   while (count < 0 && errno == EINTR);
   if (count != static_cast<ssize_t>(sizeof sent)) return std::nullopt;
-  return ChildWord{sent.error, sent.failed, sent.what};
+  return ChildMessage{sent.error, sent.failed, sent.what};
 }
 
 void execute_file(const std::string& path, std::vector<std::string> argv, std::vector<std::string> env) {
-  forget_signal_handlers();
+  reset_signal_handlers();
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);

@@ -17,13 +17,13 @@ struct Pipe {
 bool open_pipe(Pipe& pipe);
 
 /// A warning or startup error that the child sends to its supervisor before exec.
-struct ChildWord {
+struct ChildMessage {
   int error = 0;  // errno
   bool failed = false;
   std::string what;
 };
 /// Reads the child's next message. Returns nullopt when the pipe is closed.
-std::optional<ChildWord> hear_child(const Fd& words);
+std::optional<ChildMessage> read_child_message(const Fd& words);
 
 struct ChildPipes {
   Pipe gate;   // the child blocks on this until the supervisor releases it

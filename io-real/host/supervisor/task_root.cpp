@@ -36,7 +36,7 @@ Fd open_path(const std::string& path, int flags = 0) { return Fd(::open(path.c_s
 std::string within_root(const fs::path& target) { return target.lexically_normal().relative_path().string(); }
 
 // Whether `path` is `folder` or inside it.
-bool lies_in(const fs::path& path, const fs::path& folder) {
+bool is_inside(const fs::path& path, const fs::path& folder) {
   const auto way = path.lexically_relative(folder);
   return !way.empty() && *way.begin() != "..";
 }
@@ -132,7 +132,7 @@ bool TaskRoot::put(const Fd& mount, const std::string& target, bool folder) cons
 Fd TaskRoot::open_source(const std::string& source) const {
   const fs::path allocation = fs::path(spec_.task_dir).parent_path().lexically_normal();
   const fs::path path = fs::path(source).lexically_normal();
-  if (!lies_in(path, allocation)) return open_path(source);
+  if (!is_inside(path, allocation)) return open_path(source);
   return Folder::at(allocation).open_exact(path.lexically_relative(allocation));
 }
 
@@ -202,7 +202,7 @@ std::optional<std::string> TaskRoot::link_within(const HostPath& path) const {
   const auto real = fs::canonical(path.source, error);
   if (error) return errno = error.value(), std::nullopt;
   for (const HostPath& other : spec_.host_paths) {
-    if (other.source == path.source || !lies_in(real, other.source) || fs::is_symlink(other.source, error)) continue;
+    if (other.source == path.source || !is_inside(real, other.source) || fs::is_symlink(other.source, error)) continue;
     if (error) return errno = error.value(), std::nullopt;
     const auto there = (fs::path(other.target) / real.lexically_relative(other.source)).lexically_normal();
     return there.lexically_relative(fs::path(path.target).parent_path()).string();
@@ -289,13 +289,13 @@ Fd TaskRoot::make_view(const Fd& source) {
 // Hides the allocation directories if they are inside a mounted host path.
 bool TaskRoot::hide_allocations(const HostPath& path) const {
   const auto allocs = fs::path(spec_.shared_dir).parent_path().parent_path();
-  return !lies_in(allocs, path.source) ||
+  return !is_inside(allocs, path.source) ||
          cover(within_root(fs::path(path.target) / allocs.lexically_relative(path.source)));
 }
 
 Fd TaskRoot::make_overlay(const std::string& target, const Fd& source) {
   const auto above = std::ranges::find_if(spec_.host_paths, [&](const HostPath& other) {
-    return within_root(other.target) != target && lies_in(target, within_root(other.target));
+    return within_root(other.target) != target && is_inside(target, within_root(other.target));
   });
   // Upper directories must not nest, or two overlays would write to the same files.
   if (above != spec_.host_paths.end()) return errno = ENOTSUP, Fd();
@@ -321,7 +321,7 @@ bool TaskRoot::add_submounts(const HostPath& path) {
   if (error) return errno = error.value(), !may_pass(errno);
   return std::ranges::all_of(parse_mountinfo(*text), [&](const Mount& mount) {
     const fs::path point = unescape_mount_path(mount.point);
-    return point == real || !lies_in(point, real) || lies_in(point, spec_.task_dir) ||
+    return point == real || !is_inside(point, real) || is_inside(point, spec_.task_dir) ||
            add_submount(point, within_root(fs::path(path.target) / point.lexically_relative(real)));
   });
 }

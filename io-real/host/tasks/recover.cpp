@@ -21,11 +21,11 @@ using core::world::TaskExited;
 using core::world::TaskKey;
 using core::world::TaskLost;
 
-constexpr int end_patience_ms = 10'000;  // twice the longest time a supervisor needs to kill its task
+constexpr int end_timeout_ms = 10'000;  // twice the longest time a supervisor needs to kill its task
 
 Fd open_named(const ProcessName& name) { return open_process(static_cast<pid_t>(name.pid), name.start_ticks); }
 
-bool await_end(const Fd& process) { return wait_for_end(process, end_patience_ms) || (errno = ETIMEDOUT, false); }
+bool await_end(const Fd& process) { return wait_for_end(process, end_timeout_ms) || (errno = ETIMEDOUT, false); }
 
 // Kills the processes of a task whose supervisor is gone. Cgroup names are unique per allocation, so they are safe to
 // kill after a reboot too. A process is killed only if its PID and start time match. Returns false and sets errno if
@@ -46,7 +46,7 @@ bool kill_orphans(const TaskRecord& record) {
 using RecordRead = std::expected<std::optional<TaskRecord>, int>;
 
 // Retries, because missing a recorded exit would make the task run twice.
-RecordRead read_patiently(const std::filesystem::path& path) {
+RecordRead read_with_retries(const std::filesystem::path& path) {
   return with_retries([&] { return read_record(path); });
 }
 
@@ -73,7 +73,7 @@ Recovered ending_of(const TaskKey& key, const RecordRead& read) {
 
 Recovered recover(const std::filesystem::path& state_dir, const core::world::RecoverTask& task) {
   const auto path = record_path(state_dir, task.key);
-  const RecordRead read = read_patiently(path);
+  const RecordRead read = read_with_retries(path);
   if (!read || !*read) return lost_without_record(task.key, read);
   const std::optional<TaskRecord>& record = *read;
   core::world::TaskHandle handle{record->task.pid, record->task.start_ticks, record->boot_id};
@@ -85,12 +85,12 @@ Recovered recover(const std::filesystem::path& state_dir, const core::world::Rec
   if (!supervisor && may_pass(errno))
     return TaskLost{task.key, errno_text("the task's supervisor cannot be found", errno)};
   // The supervisor may have recorded the exit and terminated just after we read the record.
-  if (!supervisor) return ending_of(task.key, read_patiently(path));
+  if (!supervisor) return ending_of(task.key, read_with_retries(path));
   return StillRuns{std::move(handle), std::move(supervisor)};
 }
 
 Recovered ending(const std::filesystem::path& state_dir, const TaskKey& key) {
-  return ending_of(key, read_patiently(record_path(state_dir, key)));
+  return ending_of(key, read_with_retries(record_path(state_dir, key)));
 }
 
 bool end_leftover(const std::filesystem::path& path) {

@@ -16,7 +16,7 @@
 namespace io_real::host {
 namespace {
 
-constexpr int supervisor_patience_ms = 10'000;  // twice the longest time a supervisor needs to kill its task
+constexpr int supervisor_timeout_ms = 10'000;  // twice the longest time a supervisor needs to kill its task
 
 bool is_below(const std::filesystem::path& path, const std::filesystem::path& folder) {
   return std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first == folder.end();
@@ -65,7 +65,7 @@ void kill_found_tasks(const std::vector<core::world::FoundTask>& tasks) {
     Fd supervisor = open_process(static_cast<pid_t>(task.supervisor.pid), task.supervisor.start_ticks);
     if (supervisor && queue_order(supervisor.get(), SIGKILL)) killed.push_back(std::move(supervisor));
   }
-  for (const Fd& supervisor : killed) wait_for_end(supervisor, supervisor_patience_ms);
+  for (const Fd& supervisor : killed) wait_for_end(supervisor, supervisor_timeout_ms);
 }
 
 }  // namespace io_real::host

@@ -122,7 +122,7 @@ bool parse_line(std::string_view line, TaskRecord& record) {
 }
 
 // Only these errors prove that the file does not exist.
-bool says_nothing_is_there(int error) { return error == ENOENT || error == ENOTDIR; }
+bool is_not_found(int error) { return error == ENOENT || error == ENOTDIR; }
 
 /// Returns the first error that `look` reports for an entry of `folder`, or the error from listing it.
 template <class Look>
@@ -130,7 +130,7 @@ std::string first_error_in(const std::filesystem::path& folder, Look look) {
   std::error_code error;
   for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
     if (std::string wrong = look(at->path()); !wrong.empty()) return wrong;
-  if (!error || says_nothing_is_there(error.value())) return "";
+  if (!error || is_not_found(error.value())) return "";
   return errno_text("list " + folder.string(), error.value());
 }
 
@@ -206,7 +206,7 @@ std::expected<std::optional<TaskRecord>, int> read_record(const std::filesystem:
   errno = 0;
   const auto text = read_small_file(path.string(), max_record_bytes);
   if (text) return parse_record(*text);
-  if (says_nothing_is_there(errno)) return std::nullopt;
+  if (is_not_found(errno)) return std::nullopt;
   return std::unexpected(errno);
 }
 

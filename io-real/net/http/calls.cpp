@@ -39,7 +39,7 @@ namespace asio = boost::asio;
 namespace world = core::world;
 using ErrorCode = boost::system::error_code;
 
-constexpr std::size_t most_bytes_at_once = 64 * 1024;
+constexpr std::size_t max_bytes_at_once = 64 * 1024;
 constexpr std::uint64_t most_answer_bytes = std::uint64_t{64} << 20;
 constexpr std::uint16_t http_port = 80;
 constexpr std::uint16_t https_port = 443;
@@ -66,9 +66,9 @@ std::optional<HostAndPort> host_and_port(std::string_view address) {
 }
 
 /// A timer that ends a call at its timeout.
-class Patience {
+class CallTimer {
  public:
-  explicit Patience(asio::io_context& loop) : timer_(loop) {}
+  explicit CallTimer(asio::io_context& loop) : timer_(loop) {}
   void begin(core::Duration time, std::function<void()> over) {
     if (time.count() <= 0) return;
     timer_.expires_after(time);
@@ -116,7 +116,7 @@ class OpenConnect : public Open, public std::enable_shared_from_this<OpenConnect
   asio::io_context& loop_;
   world::ConnectTcp what_;
   Tell tell_;
-  Patience patience_;
+  CallTimer patience_;
   std::shared_ptr<Dialer> dialer_;
 };
 
@@ -131,7 +131,7 @@ class OpenHttp : public Open, public std::enable_shared_from_this<OpenHttp> {
 
  private:
   /// Parses the URL and builds the request. Returns an error message, or "" on success.
-  std::string understand();
+  std::string build_request();
   void connected(const std::string& error);
   void send();
   void read();
@@ -144,7 +144,7 @@ class OpenHttp : public Open, public std::enable_shared_from_this<OpenHttp> {
   TlsContexts& contexts_;
   world::CallHttp what_;
   Tell tell_;
-  Patience patience_;
+  CallTimer patience_;
   std::shared_ptr<Dialer> dialer_;
   std::string host_;
   std::uint16_t port_ = 0;
@@ -152,13 +152,13 @@ class OpenHttp : public Open, public std::enable_shared_from_this<OpenHttp> {
   TlsContexts::Context context_;
   std::optional<asio::ssl::stream<Dialer::Socket&>> tls_;
   std::string out_;
-  std::array<char, most_bytes_at_once> in_;
+  std::array<char, max_bytes_at_once> in_;
   std::string unread_;
   std::optional<ResponseReader> reader_;
   std::string body_;
 };
 
-std::string OpenHttp::understand() {
+std::string OpenHttp::build_request() {
   const auto parsed = boost::urls::parse_uri(what_.url);
   if (!parsed) return "parse \"" + what_.url + "\": " + parsed.error().message();
   const boost::urls::url_view& url = *parsed;
@@ -191,7 +191,7 @@ std::string OpenHttp::understand() {
 }
 
 void OpenHttp::begin() {
-  if (std::string error = understand(); !error.empty())
+  if (std::string error = build_request(); !error.empty())
     return asio::post(
         loop_, [self = shared_from_this(), error = std::move(error)]() mutable { self->finish(std::move(error)); });
   dialer_ = std::make_shared<Dialer>(loop_,

@@ -15,7 +15,7 @@ using ErrorCode = boost::system::error_code;
 
 namespace {
 
-constexpr std::size_t most_contexts = 64;
+constexpr std::size_t max_contexts = 64;
 
 /// The cache key includes the modification time, so that a renewed certificate is reloaded.
 std::string file_key(const std::string& path) {
@@ -53,7 +53,7 @@ std::expected<TlsContexts::Context, std::string> TlsContexts::of(const core::wor
   if (!unreadable.empty()) return std::unexpected(std::move(unreadable));
   trust_authorities(context->native_handle(), *authorities);
   context->set_verify_mode(tls.skip_verify ? ssl::verify_none : ssl::verify_peer, error);
-  if (by_files_.size() >= most_contexts) by_files_.clear();
+  if (by_files_.size() >= max_contexts) by_files_.clear();
   by_files_.emplace(key, context);
   return context;
 }

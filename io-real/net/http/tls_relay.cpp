@@ -15,7 +15,7 @@ namespace {
 using ErrorCode = boost::system::error_code;
 
 // When this many bytes are queued for one side, reading from the other pauses.
-constexpr std::size_t most_waiting = 256 * 1024;
+constexpr std::size_t max_waiting = 256 * 1024;
 
 class Relay : public std::enable_shared_from_this<Relay> {
  public:
@@ -41,8 +41,8 @@ class Relay : public std::enable_shared_from_this<Relay> {
   void go_on() {
     if (over_ || !write(network_) || !write(user_)) return;
     if ((network_.done && user_.out.empty()) || (user_.done && network_.out.empty())) return end();
-    if (!network_.done && user_.out.size() < most_waiting) read(network_);
-    if (!user_.done && tls_->is_open() && network_.out.size() < most_waiting) read(user_);
+    if (!network_.done && user_.out.size() < max_waiting) read(network_);
+    if (!user_.done && tls_->is_open() && network_.out.size() < max_waiting) read(user_);
   }
 
   bool write(Side& side) {

@@ -20,9 +20,9 @@ namespace world = core::world;
 namespace {
 
 constexpr int messages_ahead = 8;
-constexpr std::size_t most_message_bytes = std::size_t{1} << 20;
-constexpr std::size_t most_handshake_bytes = std::size_t{16} << 10;
-constexpr std::size_t most_reason_bytes = 114;  // the protocol allows 123; repairing a cut character adds bytes
+constexpr std::size_t max_message_bytes = std::size_t{1} << 20;
+constexpr std::size_t max_handshake_bytes = std::size_t{16} << 10;
+constexpr std::size_t max_reason_bytes = 114;  // the protocol allows 123; repairing a cut character adds bytes
 constexpr std::chrono::seconds handshake_time{10};
 constexpr std::chrono::seconds silence{60};  // idle timeout, for keep-alive pings
 
@@ -64,7 +64,7 @@ WebSocket::WebSocket(std::shared_ptr<HttpShop> shop, world::RequestId request,
       handshake_timer_(stream_.get_executor()),
       ahead_(messages_ahead) {
   stream_.set_option(beast::websocket::stream_base::timeout{handshake_time, silence, true});
-  stream_.read_message_max(most_message_bytes);
+  stream_.read_message_max(max_message_bytes);
   stream_.text(true);
 }
 
@@ -90,14 +90,14 @@ void WebSocket::read_handshake(world::ApiRequested request) {
   handshake_timer_.async_wait([self = shared_from_this()](const beast::error_code& error) {
     if (!error) self->end();
   });
-  stream_.read_message_max(most_handshake_bytes);
+  stream_.read_message_max(max_handshake_bytes);
   stream_.async_read(input_, WebSocketDone([self = shared_from_this(), asked = std::move(request)](
                                                const beast::error_code& error, std::size_t /*size*/) mutable {
                        self->handshake_timer_.cancel();
                        if (error || self->over_) return self->end();
                        const auto token = token_of_handshake(beast::buffers_to_string(self->input_.data()));
                        self->input_.clear();
-                       self->stream_.read_message_max(most_message_bytes);
+                       self->stream_.read_message_max(max_message_bytes);
                        if (!token) return self->refuse("the first message must be a handshake of version 1");
                        if (!token->empty()) asked.headers["x-nomad-token"] = *token;
                        self->shop_->report(std::move(asked));
@@ -112,7 +112,7 @@ void WebSocket::answer(const world::ApiAnswered& answered) {
 
 void WebSocket::refuse(std::string_view why) {
   const std::string policy_violation = "\x03\xf0";  // 1008
-  stream({request_, policy_violation + core::base::valid_utf8(std::string(why.substr(0, most_reason_bytes))), false});
+  stream({request_, policy_violation + core::base::valid_utf8(std::string(why.substr(0, max_reason_bytes))), false});
 }
 
 void WebSocket::read() {

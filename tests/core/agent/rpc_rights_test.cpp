@@ -127,7 +127,7 @@ std::string RpcRights::table() {
       "# callers of every kind hear. Whoever is refused by the first message, Hello, is refused with every other one\n"
       "# too, and left out there. Compared and written by tests/core/agent/rpc_rights_test.cpp: UPDATE_SCRIPTS=1\n"
       "# writes it anew.\n";
-  std::map<std::string, std::string> turned_away;  // callers rejected at Hello
+  std::map<std::string, std::string> rejected_at_hello;  // callers rejected at Hello
   const describe::Type& body = describe::type_of<rpc::Body>();
   for (std::size_t number = 0; number < body.alternatives.size(); ++number) {
     const describe::Type& type = body.alternatives[number]();
@@ -141,8 +141,10 @@ std::string RpcRights::table() {
       std::vector<std::pair<std::string, std::string>> by_answer;  // in order of first occurrence
       for (const Speaker& speaker : speakers) {
         const std::string heard = answer_to(speaker, message(number, secret));
-        if (type.name == "Hello" && heard.starts_with("refused")) turned_away[speaker.name] = heard;
-        if (type.name != "Hello" && turned_away.contains(speaker.name) && turned_away[speaker.name] == heard) continue;
+        if (type.name == "Hello" && heard.starts_with("refused")) rejected_at_hello[speaker.name] = heard;
+        if (type.name != "Hello" && rejected_at_hello.contains(speaker.name) &&
+            rejected_at_hello[speaker.name] == heard)
+          continue;
         const auto same = std::ranges::find(by_answer, heard, &std::pair<std::string, std::string>::first);
         if (same == by_answer.end())
           by_answer.emplace_back(heard, speaker.name);

@@ -53,8 +53,8 @@ class Watched : public Servers {
   using Replies = std::vector<std::shared_ptr<Reply>>;
 
   std::string index_of(const std::string& target) { return answer(0, "GET", target).headers.at("X-Nomad-Index"); }
-  bool all_answered(const Replies& replies, Duration patience) {
-    return wait_for([&] { return std::ranges::all_of(replies, [](const auto& one) { return one->over; }); }, patience);
+  bool all_answered(const Replies& replies, Duration timeout) {
+    return wait_for([&] { return std::ranges::all_of(replies, [](const auto& one) { return one->over; }); }, timeout);
   }
   std::string made_token(const std::string& policy, const std::string& rules) {
     const std::string body = boost::json::serialize(boost::json::object{{"Name", policy}, {"Rules", rules}});

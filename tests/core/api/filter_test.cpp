@@ -20,7 +20,7 @@ const boost::json::value job = boost::json::parse(R"({
   "TaskStates": {"server": {"State": "running", "Failed": false}, "helper": {"State": "dead", "Failed": true}}})");
 
 /// "yes", "no", or the error.
-std::string said(const std::string& text) {
+std::string filter_result(const std::string& text) {
   base::Budget budget(request_budget);
   const auto filter = Filter::parse(text, budget);
   if (!filter) return filter.error();
@@ -60,7 +60,7 @@ TEST(Filter, Matches) {
            R"(not all TaskStates as _, state { state.State == "running" })",
            R"(any Datacenters as dc { dc == "dc2" })",
        })
-    EXPECT_EQ(said(text), "yes") << text;
+    EXPECT_EQ(filter_result(text), "yes") << text;
   for (const char* const text : {
            R"(Name == "WEB-1")",
            R"(not Priority == 50)",
@@ -70,24 +70,25 @@ TEST(Filter, Matches) {
            R"(Datacenters contains "dc")",
            R"(all TaskGroups as group { group.Count == 1 })",
        })
-    EXPECT_EQ(said(text), "no") << text;
+    EXPECT_EQ(filter_result(text), "no") << text;
 }
 
 TEST(Filter, SaysWhereItMakesNoSense) {
-  EXPECT_EQ(said("Name"),
+  EXPECT_EQ(filter_result("Name"),
             "at character 5: wanted an operator: ==, !=, in, contains, matches, is empty, is nil, or one of them with "
             "`not`");
-  EXPECT_EQ(said("Name == "), "at character 9: wanted a value");
-  EXPECT_EQ(said("Name == \"a"), "at character 9: the text that begins here has no end");
-  EXPECT_EQ(said("(Name == a"), "at character 11: wanted a closing parenthesis");
-  EXPECT_EQ(said("Name == a Stop == b"), "at character 11: wanted `and`, `or` or the end");
-  EXPECT_TRUE(said("Name matches \"(\"").starts_with("at character 17: failed to compile regular expression: "));
-  EXPECT_EQ(said("Nome == \"a\""), "error finding value in datum: there is no field \"Nome\"");
-  EXPECT_EQ(said("Priority == high"), "error getting match value in expression: \"high\" is no int64");
-  EXPECT_EQ(said("Priority contains 5"),
+  EXPECT_EQ(filter_result("Name == "), "at character 9: wanted a value");
+  EXPECT_EQ(filter_result("Name == \"a"), "at character 9: the text that begins here has no end");
+  EXPECT_EQ(filter_result("(Name == a"), "at character 11: wanted a closing parenthesis");
+  EXPECT_EQ(filter_result("Name == a Stop == b"), "at character 11: wanted `and`, `or` or the end");
+  EXPECT_TRUE(
+      filter_result("Name matches \"(\"").starts_with("at character 17: failed to compile regular expression: "));
+  EXPECT_EQ(filter_result("Nome == \"a\""), "error finding value in datum: there is no field \"Nome\"");
+  EXPECT_EQ(filter_result("Priority == high"), "error getting match value in expression: \"high\" is no int64");
+  EXPECT_EQ(filter_result("Priority contains 5"),
             "cannot perform in/contains operations on type int64 for selector: \"Priority\"");
-  EXPECT_NE(said(std::string(100'000, '(') + "Name == a").find("nested too deeply"), std::string::npos);
-  EXPECT_EQ(said("Name == \"\xff\""), "it is not UTF-8");
+  EXPECT_NE(filter_result(std::string(100'000, '(') + "Name == a").find("nested too deeply"), std::string::npos);
+  EXPECT_EQ(filter_result("Name == \"\xff\""), "it is not UTF-8");
 }
 
 RC_GTEST_PROP(FilterProperty, AnyTextIsAFilterOrAnError, ()) {
@@ -97,7 +98,7 @@ RC_GTEST_PROP(FilterProperty, AnyTextIsAFilterOrAnError, ()) {
       "]",    "/",    "is",         "empty", "nil", "in", "\\", "\xc3\xa4", "contains", "matches", "*",   "+"};
   std::string text;
   for (int i = *rc::gen::inRange(0, 30); i > 0; --i) text += *rc::gen::elementOf(pieces);
-  RC_ASSERT(!said(text).empty());
+  RC_ASSERT(!filter_result(text).empty());
 }
 
 }  // namespace

@@ -263,7 +263,7 @@ constexpr std::pair<std::string_view, std::string_view> things[] = {
 
 // Routes whose authorization depends on the body or query have several probes, one per output row. For other routes,
 // the probe supplies the input that the request needs to succeed.
-const std::multimap<std::string, Probe>& particular() {
+const std::multimap<std::string, Probe>& special_probes() {
   static const auto all = [] {
     const std::string job = R"({"Job": {"ID": "web", "Datacenters": ["dc1"], "TaskGroups": [{"Name": "g", "Tasks": )"
                             R"([{"Name": "t", "Driver": "raw_exec", "Config": {"command": "/bin/true"}}]}]}})";
@@ -368,7 +368,7 @@ const std::multimap<std::string, Probe>& particular() {
 
 std::vector<Probe> Rights::probes_of(const std::string& method, const std::string& path) const {
   std::vector<Probe> out;
-  const auto [first, last] = particular().equal_range(method + ' ' + path);
+  const auto [first, last] = special_probes().equal_range(method + ' ' + path);
   for (auto one = first; one != last; ++one) out.push_back(one->second);
   if (out.empty()) {
     std::string target = path;

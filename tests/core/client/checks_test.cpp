@@ -91,14 +91,14 @@ TEST(Checks, ThatBeginTogetherAreSpread) {
   for (int i = 0; i < 1000; ++i) all.push_back(tcp_check("check-" + std::to_string(i)));
   bench.set(std::move(all));
   std::size_t asked = 0;
-  std::size_t most = 0;
+  std::size_t maximum = 0;
   while (asked < 1000) {
     const auto questions = bench.next();
     asked += questions.size();
-    most = std::max(most, questions.size());
+    maximum = std::max(maximum, questions.size());
     for (const auto& question : questions) bench.answer(question);
   }
-  EXPECT_LE(most, 20U);
+  EXPECT_LE(maximum, 20U);
 }
 
 TEST(Checks, ThatHangHoldUpNoOthers) {

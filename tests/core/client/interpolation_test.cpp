@@ -77,7 +77,7 @@ std::vector<std::string> interpolated_fields() {
                                       "checks.body"});
 }
 
-// A name that ends in a dot stands for a whole block. Nomad also interpolates `connect`, which has no effect here. The
+// A name that ends in a dot stands for a whole block. `connect` is not covered by this test. The
 // `env` of a secret is tested end to end. The scheduler resolves the references of constraints, affinities, spreads and
 // host networks.
 std::vector<std::string> other_fields() {
@@ -216,7 +216,7 @@ void add_if(const world::Effect& effect, std::string& out) {
 }
 
 // Returns all host and Consul requests of a client with this metadata, and the services it reports to the servers.
-std::string conduct_of_client(const model::Job& job, const std::map<std::string, std::string>& meta, bool is_canary) {
+std::string client_behaviour(const model::Job& job, const std::map<std::string, std::string>& meta, bool is_canary) {
   client::Config config = Rig::default_config();
   config.meta = meta;
   config.consul.emplace();
@@ -261,7 +261,7 @@ TEST(Interpolation, EachTextFieldOfAGroupIsListedOnce) {
 
 TEST(Interpolation, AReferenceMeansItsValueInEachInterpolatedField) {
   const model::Job plain = job_with_all_fields();
-  const std::string wanted[] = {conduct_of_client(plain, {}, false), conduct_of_client(plain, {}, true)};
+  const std::string wanted[] = {client_behaviour(plain, {}, false), client_behaviour(plain, {}, true)};
   ASSERT_TRUE(wanted[0].contains("/bin/app")) << wanted[0];
   for (const std::string& field : interpolated_fields()) {
     std::map<std::string, std::string> values;
@@ -275,8 +275,8 @@ TEST(Interpolation, AReferenceMeansItsValueInEachInterpolatedField) {
     model::Job job = plain;
     TextChange{field, to_reference}.apply(describe::type_of<model::TaskGroup>(), job.task_groups.data(), "");
     const bool is_canary = field.contains("canary");
-    EXPECT_EQ(conduct_of_client(job, values, is_canary), wanted[is_canary ? 1 : 0]) << field;
-    EXPECT_TRUE(conduct_of_client(job, others, is_canary) != wanted[is_canary ? 1 : 0]) << field << " has no effect";
+    EXPECT_EQ(client_behaviour(job, values, is_canary), wanted[is_canary ? 1 : 0]) << field;
+    EXPECT_TRUE(client_behaviour(job, others, is_canary) != wanted[is_canary ? 1 : 0]) << field << " has no effect";
   }
 }
 

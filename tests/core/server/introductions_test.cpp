@@ -13,7 +13,7 @@ namespace {
 namespace keyring = core::keyring;
 
 /// Registers a node in `pool`, using the identity it had in the pool "lab".
-bool is_let_in(bool is_known, const std::string& pool, const std::string& introduced_to) {
+bool is_admitted(bool is_known, const std::string& pool, const std::string& introduced_to) {
   DutyBench<core::server::Nodes> bench;
   bench.settings().introduction.enforcement = "strict";
   World& world = bench.world;
@@ -41,10 +41,10 @@ bool is_let_in(bool is_known, const std::string& pool, const std::string& introd
 TEST(Introductions, AreNeededToChangeThePool) {
   for (const bool is_known : {true, false}) {
     SCOPED_TRACE(is_known ? "known" : "collected");
-    EXPECT_TRUE(is_let_in(is_known, "lab", ""));
-    EXPECT_FALSE(is_let_in(is_known, "prod", ""));
-    EXPECT_FALSE(is_let_in(is_known, "prod", "lab"));
-    EXPECT_TRUE(is_let_in(is_known, "prod", "prod"));
+    EXPECT_TRUE(is_admitted(is_known, "lab", ""));
+    EXPECT_FALSE(is_admitted(is_known, "prod", ""));
+    EXPECT_FALSE(is_admitted(is_known, "prod", "lab"));
+    EXPECT_TRUE(is_admitted(is_known, "prod", "prod"));
   }
 }
 

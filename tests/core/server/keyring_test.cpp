@@ -14,9 +14,9 @@ using model::RootKeyState;
 using model::VariableChange;
 
 /// Applies a duty's proposals after the duty returns.
-class AloneLeader final : public Leader {
+class SingleServerLeader final : public Leader {
  public:
-  AloneLeader() { config_.keyring.secret = {"secret"}; }
+  SingleServerLeader() { config_.keyring.secret = {"secret"}; }
   const Config& config() const override { return config_; }
   const state::State& state() const override { return state_; }
   Rng& rng() override { return rng_; }
@@ -89,7 +89,7 @@ class KeyringDuty : public testing::Test {
     ASSERT_TRUE(keyring::seal_items(leader.state(), {{"path", path}}, rng, variable));
     ASSERT_EQ(leader.apply(state::ChangeVariable{VariableChange::set, variable, leader.now.wall}).error, "");
   }
-  AloneLeader leader;
+  SingleServerLeader leader;
   Keyring duty{leader};
   Rng rng{9};
 };
@@ -180,7 +180,7 @@ TEST_F(KeyringDuty, AnRsaKeyIsMadeBesideTheLoop) {
 }
 
 TEST(VariableLocksDuty, FreesALockThatIsNotRenewed) {
-  AloneLeader leader;
+  SingleServerLeader leader;
   VariableLocks duty(leader);
   duty.begin(leader.now, leader.effects);
   model::Variable variable;

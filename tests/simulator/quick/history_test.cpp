@@ -8,7 +8,7 @@
 namespace simulator::quick {
 namespace {
 
-constexpr std::size_t most_steps = 16;
+constexpr std::size_t max_steps = 16;
 
 std::string failure_of(const History& history, const generated::Mix& mix = {}) {
   return play(history, mix).broken ? play(history, mix, Telling::everything).story : "";
@@ -29,7 +29,7 @@ RC_GTEST_PROP(Histories, KeepEveryPromise, ()) {
 TEST(Histories, KeepEveryPromiseInASeededCampaign) {
   Played sum;
   for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
-    const History history = draw_history(seed, most_steps);
+    const History history = draw_history(seed, max_steps);
     const Played played = play(history, {});
     ASSERT_FALSE(played.broken) << "seed " << seed << "\n" << failure_of(cut_down(history, {}));
     sum.requests += played.requests;
@@ -42,10 +42,10 @@ TEST(Histories, KeepEveryPromiseInASeededCampaign) {
 }
 
 TEST(Histories, ASeedIsOneRun) {
-  const Played first = play(draw_history(7, most_steps), {}, Telling::everything);
-  EXPECT_EQ(first.story, play(draw_history(7, most_steps), {}, Telling::everything).story);
-  EXPECT_EQ(first.hash, play(draw_history(7, most_steps), {}).hash) << "telling changes nothing";
-  EXPECT_NE(first.hash, play(draw_history(8, most_steps), {}).hash);
+  const Played first = play(draw_history(7, max_steps), {}, Telling::everything);
+  EXPECT_EQ(first.story, play(draw_history(7, max_steps), {}, Telling::everything).story);
+  EXPECT_EQ(first.hash, play(draw_history(7, max_steps), {}).hash) << "telling changes nothing";
+  EXPECT_NE(first.hash, play(draw_history(8, max_steps), {}).hash);
 }
 
 TEST(Histories, TheSimplestStepRunsOneSmallService) {
@@ -58,7 +58,7 @@ TEST(Histories, TheSimplestStepRunsOneSmallService) {
 TEST(Histories, EveryKindOfStepAndBlockIsDrawn) {
   std::string stories;
   for (std::uint64_t seed = 1; seed <= 500; ++seed)
-    stories += play(draw_history(seed, most_steps), {}, Telling::steps).story;
+    stories += play(draw_history(seed, max_steps), {}, Telling::steps).story;
   for (const char* text : {"  change ",
                            "  scale ",
                            "  promote ",
@@ -104,7 +104,7 @@ TEST(Histories, AMixLeavesOutWhatItDoesNotName) {
   const generated::Mix mix{.types = {"system"}, .drivers = {}, .without = {"drain", "power_loss"}};
   std::string stories;
   for (std::uint64_t seed = 1; seed <= 100; ++seed)
-    stories += play(draw_history(seed, most_steps), mix, Telling::steps).story;
+    stories += play(draw_history(seed, max_steps), mix, Telling::steps).story;
   EXPECT_NE(stories.find("Type=system"), std::string::npos);
   for (const char* text : {"Type=service", "Type=batch", "Type=sysbatch", "  drain ", " loses power"})
     EXPECT_EQ(stories.find(text), std::string::npos) << text;

@@ -30,8 +30,8 @@ std::string failure_text(const model::Artifact& failed, std::string_view why) {
 
 // These HTTP statuses indicate a transient server or proxy error.
 bool is_worth_a_retry(const world::ArtifactFetched& failed) {
-  constexpr std::uint16_t passing[] = {408, 425, 429, 500, 502, 503, 504};
-  return failed.interrupted || std::ranges::count(passing, failed.status) > 0;
+  constexpr std::uint16_t transient_statuses[] = {408, 425, 429, 500, 502, 503, 504};
+  return failed.interrupted || std::ranges::count(transient_statuses, failed.status) > 0;
 }
 
 world::FetchArtifact first_attempt(const StepTurn& turn, const model::Artifact& artifact,

@@ -18,7 +18,7 @@
 namespace core::client {
 namespace {
 
-constexpr Duration bootstrap_patience = 60s;
+constexpr Duration bootstrap_timeout = 60s;
 constexpr Duration first_bootstrap_retry = 100ms;  // the service is usually still being registered
 constexpr Duration longest_bootstrap_retry = 5s;
 constexpr std::size_t longest_bootstrap_error = 500;
@@ -30,7 +30,7 @@ class EnvoyBootstrap final : public Step {
     const model::Service* const service = model::service_of(turn.place.group, turn.place.task);
     if (service != nullptr) turn.prepared.env.provide(turn.place, envoy_variables(turn.place, *service));
     if (turn.task_runs) return;
-    give_up_at_ = turn.now.instant + bootstrap_patience;
+    give_up_at_ = turn.now.instant + bootstrap_timeout;
     gap_ = first_bootstrap_retry;
     wake(turn);
   }

@@ -26,7 +26,7 @@ namespace {
 
 constexpr Duration missing_secrets_told_after = 3s;
 constexpr Duration secrets_retry = 30s;  // used only if the task is already running
-constexpr std::size_t most_secrets_named = 3;
+constexpr std::size_t max_secrets_named = 3;
 
 bool has_built_in_provider(const model::Secret& secret) {
   return secret.provider == "nomad" || secret.provider == "vault";
@@ -123,11 +123,11 @@ class SecretsStep final : public Step {
   void wake(StepTurn& turn) override {
     file_.wake(turn);
     if (retry_at_ <= turn.now.instant) return fetch(turn);
-    if (tell_at_ <= turn.now.instant) tell_missing(turn);
+    if (report_at_ <= turn.now.instant) report_missing(turn);
     inputs_.ask(turn);
   }
 
-  Instant deadline() const override { return std::min({retry_at_, tell_at_, inputs_.deadline(), file_.deadline()}); }
+  Instant deadline() const override { return std::min({retry_at_, report_at_, inputs_.deadline(), file_.deadline()}); }
   bool holds_later_steps() const override { return !is_complete_; }
 
   void stop(StepTurn& turn) override {
@@ -141,7 +141,7 @@ class SecretsStep final : public Step {
     reads_.clear();
     programs_.cancel_all();
     file_.cancel();
-    tell_at_ = retry_at_ = Instant::never();
+    report_at_ = retry_at_ = Instant::never();
   }
 
   void fetch(StepTurn& turn) {
@@ -156,7 +156,7 @@ class SecretsStep final : public Step {
       reads_.emplace(index, std::move(*read));
     }
     if (reads_.empty()) return run_program_from(turn, 0);
-    tell_at_ = turn.now.instant + missing_secrets_told_after;
+    report_at_ = turn.now.instant + missing_secrets_told_after;
     take_answers(turn);
   }
 
@@ -179,7 +179,7 @@ class SecretsStep final : public Step {
       read = reads_.erase(read);
     }
     if (!reads_.empty()) return inputs_.ask(turn);
-    tell_at_ = Instant::never();
+    report_at_ = Instant::never();
     // An external provider's `env` may refer to secrets from built-in providers only.
     turn.prepared.env.set_secrets(turn.place, values_);
     run_program_from(turn, 0);
@@ -251,11 +251,11 @@ class SecretsStep final : public Step {
   }
 
   // Emits a "Template" event, because Nomad reads these blocks with templates.
-  void tell_missing(StepTurn& turn) {
-    tell_at_ = Instant::never();
+  void report_missing(StepTurn& turn) {
+    report_at_ = Instant::never();
     std::vector<std::string> names;
     for (const auto& [index, read] : reads_)
-      if (names.size() < most_secrets_named) names.push_back(read.dependency.shown());
+      if (names.size() < max_secrets_named) names.push_back(read.dependency.shown());
     if (reads_.size() > names.size()) names.push_back(fmt::format("and {} more", reads_.size() - names.size()));
     turn.news.emplace_back(
         StepNoted{task_event::of_source("Template", fmt::format("Missing: {}", fmt::join(names, ", ")))});
@@ -285,7 +285,7 @@ class SecretsStep final : public Step {
   StepCalls programs_;
   SealedFile file_{".nomad-secrets"};
   std::string told_;  // the last failure reported for a running task
-  Instant tell_at_ = Instant::never();
+  Instant report_at_ = Instant::never();
   Instant retry_at_ = Instant::never();
 };
 

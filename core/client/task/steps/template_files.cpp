@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration look_period = 2s;
 constexpr std::uint64_t largest_file = 16 * 1024 * 1024;
-constexpr std::size_t most_of_all_files = 4 * largest_file;
+constexpr std::size_t max_of_all_files = 4 * largest_file;
 
 class FilesSource final : public TemplateSource {
  public:
@@ -80,7 +80,7 @@ class FilesSource final : public TemplateSource {
     const std::size_t of_others = held_bytes_ - size_of(file);
     boost::json::value text;
     // A file that exceeds the total size limit is treated as missing, like one that exceeds the per-file limit.
-    if (got.error.empty() && of_others + got.bytes.size() <= most_of_all_files) text = got.bytes;
+    if (got.error.empty() && of_others + got.bytes.size() <= max_of_all_files) text = got.bytes;
     if (file.text != nullptr && *file.text == text) return;
     file.text = std::make_shared<const boost::json::value>(std::move(text));
     held_bytes_ = of_others + size_of(file);

@@ -24,8 +24,8 @@ namespace {
 constexpr std::uint32_t default_mode = 0644;
 constexpr std::uint32_t set_id_bits = 06000;
 constexpr Duration missing_told_after = 3s;
-constexpr std::size_t most_missing_named = 3;
-constexpr int most_passes_to_settle = 3;  // constantly changing inputs must not block the task's start
+constexpr std::size_t max_missing_named = 3;
+constexpr int max_passes_to_settle = 3;  // constantly changing inputs must not block the task's start
 
 // Parses an octal mode such as "0644" or "644".
 std::expected<std::uint32_t, std::string> mode_of(const std::string& perms) {
@@ -65,10 +65,10 @@ std::string missing_text(const std::set<std::string>& missing) {
   std::string text;
   std::size_t named = 0;
   for (const std::string& one : missing) {
-    if (named++ == most_missing_named) break;
+    if (named++ == max_missing_named) break;
     text += (text.empty() ? "" : ", ") + one;
   }
-  if (missing.size() > most_missing_named) text += fmt::format(", and {} more", missing.size() - most_missing_named);
+  if (missing.size() > max_missing_named) text += fmt::format(", and {} more", missing.size() - max_missing_named);
   return text;
 }
 
@@ -94,12 +94,12 @@ class Templates final : public Step {
 
   void wake(StepTurn& turn) override {
     memory_.wake(turn);
-    if (tell_missing_at_ <= turn.now.instant) tell_missing(turn);
+    if (report_missing_at_ <= turn.now.instant) report_missing(turn);
     advance(turn);
   }
 
   Instant deadline() const override {
-    Instant earliest = std::min({tell_missing_at_, inputs_.deadline(), memory_.deadline()});
+    Instant earliest = std::min({report_missing_at_, inputs_.deadline(), memory_.deadline()});
     const bool renders = may_render();
     const bool acts = may_act();
     const bool may_restart = all_have_rendered();
@@ -152,16 +152,16 @@ class Templates final : public Step {
   bool any_is_writing() const {
     return std::ranges::any_of(all_, [](const One& one) { return one.state.is_writing(); });
   }
-  bool may_render() const { return pass_ == nullptr && !(task_waits_ && passes_to_settle_ >= most_passes_to_settle); }
+  bool may_render() const { return pass_ == nullptr && !(task_waits_ && passes_to_settle_ >= max_passes_to_settle); }
   // Files that change together, such as a certificate and its key, are all written before the task is notified.
   bool may_act() const { return !holds_actions_ && !any_is_writing(); }
 
   void open(StepTurn& turn) {
-    const bool renders_anew =
+    const bool renders_again =
         task_waits_ && turn.place.task.restart_policy.value_or(model::RestartPolicy{}).render_templates;
-    if (renders_anew) stored_.clear();
+    if (renders_again) stored_.clear();
     // If only the task has restarted, the files are already up to date.
-    if (all_.empty() || renders_anew)
+    if (all_.empty() || renders_again)
       if (const auto made = make_all(turn); !made) return fail(turn, made.error());
     advance(turn);
   }
@@ -175,7 +175,7 @@ class Templates final : public Step {
     all_.clear();
     ++generation_;
     told_missing_.clear();
-    tell_missing_at_ = Instant::never();
+    report_missing_at_ = Instant::never();
   }
 
   std::expected<void, std::string> make_all(StepTurn& turn) {
@@ -393,12 +393,12 @@ class Templates final : public Step {
 
   void note_missing(const StepTurn& turn, One& one, std::vector<std::string> missing) {
     one.missing = std::move(missing);
-    if (!one.missing.empty()) tell_missing_at_ = std::min(tell_missing_at_, turn.now.instant + missing_told_after);
+    if (!one.missing.empty()) report_missing_at_ = std::min(report_missing_at_, turn.now.instant + missing_told_after);
   }
 
   // Missing inputs are reported as task events while they block the start, and in the agent log afterwards.
-  void tell_missing(StepTurn& turn) {
-    tell_missing_at_ = Instant::never();
+  void report_missing(StepTurn& turn) {
+    report_missing_at_ = Instant::never();
     std::set<std::string> missing;
     for (const One& one : all_) missing.insert(one.missing.begin(), one.missing.end());
     const std::string text = missing_text(missing);
@@ -438,7 +438,7 @@ class Templates final : public Step {
   int passes_to_settle_ = 0;   // extra passes before the start, after all templates were rendered
   std::set<std::string> logged_failures_;
   std::string told_missing_;
-  Instant tell_missing_at_ = Instant::never();
+  Instant report_missing_at_ = Instant::never();
 };
 
 }  // namespace

@@ -12,7 +12,7 @@
 namespace core::client {
 namespace {
 
-constexpr Duration missing_identity_told_after = 3s;
+constexpr Duration missing_identity_report_delay = 3s;
 constexpr std::uint32_t for_its_user = 0600;
 constexpr std::uint32_t for_any_user = 0644;  // for containers, whose user is unknown to the client
 
@@ -24,7 +24,8 @@ class VaultToken final : public Step {
   void begin(StepTurn& turn) override {
     if (turn.task_runs && (config_of(turn) == nullptr || stored_token_.empty())) return;  // there is nothing to renew
     if (config_of(turn) == nullptr)
-      return fail(turn, fmt::format("no client configuration found for Vault cluster \"{}\"", wish_of(turn).cluster));
+      return fail(turn,
+                  fmt::format("no client configuration found for Vault cluster \"{}\"", vault_block_of(turn).cluster));
     waits_ = !turn.task_runs;
     open(turn);
     if (turn.task_runs) {
@@ -33,8 +34,8 @@ class VaultToken final : public Step {
     } else {
       session_->need(turn.now);
       // The task's previous token is still valid, so reuse and renew it.
-      if (session_->is_valid(turn.now)) return token_is_there(turn);
-      tell_at_ = turn.now.instant + missing_identity_told_after;
+      if (session_->is_valid(turn.now)) return on_token_ready(turn);
+      report_at_ = turn.now.instant + missing_identity_report_delay;
     }
     go_on(turn);
   }
@@ -44,15 +45,15 @@ class VaultToken final : public Step {
   }
 
   void wake(StepTurn& turn) override {
-    if (tell_at_ <= turn.now.instant) {
-      tell_at_ = Instant::never();
+    if (report_at_ <= turn.now.instant) {
+      report_at_ = Instant::never();
       if (waits_ && !has_identity_) note(turn, "Waiting for the servers to sign the task's identity");
     }
     if (is_open_) go_on(turn);
   }
 
   Instant deadline() const override {
-    return is_open_ && session_ ? std::min(tell_at_, session_->deadline()) : Instant::never();
+    return is_open_ && session_ ? std::min(report_at_, session_->deadline()) : Instant::never();
   }
 
   void stop(StepTurn& turn) override {
@@ -61,7 +62,7 @@ class VaultToken final : public Step {
     if (session_) session_->forget_call();
     is_open_ = waits_ = false;
     is_replacement_ = false;
-    tell_at_ = Instant::never();
+    report_at_ = Instant::never();
   }
 
   StoredStep stored() const override {
@@ -70,9 +71,9 @@ class VaultToken final : public Step {
   }
 
  private:
-  static const model::Vault& wish_of(const StepTurn& turn) { return *turn.place.task.vault; }
+  static const model::Vault& vault_block_of(const StepTurn& turn) { return *turn.place.task.vault; }
   static const vault::Config* config_of(const StepTurn& turn) {
-    const auto found = turn.config.vaults.find(wish_of(turn).cluster);
+    const auto found = turn.config.vaults.find(vault_block_of(turn).cluster);
     return found == turn.config.vaults.end() ? nullptr : &found->second;
   }
 
@@ -80,7 +81,7 @@ class VaultToken final : public Step {
     is_open_ = true;
     told_.clear();
     if (session_) return;
-    const model::Vault& wish = wish_of(turn);
+    const model::Vault& wish = vault_block_of(turn);
     session_.emplace(vault::Session::Wish{wish.role, wish.namespace_, wish.allow_token_expiration});
     if (!stored_token_.empty()) session_->take_up(std::exchange(stored_token_, {}));
   }
@@ -90,7 +91,7 @@ class VaultToken final : public Step {
     const Catalogue::Answer answer = turn.catalogue.identities(turn.key());
     const boost::json::value* const tokens =
         answer != nullptr && answer->is_object() ? answer->get_object().if_contains("Tokens") : nullptr;
-    const std::string name = "vault_" + wish_of(turn).cluster;
+    const std::string name = "vault_" + vault_block_of(turn).cluster;
     const boost::json::value* const token =
         tokens != nullptr && tokens->is_object() ? tokens->get_object().if_contains(name) : nullptr;
     has_identity_ = token != nullptr && token->is_string();
@@ -98,7 +99,7 @@ class VaultToken final : public Step {
     if (tokens != nullptr && !has_identity_ && waits_ && !session_->is_valid(turn.now))
       return fail(turn, fmt::format("the task has no identity named {}, and the servers have no default_identity for "
                                     "the Vault cluster \"{}\"",
-                                    name, wish_of(turn).cluster));
+                                    name, vault_block_of(turn).cluster));
     if (auto call = session_->take_due(turn.now, *config_of(turn)))
       calls_.send<world::HttpAnswered>(
           turn, std::move(*call), "a Vault token",
@@ -115,9 +116,9 @@ class VaultToken final : public Step {
     }
     if (news.is_new) {
       is_replacement_ = is_replacement_ || news.is_replacement;
-      token_is_there(turn);
+      on_token_ready(turn);
     } else if (waits_ && session_->is_valid(turn.now)) {
-      token_is_there(turn);
+      on_token_ready(turn);
     }
     if (is_open_) go_on(turn);
   }
@@ -129,9 +130,9 @@ class VaultToken final : public Step {
     turn.news.emplace_back(CredentialsChanged{});
   }
 
-  void token_is_there(StepTurn& turn) {
+  void on_token_ready(StepTurn& turn) {
     share_token(turn);
-    if (wish_of(turn).disable_file) return file_is_there(turn);
+    if (vault_block_of(turn).disable_file) return file_is_there(turn);
     const bool is_of_image = turn.abilities.files == drivers::Files::image;
     last_write_ = calls_.send<world::TaskFileWritten>(
         turn,
@@ -150,12 +151,12 @@ class VaultToken final : public Step {
     if (waits_) {
       set_variables(turn);
       waits_ = is_replacement_ = false;
-      tell_at_ = Instant::never();
+      report_at_ = Instant::never();
       turn.news.emplace_back(StepDone{});
       return;
     }
     if (!std::exchange(is_replacement_, false)) return;
-    const model::Vault& wish = wish_of(turn);
+    const model::Vault& wish = vault_block_of(turn);
     const std::string why = "Vault: new Vault token acquired";
     if (wish.change_mode == "restart")
       turn.news.emplace_back(RestartWanted{task_event::restart_signaled(why)});
@@ -166,7 +167,7 @@ class VaultToken final : public Step {
   }
 
   static void set_variables(StepTurn& turn) {
-    if (!wish_of(turn).env) return;
+    if (!vault_block_of(turn).env) return;
     const Credential& credential = turn.prepared.credentials.at("vault");
     Variables variables{{"VAULT_TOKEN", credential.token}};
     if (!credential.scope.empty()) variables["VAULT_NAMESPACE"] = credential.scope;
@@ -196,7 +197,7 @@ class VaultToken final : public Step {
   StepCalls calls_;
   parts::Ticket last_write_;
   std::string told_;  // the last reported failure
-  Instant tell_at_ = Instant::never();
+  Instant report_at_ = Instant::never();
 };
 
 }  // namespace

@@ -40,8 +40,8 @@ Cluster::Cluster(std::size_t rows) {
   add_nodes(rows);
   for (std::size_t row = 1; row < rows; ++row) add_named_rows(fmt::format("-{}", 1'000'000 + row));
   add_named_rows("");
-  for (const int most : {3, 4}) {
-    std::string body = job_body("web", "", fmt::format(R"("Scaling": {{"Min": 1, "Max": {}}})", most),
+  for (const int maximum : {3, 4}) {
+    std::string body = job_body("web", "", fmt::format(R"("Scaling": {{"Min": 1, "Max": {}}})", maximum),
                                 R"("Actions": [{"Name": "a", "Command": "/bin/true"}])");
     body.insert(1, R"("Submission": {"Source": "job", "Format": "hcl2"}, )");
     ids_["$EVAL"] = string_at(must("PUT", "/v1/jobs", body), "/EvalID");

@@ -42,10 +42,10 @@ void expect_linear(const std::string& name, const Measured& usual, const Measure
   const Served& a = usual.served;
   const Served& b = tenfold.served;
   // More than ten, because containers grow in steps and trees get deeper.
-  constexpr std::uint64_t most = 13;
-  EXPECT_LE(b.spent.steps, most * a.spent.steps);
-  EXPECT_LE(b.spent.bytes, most * a.spent.bytes);
-  EXPECT_LE(b.heap.allocations, most * a.heap.allocations);
+  constexpr std::uint64_t maximum = 13;
+  EXPECT_LE(b.spent.steps, maximum * a.spent.steps);
+  EXPECT_LE(b.spent.bytes, maximum * a.spent.bytes);
+  EXPECT_LE(b.heap.allocations, maximum * a.heap.allocations);
   EXPECT_LE(b.heap.bytes, 20 * a.heap.bytes);  // a buffer may have just doubled
   if (cost_report == nullptr) return;
   fmt::print("{}: cpu {} -> {} us, steps {} -> {}, bytes {} -> {}, allocations {} -> {}, peak {} -> {}\n", name,
