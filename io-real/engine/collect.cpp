@@ -33,7 +33,7 @@ constexpr std::size_t argument_count = 9;
 constexpr auto first_pause = 200ms;
 constexpr auto longest_pause = 10s;
 // How long to wait for an unreachable engine. If the engine returns later, the agent starts a new collector.
-constexpr auto patience = 10min;
+constexpr auto max_outage = 10min;
 constexpr auto answer_timeout = 60s;
 constexpr auto look_timeout = 2s;  // short, because output is pending and an idle collector may be killed
 
@@ -75,6 +75,16 @@ std::optional<bool> is_running(const std::expected<http::HttpAnswer, std::string
   return running != nullptr && running->is_bool() ? std::optional(running->get_bool()) : std::nullopt;
 }
 
+// Returns whether SIGTERM is pending or arrives within `timeout`. At a shutdown the engine stops first. systemd then
+// sends SIGTERM to the remaining processes, and waits up to 90 seconds for them.
+bool wait_for_sigterm(std::chrono::milliseconds timeout) {
+  sigset_t sigterm;
+  ::sigemptyset(&sigterm);
+  ::sigaddset(&sigterm, SIGTERM);
+  const timespec time{.tv_sec = timeout / 1s, .tv_nsec = timeout % 1s / 1ns};
+  return ::sigtimedwait(&sigterm, nullptr, &time) == SIGTERM;
+}
+
 /// When following a log, Podman drops lines that are still unsent 250 ms after the container exits. So the container is
 /// inspected before the first output and during heavy output. Once it has exited, the rest is read without following.
 class Backlog {
@@ -114,10 +124,13 @@ class Collecting {
       const bool heard = follow(true);
       if (journal_.done) return;
       if (heard) last_heard = std::chrono::steady_clock::now();
-      if (std::chrono::steady_clock::now() - last_heard > patience) return;
+      if (std::chrono::steady_clock::now() - last_heard > max_outage) return;
       pause = heard ? std::chrono::duration_cast<std::chrono::milliseconds>(first_pause)
                     : std::min<std::chrono::milliseconds>(pause * 2, longest_pause);
-      std::this_thread::sleep_for(pause);
+      if (heard)
+        std::this_thread::sleep_for(pause);
+      else if (wait_for_sigterm(pause))
+        return;
     }
   }
 

@@ -9,6 +9,7 @@ import fcntl
 import hashlib
 import os
 import pathlib
+import re
 import shutil
 import socket
 import subprocess
@@ -107,9 +108,12 @@ class Guest:
         self._qemu.communicate()
         shutil.rmtree(self._work)
 
+    def _console(self) -> str:
+        file = self._work / "console"
+        return file.read_text(errors="replace") if file.exists() else ""
+
     def _check_is_alive(self) -> None:
-        console = self._work / "console"
-        said = console.read_text(errors="replace") if console.exists() else ""
+        said = self._console()
         if self._qemu.poll() is not None or "Kernel panic" in said:
             raise GuestError("the guest has crashed:\n" + said[-4000:])
 
@@ -153,6 +157,8 @@ class Guest:
     def reboot(self) -> None:
         self._ask("systemctl --no-block reboot", HANGS_AFTER)
         self.await_boot()
+        if waited := re.search(r"Waiting for process: .*\(nomad.*", self._console()):
+            raise GuestError(f"a process ignored SIGTERM and delayed the shutdown: {waited[0]}")
 
     def reset(self) -> None:
         """Imitates a power loss. Data that the kernel has not written to disk is lost."""
