@@ -180,7 +180,7 @@ TEST(Steady, AnElectionTooManyFalls) {
 TEST(Steady, AChosenServerThatDoesNotLeadFalls) {
   HandingOver cluster;
   cluster.running.run(5s, {&cluster.checker});
-  EXPECT_NE(cluster.running.said.find("does not lead"), std::string::npos) << cluster.running.said;
+  EXPECT_NE(cluster.running.said.find("is not the leader after"), std::string::npos) << cluster.running.said;
 }
 
 // The message that told it to was on its way all the time.
@@ -259,7 +259,7 @@ TEST(NoFalse, AMemberThatIsDeclaredFailedWhileAllAreTogetherFalls) {
     const Round round{running.world.now(), running.cluster, thinks_all_is_well};
     if (const auto wrong = checker.at_intervals(round)) said = *wrong;
   }
-  EXPECT_NE(said.find("declares server-3 failed"), std::string::npos) << said;
+  EXPECT_NE(said.find("marked server-3 as failed"), std::string::npos) << said;
 }
 
 TEST(NoFalse, OneThatReallyIsDownHolds) {
@@ -293,8 +293,8 @@ std::string what_a_cut_off_server_did(bool hears) {
 
 TEST(NoFalse, OneThatHearsNobodyAndCondemnsAnotherFalls) {
   const std::string said = what_a_cut_off_server_did(false);
-  EXPECT_NE(said.find("server-1, which has heard nobody for"), std::string::npos) << said;
-  EXPECT_NE(said.find("declares server-6 failed"), std::string::npos) << said;
+  EXPECT_NE(said.find("server-1 has received nothing for"), std::string::npos) << said;
+  EXPECT_NE(said.find("marked server-6 as failed"), std::string::npos) << said;
 }
 
 TEST(NoFalse, OneThatNobodyHearsMayBelieveTheOthers) { EXPECT_EQ(what_a_cut_off_server_did(true), ""); }
@@ -319,7 +319,7 @@ TEST(Left, WhoLeftInGoodOrderAndIsHeldForFailedFalls) {
       if (const auto wrong = checker.at_intervals(round); wrong && said.empty()) said = *wrong;
     }
     ASSERT_FALSE(running.world.is_up(2));
-    const bool fell = said.find("server-3 left in good order") != std::string::npos;
+    const bool fell = said.find("server-3 left gracefully") != std::string::npos;
     EXPECT_EQ(fell, !heard) << said;
   }
 }
@@ -407,7 +407,7 @@ TEST(NodeState, ANodeThatIsGoneAndHeldToBeReadyFalls) {
   EXPECT_EQ(running.said, "");
   running.world.kill(1);
   running.run(100s, {&checker});
-  EXPECT_NE(running.said.find("is held to be ready"), std::string::npos) << running.said;
+  EXPECT_NE(running.said.find("is marked ready"), std::string::npos) << running.said;
 }
 
 TEST(NodeState, ANodeThatComesAndGoesInTimeHolds) {
@@ -451,7 +451,7 @@ TEST(Rate, AServerThatTellsOfOneJoinWithoutEndFalls) {
     wrong = checker.at_intervals({running.world.now(), running.cluster, running.health});
     ++seconds;
   }
-  EXPECT_NE(wrong.value_or("").find("has told of joins and leaves for"), std::string::npos);
+  EXPECT_NE(wrong.value_or("").find("has gossiped joins and leaves for"), std::string::npos);
   EXPECT_GT(seconds, Rate::max_telling);
 }
 

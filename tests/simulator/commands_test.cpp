@@ -48,7 +48,8 @@ TEST(Commands, WhatMayFailIsNotToldWhatToExitWith) {
   const auto read = read_scenario(tests::source_dir() + "/scenarios/test.yaml",
                                   healthy + "timeline: [{at: 5s, operator: node status, exit: 0, may_fail: true}]\n");
   ASSERT_FALSE(read);
-  EXPECT_NE(read.error().find("found may_fail beside exit, wanted one of them"), std::string::npos) << read.error();
+  EXPECT_NE(read.error().find("found both may_fail and exit, expected only one of them"), std::string::npos)
+      << read.error();
 }
 
 }  // namespace

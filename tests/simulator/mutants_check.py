@@ -63,7 +63,7 @@ class Patches(unittest.TestCase):
     def test_so_is_one_whose_file_is_gone(self):
         code, error = self.apply(K01=patch("K01", ' one\n+mutant("K01")\n', "core/gone.cpp"))
         self.assertEqual(code, 1)
-        self.assertIn("K01.patch: there is no core/gone.cpp any more", error)
+        self.assertIn("K01.patch: core/gone.cpp no longer exists", error)
 
     def test_two_that_change_one_line_are_named(self):
         code, error = self.apply(K01=patch("K01", '-one\n+mutant("K01")\n'), K02=patch("K02", '-one\n+mutant("K02")\n'))
@@ -73,10 +73,10 @@ class Patches(unittest.TestCase):
     def test_each_has_its_own_switch_and_says_what_it_is(self):
         code, error = self.apply(K01=patch("K01", ' one\n+mutant("K02")\n'))
         self.assertEqual(code, 1)
-        self.assertIn("K01.patch: its lines ask for", error)
+        self.assertIn("K01.patch: the patch may only use", error)
         code, error = self.apply(K01=patch("K01", ' one\n+mutant("K01")\n').replace("Seen in", "Seen"))
         self.assertEqual(code, 1)
-        self.assertIn('K01.patch does not say "Seen in: ..."', error)
+        self.assertIn('K01.patch has no line "Seen in: ..."', error)
 
     def test_hunts_become_a_table(self):
         text = patch("K01", ' one\n+mutant("K01")\n', hunted_in="ring, figure-8 seeds 301..350, gossip histories")
@@ -86,7 +86,7 @@ class Patches(unittest.TestCase):
                           '{"K01", Suite::gossip_histories, "", 0, 0},'])
 
     def test_one_that_no_test_would_hunt_is_refused(self):
-        for hunted_in, message in (("", 'K01.patch does not say "Hunted in: ..."'),
+        for hunted_in, message in (("", 'K01.patch has no line "Hunted in: ..."'),
                                    ("OtherBench", 'K01.patch: "Hunted in:" has "OtherBench"; expected SCENARIO'),
                                    ("ring,", 'K01.patch: "Hunted in:" has ""'),
                                    ("ring seeds 5..4", 'K01.patch: the seed range of "ring seeds 5..4" is empty')):

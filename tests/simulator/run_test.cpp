@@ -136,7 +136,7 @@ TEST(GossipHistory, IsReadFromAFileAndRefusedWithTheLineThatIsWrong) {
   std::ofstream(file) << "seed 7, 3 members\n  d is killed\n";
   const Output refused = run_program(command);
   EXPECT_EQ(refused.code, 2);
-  EXPECT_NE(refused.text.find(file + ": line 2: \"d is killed\" is nothing that can happen to 3 members"),
+  EXPECT_NE(refused.text.find(file + ": line 2: \"d is killed\" is not a valid operation for a pool of 3 members"),
             std::string::npos)
       << refused.text;
   EXPECT_EQ(run_program(command + ".none").code, 2);

@@ -68,7 +68,7 @@ TEST_F(SearchProgram, AFailureIsCutDownSavedAndReplayed) {
   fs::remove_all(folder_ + "/scenarios");
   const Output replay = sim("replay bad-EXPECT-1.replay");
   EXPECT_EQ(replay.code, 1) << replay.text;
-  EXPECT_NE(replay.text.find("2 running, and 3 are expected"), std::string::npos) << replay.text;
+  EXPECT_NE(replay.text.find("2 running, expected 3"), std::string::npos) << replay.text;
   EXPECT_EQ(replay.text.find("crash"), std::string::npos) << "the crashes have nothing to do with it: " << replay.text;
   const Output until = sim("replay bad-EXPECT-1.replay --until 6s --trace");
   EXPECT_EQ(until.code, 0) << until.text;
@@ -101,8 +101,7 @@ TEST_F(SearchProgram, AFailureIsSavedWholeWhenThereIsNoTimeToCutItDown) {
   write("scenarios/bad.yaml", longer);
   const Output run = sim("scenarios/bad.yaml --quiet --shrink-time 1ms");
   EXPECT_EQ(run.code, 1) << run.text;
-  EXPECT_NE(run.text.find("kept whole (the time was over before anything was cut down)"), std::string::npos)
-      << run.text;
+  EXPECT_NE(run.text.find("saved without minimising (time limit reached)"), std::string::npos) << run.text;
   EXPECT_EQ(sim("replay bad-EXPECT-1.replay --quiet").code, 1);
   const Output shrunk = sim("shrink bad-EXPECT-1.replay --time 1ms");
   EXPECT_EQ(shrunk.code, 0) << shrunk.text;
@@ -123,7 +122,7 @@ TEST_F(SearchProgram, AReplayFileOfAnotherRunIsNotReplaced) {
   EXPECT_NE(sim("others/bad.yaml --quiet --shrink-time 2s").text.find("./bad-EXPECT-1-2.replay"), std::string::npos);
   const std::string small = read("bad-EXPECT-1-2.replay");
   EXPECT_LT(small.size(), whole.size());
-  EXPECT_NE(sim("others/bad.yaml --quiet --shrink-time 0s").text.find("an earlier file of this run"),
+  EXPECT_NE(sim("others/bad.yaml --quiet --shrink-time 0s").text.find("kept the existing file for this run"),
             std::string::npos);
   EXPECT_EQ(read("bad-EXPECT-1-2.replay"), small);
   EXPECT_FALSE(fs::exists(folder_ + "/bad-EXPECT-1-3.replay"));
@@ -175,13 +174,13 @@ TEST_F(SearchProgram, BrokenReplayFilesAreRefusedWithAReason) {
   write("cut.replay", whole.substr(0, whole.size() / 2));
   const Output cut = sim("replay cut.replay");
   EXPECT_EQ(cut.code, 2);
-  EXPECT_NE(cut.text.find("this one was cut short"), std::string::npos) << cut.text;
+  EXPECT_NE(cut.text.find("the replay file is truncated"), std::string::npos) << cut.text;
   std::string newer = whole;
   newer.replace(newer.find("format 1"), 8, "format 7");
   write("newer.replay", newer);
   const Output other = sim("replay newer.replay");
   EXPECT_EQ(other.code, 2);
-  EXPECT_NE(other.text.find("format \"7\", wanted format 1"), std::string::npos) << other.text;
+  EXPECT_NE(other.text.find("format \"7\", expected format 1"), std::string::npos) << other.text;
   write("garbage.replay", std::string("nomad-sim replay file, \0\xff\x01", 26));
   EXPECT_EQ(sim("replay garbage.replay").code, 2);
   write("recording", "no recording either");
@@ -200,7 +199,7 @@ TEST_F(SearchProgram, AnAlteredReplayFileGoesItsOwnWay) {
   EXPECT_EQ(refused.code, 2);
   const auto offered = refused.text.find("without its lines \"build\", \"fell\" and \"trace\"");
   ASSERT_NE(offered, std::string::npos) << refused.text;
-  const std::string end = refused.text.substr(refused.text.find("end ", offered), 20);
+  const std::string end = refused.text.substr(refused.text.find("\"end ", offered) + 1, 20);
   text.resize(text.rfind("end "));
   for (const char* line : {"build ", "fell ", "trace "}) {
     const auto at = text.find(std::string("\n") + line) + 1;
@@ -218,25 +217,27 @@ TEST_F(SearchProgram, AHandEditedReplayFileNamesWhatIsThere) {
                              "file a.yaml\n|cluster: {servers: 3, clients: 1}\n|until: 5s\n|settle: 1m\n" + swarm;
     write("edited.replay", text + "end 0\n");
     const std::string refused = sim("replay edited.replay").text;
-    write("edited.replay", text + refused.substr(refused.find("end "), 20) + "\n");
+    write("edited.replay", text + refused.substr(refused.find("\"end ") + 1, 20) + "\n");
     return sim("replay edited.replay --quiet");
   };
   for (const char* swarm : {"", "|swarm: {draw: {cluster.servers: [1, 3]}}\n"}) {
     const Output many = file("nodes 99 99\n", swarm);
     EXPECT_EQ(many.code, 2) << many.text;
-    EXPECT_NE(many.text.find("edited.replay: line 3: found nodes 99 99, wanted 1 to "), std::string::npos) << many.text;
+    EXPECT_NE(many.text.find("edited.replay: line 3: invalid node counts 99 99; the scenario allows 1 to "),
+              std::string::npos)
+        << many.text;
     const Output none = file("nodes 0 0\n", swarm);
     EXPECT_EQ(none.code, 2) << none.text;
-    EXPECT_NE(none.text.find("line 3: found nodes 0 0, wanted 1 to "), std::string::npos) << none.text;
+    EXPECT_NE(none.text.find("line 3: invalid node counts 0 0; the scenario allows 1 to "), std::string::npos)
+        << none.text;
   }
   const Output bogus = file("nodes 3 1\nstream bogus/stream 1 2 3\n", "");
   EXPECT_EQ(bogus.code, 2) << bogus.text;
-  EXPECT_NE(bogus.text.find("line 4: found the stream bogus/stream, wanted one that runs draw from: agent"),
-            std::string::npos)
+  EXPECT_NE(bogus.text.find("line 4: unknown random stream bogus/stream; expected one of: agent"), std::string::npos)
       << bogus.text;
   const Output unasked = file("stream agent/server-1 1 2\nstream agent/server-9 1 2 3\n", "");
   EXPECT_EQ(unasked.code, 0) << unasked.text;
-  EXPECT_NE(unasked.text.find("line 4: warning: this run did not come to the stream agent/server-9"), std::string::npos)
+  EXPECT_NE(unasked.text.find("line 4: warning: this run did not use the stream agent/server-9"), std::string::npos)
       << unasked.text;
   EXPECT_EQ(unasked.text.find("server-1 "), std::string::npos) << unasked.text;
 }
@@ -250,14 +251,14 @@ TEST_F(SearchProgram, NoOptionIsSilentlyIgnored) {
     EXPECT_NE(output.text.find(why), std::string::npos) << output.text;
   };
   write("some.rec", "no recording either");
-  refused("replay some.rec --until 3s", "--until is for replay files");
-  refused("replay some.rec --html page.html", "--html is for replay files");
-  refused("debug bad-EXPECT-1.replay --seed 3 --command nodes", "--seed is for scenarios");
-  refused("run scenarios --time 0s", "--time wants a duration such as 30s or 5m, longer than 0s");
+  refused("replay some.rec --until 3s", "--until applies only to replay files");
+  refused("replay some.rec --html page.html", "--html applies only to replay files");
+  refused("debug bad-EXPECT-1.replay --seed 3 --command nodes", "--seed applies only to scenarios");
+  refused("run scenarios --time 0s", "--time expects a duration such as 30s or 5m, longer than 0s");
   refused("scenarios/bad.yaml --junit nowhere/j.xml", "cannot write nowhere/j.xml");
   refused("scenarios/bad.yaml --save nowhere", "cannot write nowhere/");
   write("empty.replay", "");
-  refused("replay empty.replay", "wanted a replay file");
+  refused("replay empty.replay", "not a replay file: the first line must be");
   const Output at_once = sim("replay bad-EXPECT-1.replay --until 0s");
   EXPECT_EQ(at_once.code, 0) << at_once.text;
   EXPECT_NE(at_once.text.find("STOPPED"), std::string::npos) << at_once.text;
@@ -286,7 +287,7 @@ TEST_F(SearchProgram, CampaignsHaveTheirExitCodes) {
   EXPECT_EQ(sim("run scenarios --time 200ms").code, 0);
   const Output over = sim("run scenarios --seeds 100000 --time 200ms");
   EXPECT_EQ(over.code, 5) << over.text;
-  EXPECT_NE(over.text.find("the time was over"), std::string::npos) << over.text;
+  EXPECT_NE(over.text.find("the time limit was reached"), std::string::npos) << over.text;
   EXPECT_EQ(sim("run scenarios --seeds 2 --check-determinism").code, 0);
   write_failing();
   const Output going = sim("run scenarios --seeds 3 --keep-going --shrink-time 1s --save " + folder_);
@@ -302,9 +303,10 @@ TEST_F(SearchProgram, AnInterruptedCampaignTellsWhatItHas) {
   const Output holds = run_program("cd " + folder_ + " && timeout --foreground --preserve-status -s INT 3 " +
                                    tests::nomad_sim() + " run scenarios" + for_ever);
   EXPECT_EQ(holds.code, 5) << holds.text;
-  EXPECT_NE(holds.text.find("interrupted before all was run"), std::string::npos) << holds.text;
+  EXPECT_NE(holds.text.find("interrupted before all runs finished"), std::string::npos) << holds.text;
   EXPECT_NE(read("j.json").find("\"passed\":false,\"complete\":false"), std::string::npos) << read("j.json");
-  EXPECT_NE(read("j.xml").find("<skipped message=\"the campaign ended before all was run\"/>"), std::string::npos);
+  EXPECT_NE(read("j.xml").find("<skipped message=\"the campaign ended before all runs were done\"/>"),
+            std::string::npos);
   write_failing();
   const Output fell =
       run_program("cd " + folder_ + " && { " + tests::nomad_sim() + " run scenarios" + for_ever +
@@ -382,22 +384,22 @@ TEST_F(SearchProgram, AScenarioInWhichNoTimePassesIsRefused) {
   write("still.yaml", "cluster: {servers: 1}\nuntil: 10s\nregisters: {pause: 0s, patience: 0s}\n");
   const Output still = sim("still.yaml");
   EXPECT_EQ(still.code, 2) << still.text;
-  EXPECT_NE(still.text.find("wanted a scenario in which time passes"), std::string::npos) << still.text;
+  EXPECT_NE(still.text.find("without virtual time advancing"), std::string::npos) << still.text;
 }
 
 TEST_F(SearchProgram, WhatIsNoFileOfItsKindIsCalledByItsName) {
   const Output null = sim("replay /dev/null");
   EXPECT_EQ(null.code, 2);
-  EXPECT_NE(null.text.find("/dev/null: found no readable file, wanted a recording"), std::string::npos) << null.text;
+  EXPECT_NE(null.text.find("/dev/null: cannot read the file; expected a recording"), std::string::npos) << null.text;
   write_holding("a.yaml");
   const Output late = sim("--unguided run scenarios/a.yaml");
   EXPECT_EQ(late.code, 2);
-  EXPECT_NE(late.text.find("found the command run after an option, wanted it first: nomad-sim run"), std::string::npos)
+  EXPECT_NE(late.text.find("the command run must come before any option: nomad-sim run"), std::string::npos)
       << late.text;
   write("long.yaml", "about: " + std::string(12 << 20, 'x') + "\n");
   const Output huge = sim("long.yaml");
   EXPECT_EQ(huge.code, 2);
-  EXPECT_EQ(huge.text, "long.yaml:1:1: found a file of more than 1 MiB, wanted a scenario of at most 128 KiB\n");
+  EXPECT_EQ(huge.text, "long.yaml:1:1: found a file of more than 1 MiB, expected a scenario of at most 128 KiB\n");
 }
 
 TEST_F(SearchProgram, MisspeltCommandsAndOptionsAreNamed) {

@@ -77,10 +77,11 @@ struct Found {
 
 // Runs that a search cut down, each by a bug that is mended: they hold now.
 TEST(Search, WhatWasFoundHolds) {
-  for (const auto& [name, still] : {Found{"waits-for-room", "job w5: 1 of 1 running"},
-                                    Found{"leave-without-heir", "the agent of server-1 exits with code 0: left"},
-                                    Found{"handle-not-kept", "client-2 starts again"},
-                                    Found{"forgotten-servers", "server-3 hears nothing from now on"}}) {
+  for (const auto& [name, still] :
+       {Found{"waits-for-room", "job w5: 1 of 1 running"},
+        Found{"leave-without-heir", "the agent of server-1 exits with code 0: left"},
+        Found{"handle-not-kept", "client-2 starts again"},
+        Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(
         disk.read(std::string(tests::source_dir() + "/tests/simulator/found/") + name + ".replay").value_or(""));
@@ -235,7 +236,7 @@ TEST(Search, WhoIsInterruptedKeepsTheWholeRun) {
   const auto kept =
       keep(hasty_end(), failed, {.folder = folder, .time = 1h, .mutant = "", .interrupted = &interrupted});
   ASSERT_TRUE(kept.has_value()) << kept.error();
-  EXPECT_TRUE(kept->summary.starts_with("kept whole: ")) << kept->summary;
+  EXPECT_TRUE(kept->summary.starts_with("saved without minimising: ")) << kept->summary;
   EXPECT_TRUE(std::filesystem::exists(kept->path));
   std::filesystem::remove_all(folder);
 }
@@ -340,24 +341,23 @@ TEST(ReplayFile, SaysWhatIsWrong) {
     return file ? "(none)" : file.error();
   };
   const std::string head = "nomad-sim replay file, format 1\n";
-  EXPECT_NE(problem("hello").find("wanted a replay file"), std::string::npos);
-  EXPECT_NE(problem("nomad-sim replay file, format 9\nend 0\n").find("format \"9\", wanted format 1"),
+  EXPECT_NE(problem("hello").find("not a replay file"), std::string::npos);
+  EXPECT_NE(problem("nomad-sim replay file, format 9\nend 0\n").find("format \"9\", expected format 1"),
             std::string::npos);
-  EXPECT_NE(problem(head + "build x\n").find("cut short"), std::string::npos);
-  EXPECT_NE(problem(head + "build x\nend 0123\n").find("another content"), std::string::npos);
+  EXPECT_NE(problem(head + "build x\n").find("is truncated"), std::string::npos);
+  EXPECT_NE(problem(head + "build x\nend 0123\n").find("does not match the hash"), std::string::npos);
   EXPECT_NE(problem(sealed(head + "bild x\n")).find("line 2: found \"bild\""), std::string::npos);
-  EXPECT_NE(problem(sealed(head + "stream a 1 2 x\n")).find("line 2: found no list of numbers"), std::string::npos);
+  EXPECT_NE(problem(sealed(head + "stream a 1 2 x\n")).find("line 2: invalid stream values"), std::string::npos);
   EXPECT_NE(problem(sealed(head + "stream a 0*17000000\n")).find("line 2:"), std::string::npos);
   EXPECT_NE(problem(sealed(head + "build \x1b[2J\n")).find("control character"), std::string::npos);
-  EXPECT_NE(problem(sealed(head + "operations 3\n")).find("wanted an operation such as 3.0"), std::string::npos);
-  EXPECT_NE(problem(sealed(head + "stream a 1\nstream a 2\n")).find("line 3: found the stream a again"),
-            std::string::npos);
+  EXPECT_NE(problem(sealed(head + "operations 3\n")).find("expected an operation such as 3.0"), std::string::npos);
+  EXPECT_NE(problem(sealed(head + "stream a 1\nstream a 2\n")).find("line 3: duplicate stream a"), std::string::npos);
   EXPECT_NE(problem(sealed(head + "stream\n")).find("line 2: found a stream without a name"), std::string::npos);
-  EXPECT_NE(problem(sealed(head + "operations 3.0 3.0\n")).find("the operation 3.0 again"), std::string::npos);
-  EXPECT_NE(problem(sealed(head + "build a\nbuild b\n")).find("line 3: found \"build\" again"), std::string::npos);
-  EXPECT_NE(problem(sealed(head + "file a\nfile a\n")).find("line 3: found the file \"a\" again"), std::string::npos);
-  EXPECT_NE(problem(sealed(head + "packed AAAA\n")).find("cannot be unpacked"), std::string::npos);
-  EXPECT_NE(problem(sealed(head + "scenario a.yaml\n")).find("no text of the scenario"), std::string::npos);
+  EXPECT_NE(problem(sealed(head + "operations 3.0 3.0\n")).find("duplicate operation 3.0"), std::string::npos);
+  EXPECT_NE(problem(sealed(head + "build a\nbuild b\n")).find("line 3: duplicate key \"build\""), std::string::npos);
+  EXPECT_NE(problem(sealed(head + "file a\nfile a\n")).find("line 3: duplicate file \"a\""), std::string::npos);
+  EXPECT_NE(problem(sealed(head + "packed AAAA\n")).find("cannot unpack its choices"), std::string::npos);
+  EXPECT_NE(problem(sealed(head + "scenario a.yaml\n")).find("does not contain its scenario"), std::string::npos);
 }
 
 RC_GTEST_PROP(Packing, WhatIsPackedIsUnpacked, (const std::string& bytes)) {

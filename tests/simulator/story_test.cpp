@@ -24,9 +24,9 @@ TEST(Director, UndoesWhatLastsOnlyAWhile) {
   EXPECT_EQ(run.result.verdict, Verdict::held) << run.fallen();
   EXPECT_TRUE(run.tells("0m10.000s  server-2 crashes")) << run.story;
   EXPECT_TRUE(run.tells("0m12.000s  server-2 starts again"));
-  EXPECT_TRUE(run.tells("0m16.000s  client-1 goes on"));
+  EXPECT_TRUE(run.tells("0m16.000s  client-1 resumes"));
   EXPECT_TRUE(run.tells("0m21.000s  the partition heals"));
-  EXPECT_TRUE(run.tells("0m26.000s  the links are as before"));
+  EXPECT_TRUE(run.tells("0m26.000s  the links are back to normal"));
   EXPECT_EQ(run.result.operations.size(), 4U);
 }
 
@@ -42,7 +42,7 @@ TEST(Expecting, QuantitiesAreOfTheFirstRegionWhereNoneIsNamed) {
       "timeline: [{every: 1s, from: 10s, operator: server members, exit: 0}]\n"
       "expect: [{at_the_end: leaders = 1 and servers up = 3 and leaders in us = 1}]\n");
   EXPECT_EQ(run.result.verdict, Verdict::held) << run.fallen();
-  EXPECT_EQ(run.times("the operator types, at server-4"), 0U) << run.story;
+  EXPECT_EQ(run.times("the operator runs a command on server-4"), 0U) << run.story;
 }
 
 TEST(Director, WaitsForWhatHappens) {
@@ -116,7 +116,7 @@ TEST(Director, PartitionsOfEveryForm) {
       "  - {at: 40s, partition: server-1 -> rest, for: 5s}\n");
   EXPECT_EQ(run.result.verdict, Verdict::held) << run.fallen();
   EXPECT_TRUE(run.tells("can talk to their neighbours only")) << run.story;
-  EXPECT_TRUE(run.tells("can talk to their half and one in the middle only"));
+  EXPECT_TRUE(run.tells("can talk to their own half and the bridge node only"));
   EXPECT_TRUE(run.tells("can talk to some only"));
   EXPECT_TRUE(run.tells("nothing gets through from server-1 to"));
   EXPECT_EQ(run.times("the partition heals"), 4U);
@@ -130,8 +130,8 @@ TEST(Director, ReplacesAndUpgrades) {
       "  - {at: 25s, force_leave: server-1}\n"
       "  - {at: 40s, upgrade: servers, config: {raft_multiplier: 2}, each: 5s}\n");
   EXPECT_EQ(run.result.verdict, Verdict::held) << run.fallen() << run.story;
-  EXPECT_TRUE(run.tells("server-1 is gone for good, and server-4 is to take its place")) << run.story;
-  EXPECT_EQ(run.times("is restarted with other settings"), 3U);
+  EXPECT_TRUE(run.tells("server-1 fails permanently and will be replaced by server-4")) << run.story;
+  EXPECT_EQ(run.times("is restarted with new settings"), 3U);
 }
 
 TEST(Director, OperatorsTypeRealCommands) {
@@ -145,7 +145,7 @@ TEST(Director, OperatorsTypeRealCommands) {
   EXPECT_TRUE(run.tells("nomad job run -detach jobs/hello.nomad: exit code 0")) << run.story;
   EXPECT_TRUE(run.tells("nomad job status nobody: exit code 1 (No job(s) with prefix or ID \"nobody\" found)"))
       << run.story;
-  EXPECT_TRUE(run.tells("job hello is to stop"));
+  EXPECT_TRUE(run.tells("job hello is stopped"));
 }
 
 TEST(Director, ACommandThatExitsOtherwiseFalls) {
@@ -171,17 +171,23 @@ TEST_P(Expecting, FallsWhenItDoesNotHold) {
 
 INSTANTIATE_TEST_SUITE_P(
     Simulator, Expecting,
-    testing::Values(
-        Falls{"Always", "{always: leaders >= 1, from: 5s}", "test.yaml:5: not always: leaders >= 1 (leaders is 0)"},
-        Falls{"Never", "{never: job fleet running = 2}", "test.yaml:5: not never: job fleet running = 2"},
-        Falls{"NeverHappening", "{never: agent ended}", "not never: agent ended (count of agent ended is 1)"},
-        Falls{"Eventually", "{eventually: job fleet running = 3, within: 5s, from: 10s}", "test.yaml:5: not within 5s"},
-        Falls{"EventuallyAfter", "{eventually: leader elected, within: 1ms, after: leader lost}",
-              "test.yaml:5: not within 0.001s"},
-        Falls{"AtTheEnd", "{at_the_end: nodes ready = 3}", "not at the end: nodes ready = 3 (nodes ready is 2)"},
-        Falls{"CountTooMany", "{count_of: leader elected, is: 1}", "leader elected has happened 2 times, at most 1"},
-        Falls{"CountTooFew", "{count_of: node down, is: 1..5}", "node down has happened 0 times, at least 1"},
-        Falls{"Job", "{job: fleet, running: 5}", "test.yaml:5: job fleet has 2 running, and 5 are expected"}),
+    testing::Values(Falls{"Always", "{always: leaders >= 1, from: 5s}",
+                          "test.yaml:5: `always` condition was false: leaders >= 1 (leaders is 0)"},
+                    Falls{"Never", "{never: job fleet running = 2}",
+                          "test.yaml:5: `never` condition was true: job fleet running = 2"},
+                    Falls{"NeverHappening", "{never: agent ended}",
+                          "`never` condition was true: agent ended (count of agent ended is 1)"},
+                    Falls{"Eventually", "{eventually: job fleet running = 3, within: 5s, from: 10s}",
+                          "test.yaml:5: condition not met within 5s"},
+                    Falls{"EventuallyAfter", "{eventually: leader elected, within: 1ms, after: leader lost}",
+                          "test.yaml:5: condition not met within 0.001s"},
+                    Falls{"AtTheEnd", "{at_the_end: nodes ready = 3}",
+                          "condition not met at the end: nodes ready = 3 (nodes ready is 2)"},
+                    Falls{"CountTooMany", "{count_of: leader elected, is: 1}",
+                          "leader elected happened 2 times, expected at most 1"},
+                    Falls{"CountTooFew", "{count_of: node down, is: 1..5}",
+                          "node down happened 0 times, expected at least 1"},
+                    Falls{"Job", "{job: fleet, running: 5}", "test.yaml:5: job fleet has 2 running, expected 5"}),
     [](const testing::TestParamInfo<Falls>& one) { return std::string(one.param.name); });
 
 TEST(Expecting, HoldsWhenItDoes) {

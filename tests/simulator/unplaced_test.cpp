@@ -102,7 +102,7 @@ TEST_F(Unproven, AJobThatNoSchedulerLookedAtCountsOnlyWhileItIsWanted) {
   const std::string slow =
       "cluster: {servers: 1, clients: 1, config: {num_schedulers: 0}}\nuntil: 10s\nconverges: false\n"
       "timeline:\n  - {at: 5s, run: plain.nomad}\n";
-  EXPECT_TRUE(ends(sim(slow), 4, "job plain was never placed: no evaluation of it was finished"));
+  EXPECT_TRUE(ends(sim(slow), 4, "job plain was never placed: none of its evaluations finished"));
   EXPECT_TRUE(ends(sim(slow + "  - {at: 7s, stop: plain}\n"), 0, "a: HELD"));
 }
 
@@ -127,12 +127,12 @@ TEST_F(Unproven, TheScenarioMayExpectIt) {
     EXPECT_TRUE(ends(with(run_picky, expect), 0, "as expected: job picky was never placed")) << expect;
   EXPECT_TRUE(ends(with(run_picky + ", {at: 32s, run: system.nomad}", "{job: picky, unplaced: true}"), 4,
                    "\n  job system was never placed"));
-  EXPECT_TRUE(ends(with(run_picky, "{job: 'x*', unplaced: true}"), 2, "which nothing runs"));
+  EXPECT_TRUE(ends(with(run_picky, "{job: 'x*', unplaced: true}"), 2, "which the scenario never runs"));
 }
 
 TEST_F(Unproven, TheExpectationFailsWhenTheJobIsPlaced) {
   EXPECT_TRUE(ends(with("{at: 32s, run: plain.nomad}", "{job: plain, unplaced: true}"), 1,
-                   "EXPECT fell: a.yaml:4: job plain was placed, and is expected to stay unplaced"));
+                   "EXPECT fell: a.yaml:4: job plain was placed, but was expected to stay unplaced"));
 }
 
 TEST_F(Unproven, AnExpectationIsOfOneRegion) {

@@ -130,9 +130,9 @@ TEST(Debugger, RefusesBreakpointsThatWouldNeverHold) {
     EXPECT_NE(out.text.find(why), std::string::npos) << out.text;
   };
   refused("break coverage a leader was electd", "(did you mean a leader was elected?)");
-  refused("break invariant SMSAVE", "there is no invariant \"SMSAVE\" (did you mean SMSAFE?)");
-  refused("break change role server-9", "there is no node \"server-9\" (did you mean server-1?)");
-  refused("break message heartbeat server-9", "there is no node \"server-9\"");
+  refused("break invariant SMSAVE", "unknown invariant \"SMSAVE\" (did you mean SMSAFE?)");
+  refused("break change role server-9", "unknown node \"server-9\" (did you mean server-1?)");
+  refused("break message heartbeat server-9", "unknown node \"server-9\"");
 }
 
 TEST(Debugger, StopsWhenAPointIsReached) {
@@ -152,14 +152,14 @@ TEST(Debugger, NamesTheChainOfCauses) {
 TEST(Debugger, SaysWhatChanged) {
   const Output out = told({"goto 900", "diff server-1 200", "diff server-1 900 900"});
   EXPECT_NE(out.after("diff server-1 200").find("raft"), std::string::npos) << out.text;
-  EXPECT_NE(out.after("diff server-1 900 900").find("the same"), std::string::npos) << out.text;
+  EXPECT_NE(out.after("diff server-1 900 900").find("no changes"), std::string::npos) << out.text;
 }
 
 TEST(Debugger, TriesOtherFutures) {
   const Output out = told({"goto 300", "fork 3", "print server-1 json", "branch 5", "goto 900", "messages 3",
                            "goto 300", "print server-1 json"});
   EXPECT_EQ(out.code, 0) << out.text;
-  EXPECT_NE(out.after("fork 3").find("of 3 other futures from here 3 held, 0 fell"), std::string::npos) << out.text;
+  EXPECT_NE(out.after("fork 3").find("of 3 branches from here, 3 held, 0 fell"), std::string::npos) << out.text;
   EXPECT_EQ(out.after("print server-1 json"), out.after("print server-1 json", 2));
   const Output usual = told({"goto 900", "messages 3"});
   EXPECT_NE(usual.after("messages 3"), out.after("messages 3"));
@@ -173,8 +173,8 @@ TEST(Debugger, SavesAFuture) {
   const std::string other = (folder / "other.replay").string();
   const Output out = told({"goto 300", "save " + one, "branch 5", "save " + other, "save " + other, "messages 1"});
   EXPECT_EQ(out.code, 2) << "nothing is written over: " << out.text;
-  EXPECT_EQ(out.after("save " + one), one + ": it holds\n") << out.text;
-  EXPECT_TRUE(out.has("found a file at " + other + ", wanted a new one")) << out.text;
+  EXPECT_EQ(out.after("save " + one), one + ": every invariant holds\n") << out.text;
+  EXPECT_TRUE(out.has(other + " already exists; choose another file name")) << out.text;
   EXPECT_TRUE(out.after("messages 1").starts_with("#300 ")) << out.text;
   // The file is the run, in all its events; the other is another.
   const Output same = shell(tests::nomad_sim() + " replay --quiet " + one);
@@ -193,7 +193,7 @@ TEST(Debugger, SaysWhenThereIsNothing) {
   EXPECT_EQ(out.code, 2);
   EXPECT_EQ(out.after("print server-1 jobs"), "server-1 has no jobs\n") << out.text;
   EXPECT_EQ(out.after("print server-1 evals abc"), "server-1 has no evals whose id begins with \"abc\"\n") << out.text;
-  EXPECT_TRUE(out.has("there is no node \"server-9\" (did you mean server-1?)")) << out.text;
+  EXPECT_TRUE(out.has("unknown node \"server-9\" (did you mean server-1?)")) << out.text;
 }
 
 TEST(Debugger, GoesThroughAReplayFile) {
@@ -231,12 +231,21 @@ TEST(Debugger, ReadsItsCommandsFromItsInput) {
 }
 
 TEST(Debugger, HelpsWithWhatItDoesNotUnderstand) {
-  for (const char* command :
-       {"jump", "goto soon", "print nobody", "print server-1 tables", "break", "break change colour", "delete 7",
-        "step far", "why never", "fork many", "branch", "diff server-1"}) {
+  for (const auto& [command, message] : {std::pair<std::string, std::string>{"jump", "unknown command"},
+                                         {"goto soon", "invalid event or time"},
+                                         {"print nobody", "unknown node"},
+                                         {"print server-1 tables", "has no table"},
+                                         {"break", "expected invariant"},
+                                         {"break change colour", "unknown field"},
+                                         {"delete 7", "there is no breakpoint"},
+                                         {"step far", "invalid number of events"},
+                                         {"why never", "invalid event number"},
+                                         {"fork many", "expected a number of branches"},
+                                         {"branch", "expected a seed"},
+                                         {"diff server-1", "expected a node and"}}) {
     const Output out = told({command});
     EXPECT_EQ(out.code, 2) << command;
-    EXPECT_TRUE(out.has("wanted") || out.has("wants") || out.has("there ") || out.has("no such")) << out.text;
+    EXPECT_TRUE(out.has(message)) << out.text;
   }
 }
 

@@ -254,7 +254,7 @@ TEST(Records, WithoutTheirBeginningFallWhenAnEntryIsAnother) {
     ASSERT_TRUE(replayed);
     if (!replayed->divergence) continue;
     ++differed;
-    EXPECT_NE(replayed->divergence->find("when recorded, and is"), std::string::npos) << *replayed->divergence;
+    EXPECT_NE(replayed->divergence->find("when recorded and is"), std::string::npos) << *replayed->divergence;
   }
   EXPECT_GT(doctored, 0U);
   EXPECT_EQ(differed, 1U);

@@ -132,11 +132,11 @@ TEST(EventDigest, SumsUpWhatKeepsComing) {
     digest.add(at, "web", {.kind = ClusterEvent::Kind::task_restarted, .text = "Exit Code: " + std::to_string(i % 9)});
     digest.tell_due(at);
   }
-  digest.add(at, "web", {.kind = ClusterEvent::Kind::stop, .text = "is to stop"});
+  digest.add(at, "web", {.kind = ClusterEvent::Kind::stop, .text = "is stopped"});
   ASSERT_LE(lines.size(), 20U) << "for ten minutes";
   EXPECT_EQ(lines.front().text, "job web: 1 task restart (Exit Code: 0)");
   EXPECT_EQ(lines.front().at, TrueTime{} + 100ms) << "the first is told at once";
-  EXPECT_EQ(lines.back().text, "job web is to stop");
+  EXPECT_EQ(lines.back().text, "job web is stopped");
   lines.pop_back();
   std::uint64_t told = 0;
   for (const StoryLine& line : lines) told += std::stoull(line.text.substr(std::string("job web: ").size()));

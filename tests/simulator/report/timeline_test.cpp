@@ -66,7 +66,7 @@ TEST(Timeline, WhatIsFoundWhenTheRunHasEndedHasTheChainsOfItsServers) {
   ASSERT_EQ(result.verdict, Verdict::fell);
   ASSERT_EQ(timeline.causes.size(), 3U) << "it names none of them";
   for (const auto& chain : timeline.causes) {
-    EXPECT_TRUE(chain.title.ends_with(", what it came to last")) << chain.title;
+    EXPECT_TRUE(chain.title.ends_with(", its last change")) << chain.title;
     EXPECT_FALSE(chain.steps.empty());
   }
 }
@@ -87,7 +87,7 @@ settle: 20s
   EXPECT_EQ(result.violations[0].invariant, "COUNT");
   ASSERT_EQ(timeline.causes.size(), 1U) << "it names the job, and no server";
   const CauseChain& chain = timeline.causes[0];
-  EXPECT_EQ(chain.title, "job fleet, what happened to it");
+  EXPECT_EQ(chain.title, "history of job fleet");
   ASSERT_GT(chain.steps.size(), TimelineRecorder::latest_deeds);
   EXPECT_TRUE(chain.steps.front().what.starts_with("sees committed: ")) << chain.steps.front().what;
   const auto beginning = std::ranges::find_if(chain.steps, [](const CauseStep& step) {
@@ -103,7 +103,7 @@ TEST(Deeds, AreFoundByWholeNames) {
   EXPECT_TRUE(is_named("server-1", "of server-1, its leader"));
   EXPECT_FALSE(is_named("server-1", "server-12"));
   EXPECT_FALSE(is_named("server-1", "my-server-1"));
-  EXPECT_TRUE(is_named("web.cache[1]", "web.cache[1] is there twice"));
+  EXPECT_TRUE(is_named("web.cache[1]", "web.cache[1] is used twice"));
   EXPECT_FALSE(is_named("", "anything"));
 }
 
@@ -176,7 +176,7 @@ TEST(Timeline, TellsWhoIsCutFromWhom) {
   for (const Band& band : partition.timeline.bands) {
     EXPECT_LE(band.from, band.to);
     EXPECT_LE(band.to, partition.timeline.end);
-    if (band.what == Band::What::cut && band.text.starts_with("cut from server")) ++servers_cut;
+    if (band.what == Band::What::cut && band.text.starts_with("cut off from server")) ++servers_cut;
   }
   EXPECT_GE(servers_cut, 5U) << "each server is on one side or the other";
   bool clients_cut = false;

@@ -46,11 +46,11 @@ TEST(JUnit, IsASuiteAScenarioAndACaseASeed) {
       <property name="a deposed leader had an uncommitted tail" value="3"/>
     </properties>
     <testcase classname="split" name="seed 1" file="scenarios/split.yaml" time="0.250"/>
-    <testcase classname="split" name="seed 2 and 2 more runs that went the same way" file="scenarios/split.yaml" time="0.500">
+    <testcase classname="split" name="seed 2 and 2 more runs with the same result" file="scenarios/split.yaml" time="0.500">
       <failure type="ELECT" message="two &lt;leaders&gt; &amp; &quot;one&quot; term&#10;over two lines? (at 0m12.345s)">   0m12.345s  ELECT fell: two &lt;leaders&gt; &amp; &quot;one&quot; term
 over two lines?
 
-This came of:
+Caused by:
 0m12.345s server-2 receives RequestVoteReply
 
 replay: nomad-sim run x.yaml --seed 2
@@ -58,7 +58,7 @@ replay: nomad-sim run x.yaml --seed 2
     </testcase>
     <testcase classname="split" name="10 runs that held" file="scenarios/split.yaml" time="1.500"/>
     <testcase classname="split" name="coverage: a log was cut" file="scenarios/split.yaml" time="0.000">
-      <failure type="COVERAGE" message="never reached: a log was cut">In 14 seeds nothing reached it: what was to be tried was not tried.</failure>
+      <failure type="COVERAGE" message="never reached: a log was cut">None of the 14 seeds reached this required coverage point.</failure>
     </testcase>
   </testsuite>
   <testsuite name="wrong" file="wrong.yaml" tests="1" failures="0" errors="1" skipped="0" time="0.000">
@@ -125,7 +125,7 @@ TEST(GitHub, AnnotatesTheScenario) {
 
 TEST(GitHub, AnnotatesTheLineThatATextBeginsWith) {
   Report report = example();
-  report.scenarios[0].kept[1].failures[0].what = "parts/jobs.yaml:6: job web has 2 running, and 3 are expected";
+  report.scenarios[0].kept[1].failures[0].what = "parts/jobs.yaml:6: job web has 2 running, expected 3";
   EXPECT_TRUE(github_annotations(report).starts_with("::error file=parts/jobs.yaml,line=6,title=ELECT fell in split"));
   EXPECT_FALSE(spot_of("server-2:4647 is down: why").has_value() && spot_of("server-2: 5 are up").has_value());
   EXPECT_EQ(spot_of("a.yaml:3:7: found").value_or(Spot{}).line, "3");
@@ -136,7 +136,7 @@ TEST(GitHub, ShowsNoMoreThanItsTen) {
   for (int i = 0; i < 13; ++i) report.scenarios.push_back({.name = "s", .file = "s.yaml", .wrong = "w"});
   const std::string text = github_annotations(report);
   EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 11);
-  EXPECT_NE(text.find("::warning title=nomad-sim::3 more are in the log"), std::string::npos);
+  EXPECT_NE(text.find("::warning title=nomad-sim::3 more annotations are in the log"), std::string::npos);
 }
 
 TEST(GitHub, SummarisesInMarkdown) {

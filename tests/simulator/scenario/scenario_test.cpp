@@ -21,8 +21,8 @@ TEST(Scenario, AJobRunsInARegionThatIsThere) {
   const auto read = load_scenario("a.yaml", files);
   ASSERT_FALSE(read.has_value());
   EXPECT_EQ(read.error(),
-            "a.yaml:4:19: found \"a.nomad\", a job of the region \"mars\", wanted a region that has servers: eu, in "
-            "the file or by \"region:\"");
+            "a.yaml:4:19: found \"a.nomad\", a job for region \"mars\", expected a region that has servers: eu, set in "
+            "the job file or with \"region:\"");
   files.set("a.yaml", head_of_it + "  - {at: 5s, run: a.nomad, region: eu}\n");
   EXPECT_TRUE(load_scenario("a.yaml", files).has_value());
 }
@@ -40,15 +40,15 @@ TEST(Scenario, RefusesDuplicateKeysAndBrokenYaml) {
 TEST(Scenario, IsTheOnlyDocumentOfItsFile) {
   const auto two = read_scenario("a.yaml", "cluster: {servers: 3}\nuntil: 1m\n---\nuntil: 2m\n");
   ASSERT_FALSE(two.has_value());
-  EXPECT_EQ(two.error(), "a.yaml:4:1: found a second document, wanted one scenario a file");
+  EXPECT_EQ(two.error(), "a.yaml:4:1: found a second document, expected one scenario per file");
   EXPECT_TRUE(read_scenario("a.yaml", "---\ncluster: {servers: 3}\nuntil: 1m\n...\n").has_value());
 }
 
 TEST(Scenario, BytesThatNoTextHasAreRefused) {
   const std::string nul = "cluster: {servers: 3}\nuntil: 3s\n" + std::string(1, '\0') + "\ntimline: []\n";
-  EXPECT_EQ(read_scenario("a.yaml", nul).error(), "a.yaml:3:1: found the byte 0x00, wanted text in UTF-8");
+  EXPECT_EQ(read_scenario("a.yaml", nul).error(), "a.yaml:3:1: found the byte 0x00, expected text in UTF-8");
   EXPECT_EQ(read_scenario("a.yaml", "\xff\xfe-").error(),
-            "a.yaml:1:1: found a character that is not UTF-16, wanted text in UTF-8");
+            "a.yaml:1:1: found a character that is not UTF-16, expected text in UTF-8");
 }
 
 TEST(Scenario, BombsAndDepthAreRefused) {
@@ -262,7 +262,7 @@ TEST_F(Including, RingsAndDepthsAreRefused) {
   texts_["d.yaml"] = "include: nowhere.yaml\n";
   const auto nowhere = load("d.yaml");
   ASSERT_FALSE(nowhere.has_value());
-  EXPECT_TRUE(nowhere.error().starts_with("d.yaml:1:10: found \"nowhere.yaml\", which is no readable file"))
+  EXPECT_TRUE(nowhere.error().starts_with("d.yaml:1:10: found \"nowhere.yaml\", which is a missing or unreadable file"))
       << nowhere.error();
 }
 
@@ -294,7 +294,7 @@ TEST(Scenario, ItsSamplesAreDecodedLikeOtherText) {
 TEST(Scenario, IsNotCutShortByAnotherEncoding) {
   const auto latin1 = read_scenario("a.yaml", "cluster: {servers: 3}\nuntil: 1m\n# Ren\xe9\nsettle: wrong\n");
   ASSERT_FALSE(latin1.has_value());
-  EXPECT_EQ(latin1.error(), "a.yaml:3:6: found the byte 0xe9, wanted text in UTF-8");
+  EXPECT_EQ(latin1.error(), "a.yaml:3:6: found the byte 0xe9, expected text in UTF-8");
   std::string utf16 = "\xff\xfe";
   for (const char c : std::string_view("cluster: {servers: 3}\r\nuntil: 1m\r\n")) utf16 += {c, '\0'};
   EXPECT_TRUE(read_scenario("a.yaml", utf16).has_value());
