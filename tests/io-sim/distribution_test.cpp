@@ -107,9 +107,9 @@ TEST(Distribution, ReadsSamplesAndSaysWhatIsWrongWithThem) {
   EXPECT_EQ(read->quantile(0), 900us);
   EXPECT_EQ(read->quantile(0.5), 20500us);
   EXPECT_EQ(Distribution::parse_samples("1ms\n2 parsecs").error(),
-            "line 2: found \"2 parsecs\", wanted a duration, as 350us or 1.5ms");
+            "line 2: found \"2 parsecs\", expected a duration such as 350us or 1.5ms");
   EXPECT_EQ(Distribution::parse_samples("-1ms").error(),
-            "line 1: found \"-1ms\", wanted a duration, as 350us or 1.5ms");
+            "line 1: found \"-1ms\", expected a duration such as 350us or 1.5ms");
   EXPECT_FALSE(Distribution::parse_samples("\n# none\n").has_value());
   EXPECT_FALSE(Distribution::parse_samples("nan").has_value());
 }

@@ -87,7 +87,7 @@ TEST(Acl, APolicyIsReadAsEditorsWriteIt) {
   const std::string path = write_file("latin-1.hcl", "# f\xfcr alle\n");
   EXPECT_EQ(fake.run({"acl", "policy", "apply", "web", path}), 1);
   EXPECT_EQ(fake.err,
-            "Failed to read file: " + path + ": found the byte 0xfc at line 1, column 4, wanted text in UTF-8\n");
+            "Failed to read file: " + path + ": found the byte 0xfc at line 1, column 4, expected UTF-8 text\n");
 }
 
 TEST(Acl, AnUpdateKeepsWhatIsNotGiven) {
@@ -167,7 +167,7 @@ TEST(Acl, ALoginByBrowserWaitsForItToComeBack) {
         EXPECT_EQ(real.http({.method = "GET", .url = url.substr(0, url.find("/oidc")) + "/favicon.ico"})->status, 404);
         const auto page = real.http({.method = "GET", .url = url + "?code=a%2Fb&state=st"});
         ASSERT_TRUE(page) << page.error();
-        EXPECT_NE(page->body.find("Go back to your terminal"), std::string::npos);
+        EXPECT_NE(page->body.find("return to your terminal"), std::string::npos);
       });
     }
     return answer(call);

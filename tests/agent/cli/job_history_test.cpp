@@ -114,10 +114,11 @@ TEST(Lookup, FindsIdsByAnyBeginning) {
 TEST(UnknownCommands, AreToldFromThoseThatOnlyNomadHas) {
   Fake fake;
   EXPECT_EQ(fake.run({"windows", "service"}), 127);
-  EXPECT_TRUE(fake.err.starts_with("HashiCorp's Nomad has the command \"windows\", this program does not have it.\n"))
+  EXPECT_TRUE(fake.err.starts_with(
+      "The command \"windows\" exists in HashiCorp's Nomad but is not supported by this program.\n"))
       << fake.err;
   EXPECT_EQ(fake.run({"alloc", "lgos"}), 1);
-  EXPECT_TRUE(fake.err.starts_with("There is no command \"alloc lgos\". Did you mean \"alloc logs\"?\n")) << fake.err;
+  EXPECT_TRUE(fake.err.starts_with("Unknown command \"alloc lgos\". Did you mean \"alloc logs\"?\n")) << fake.err;
   EXPECT_EQ(fake.run({"job"}), 1);
   EXPECT_TRUE(fake.err.starts_with("Usage: nomad job")) << fake.err;
 }

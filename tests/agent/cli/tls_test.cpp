@@ -89,7 +89,7 @@ TEST_F(Tls, WhatCannotBeIsRefused) {
   }
   files["nomad-agent-ca-key.pem"] = agent::cli::make_authority({{}, "Others", 1, {}})->key;
   EXPECT_EQ(fake.run({"tls", "cert", "create", "-cli"}), 1);
-  EXPECT_EQ(fake.err, "the key is not that of the authority's certificate\n");
+  EXPECT_EQ(fake.err, "the CA key does not match the CA certificate\n");
   files["text"] = "hello";
   EXPECT_EQ(fake.run({"tls", "cert", "info", "text"}), 1);
   EXPECT_EQ(fake.err, "no PEM-encoded data found\n");

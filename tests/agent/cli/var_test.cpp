@@ -70,7 +70,7 @@ TEST(Var, MistakesAreToldBeforeAnythingIsAsked) {
   EXPECT_EQ(fake.run({"var", "get", "-namespace", "*", "app/db"}), 1);
   EXPECT_EQ(fake.run({"var", "list", "-template", "x"}), 1);
   EXPECT_EQ(fake.run({"var", "lock", "app/db", "true"}), 1);
-  EXPECT_EQ(fake.err, "Programs cannot be run here\n");
+  EXPECT_EQ(fake.err, "Running external programs is disabled\n");
   EXPECT_EQ(fake.run({"operator", "root", "keyring", "rotate"}), 1);
   EXPECT_TRUE(fake.asked.empty());
 }

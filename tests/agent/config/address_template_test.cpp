@@ -63,8 +63,9 @@ TEST(HostValues, ATemplateThatFindsNothingDoesNotOpenAllInterfaces) {
   config.bind_addr = "{{ GetPrivateIPs }}";
   const Problems problems = fill_in_host_values(config, example_host(), nullptr);
   ASSERT_EQ(problems.errors.size(), 2U);
-  EXPECT_TRUE(problems.errors[0].starts_with("bind_addr: wanted one address"));
-  EXPECT_TRUE(problems.errors[1].contains("finds nothing on this host, which has: lo 127.0.0.1/8, eth0 11.2.3.4/24"));
+  EXPECT_TRUE(problems.errors[0].starts_with("bind_addr: expected one address"));
+  EXPECT_TRUE(problems.errors[1].contains(
+      "matches no address on this host; available addresses: lo 127.0.0.1/8, eth0 11.2.3.4/24"));
 }
 
 TEST(HostValues, ANameKeepsItsPortAndAvoidsLoopback) {

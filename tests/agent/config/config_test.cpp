@@ -311,8 +311,7 @@ TEST(AgentFlags, DevStartsFromItsOwnDefaults) {
 TEST(AgentFlags, BoundsOfARecordingWantTheRecording) {
   const auto alone = parse_agent_flags(std::vector<std::string>{"-dev", "-record-size", "1024"});
   ASSERT_FALSE(alone);
-  EXPECT_NE(alone.error().message.find("-record-size and -record-minutes bound what -record FILE writes"),
-            std::string::npos);
+  EXPECT_NE(alone.error().message.find("-record-size and -record-minutes require -record FILE"), std::string::npos);
   EXPECT_TRUE(parse_agent_flags(std::vector<std::string>{"-dev", "-record", "a", "-record-size", "1024"}));
 }
 

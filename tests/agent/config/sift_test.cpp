@@ -21,8 +21,8 @@ Warnings warnings_of(const std::string& text) {
 
 TEST(IdleKeys, AreWarnedOfInTheOrderOfTheFile) {
   EXPECT_EQ(warnings_of("rpc { accept_backlog = 1 }\nserver {\n  license_path = \"x\"\n}"),
-            (Warnings{"WARNING: a.hcl:1:1: rpc has no effect: RPC has a protocol of its own",
-                      "WARNING: a.hcl:3:3: server.license_path has no effect: it belongs to Nomad Enterprise"}));
+            (Warnings{"WARNING: a.hcl:1:1: rpc has no effect: this agent uses its own RPC protocol",
+                      "WARNING: a.hcl:3:3: server.license_path has no effect: it is a Nomad Enterprise setting"}));
 }
 
 TEST(IdleKeys, AreNotWarnedOfWhereTheyAskForWhatIsDone) {

@@ -82,7 +82,7 @@ TEST(AclPolicy, ReadsWhatEditorsOfWindowsWrite) {
 
 TEST(AclPolicy, MayBeEmptyButNotWithoutRules) {
   EXPECT_TRUE(parse(""));
-  EXPECT_EQ(refusal("# to be written\n"), "Invalid policy: there is no rule in it");
+  EXPECT_EQ(refusal("# to be written\n"), "Invalid policy: it contains no rules");
 }
 
 TEST(AclPolicy, ShortWordsStandForCapabilities) {
@@ -100,12 +100,12 @@ TEST(AclPolicy, RefusalsTellThePlaceAndTheCause) {
       {"namespace \"default\" {\n  capabilities = [\"read-job\", \"submit-jobs\"]\n}",
        "line 2, column 31: Invalid namespace capability \"submit-jobs\" for \"default\". Did you mean \"submit-job\"?"},
       {"agent { policy = \"\" }",
-       "line 1, column 18: Invalid agent policy \"\": it is one of deny, read, write, scale"},
+       "line 1, column 18: Invalid agent policy \"\": must be one of deny, read, write, scale"},
       {"agent {}", "line 1, column 1: Invalid agent policy: policy = \"...\" is missing"},
       {"agent { policy = \"read\" }\nagent { policy = \"write\" }",
        "line 2, column 1: Invalid or duplicate policy keys: agent"},
       {"operator { capabilities = [\"read\"] }",
-       "line 1, column 28: Invalid operator capability \"read\": it is one of deny, "
+       "line 1, column 28: Invalid operator capability \"read\": must be one of deny, "
        "snapshot-save, license-read, keyring-rotate, keyring-read, keyring-delete"},
       {"namespace \"de fault\" { policy = \"read\" }",
        "line 1, column 11: Invalid namespace name \"de fault\": it must have 1 to 128 characters out of letters, "
@@ -119,7 +119,7 @@ TEST(AclPolicy, RefusalsTellThePlaceAndTheCause) {
       {"namespace \"a\" { variables { path \"/x\" { capabilities = [\"read\"] } } }",
        "line 1, column 29: Invalid variable path \"/x\" in namespace a: cannot start with a leading '/'"},
       {"namespace \"a\" { capabilities = \"read-job\" }",
-       "line 1, column 32: Invalid capabilities: a list is needed, as in [\"read\"]"},
+       "line 1, column 32: Invalid capabilities: expected a list, such as [\"read\"]"},
       {"namespce \"a\" { policy = \"read\" }",
        "line 1, column 1: Unsupported block type: Blocks of type \"namespce\" are not expected here. Did you mean "
        "\"namespace\"?"},
@@ -138,7 +138,7 @@ TEST(AclPolicy, CurlyQuotesAreNamed) {
 
 TEST(AclPolicy, HasABound) {
   EXPECT_EQ(refusal(std::string(core::acl::max_rules_bytes + 1, '\n')),
-            "The rules of a policy may have at most 524288 bytes, and these have 524289");
+            "Policy rules are limited to 524288 bytes, got 524289");
 }
 
 }  // namespace

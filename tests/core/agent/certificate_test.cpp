@@ -33,7 +33,7 @@ TEST(CertificateEnd, IsToldOnceADayInTheLastMonth) {
     }
   }
   EXPECT_EQ(told, 30 + 6);
-  EXPECT_EQ(last, "the TLS certificate has expired: other agents refuse this one");
+  EXPECT_EQ(last, "the TLS certificate has expired: other agents will reject this agent's connections");
 }
 
 TEST(CertificateEnd, IsAMetric) {

@@ -121,7 +121,7 @@ TEST_F(Forwarding, AWriteThatReachedALeaderWhichThenFreezesFailsSoonAndIsNotSent
   EXPECT_EQ(write->status, 500);
   EXPECT_EQ(write->body,
             "rpc error: 10.0.0." + std::to_string(frozen + 1) +
-                ":4647 leads no more and does not answer: whether it carried the request out is not known");
+                ":4647 lost leadership and is not responding; the request may or may not have been applied");
   run(15s);
   EXPECT_EQ(registrations(*leader(), "j"), 1) << "the followers had the entry";
 }

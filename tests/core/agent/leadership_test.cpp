@@ -54,7 +54,7 @@ TEST_F(Leadership, ThatNobodyIsKnownToHaveIsNotHandedOver) {
   run(500ms);
   const Reply reply = answer(before, "PUT", transfer_to(target), "", 10s);
   EXPECT_EQ(reply.status, 500);
-  EXPECT_EQ(reply.body, "this server leads no more, and it is not known yet which server does");
+  EXPECT_EQ(reply.body, "this server lost its leadership, and the new leader is not known yet");
 }
 
 // A frozen leader closes no connection: only its silence tells.

@@ -200,7 +200,7 @@ TEST(Recording, AnotherReleaseMayDecideOtherwise) {
   EXPECT_EQ(replayed->divergence, std::nullopt);
   EXPECT_EQ(replayed->events, 2U);
   EXPECT_EQ(replayed->other_release,
-            "the first release recorded it; " NOMAD_VERSION " decides otherwise from event 1 (woken) on");
+            "recorded by the first release; " NOMAD_VERSION " behaves differently starting at event 1 (woken)");
 }
 
 // What is followed where the beginning is gone: damage that a checksum does not find is named, and the first is told.
@@ -218,10 +218,10 @@ TEST(Recording, AStateThatCannotBeFollowedIsFound) {
   const auto entry = [](std::uint64_t index) { return raft::Entry{{1}, {index}, raft::EntryKind::noop, {}}; };
   const Chunk noise{std::make_shared<const std::string>("noise")};
   EXPECT_EQ(differs(entry(1), entry(3)), "") << "of a state that is not there";
-  EXPECT_NE(differs(noise).find("belongs to no state"), std::string::npos);
-  EXPECT_NE(differs(wire::Checkpoint{5, 0, 1}, noise).find("the state at index 5: the checksum of chunk 1 fails"),
+  EXPECT_NE(differs(noise).find("outside a state snapshot"), std::string::npos);
+  EXPECT_NE(differs(wire::Checkpoint{5, 0, 1}, noise).find("the state at index 5: checksum mismatch in chunk 1"),
             std::string::npos);
-  EXPECT_NE(differs(wire::Checkpoint{5, 0, 2}, noise, wire::Checkpoint{6, 0, 1}).find("before its last chunk"),
+  EXPECT_NE(differs(wire::Checkpoint{5, 0, 2}, noise, wire::Checkpoint{6, 0, 1}).find("is missing its last chunk"),
             std::string::npos);
   SegmentWriter writer;
   std::string bytes = writer.begin(header);
@@ -230,7 +230,7 @@ TEST(Recording, AStateThatCannotBeFollowedIsFound) {
   writer.add(entry(8));
   const auto gap = replay({bytes + writer.finish_block()}, nullptr);
   ASSERT_TRUE(gap && gap->divergence);
-  EXPECT_EQ(*gap->divergence, "after event 0: found entry 8 after entry 6, wanted the next one");
+  EXPECT_EQ(*gap->divergence, "after event 0: found entry 8 after entry 6, expected consecutive entries");
   EXPECT_EQ(gap->entries, 1U);
 }
 

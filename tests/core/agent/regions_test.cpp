@@ -196,7 +196,7 @@ TEST_F(Regions, WhatAnotherRegionUsesIsNotDeleted) {
   ASSERT_EQ(answer(1, "DELETE", "/v1/var/a?namespace=team").status, 204);
 
   world().pause(1);
-  EXPECT_TRUE(answer(0, "DELETE", "/v1/namespace/team").body.starts_with("cannot ask region \"eu\""));
+  EXPECT_TRUE(answer(0, "DELETE", "/v1/namespace/team").body.starts_with("failed to check whether region \"eu\""));
   world().resume(1);
   ASSERT_TRUE(wait_for([&] { return answer(0, "GET", "/v1/jobs?region=eu").status == 200; }));
   for (const char* const target : {"/v1/namespace/team", "/v1/node/pool/fast"}) {

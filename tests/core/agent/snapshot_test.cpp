@@ -85,7 +85,7 @@ TEST_F(Snapshots, TooLargeForAFollowerTheyAreRefusedAtOnceWithTheLeadersAddress)
   // The leader takes it and looks into it, and so it does with one that just fits.
   const Reply looked_at = answer(*leader(), "PUT", route, large);
   EXPECT_EQ(looked_at.status, 400);
-  EXPECT_NE(looked_at.body.find("wanted a gzip file"), std::string::npos) << looked_at.body;
+  EXPECT_NE(looked_at.body.find("expected a gzip file"), std::string::npos) << looked_at.body;
   const Reply fits = answer(follower(), "PUT", route, large.substr(4096));
   EXPECT_EQ(fits.body, looked_at.body);
 }

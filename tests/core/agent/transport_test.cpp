@@ -40,7 +40,7 @@ TEST(Transport, AFrameOfTheLongestWaitsForItsConnectionAndWhatIsTooMuchFailsAtOn
   const auto first = rig.call(wire::rpc::max_frame_bytes - 1024);
   EXPECT_EQ(rig.failure(first), "");
   const std::string why = rig.failure(rig.call(wire::rpc::max_frame_bytes - 1024));
-  EXPECT_EQ(why, "rpc error: connect: too much waits for the connection to 10.0.0.1:4647");
+  EXPECT_EQ(why, "rpc error: connect: too much data is queued for 10.0.0.1:4647");
   // The connection and the first call are as they were.
   rig.effects.clear();
   EXPECT_TRUE(rig.transport.connected({4}, rig.effects));
@@ -99,7 +99,7 @@ TEST(Transport, WhoeverConnectsAndSaysNothingIsSentAway) {
   door.wait(1ms);
   EXPECT_FALSE(door.is_open()) << "a piece of a frame is no greeting";
   EXPECT_EQ(door.line("from"), "10.0.0.9:5000");
-  EXPECT_EQ(door.line("error"), "it has not said who it is in time (limits.rpc_handshake_timeout)");
+  EXPECT_EQ(door.line("error"), "no Hello received within limits.rpc_handshake_timeout");
   EXPECT_TRUE(std::holds_alternative<world::CloseStream>(door.effects.back()));
   EXPECT_EQ(door.counted("nomad.rpc.handshake_timeout"), 1u);
   EXPECT_EQ(door.counted("nomad.rpc.request_error"), 1u);
@@ -127,7 +127,7 @@ TEST(Transport, AnotherVersionIsRefusedAndToldSo) {
   hello.version = 2;
   door.send({{}, false, hello});
   EXPECT_FALSE(door.is_open());
-  const std::string why = "found version 2 of the RPC protocol, wanted 1: the two agents do not work together";
+  const std::string why = "incompatible RPC protocol version 2, expected 1";
   EXPECT_EQ(door.line("error"), why);
   EXPECT_EQ(door.counted("nomad.rpc.request_error"), 1u);
   // The other side tells its operator.
@@ -146,7 +146,7 @@ TEST(Transport, WhoeverAsksBeforeItSaysWhoItIsIsSentAway) {
   Door door;
   door.send({{1}, false, wire::rpc::RaftPeersWanted{}});
   EXPECT_FALSE(door.is_open());
-  EXPECT_EQ(door.line("error"), "the first frame is no Hello");
+  EXPECT_EQ(door.line("error"), "the first frame is not a Hello");
   for (const auto& output : door.out) EXPECT_FALSE(std::holds_alternative<Transport::Asked>(output));
 }
 

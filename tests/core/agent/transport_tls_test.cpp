@@ -126,7 +126,7 @@ TEST(TransportTls, WithoutTlsNobodyIsHeardUnlessTheClusterIsBeingUpgraded) {
   agent.accept();
   agent.hear(theirs, {{}, false, hello_of("global")}, true);
   EXPECT_FALSE(agent.transport.is_open(theirs));
-  EXPECT_EQ(agent.logged(), "non-TLS connection attempted: this agent takes TLS only (tls.rpc)");
+  EXPECT_EQ(agent.logged(), "non-TLS connection attempted: this agent requires TLS (tls.rpc)");
   EXPECT_EQ(agent.told(theirs), agent.logged());
 
   Endpoint patient(upgrading);
@@ -197,7 +197,7 @@ TEST(TransportTls, WhoHasRefusedUsIsDialledAgainAfterPausesThatGrow) {
   const auto& answered = std::get<Transport::Answered>(agent.out.front());
   EXPECT_EQ(answered.call, call);
   EXPECT_EQ(std::get<Failure>(answered.body).message,
-            "rpc error: connect: 10.0.0.1:4647 is not tried again yet: tls: bad certificate");
+            "rpc error: connect: waiting before retrying 10.0.0.1:4647: tls: bad certificate");
 
   const int before = agent.count<world::OpenTlsStream>();
   agent.transport.set_tls(agent.now, strict, agent.out, agent.effects);

@@ -143,7 +143,7 @@ TEST_F(WaitsInACluster, AFailedReadIsNotTakenForAMissingAclResetFile) {
   ASSERT_EQ(answer(0, "PUT", "/v1/acl/bootstrap").status, 200);
   EXPECT_EQ(answer(0, "PUT", "/v1/acl/bootstrap").status, 400);
   fails = true;
-  EXPECT_EQ(answer(0, "PUT", "/v1/acl/bootstrap").body, "cannot look for the ACL reset file: input/output error");
+  EXPECT_EQ(answer(0, "PUT", "/v1/acl/bootstrap").body, "failed to check for the ACL reset file: input/output error");
 }
 
 }  // namespace

@@ -75,20 +75,21 @@ TEST(Filter, Matches) {
 
 TEST(Filter, SaysWhereItMakesNoSense) {
   EXPECT_EQ(filter_result("Name"),
-            "at character 5: wanted an operator: ==, !=, in, contains, matches, is empty, is nil, or one of them with "
-            "`not`");
-  EXPECT_EQ(filter_result("Name == "), "at character 9: wanted a value");
-  EXPECT_EQ(filter_result("Name == \"a"), "at character 9: the text that begins here has no end");
-  EXPECT_EQ(filter_result("(Name == a"), "at character 11: wanted a closing parenthesis");
-  EXPECT_EQ(filter_result("Name == a Stop == b"), "at character 11: wanted `and`, `or` or the end");
+            "at character 5: expected an operator: ==, !=, in, contains, matches, is empty, is nil, or one of them "
+            "with `not`");
+  EXPECT_EQ(filter_result("Name == "), "at character 9: expected a value");
+  EXPECT_EQ(filter_result("Name == \"a"), "at character 9: unterminated string");
+  EXPECT_EQ(filter_result("(Name == a"), "at character 11: expected a closing parenthesis");
+  EXPECT_EQ(filter_result("Name == a Stop == b"), "at character 11: expected `and`, `or` or the end of the filter");
   EXPECT_TRUE(
       filter_result("Name matches \"(\"").starts_with("at character 17: failed to compile regular expression: "));
   EXPECT_EQ(filter_result("Nome == \"a\""), "error finding value in datum: there is no field \"Nome\"");
-  EXPECT_EQ(filter_result("Priority == high"), "error getting match value in expression: \"high\" is no int64");
+  EXPECT_EQ(filter_result("Priority == high"),
+            "error getting match value in expression: \"high\" is not a valid int64");
   EXPECT_EQ(filter_result("Priority contains 5"),
             "cannot perform in/contains operations on type int64 for selector: \"Priority\"");
   EXPECT_NE(filter_result(std::string(100'000, '(') + "Name == a").find("nested too deeply"), std::string::npos);
-  EXPECT_EQ(filter_result("Name == \"\xff\""), "it is not UTF-8");
+  EXPECT_EQ(filter_result("Name == \"\xff\""), "the filter is not valid UTF-8");
 }
 
 RC_GTEST_PROP(FilterProperty, AnyTextIsAFilterOrAnError, ()) {

@@ -92,15 +92,15 @@ TEST_F(OperatorRoutes, AutopilotsSettingsThatAreWrongAreNamed) {
     return answer == nullptr ? "" : std::to_string(answer->status) + " " + answer->body;
   };
   EXPECT_EQ(refusal(R"({"LastContactThreshold":"soon"})"),
-            "400 Error parsing autopilot config: LastContactThreshold: found \"soon\", wanted a duration such as "
-            "\"200ms\", not negative");
+            "400 Error parsing autopilot config: LastContactThreshold: found \"soon\", expected a non-negative "
+            "duration such as \"200ms\"");
   EXPECT_EQ(refusal(R"({"MinQuorum":-1})"),
-            "400 Error parsing autopilot config: MinQuorum: found -1, wanted a whole number, 0 or more");
+            "400 Error parsing autopilot config: MinQuorum: found -1, expected a whole number, 0 or more");
   EXPECT_EQ(refusal(R"({"CleanupDeadServers":"yes"})"),
-            "400 Error parsing autopilot config: CleanupDeadServers: found \"yes\", wanted true or false");
+            "400 Error parsing autopilot config: CleanupDeadServers: found \"yes\", expected true or false");
   EXPECT_EQ(refusal(R"({"CleanDeadServers":true})"),
             "400 Error parsing autopilot config: unknown key \"CleanDeadServers\"");
-  EXPECT_EQ(refusal("{}", "?cas=x"), "400 Error parsing cas value: found \"x\", wanted an index");
+  EXPECT_EQ(refusal("{}", "?cas=x"), "400 Error parsing cas value: found \"x\", expected an index");
 }
 
 TEST_F(OperatorRoutes, AnUnhealthyClusterAnswers429) {

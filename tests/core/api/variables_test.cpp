@@ -105,7 +105,7 @@ TEST_F(VariablesApi, AreRefusedWithTheCause) {
   } bad[] = {
       {"/v1/var/a", "{}", "variable missing required Items object"},
       {"/v1/var/a", "{", "unexpected EOF"},
-      {"/v1/var/a", R"({"Items": {"k": 1}})", "Items.k: wanted a string"},
+      {"/v1/var/a", R"({"Items": {"k": 1}})", "Items.k: expected a string"},
       {"/v1/var/a", large, "variables are limited to 64KiB in total size"},
       {"/v1/var/a%20b", some, "invalid path \"a b\""},
       {"/v1/var/" + std::string(129, 'a'), some, "invalid path \"" + std::string(129, 'a') + "\""},

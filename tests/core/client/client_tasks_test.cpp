@@ -76,7 +76,7 @@ TEST(ClientTasks, AnUnknownDriverAndABadConfigurationFailClearly) {
   rig.place("a1", Rig::job_of({docker}));
   rig.place("a2", Rig::job_of({broken}));
   rig.run(1s);
-  EXPECT_EQ(rig.events("a1").back(), "Driver: Waiting for the container engine to answer");
+  EXPECT_EQ(rig.events("a1").back(), "Driver: Waiting for the container engine to respond");
   rig.run(5min);
   EXPECT_EQ(rig.told("a1").client_status, model::ClientStatus::failed);
   EXPECT_EQ(rig.events("a1")[3], "Driver Failure: driver \"docker\" not found on this node");

@@ -172,7 +172,7 @@ TEST_F(MigrationTest, RefusesNamesThatLeadOut) {
   for (const char* name : {"../../../outside/secret", "/outside/secret", "..", ".", "", "a\\u0000b"}) {
     changes.clear();
     folder("alloc/data", fmt::format(R"({{"Name":"{}","FileMode":"-rw-r--r--"}})", name));
-    EXPECT_EQ(run(), "alloc/data: the list has an invalid file name") << name;
+    EXPECT_EQ(run(), "alloc/data: the directory listing contains an invalid file name") << name;
     EXPECT_EQ(changes, cleared);
   }
 }
@@ -186,7 +186,7 @@ TEST_F(MigrationTest, BoundsDepthAndTheSizeOfABatch) {
   EXPECT_TRUE(changes.contains("link alloc/data/999 "));
   std::string path = "alloc/data";
   for (int i = 0; i < 300; ++i, path += "/d") folder(path, R"({"Name":"d","FileMode":"drwx------"})");
-  EXPECT_TRUE(run().ends_with("/d lies too deep"));
+  EXPECT_TRUE(run().ends_with("/d is nested too deeply"));
 }
 
 }  // namespace

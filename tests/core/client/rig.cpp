@@ -141,7 +141,7 @@ world::ProgramRan Rig::run_program(const world::RunProgram& program) {
   const std::string& alloc = program.env.at("CNI_CONTAINERID");
   if (command->second == "CHECK") {
     if (plugged_[alloc].contains(type)) return ran;
-    return {.token = program.token, .exit_code = 1, .output = R"({"code": 999, "msg": "it is not there"})"};
+    return {.token = program.token, .exit_code = 1, .output = R"({"code": 999, "msg": "the network does not exist"})"};
   }
   if (command->second == "DEL") {
     plugged_[alloc].erase(type);
@@ -207,7 +207,7 @@ void Rig::carry_out(const world::Effect& effect) {
         } else if constexpr (std::same_as<T, world::RecoverTask>) {
           const Process* process = current(what.key);
           if (process == nullptr || (what.handle.pid != 0 && what.handle != process->handle))
-            to_tell_.push_back(world::TaskLost{what.key, "the task's record is gone"});
+            to_tell_.push_back(world::TaskLost{what.key, "the task's state record is missing"});
           else if (process->running)
             to_tell_.push_back(world::TaskStarted{what.key, process->handle});
           else

@@ -109,7 +109,7 @@ class RunnerStage {
     if (c.verb == "exit")
       return TaskRunner::Exited{static_cast<std::int32_t>(c.number("code")),
                                 static_cast<std::int32_t>(c.number("signal")), false};
-    if (c.verb == "lost") return TaskRunner::Lost{"the task's record is gone"};
+    if (c.verb == "lost") return TaskRunner::Lost{"the task's state record is missing"};
     if (c.verb == "kill") return TaskRunner::KillRequested{};
     if (c.verb == "servers-contacted") return TaskRunner::ServersContacted{};
     if (c.verb == "wake") return TaskRunner::Woken{};

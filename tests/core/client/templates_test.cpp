@@ -252,7 +252,7 @@ TEST(Templates, GoOnWhileAnotherLacksAnInput) {
   rig.processes_.at({"a1", "t"}).back().ignores_signals = true;
   rig.files_[{"a1", "t/local/name"}] = "local/none";
   rig.run(seconds(20));
-  EXPECT_EQ(rig.log_lines("a template waits for its inputs").size(), 1u);
+  EXPECT_EQ(rig.log_lines("template is waiting for missing dependencies").size(), 1u);
   rig.files_[{"a1", "t/local/y"}] = "two";
   rig.run(seconds(20));
   EXPECT_EQ(rig.file("t/local/a.txt"), "one");

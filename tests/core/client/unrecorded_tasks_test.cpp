@@ -29,10 +29,11 @@ TEST(UnrecordedTasks, EndBeforeAnyAllocationStarts) {
   EXPECT_EQ(rig.running("a1"), 1);
   ASSERT_EQ(rig.found_tasks_.size(), 1U);
   EXPECT_EQ(rig.found_tasks_[0].key, with_record.key);
-  EXPECT_EQ(rig.log_lines(
-                   "ended tasks that run here and that the data folder does not know: an older copy of it was put back")
-                .size(),
-            1U);
+  EXPECT_EQ(
+      rig.log_lines(
+             "killed running tasks that are not recorded in the data directory, which was restored from an older copy")
+          .size(),
+      1U);
 }
 
 TEST(UnrecordedTasks, AreLeftAloneByAnotherNode) {
@@ -51,7 +52,8 @@ TEST(UnrecordedTasks, ThatDoNotEndAreLoggedAndTheClientStarts) {
   rig.found_tasks_survive_ = true;
   restart_beside(rig, {without_record});
   rig.run(std::chrono::seconds(30));
-  EXPECT_EQ(rig.log_lines("a task that the data folder does not know was killed and has not ended").size(), 1U);
+  EXPECT_EQ(rig.log_lines("a task that is not recorded in the data directory did not exit after being killed").size(),
+            1U);
   EXPECT_EQ(rig.running("a1"), 1);
 }
 

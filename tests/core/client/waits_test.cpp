@@ -77,7 +77,7 @@ TEST(Waits, ASilentServerIsNamedInTheLog) {
   rig.server_silent_ = true;
   rig.run(20s);
   EXPECT_TRUE(has_line(rig.log_lines("error heartbeating. retrying"),
-                       "timed out after 3s waiting for a server to answer the heartbeat"));
+                       "timed out after 3s waiting for a server to respond to the heartbeat"));
 }
 
 // A timer that outlives its state would keep waking the agent forever.

@@ -137,11 +137,11 @@ TEST(Consul, IsToldAllWhenItIsBack) {
   beside.there.stop();
   beside.want("a", {service("a")});
   beside.run(10min);
-  EXPECT_EQ(std::ranges::count(beside.log, "Consul cannot be used"), 1);
+  EXPECT_EQ(std::ranges::count(beside.log, "Consul is unavailable"), 1);
   beside.there.start(true);
   beside.run(20s);
   EXPECT_EQ(beside.listed(), Names{"_nomad-task-a"});
-  EXPECT_EQ(std::ranges::count(beside.log, "Consul answers"), 1);
+  EXPECT_EQ(std::ranges::count(beside.log, "Consul is available"), 1);
 }
 
 // After any sequence of changes, restarts and losses, Consul eventually lists the desired services.

@@ -86,15 +86,15 @@ TEST(Json, WritesWhatHasATextAndAParseAsText) {
   EXPECT_EQ(boost::json::serialize(to_json(addresses)), R"(["127.0.0.1:4648",""])");
   EXPECT_EQ(from_json<std::vector<Address>>(to_json(addresses)).value(), addresses);
   EXPECT_EQ(from_json<Address>(boost::json::parse("\"here\"")).error().text(),
-            "found \"here\", wanted the text of a Address");
+            "found \"here\", expected a string with a valid Address");
 }
 
 TEST(Json, SaysWhereAndWhatWasWrong) {
   const auto error_of = [](const char* text) { return from_json<Outer>(boost::json::parse(text)).error().text(); };
-  EXPECT_EQ(error_of(R"({"MemoryMB":70000})"), "Outer.MemoryMB: found 70000, wanted a whole number, not negative");
-  EXPECT_EQ(error_of(R"({"Items":[{"CPU":"much"}]})"), "Outer.Items[0].CPU: found \"much\", wanted a whole number");
-  EXPECT_EQ(error_of(R"({"Colour":"green"})"), "Outer.Colour: found \"green\", wanted one of red, dark-blue");
-  EXPECT_EQ(error_of(R"([])"), "Outer: found [], wanted an object");
+  EXPECT_EQ(error_of(R"({"MemoryMB":70000})"), "Outer.MemoryMB: found 70000, expected a non-negative whole number");
+  EXPECT_EQ(error_of(R"({"Items":[{"CPU":"much"}]})"), "Outer.Items[0].CPU: found \"much\", expected a whole number");
+  EXPECT_EQ(error_of(R"({"Colour":"green"})"), "Outer.Colour: found \"green\", expected one of red, dark-blue");
+  EXPECT_EQ(error_of(R"([])"), "Outer: found [], expected an object");
 }
 
 TEST(Text, NamesWhatIsNotZero) {

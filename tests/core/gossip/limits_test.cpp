@@ -268,7 +268,7 @@ TEST(Snapshots, LinesThatCannotBeReadAreTold) {
   gossip.handle({}, Woken{}, effects);
   const bool told = std::any_of(effects.begin(), effects.end(), [](const Effect& effect) {
     const auto* note = std::get_if<Note>(&effect);
-    return note != nullptr && note->text.find("1 lines of the snapshot") != std::string::npos;
+    return note != nullptr && note->text.find("1 unreadable lines in the snapshot") != std::string::npos;
   });
   EXPECT_TRUE(told);
 }

@@ -114,8 +114,7 @@ TEST(Expression, Templates) {
        {R"("%{ if true }")",
         "t.hcl:1,6-18: Unterminated template 'if' directive; The 'if' directive has no matching 'endif'."},
        {R"("a%{ endfor }")",
-        "t.hcl:1,7-18: Unexpected template directive; The directive %{ endfor } does not match any opened before "
-        "it."}});
+        "t.hcl:1,7-18: Unexpected template directive; The directive %{ endfor } has no matching opening directive."}});
 }
 
 TEST(Expression, Heredocs) {
@@ -162,11 +161,11 @@ TEST(Expression, Calls) {
         "t.hcl:1,16-19: Too many function arguments; Function \"upper\" expects only 1 argument(s)."},
        {"upper([])", "t.hcl:1,11-13: Invalid function argument; Invalid value for \"str\" parameter: string required."},
        {"file(\"/etc/passwd\")",
-        "t.hcl:1,5-9: Function not available; The function \"file\" cannot be called here: it reads files, and files "
-        "are read only by the command line, for the job files of its own machine."},
+        "t.hcl:1,5-9: Function not available; The function \"file\" cannot be called here: it reads files, which is "
+        "allowed only when the CLI parses a local job file."},
        {"uuidv4()",
-        "t.hcl:1,5-11: Function not available; The function \"uuidv4\" cannot be called here: its result depends on "
-        "chance or on the clock, and parsing here has neither."},
+        "t.hcl:1,5-11: Function not available; The function \"uuidv4\" cannot be called here: it needs random numbers "
+        "or the clock, which are not available to this parser."},
        {"yamldecode(\"a\")", "\"a\""}});
 }
 

@@ -276,7 +276,7 @@ TEST(ParseJob, NamesThePlaceOfWhatIsWrong) {
        "defined at test.nomad:1,1-8."},
       {small_job("", "count = 99999999999"),
        "test.nomad:4,9-20: Incorrect attribute value type; Inappropriate value for "
-       "attribute \"count\": a whole number that is not so large is required, but "
+       "attribute \"count\": a whole number within the supported range is required, but "
        "this is the number 99999999999."},
   };
   for (const auto& [text, message] : cases) EXPECT_EQ(parse_error(text), message);
@@ -306,12 +306,12 @@ TEST(ParseApiJson, FillsBlocksGivenInPart) {
   EXPECT_EQ(group.tasks.at(0).restart_policy->mode, "delay");
   EXPECT_EQ(group.tasks.at(0).resources->cpu, 0);
   EXPECT_EQ(core::jobspec::parse_api_json(R"({"Job": {"TaskGroups": [{"Count": "x"}]}})").error(),
-            "Job.TaskGroups[0].Count: found \"x\", wanted a whole number");
+            "Job.TaskGroups[0].Count: found \"x\", expected a whole number");
   EXPECT_FALSE(core::jobspec::parse_api_json("[]"));
   EXPECT_FALSE(core::jobspec::parse_api_json("{"));
   EXPECT_FALSE(core::jobspec::parse_api_json("{} x"));
   EXPECT_EQ(core::jobspec::parse_api_json("{\n \"ID\": \"a\",\n}").error(),
-            "Failed to parse JSON job: line 2, column 11: JSON allows no comma after the last item");
+            "Failed to parse JSON job: line 2, column 11: JSON does not allow a trailing comma");
 }
 
 // Nomad's clients send null for each field that a block leaves out.

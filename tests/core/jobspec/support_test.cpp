@@ -80,7 +80,7 @@ TEST(Support, AnOrdinaryJobHasNoWarnings) {
 
 TEST(Support, WarnsOnceOfDevicesStaggerAndDeprecatedFields) {
   const std::pair<std::string, std::string> cases[] = {
-      {tests::small_job("", "", "resources {\ndevice \"nvidia/gpu\" {}\n}"), "no client of this version finds devices"},
+      {tests::small_job("", "", "resources {\ndevice \"nvidia/gpu\" {}\n}"), "devices are not supported"},
       {tests::small_job("update { stagger = \"5s\" }"), "stagger has no effect"},
       {tests::small_job("", "", "resources { iops = 5 }"), "IOPS has been deprecated"},
       {tests::small_job("", "network { mbits = 5 }"), "mbits has been deprecated"}};
@@ -93,8 +93,8 @@ TEST(Support, WarnsOfWhatHasNoEffectAndSaysWhere) {
             "1 warning:\n\n* numa blocks have no effect (group \"g\" task \"t\")");
   const std::string misspelt = "job \"j\" {\ngroup \"g\" {\ntask \"t\" { driver = \"dokcer\" }\n}\n}";
   EXPECT_EQ(warnings_of(misspelt),
-            "1 warning:\n\n* Task \"t\" of group \"g\" has the driver \"dokcer\", which clients of this version do not "
-            "have. Did you mean \"docker\"?");
+            "1 warning:\n\n* Task \"t\" of group \"g\" uses the driver \"dokcer\", which is not supported. Did you "
+            "mean \"docker\"?");
   EXPECT_EQ(warnings_of(tests::small_job("update { canary = 1 }")), "");
 }
 

@@ -137,7 +137,7 @@ TEST(Validate, NamesTheTemplateFunctionsThatClientsLack) {
   const auto validation = core::jobspec::validate(job);
   EXPECT_TRUE(validation.ok());
   ASSERT_EQ(validation.warnings.size(), 1U);
-  EXPECT_TRUE(validation.warnings[0].ends_with("calls functions that clients of this version do not have: sprig_now"));
+  EXPECT_TRUE(validation.warnings[0].ends_with("calls unsupported functions: sprig_now"));
 }
 
 TEST(ImpliedConstraints, AreAddedOnce) {

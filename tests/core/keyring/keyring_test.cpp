@@ -98,7 +98,7 @@ TEST_F(Keyring, WhatAKeySealedThatIsGoneIsNotStored) {
   const model::Variable late = variable({{"a", "1"}});
   EXPECT_EQ(rotate("k2"), "");
   EXPECT_EQ(apply(state::DeleteRows{{row_of(*state.row<state::RootKeys>("k1"))}, noon}), "");
-  EXPECT_EQ(apply(state::ChangeVariable{VariableChange::set, late, noon}), "root key k1 is not there");
+  EXPECT_EQ(apply(state::ChangeVariable{VariableChange::set, late, noon}), "root key k1 not found");
 }
 
 class Identities : public Keyring {

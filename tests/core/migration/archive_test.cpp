@@ -226,7 +226,7 @@ TEST(NomadArchive, IsRefusedWithThePlaceOfItsDamage) {
   const auto same = [](json::object&) {};
   EXPECT_TRUE(error_of(shop_with(1, [](json::object& job) {
                 job["TaskGroups"].at(0).at("Count") = "3";
-              })).ends_with("TaskGroups.Count: the value has another type, or is out of range"));
+              })).ends_with("TaskGroups.Count: the value has the wrong type or is out of range"));
   EXPECT_TRUE(error_of(shop_with(0, same, "\x28\x80")).ends_with("have no records of type 40"));
   EXPECT_TRUE(error_of(shop_with(0, same, "\x01\x81")).contains("truncated"));
   EXPECT_TRUE(error_of(shop_with(0, same, "\x01" + std::string(100, '\x91'))).contains("nested too deep"));
@@ -235,7 +235,7 @@ TEST(NomadArchive, IsRefusedWithThePlaceOfItsDamage) {
   const auto bomb = [](json::object& job) {
     job["TaskGroups"].at(0).at("Tasks") = json::array(20'000, json::object());
   };
-  EXPECT_TRUE(error_of(shop_with(1, bomb)).contains("too much memory"));
+  EXPECT_TRUE(error_of(shop_with(1, bomb)).contains("exceeds the memory limit"));
 }
 
 state::State shop_after_failed_update(bool with_canaries) {
@@ -358,7 +358,7 @@ TEST(HeldJob, IsNeitherPlacedNorCollectedUntilItIsReleased) {
 TEST(HeldJob, IsRefusedForOneThatRuns) {
   state::State state = shop();
   EXPECT_EQ(applied(state, state::HoldJob{.namespace_ = "default", .job_id = "web", .held = true, .time = saved_at()}),
-            "job \"web\" has allocations that run");
+            "job \"web\" has running allocations");
 }
 
 }  // namespace

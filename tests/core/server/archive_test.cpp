@@ -148,7 +148,7 @@ TEST(Archive, ThatPromisesTooMuchIsNotUnpacked) {
   tar.replace(124, 11, "30000000000");
   const auto damaged = open_archive(packed(tar + std::string(1 << 20, 'x')));
   ASSERT_FALSE(damaged);
-  EXPECT_EQ(damaged.error(), "the archive holds no tar header at offset 0 (unpacked)") << "it lacks its checksum";
+  EXPECT_EQ(damaged.error(), "invalid tar header at offset 0 of the unpacked archive") << "it lacks its checksum";
   tar.replace(148, 7, fmt::format("{:07o}", core::server::tar_header_sum(tar)));
   const auto opened = open_archive(packed(tar + std::string(1 << 20, 'x')));
   ASSERT_FALSE(opened);
@@ -157,9 +157,9 @@ TEST(Archive, ThatPromisesTooMuchIsNotUnpacked) {
 
 TEST(Archive, LimitsItsSmallFilesAndTheirNumber) {
   EXPECT_EQ(open_archive(gzipped(make_tar({{"meta.json", std::string((1 << 20) + 1, ' ')}}, {}))).error(),
-            "meta.json has 1048577 bytes, wanted at most 1048576");
+            "meta.json has 1048577 bytes, expected at most 1048576");
   EXPECT_EQ(open_archive(gzipped(make_tar(std::vector<TarFile>(101, {"a", ""}), {}))).error(),
-            "the archive holds more than 100 files, wanted three");
+            "the archive contains more than 100 files, expected three");
 }
 
 TEST(Archive, ThatCannotBeReadASecondTimeIsAnError) {
@@ -184,7 +184,7 @@ TEST(Archive, OfMoreThanCanBeRestoredIsNotMade) {
   }();
   const auto made = pack_archive(snapshot, {}, 10'000);
   ASSERT_FALSE(made);
-  EXPECT_NE(made.error().find("and an archive holds 10000 at the most"), std::string::npos) << made.error();
+  EXPECT_NE(made.error().find("which exceeds the archive limit of 10000 bytes"), std::string::npos) << made.error();
   EXPECT_TRUE(pack_archive(snapshot, {}, 100'000));
 }
 

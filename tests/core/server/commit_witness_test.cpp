@@ -225,8 +225,9 @@ TEST_F(CommitWitnessTest, AHeartbeatThatCommitsPastTheLogStopsTheServerAndMarksI
   deliver("b", raft::Heartbeat{.term = {2}, .commit = {3}});
   ASSERT_EQ(why_stopped(), "") << "neither a former leader nor the end of the log proves anything";
   deliver("b", raft::Heartbeat{.term = {2}, .commit = {4}});
-  EXPECT_TRUE(why_stopped().contains("it had confirmed entry 4 to the leader, and its log ends at 3")) << why_stopped();
-  EXPECT_TRUE(why_stopped().contains("Move the folder server away")) << why_stopped();
+  EXPECT_TRUE(why_stopped().contains("it had acknowledged entry 4 to the leader, but its log ends at 3"))
+      << why_stopped();
+  EXPECT_TRUE(why_stopped().contains("Move the directory server away")) << why_stopped();
   EXPECT_EQ(files_["server/raft/older-copy"], why_stopped() + '\n');
   pass(2s);
   EXPECT_FALSE((grants<raft::RequestVoteReply>("c", raft::RequestVote{{3}, {9}, {2}})));

@@ -138,12 +138,12 @@ TEST_F(ConsensusTest, ALeaderHoldsBackWhatNotAllServersKnowAndSaysSoOnce) {
   for (int i = 0; i < 3; ++i) consensus_.propose(now(), newer_command(), out_, effects_);
   ASSERT_EQ(out_.size(), 3U);
   EXPECT_EQ(std::get<Consensus::ProposalFailed>(out_.front()).error,
-            "entries[0].snapshot_level is not known yet to all servers of the region, and would be lost on these: "
-            "b.global (version 1.6.5). Upgrade them first, or do without it");
-  EXPECT_EQ(count("not all servers know"), 1);
+            "entries[0].snapshot_level is not supported by all servers in the region and would be lost on: "
+            "b.global (version 1.6.5). Upgrade them first, or do not use it");
+  EXPECT_EQ(count("that some servers do not support"), 1);
   out_.clear();
   consensus_.know({2, ""}, effects_);
-  EXPECT_EQ(count("what waited for older servers"), 1);
+  EXPECT_EQ(count("enabling features that were waiting for older servers"), 1);
   const auto asked = consensus_.propose(now(), newer_command(), out_, effects_);
   while (applied().empty()) settle_once();
   EXPECT_EQ(applied(), std::vector{asked});
@@ -180,8 +180,8 @@ TEST(OlderServer, StopsBeforeAnEntryThatItDoesNotKnowAndSaysWhatItNeeds) {
       std::ranges::find_if(out, [](const auto& one) { return std::holds_alternative<Consensus::Broken>(one); });
   ASSERT_NE(broken, out.end());
   EXPECT_EQ(std::get<Consensus::Broken>(*broken).reason,
-            "entry 3 of the log cannot be applied: it needs a server of level 2, as version 1.7.0 is, and this one "
-            "knows level 1: start that version or a newer one with the same data directory, and it goes on from here");
+            "entry 3 of the log cannot be applied: it requires feature level 2 (version 1.7.0), but this server "
+            "supports level 1: start that version or a newer one with the same data directory to continue");
   EXPECT_EQ(consensus.state().index(), 2U) << "it went no further";
   EXPECT_EQ(consensus.deadline(), Instant::never());
 }

@@ -45,8 +45,8 @@ TEST(Entries, WhatIsNewSaysWhatItsReadersMustKnowBeforeAnythingElse) {
   ASSERT_FALSE(refused);
   EXPECT_TRUE(refused.error().newer);
   EXPECT_EQ(refused.error().error,
-            "it needs a server of level 2, as version 1.7.0 is, and this one knows level 1: start that version or a "
-            "newer one with the same data directory, and it goes on from here");
+            "it requires feature level 2 (version 1.7.0), but this server supports level 1: start that version or a "
+            "newer one with the same data directory to continue");
 }
 
 TEST(Entries, WhatCannotBeLeftOutIsRefusedWhileAServerIsOlder) {
@@ -143,7 +143,7 @@ TEST_F(SnapshotOfALevel, IsRefusedByWhoDoesNotKnowItWithTheVersionThatDoes) {
   EXPECT_EQ(format(*snapshot), 2U) << "which the first release refuses";
   const auto refused = open_snapshot(*snapshot, 1);
   ASSERT_FALSE(refused);
-  EXPECT_NE(refused.error().find("level 2, as version 1.7.0 is"), std::string::npos) << refused.error();
+  EXPECT_NE(refused.error().find("level 2 (version 1.7.0)"), std::string::npos) << refused.error();
   const auto opened = open_snapshot(*snapshot, 2);
   ASSERT_TRUE(opened);
   EXPECT_EQ(opened->level(), (state::SnapshotLevel{2, "1.7.0"}));
@@ -167,7 +167,7 @@ TEST_F(SnapshotOfALevel, IsTheSameInAnArchive) {
   older.run();
   const auto refused = older.take();
   ASSERT_FALSE(refused);
-  EXPECT_NE(refused.error().find("level 2, as version 1.7.0 is"), std::string::npos) << refused.error();
+  EXPECT_NE(refused.error().find("level 2 (version 1.7.0)"), std::string::npos) << refused.error();
   OpenArchive today(bytes, "r", 1 << 10, WallTime{1});
   today.run();
   EXPECT_TRUE(today.take());

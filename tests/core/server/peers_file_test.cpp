@@ -44,19 +44,19 @@ TEST(PeersFile, WhatIsWrongIsToldWithItsPlace) {
     return read ? std::string() : read.error();
   };
   EXPECT_EQ(error("[\n{\"id\" \"a\"}]").substr(0, 7), "line 2:");
-  EXPECT_EQ(error("[]"), "found no server that votes, wanted one at least");
+  EXPECT_EQ(error("[]"), "at least one server must be a voter");
   EXPECT_EQ(error(R"([{"id":"a","address":"10.0.0.1:4647"},{"address":"10.0.0.2:4647"}])"),
-            "entry 2: id: found nothing, wanted the id of a server, as its file server/node-id has it");
+            "entry 2: id: found nothing, expected a server ID, as stored in server/node-id");
   EXPECT_EQ(error(R"([{"id":"a","address":"10.0.0.1"}])"),
-            "entry 1: address: found \"10.0.0.1\", wanted IP:PORT, where the server's RPC listens");
+            "entry 1: address: found \"10.0.0.1\", expected the server's RPC address as IP:PORT");
   EXPECT_EQ(error(R"([{"id":"a","address":"10.0.0.1:1","non_voter":"no"}])"),
-            "entry 1: non_voter: found \"no\", wanted true or false");
+            "entry 1: non_voter: found \"no\", expected true or false");
   EXPECT_EQ(error(R"([{"id":"a","address":"10.0.0.1:1","voter":true}])"),
-            "entry 1: found the key \"voter\", wanted id, address and non_voter");
+            "entry 1: unknown key \"voter\", expected id, address and non_voter");
   EXPECT_NE(error(R"([{"id":"a","address":"10.0.0.1:1"},{"id":"a","address":"10.0.0.2:1"}])"), "");
   EXPECT_EQ(error(R"([{"id":"a","address":"10.0.0.1:1"},{"id":"b","address":"10.0.0.1:1"}])"),
-            "entry 2: address: found 10.0.0.1:1, which entry 1 has as well, wanted one of its own");
-  EXPECT_EQ(error(R"([{"id":"a","address":"10.0.0.1:1"}] x)"), "line 1: found more after the end of the JSON");
+            "entry 2: address: 10.0.0.1:1 is already used by entry 1");
+  EXPECT_EQ(error(R"([{"id":"a","address":"10.0.0.1:1"}] x)"), "line 1: unexpected data after the JSON value");
 }
 
 TEST(PeersFile, AllConfigurationsThatThereAreBecomeTheForcedOneAndLaterOnesCount) {
@@ -88,7 +88,7 @@ TEST(PeersFile, AllConfigurationsThatThereAreBecomeTheForcedOneAndLaterOnesCount
 
 TEST(PeersFile, IsDecodedLikeOtherText) {
   EXPECT_TRUE(read_peers("\xef\xbb\xbf[{\"id\": \"a\", \"address\": \"10.0.0.1:4647\"}]"));
-  EXPECT_EQ(read_peers("[\n\"\xe9\"]").error(), "found the byte 0xe9 at line 2, column 2, wanted text in UTF-8");
+  EXPECT_EQ(read_peers("[\n\"\xe9\"]").error(), "found the byte 0xe9 at line 2, column 2, expected UTF-8 text");
 }
 
 }  // namespace

@@ -68,7 +68,7 @@ TEST(RowLimits, ASmallRowOfTooManyItemsIsRefused) {
   command.job.datacenters.assign(state::max_row_items, "d");
   EXPECT_EQ(refusal_of_rows(command), "");
   command.job.datacenters.emplace_back("d");
-  EXPECT_TRUE(names_limit(refusal_of_rows(command), "the job has too many parts", state::max_row_items));
+  EXPECT_TRUE(names_limit(refusal_of_rows(command), "the job has too many elements", state::max_row_items));
 }
 
 TEST(RowLimits, JsonThatIsTooDeepToBeReadBackIsRefused) {

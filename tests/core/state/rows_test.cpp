@@ -46,8 +46,7 @@ TEST(WholeRows, AreAllWrittenOrNone) {
   EXPECT_EQ(store.refused(PutRows{{policy("a"), policy("")}, at(1)}), "missing row ID");
   EXPECT_EQ(store.state.row<AclPolicies>("a"), nullptr);
   const auto node = std::make_shared<const model::Node>(tests::node("n1"));
-  EXPECT_EQ(store.refused(PutRows{{policy("a"), {NodeRecord{node}}}, at(1)}),
-            "a row of this table is not written as it is");
+  EXPECT_EQ(store.refused(PutRows{{policy("a"), {NodeRecord{node}}}, at(1)}), "this table does not support PutRows");
   EXPECT_EQ(store.state.row<AclPolicies>("a"), nullptr);
 }
 

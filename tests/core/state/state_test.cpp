@@ -409,9 +409,9 @@ TEST(StateRestore, AStateTakesTheOthersPlaceWhenItsLastPartIsHere) {
   EXPECT_TRUE(store.state.restoring());
   EXPECT_NE(store.state.node("n2"), nullptr);
   EXPECT_EQ(store.refused(RestoreSnapshot{"other", 1, true, {}, at(4)}),
-            "another restore has begun, or the leader that began this one is none any more");
+            "another restore has started, or leadership was lost during the restore");
   EXPECT_EQ(store.refused(RestoreSnapshot{"r", 2, true, {}, at(4)}),
-            "part 2 of the snapshot came where part 1 belongs");
+            "received part 2 of the snapshot, expected part 1");
   const auto wakes = store.ok(RestoreSnapshot{"r", 1, true, {records.begin() + 2, records.end()}, at(5)});
   EXPECT_FALSE(store.state.restoring());
   EXPECT_EQ(store.state.node("n2"), nullptr);
@@ -460,8 +460,7 @@ TEST(StateRestore, AnIndexThatNoLogReachesIsRefused) {
   Store store;
   std::vector<SnapshotEntry> records = records_of(store.state);
   std::get<SnapshotHead>(records.front().record).index = ~std::uint64_t{0} - 1;
-  EXPECT_EQ(store.refused(RestoreSnapshot{"r", 0, true, records, at(1)}),
-            "the snapshot's index is beyond what a log can reach");
+  EXPECT_EQ(store.refused(RestoreSnapshot{"r", 0, true, records, at(1)}), "the snapshot index is too large");
 }
 
 TEST(StateRestore, ARestoreThatIsGivenUpLeavesNothing) {

@@ -51,7 +51,7 @@ TEST(SnapshotStore, ANewerFormatIsToldFromDamage) {
   file.resize(file.size() - seal);
   storage::put(file, storage::crc32c(file));
   EXPECT_EQ(storage::decode_snapshot(file).error(),
-            "it has format 9, this program knows 2: start the version that wrote it, or a newer one");
+            "it has format 9, but this release supports format 2: start the version that wrote it, or a newer one");
 }
 
 TEST(SnapshotStore, KeepsTheNewestWholeOneOverPowerLoss) {

@@ -223,9 +223,9 @@ TEST(Template, NestsAsDeepAsTheStackGoes) {
 
 TEST(Template, MapsThatWouldHoldThemselvesAreRefused) {
   EXPECT_TRUE(render_text("{{ $a := sprig_dict }}{{ $b := sprig_dict \"a\" $a }}{{ $x := sprig_set $a \"b\" $b }}")
-                  .ends_with("a map cannot hold itself"));
+                  .ends_with("a map cannot contain itself"));
   EXPECT_TRUE(render_text("{{ scratch.MapSet \"m\" \"a\" 1 }}{{ scratch.MapSet \"m\" \"a\" (scratch.Get \"m\") }}")
-                  .ends_with("a map cannot hold itself"));
+                  .ends_with("a map cannot contain itself"));
   EXPECT_EQ(render_text(
                 "{{ $a := sprig_dict \"x\" (sprig_dict) }}{{ $b := sprig_merge $a.x (sprig_dict \"y\" $a) }}{{ $a }}"),
             "map[x:map[y:map[x:map[]]]]");

@@ -200,7 +200,7 @@ TYPED_TEST(DiskContract, ErrorsNameTheOperationThePathAndTheCause) {
 }
 
 TYPED_TEST(DiskContract, NoPathLeavesTheRoot) {
-  const std::string leaves = ": leaves the data directory";
+  const std::string leaves = ": escapes the data directory";
   for (const std::string path : {"../x", "/etc/x", "a/../../x", ".."}) {
     EXPECT_EQ(this->batch({world::WriteAt{path, 0, "1"}}), "path " + path + leaves);
     EXPECT_EQ(this->batch({world::MakeDirectory{path}}), "path " + path + leaves);

@@ -65,7 +65,7 @@ TEST_F(FailingDisk, WhatCannotBeReadIsAnErrorWithItsPlace) {
   EXPECT_EQ(read_while(Call::stat, "raft/b"), "stat raft/b: Input/output error");
   EXPECT_EQ(read_while(Call::open, "raft/b"), "open raft/b: Input/output error");
   EXPECT_EQ(read_while(Call::read, "raft/b"), "read raft/b: Input/output error");
-  EXPECT_EQ(read_while(Call::end, "raft/b"), "read raft/b: it ended after 0 of 3 bytes");
+  EXPECT_EQ(read_while(Call::end, "raft/b"), "read raft/b: unexpected end of file after 0 of 3 bytes");
 }
 
 TEST_F(FailingDisk, AFolderThatMayNotBeReadIsNotEmpty) {
@@ -94,7 +94,7 @@ TEST_F(FailingDisk, LinksAreFollowedAndThoseThatLeadNowhereAreNoEmptyFolders) {
   fs::remove(scratch_.path() / "b");
   EXPECT_EQ(read("raft"), "stat raft/b: No such file or directory");
   fs::remove_all(scratch_.path() / "volume");
-  const std::string nowhere = "open raft: it is a link, and there is nothing where it leads";
+  const std::string nowhere = "open raft: the symlink's target does not exist";
   EXPECT_EQ(read("raft"), nowhere);
   EXPECT_EQ(read("raft/wal"), nowhere);
 }

@@ -78,12 +78,12 @@ struct Bad {
 TEST_F(FetchTest, BadArchivesSayWhatIsWrongAndLeaveNothing) {
   const Bad all[] = {{"dotdot.tar", "entry contains '..': ../evil"},
                      {"dotdot.zip", "entry contains '..': ../evil"},
-                     {"absolute.tar", "entry has an absolute name: /tmp/evil"},
-                     {"through-absolute-link.tar", "out/evil: a link on the way leads out of the folder"},
-                     {"through-link.tar", "up/evil: a link on the way leads out of the folder"},
-                     {"hard-out.tar", "hard link leads out of the archive: out -> ../../etc/passwd"},
-                     {"device.tar", "entry is a device: null"},
-                     {"pipe.tar", "entry is a named pipe: pipe"},
+                     {"absolute.tar", "archive entry has an absolute path: /tmp/evil"},
+                     {"through-absolute-link.tar", "out/evil: a symlink in the path escapes the directory"},
+                     {"through-link.tar", "up/evil: a symlink in the path escapes the directory"},
+                     {"hard-out.tar", "hard link points outside the archive: out -> ../../etc/passwd"},
+                     {"device.tar", "archive entry is a device: null"},
+                     {"pipe.tar", "archive entry is a named pipe: pipe"},
                      {"many.tar.gz", "archive contains too many files: more than 100"},
                      {"bomb.tar.gz", "archive larger than limit: 4194304 bytes"},
                      {"bomb.zip", "archive larger than limit: 4194304 bytes"},
@@ -105,11 +105,11 @@ TEST_F(FetchTest, LinksThatLeadOutAreMadeAndNotFollowed) {
   EXPECT_EQ(fetch("/archive/link-up.tar"), "");
   EXPECT_EQ(fs::read_symlink(task() / "local/out"), "/etc");
   EXPECT_EQ(fs::read_symlink(task() / "local/a/out"), "../../../x");
-  EXPECT_TRUE(fetch("/archive/link-absolute.tar//out").ends_with("is not a folder"));
+  EXPECT_TRUE(fetch("/archive/link-absolute.tar//out").ends_with("is not a directory"));
   auto artifact = order("/text");
   artifact.destination = "web/local/a/out";
   fs::create_directory(task().parent_path() / "x");
-  EXPECT_TRUE(fetch(artifact).error.ends_with("a link on the way leads out of the folder"));
+  EXPECT_TRUE(fetch(artifact).error.ends_with("a symlink in the path escapes the directory"));
   EXPECT_TRUE(fs::is_empty(task().parent_path() / "x"));
 }
 

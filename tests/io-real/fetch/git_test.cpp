@@ -42,7 +42,7 @@ TEST_F(FetchTest, ARepositorysLinksAreMadeAndNotFollowed) {
   auto artifact = order("git::" + server->url("/git/repo.git/out?ref=bad"));
   artifact.mode = "file";
   artifact.destination = "web/local/single";
-  EXPECT_TRUE(fetch(artifact).error.ends_with("the repository holds no file \"out\""));
+  EXPECT_TRUE(fetch(artifact).error.ends_with("the repository does not contain the file \"out\""));
 }
 
 TEST_F(FetchTest, PasswordsOfRepositoriesStayOutOfThem) {

@@ -36,7 +36,7 @@ TEST_F(FetchTest, AGzipEncodingIsUndoneWithinTheLimit) {
   artifact.options["checksum"] = "sha256:" + sha256;
   EXPECT_EQ(fetch(artifact).error, "");
   EXPECT_EQ(text("local/text"), hello);
-  EXPECT_EQ(fetch("/encoded/cut"), "the gzip encoding of the file is damaged");
+  EXPECT_EQ(fetch("/encoded/cut"), "the response has a corrupt gzip encoding");
   artifact = order("/encoded/large");
   artifact.limits.bytes = 100'000;
   EXPECT_EQ(fetch(artifact).error, "the file is larger than the limit of 100000 bytes");
@@ -52,7 +52,7 @@ TEST_F(FetchTest, ModeFileNamesTheFileItself) {
   EXPECT_EQ(fetch(artifact).error, "");
   EXPECT_EQ(text("local/new/folder/name"), hello);
   artifact.destination = "web/local/new";
-  EXPECT_EQ(fetch(artifact).error, "the destination is a directory; with mode = \"file\" it is the file's own name");
+  EXPECT_EQ(fetch(artifact).error, "the destination is a directory; with mode = \"file\" it must be a file path");
 }
 
 TEST_F(FetchTest, ErrorsSayWhatTheServerSaidAndLeaveNothing) {
@@ -83,7 +83,7 @@ TEST_F(ResumeTest, ARefusalTellsItsStatusAndIsNotRepeated) {
 
 TEST_F(ResumeTest, AFileGoesOnWhereItBrokeOff) {
   const auto first = attempt(order("/broken"));
-  EXPECT_EQ(first.error, "the server closed the connection before the file was whole");
+  EXPECT_EQ(first.error, "the server closed the connection before the download was complete");
   EXPECT_TRUE(first.interrupted);
   // The server sends the second half only for a correct range request.
   EXPECT_EQ(install(resume("/broken", first).token), "");
@@ -102,7 +102,7 @@ TEST_F(ResumeTest, AFileThatHasChangedStartsAgain) {
 TEST_F(ResumeTest, AFailedAttemptCannotBeInstalled) {
   const auto second = resume("/always-broken", attempt(order("/always-broken")));
   EXPECT_TRUE(second.interrupted);
-  EXPECT_EQ(install(second.token), "the downloaded files are gone");
+  EXPECT_EQ(install(second.token), "the downloaded files no longer exist");
   expect_no_leftovers();
   EXPECT_EQ(files(), "");
 }

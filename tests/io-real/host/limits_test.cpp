@@ -66,8 +66,9 @@ TEST(LimitGroups, HaveNomadsWeights) {
 TEST(LimitGroups, AreWarnedOfWhereThereAreNone) {
   const auto groups = limit_groups({}, "", web_of_a, {.cpu_mhz = 500, .memory_mb = 1}, false);
   EXPECT_EQ(enter_limit_groups(groups, ::getpid()),
-            (std::vector<std::string>{"The task's memory limit is not enforced: the host has no control groups for it",
-                                      "The task's CPU share is not enforced: the host has no control groups for it"}));
+            (std::vector<std::string>{
+                "The task's memory limit is not enforced: the required cgroup controller is not available on this host",
+                "The task's CPU share is not enforced: the required cgroup controller is not available on this host"}));
 }
 
 class LimitsTest : public HostTest {
@@ -117,7 +118,7 @@ TEST_F(LimitsTest, AreToldWhenTheyCannotBeKept) {
   agent.carry_out(task);
   const auto started = agent.wait_for<TaskStarted>();
   ASSERT_FALSE(started.warnings.empty());
-  EXPECT_TRUE(started.warnings.front().starts_with("The task's choice of CPU cores is not enforced: write "));
+  EXPECT_TRUE(started.warnings.front().starts_with("The task's CPU core pinning is not enforced: write "));
 }
 
 }  // namespace

@@ -207,7 +207,7 @@ TEST_F(SurvivalTest, FindsAndKillsWhatAnOlderCopyOfTheFoldersDoesNotKnow) {
 TEST_F(SurvivalTest, LosesATaskWhoseRecordIsGone) {
   Agent agent(config);
   agent.carry_out(RecoverTask{key, {12345, 1, boot_id()}});
-  expect_lost(agent, "the task's record is gone");
+  expect_lost(agent, "the task's state record is missing");
 }
 
 TEST_F(SurvivalTest, LosesATaskWhoseNumbersWereGivenToOthers) {
@@ -221,10 +221,10 @@ TEST_F(SurvivalTest, LosesATaskWhoseNumbersWereGivenToOthers) {
   write(changed);
   Agent second(config);
   second.carry_out(RecoverTask{key, {changed.task.pid, changed.task.start_ticks, changed.boot_id}});
-  expect_lost(second, "the task's supervisor ended without a word");
+  expect_lost(second, "the task's supervisor exited without recording an exit status");
 
   second.carry_out(RecoverTask{key, {handle.pid, handle.start_ticks + 1, handle.boot_id}});
-  expect_lost(second, "the task's record tells of another process");
+  expect_lost(second, "the task's record refers to a different process");
   write(before);  // for the sandbox to clear the task away
 }
 
@@ -239,7 +239,7 @@ TEST_F(SurvivalTest, LosesATaskOfAnEarlierBootUnlessItsEndIsKnown) {
   const TaskHandle handle{old.task.pid, old.task.start_ticks, old.boot_id};
   Agent agent(config);
   agent.carry_out(RecoverTask{key, handle});
-  expect_lost(agent, "the machine was started anew");
+  expect_lost(agent, "the host was rebooted");
 
   old.end = TaskEnd{.exit_code = 12};
   write(old);
@@ -254,7 +254,7 @@ TEST_F(SurvivalTest, LeavesNothingRunningWhenTheSupervisorIsKilled) {
   const Fd task = open_process(static_cast<pid_t>(handle.pid), handle.start_ticks);
   ASSERT_TRUE(task);
   ::kill(static_cast<pid_t>(record().supervisor.pid), SIGKILL);
-  expect_lost(agent, "the task's supervisor ended without a word");
+  expect_lost(agent, "the task's supervisor exited without recording an exit status");
   EXPECT_TRUE(wait_for_end(task, 60'000));
 }
 
@@ -265,7 +265,7 @@ TEST_F(SurvivalTest, ForgetsTheTasksOfARemovedAllocation) {
   agent.wait_for<TaskExited>();
   agent.carry_out(RemoveAllocDir{alloc_id});
   agent.carry_out(RecoverTask{key, handle});
-  expect_lost(agent, "the task's record is gone");
+  expect_lost(agent, "the task's state record is missing");
   EXPECT_FALSE(std::filesystem::exists(alloc_root()));
 }
 

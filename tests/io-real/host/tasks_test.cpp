@@ -223,7 +223,7 @@ TEST_F(TaskTest, IsRefusedWhenItsNameWouldLeadElsewhere) {
   agent.carry_out(shell_task("exit 0", "../web"));
   const auto failed = agent.wait_for<TaskStartFailed>();
   EXPECT_EQ(failed.key, (TaskKey{alloc_id, "../web"}));
-  EXPECT_EQ(failed.error, "the names of the allocation and the task cannot name folders");
+  EXPECT_EQ(failed.error, "the allocation ID or task name is not a valid directory name");
   EXPECT_FALSE(failed.recoverable);
 }
 

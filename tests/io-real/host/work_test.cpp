@@ -70,7 +70,7 @@ TEST_F(WorkTest, TellsWhatAProgramSaidAndHowItEnded) {
 TEST_F(WorkTest, EndsAProgramWhoseTimeIsUpOrThatNobodyWaitsFor) {
   auto program = shell("sleep 1000 & sleep 1000");
   program.timeout = 100ms;
-  EXPECT_EQ(run(program).error, "it did not end in time");
+  EXPECT_EQ(run(program).error, "the command timed out");
   EXPECT_EQ(run(program).code, core::world::ErrorCode::timed_out);
 
   Signpost signpost(sandbox.root / "signpost");

@@ -253,7 +253,7 @@ TEST_F(StreamsTest, AnAddressHoldsOnlySoManyRpcConnections) {
   const auto refused = server.next<world::ConnectionRefused>();
   EXPECT_EQ(refused.listener, world::Listener::rpc);
   EXPECT_TRUE(refused.peer.is_loopback());
-  EXPECT_EQ(refused.reason, "too many connections, in all or from this address (limits.rpc_max_conns_per_client)");
+  EXPECT_EQ(refused.reason, "too many connections, in total or from this address (limits.rpc_max_conns_per_client)");
   EXPECT_TRUE(server.events.empty());
   // A place that is given back is free again; the Serf port does not count.
   connect(server, client, {8}, world::Listener::serf);

@@ -75,7 +75,7 @@ TEST_F(SearchTest, AwsFallsBackToTheFirstVersionOfTheMetadataService) {
             "GET http://metadata.test/latest/meta-data/iam/security-credentials/joiner");
   EXPECT_EQ(call().headers.at("x-amz-security-token").front(), "T");
   EXPECT_EQ(answer("<a>"), "POST https://ec2.cn-north-1.amazonaws.com.cn/");
-  EXPECT_EQ(found(), "discover-aws: the answer is not XML");
+  EXPECT_EQ(found(), "discover-aws: the response is not valid XML");
 }
 
 TEST_F(SearchTest, AzureSendsItsTokenToNoOtherHost) {
@@ -93,7 +93,7 @@ TEST_F(SearchTest, GceReadsTheKeyFileAndSaysWhatIsWrongWithIt) {
   EXPECT_EQ(std::get<world::ReadTaskFile>(action).path, "/etc/key.json");
   EXPECT_TRUE(std::get<world::ReadTaskFile>(action).on_host);
   action = search->on(noon, world::TaskFileRead{.bytes = "{"});
-  EXPECT_EQ(found(), "discover-gce: /etc/key.json is not the key of a service account");
+  EXPECT_EQ(found(), "discover-gce: /etc/key.json is not a service account key");
 }
 
 TEST_F(SearchTest, AnErrorShowsNoArgumentOfTheQuery) {
@@ -107,7 +107,7 @@ TEST_F(SearchTest, GivesUpOnAListWithoutEnd) {
   int pages = 0;
   for (; std::holds_alternative<world::CallHttp>(action); ++pages) answer(R"({"links":{"pages":{"next":"x"}}})");
   EXPECT_EQ(pages, 1000);
-  EXPECT_EQ(found(), "discover-digitalocean: the list of machines does not end");
+  EXPECT_EQ(found(), "discover-digitalocean: the instance list has too many pages");
 }
 
 TEST_F(SearchTest, OneBadWordOfAProgramHidesNoOther) {
@@ -121,7 +121,7 @@ TEST_F(SearchTest, OneBadWordOfAProgramHidesNoOther) {
   EXPECT_EQ(found(), "10.0.0.3:7 10.0.0.1:0 ");
   begin("exec=list");
   action = search->on(noon, world::ProgramRan{.exit_code = 2, .output = "10.0.0.1", .errors = "why\n"});
-  EXPECT_EQ(found(), "discover-exec: list ended with exit code 2: why");
+  EXPECT_EQ(found(), "discover-exec: list exited with code 2: why");
 }
 
 TEST_F(SearchTest, SrvKeepsThePortsOfTheRecords) {

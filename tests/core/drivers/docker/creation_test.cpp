@@ -127,7 +127,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"Dns", R"({"image":"a","dns_servers":["dns.example"]})",
                 R"(invalid ip address for container dns server: "dns.example")"},
         Refusal{"Space", R"({"image":"a","command":"sh "})", R"(command contains extra white space: "sh ")"},
-        Refusal{"Archive", R"({"image":"a","load":"../../../x.tar"})", "leads out of the task's folder"}),
+        Refusal{"Archive", R"({"image":"a","load":"../../../x.tar"})", "is outside the task directory"}),
     [](const auto& each) { return each.param.name; });
 
 TEST(DockerCreation, TellsTheContainersAddressAlsoAfterARestartOfTheAgent) {

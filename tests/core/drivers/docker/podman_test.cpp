@@ -116,7 +116,7 @@ TEST(Podman, RefusesWithTheCause) {
       {R"("image":"Redis")", "does not match registry specification"},
       {R"("image":"dir:/srv/app")", "unsupported transport dir"},
       {R"("image":"oci-archive:https://files.test/a.tar")", "fetch the file with an artifact block"},
-      {R"("image":"oci-archive:../../../a.tar")", "cannot read an archive of the host",
+      {R"("image":"oci-archive:../../../a.tar")", "cannot read an image archive from a host path",
        R"({"volumes":{"enabled":false}})"},
       {R"("volumes":["/etc:/host"])", "volumes are not enabled", R"({"volumes":{"enabled":false}})"},
       {R"("volumes":["/data"])", "not <src>:<destination> format"},
@@ -126,7 +126,7 @@ TEST(Podman, RefusesWithTheCause) {
       {R"("memory_swappiness":101)", "between 0 and 100"},
       {R"("cpu_hard_limit":true,"cpu_cfs_period":1000001)", "invalid value for cpu_cfs_period"},
       {R"("network_mode":"task:nobody")", "the group has no other podman task of that name"},
-      {R"("network_mode":"host","ipv4_address":"10.0.0.2")", "static addresses need"},
+      {R"("network_mode":"host","ipv4_address":"10.0.0.2")", "static addresses require"},
       {R"("static_ips":["10.0.0"])", "invalid static IP address"},
       {R"("static_mac":"02:00")", "invalid static_mac"},
       {R"("ports":["http"])", R"(Port "http" not found)"},
@@ -229,7 +229,8 @@ TEST(Podman, TaskWaitsForTheOneThatItJoins) {
   Rig alone;
   alone.run(job_of(R"("ipc_mode":"task:db")").order());
   alone.settle();
-  EXPECT_EQ(text_of(alone.news.back()), R"(not started web (recoverable): cannot join task "db": it does not run)");
+  EXPECT_EQ(text_of(alone.news.back()),
+            R"(not started web (recoverable): cannot join task "db": the task is not running)");
 }
 
 // The simulated engine is behind both sockets.
@@ -246,7 +247,7 @@ TEST(Podman, TaskIsFoundOnceAndKeptWhereTwoSocketsLeadToOneService) {
     driver.recover(at, {job.key.alloc_id, "gone"}, {}, {}, out);
   });
   rig.settle();
-  EXPECT_EQ(rig.told(), "started web container=ccccccccccc1\nlost gone: the container is gone\n");
+  EXPECT_EQ(rig.told(), "started web container=ccccccccccc1\nlost gone: the container no longer exists\n");
   EXPECT_EQ(rig.engine.running(), 1U);
 }
 

@@ -151,14 +151,14 @@ TEST(HttpClient, BrokenAnswersAreErrors) {
   EXPECT_EQ(continued->status, 200);
   EXPECT_EQ(continued->body, "hi");
   EXPECT_EQ(answer_to("HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 3\r\n\r\nabc").error(),
-            "gzip: invalid");
+            "gzip: invalid data");
 }
 
 TEST(Gzip, IsBounded) {
   const auto packed = http::gzip(std::string(1'000'000, 'x'));
-  EXPECT_EQ(http::gunzip(packed, 1000).error(), "gzip: too large");
+  EXPECT_EQ(http::gunzip(packed, 1000).error(), "gzip: decompressed data is too large");
   EXPECT_EQ(http::gunzip(packed, 1'000'000)->size(), 1'000'000u);
-  EXPECT_EQ(http::gunzip(packed.substr(0, 20), 1'000'000).error(), "gzip: invalid");
+  EXPECT_EQ(http::gunzip(packed.substr(0, 20), 1'000'000).error(), "gzip: invalid data");
 }
 
 }  // namespace

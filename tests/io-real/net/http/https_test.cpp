@@ -55,7 +55,8 @@ TEST_F(Https, TrustsEveryCertificateInAFolder) {
   const tests::ScratchFolder folder;
   const world::ClientTls tls{.ca_path = folder.path()};
   std::ofstream(folder.path() / "README") << "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
-  EXPECT_EQ(ask(server, tls), "Error loading CA Path: no readable file in " + tls.ca_path + " holds a PEM certificate");
+  EXPECT_EQ(ask(server, tls),
+            "Error loading CA Path: no readable file in " + tls.ca_path + " contains a PEM certificate");
   std::filesystem::copy_file(certificates.path("stranger.pem"), folder.path() / "other.crt");
   EXPECT_TRUE(ask(server, tls).ends_with("signed by unknown authority"));
   std::filesystem::create_directory(folder.path() / "company");
