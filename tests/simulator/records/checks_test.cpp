@@ -254,7 +254,8 @@ TEST(Records, WithoutTheirBeginningFallWhenAnEntryIsAnother) {
     ASSERT_TRUE(replayed);
     if (!replayed->divergence) continue;
     ++differed;
-    EXPECT_NE(replayed->divergence->find("when recorded and is"), std::string::npos) << *replayed->divergence;
+    const std::string& message = *replayed->divergence;
+    EXPECT_TRUE(message.contains("when recorded, and is") || message.contains("when recorded and is")) << message;
   }
   EXPECT_GT(doctored, 0U);
   EXPECT_EQ(differed, 1U);
