@@ -73,7 +73,7 @@ void describe(Keys<MachinePlan>& keys) {
 }
 
 void describe(Keys<TaskPlan>& keys) {
-  keys.named("the behaviour of a task")
+  keys.named("the life of a task")
       .key("runs", &TaskPlan::runs, "how long the task runs before it exits (default: until it is stopped)")
       .key("exit_code", &TaskPlan::exit_code, "the task's exit code")
       .key("exits", &TaskPlan::exits, "exit codes of successive runs, for a crash loop; the last code repeats")
