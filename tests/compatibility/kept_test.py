@@ -144,7 +144,7 @@ class LaterReleaseCases:
         # A binary that behaves differently must have a different version from the release, or the replay reports a
         # mismatch.
         self.assertRegex(self.replay(self.release.commit),
-                         rf"SAME as recorded|release {re.escape(self.release.version)} recorded it")
+                         rf"SAME as recorded|recorded by release {re.escape(self.release.version)};")
 
 
 releases.add_cases(globals(), LaterReleaseCases, KeptTest)
@@ -171,7 +171,7 @@ class FirstReleaseTest(KeptTest):
         self.assert_jobs(agent)
 
     def test_a_recording_is_checked_though_it_would_be_decided_otherwise(self) -> None:
-        self.assertIn("the first release recorded it", self.replay("291b285"))
+        self.assertIn("recorded by the first release;", self.replay("291b285"))
 
     def test_a_task_that_the_first_release_started_goes_on(self) -> None:
         agent = self.agent("three", SERVER + CLIENT).start().answers()

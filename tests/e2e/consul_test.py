@@ -79,7 +79,7 @@ class SharedCases(support.TestCase):
         node = wait_until(lambda: (found := agent.read("/v1/node/" + agent.nodes()["dev"]["ID"]))
                           and "consul.version" in found["Attributes"] and found, "the node has a Consul")
         self.assertEqual(node["Attributes"]["unique.consul.name"], "box")
-        self.assertNotIn("no client has a Consul", self.run_job(agent, "web", count=2, group=GROUP))
+        self.assertNotIn("no client has Consul", self.run_job(agent, "web", count=2, group=GROUP))
         found = self.lists(2, "both are registered")
         for alloc in agent.running("web", 2):
             entry = found[f"_nomad-task-{alloc['ID']}-group-work-web-http"]
@@ -217,7 +217,7 @@ class DoubleTest(SharedCases):
     def test_without_a_consul_jobs_are_placed_with_a_warning(self) -> None:
         self.consul.stop()
         agent = self.dev_agent(settings(self.consul))
-        self.assertIn("no client has a Consul", self.run_job(agent, "web", group=GROUP))
+        self.assertIn("no client has Consul", self.run_job(agent, "web", group=GROUP))
         agent.running("web")
 
 

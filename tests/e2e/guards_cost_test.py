@@ -120,7 +120,7 @@ class CostTest(advisories.TestCase):
             self.put("/v1/jobs", batch_job(name, Meta={"a": "x" * 30_000},
                                            task={"Config": counts, "Env": {"LONG": "${NOMAD_META_a}" * times}}))
         self.assertEqual(self.server.logs(self.server.in_state("expands", "complete")[0]), "90001\n")
-        self.assertIn("references are too large: the limit is 4194304 bytes", self.events_at_the_end("overflows"))
+        self.assertIn("references exceed the total limit of 4194304 bytes", self.events_at_the_end("overflows"))
         self.assertEqual(self.client.get("/v1/agent/health").status, 200)
 
     def test_long_answer_arrives_whole(self) -> None:

@@ -181,7 +181,7 @@ class OlderCopyTest(support.TestCase):
             copied.start()
             wait_until(lambda: not copied.runs(), "the older copy stops")
             self.assertEqual(copied.ended(), 1)
-            self.assertRegex(copied.output()[seen:], "data is an older copy.*Move the folder .*server away")
+            self.assertRegex(copied.output()[seen:], "data is an older copy.*Move the directory .*server away")
 
         is_refused()
         # The server has stored the result and does not need a leader to detect the problem again.
@@ -220,7 +220,7 @@ class ForeignFolderTest(support.TestCase):
         self.is_refused(f'client {{\n  enabled = true\n  servers = ["127.0.0.1:{support.free_port()}"]\n}}\n',
                         {"client/state.db": b"a Bolt database", "client/client-id": b"5b3c1a52-7f0e-4c1d-9a77-0d2f6c8e4b10",
                          "client/secret-id": b"0e6f2d94-3a81-4b5c-8c02-7d19e5a4f6b3"},
-                        "client/state.db is the state of a client of HashiCorp's Nomad.*Drain the node.*empty data_dir")
+                        "client/state.db was written by a HashiCorp Nomad client.*Drain the node.*empty data_dir")
 
     def test_the_folder_of_a_server_of_hashicorps_nomad_is_refused_and_left_unchanged(self) -> None:
         self.is_refused(ALONE % "",

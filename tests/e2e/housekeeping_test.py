@@ -105,7 +105,7 @@ class HousekeepingTest(support.TestCase):
 
         agent.crash()
         self.assertIn("Nothing to migrate", self.ok(agent, "operator", "raft", "migrate-backend", agent.data))
-        self.assertIn("holds no log", agent.nomad("operator", "raft", "migrate-backend", whole)[2])
+        self.assertIn("no Raft log found", agent.nomad("operator", "raft", "migrate-backend", whole)[2])
 
 
 if __name__ == "__main__":

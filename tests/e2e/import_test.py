@@ -55,7 +55,7 @@ class ImportTest(support.TestCase):
         refusal = self.typed("operator", "snapshot", "restore", ARCHIVE, code=1)
         for words in "Lock on default/leader", "Deployment of default/catalog", "-leave-behind":
             self.assertIn(words, refusal)
-        self.assertIn('of the region "global"', self.typed("operator", "snapshot", "restore", "-leave-behind", ARCHIVE, code=1))
+        self.assertIn('from region "global"', self.typed("operator", "snapshot", "restore", "-leave-behind", ARCHIVE, code=1))
         with open(ARCHIVE, "rb") as file:
             whole = file.read()
         damaged = os.path.join(self.folder, "damaged.snap")

@@ -114,7 +114,7 @@ class Input(support.TestCase):
         usual = max(self.measured(*command, image)[1] for command in commands)
         os.truncate(image, 3 << 30)
         damaged = self.archive(b"NOMADSNP", 200 * MIB, damaged=True)
-        for path, words in (image, "this is no snapshot archive"), (damaged, "state.bin is damaged"):
+        for path, words in (image, "not a snapshot archive"), (damaged, "state.bin is damaged"):
             for command in commands:
                 with self.subTest(command=command, path=path):
                     said, memory = self.measured(*command, path)
@@ -141,7 +141,7 @@ class Input(support.TestCase):
         state = b"\x80\x01\x82" + packed_text("ID") + packed_text("j") + packed_text("TaskGroups") + b"\x91" + group
         code, _, errors = support.run(["operator", "migrate", "check", self.archive(state, len(state))])
         self.assertEqual(code, 1)
-        self.assertIn("Config: it takes too much memory", errors)
+        self.assertIn("Config: decoding exceeds the memory limit", errors)
 
     def test_a_name_begins_no_line_in_monitor(self):
         agent = self.dev_agent()
@@ -159,7 +159,7 @@ class Input(support.TestCase):
         self.assertEqual(code, 0, output + errors)
         code, _, errors = agent.nomad("operator", "rehearse", *("-add", "6000", "-like", "one") * 2)
         self.assertEqual(code, 2)
-        self.assertIn("-add: found 12000 new nodes in all, wanted at most 10000", errors)
+        self.assertIn("-add: cannot add 12000 nodes in total; the maximum is 10000", errors)
 
     def test_addresses_that_nomad_takes(self):
         agent = self.agent("one", 'server {\n enabled = true\n}\nconsul {\n grpc_address = "{{ GetPrivateIP }}:8502"\n}')

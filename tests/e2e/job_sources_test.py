@@ -71,9 +71,9 @@ class JobSourcesTest(support.TestCase):
         self.assertIsNone(Files.asked[-1][1]["Authorization"])
         checked = site + "/jobs/web.nomad?checksum="
         self.assertEqual(self.registered(checked + "sha256:" + hashlib.sha256(JOB.encode()).hexdigest()), "nobody")
-        for url, cause in [(checked + "sha256:00", "did not match"), (checked + "crc:00", "wanted md5"),
+        for url, cause in [(checked + "sha256:00", "did not match"), (checked + "crc:00", "where TYPE is md5"),
                            (site + "/none", "bad response code: 404"), (site + "/circle", "after 10 redirects"),
-                           (site + "/file", "wanted http or https")]:
+                           (site + "/file", "expected http or https")]:
             errors = self.refusal(url)
             self.assertIn(cause, errors)
             self.assertNotIn("hidden", errors)

@@ -90,7 +90,7 @@ class JoiningTest(HostsTest):
         self.publish("host-record=third.test,10.7.0.13")
         listed = os.path.join(self.folder, "servers")
         servers = [server.start() for server in self.servers(f"exec=cat {listed}")]
-        wait_until(lambda: "cat ended with exit code 1: " in servers[0].output(), "its failure is in the log")
+        wait_until(lambda: "cat exited with code 1: " in servers[0].output(), "its failure is in the log")
         self.write("servers", "404")
         wait_until(lambda: "is not host[:port]" in servers[0].output(), "so is what it prints in place of addresses")
         self.write("servers", 'gone.test "third.test:4648"\r\n')

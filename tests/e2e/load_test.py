@@ -82,7 +82,7 @@ class LoadTest(support.TestCase):
 
     def test_the_cause_is_named_when_nobody_can_register(self):
         server = self.server(0)
-        cases = {"an HTTP server answers there": ("-server", f"127.0.0.1:{server.http}"),
+        cases = {"the peer is an HTTP server": ("-server", f"127.0.0.1:{server.http}"),
                  "Connection refused": ("-server", f"127.0.0.1:{support.free_port()}"),
                  "elsewhere": ("-server", f"127.0.0.1:{server.rpc}", "-region", "elsewhere")}
         for cause, arguments in cases.items():
@@ -92,16 +92,18 @@ class LoadTest(support.TestCase):
         address = f"127.0.0.1:{support.free_port()}"
         for words, arguments in (("--clients is required", ("-server", address)),
                                  ("--server is required", ("-clients", "1")),
-                                 ("--clients wants a number from 1 to 100000, found 0", ("-clients", "0", "-server", address)),
-                                 ("--server wants HOST or HOST:PORT", ("-clients", "1", "-server", f"http://{address}")),
-                                 ("--server wants HOST or HOST:PORT", ("-clients", "1", "-server", "127.0.0.1:70000")),
-                                 ("--time wants a duration", ("-clients", "1", "-server", address, "-time", "0s")),
-                                 ("a client would not start", ("-clients", "1", "-server", address, "-node-pool", "all")),
+                                 ("--clients expects a number from 1 to 100000, found 0", ("-clients", "0", "-server", address)),
+                                 ("--server expects a server's RPC address as HOST or HOST:PORT",
+                                  ("-clients", "1", "-server", f"http://{address}")),
+                                 ("--server expects a server's RPC address as HOST or HOST:PORT",
+                                  ("-clients", "1", "-server", "127.0.0.1:70000")),
+                                 ("--time expects a duration", ("-clients", "1", "-server", address, "-time", "0s")),
+                                 ("invalid client configuration", ("-clients", "1", "-server", address, "-node-pool", "all")),
                                  ("did you mean --clients?", ("-client", "1"))):
             self.assertIn(words, self.refusal(*arguments))
         errors = self.refusal("-clients", "400", "-server", address,
                               preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (256, 256)))
-        self.assertIn("400 clients need 532 open files, and the hard limit is 256", errors)
+        self.assertIn("400 clients need 532 open files, but the hard limit is 256", errors)
 
 
 if __name__ == "__main__":

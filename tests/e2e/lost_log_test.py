@@ -39,7 +39,7 @@ class LostLogTest(support.TestCase):
             file.write("the beginning of a snapshot")
         lost.start().answers()
         wait_until(lambda: node_id(lost) != old, "it has another id")  # it answers before its disk is read
-        self.assertIn("it begins under a new one", lost.output())
+        self.assertIn("starts with a new ID", lost.output())
         wait_until(lambda: raft_peers(cluster.leader()).get(node_id(lost)), "it votes again")
         self.assertNotIn(old, raft_peers(cluster.leader()))
         cluster.caught_up(lost)
@@ -62,7 +62,7 @@ class LostLogTest(support.TestCase):
         shutil.rmtree(os.path.join(raft, "wal"))
         server.start()
         self.assertEqual(server.ended(), 1)
-        self.assertIn("and no log in server/raft/wal", server.output())
+        self.assertIn("but no log in server/raft/wal", server.output())
         self.assertIn("or move server/raft away and let the server join again as a new one", server.output())
 
     def test_an_id_that_is_none_is_not_started_with(self):
@@ -75,7 +75,7 @@ class LostLogTest(support.TestCase):
             file.write("no id\n")
         server.start()
         self.assertEqual(server.ended(), 1)
-        self.assertIn('server/node-id: found \\"no id\\", wanted a UUID such as', server.output())
+        self.assertIn('server/node-id: found \\"no id\\", expected a UUID such as', server.output())
         with open(path, "w", encoding="utf-8") as file:
             file.write(f"  {old.upper()}\n")
         server.start().answers()
@@ -88,7 +88,7 @@ class LostLogTest(support.TestCase):
         os.makedirs(path)
         server.start()
         self.assertEqual(server.ended(), 1)
-        self.assertIn(f"{path} is a folder, wanted a file", server.output())
+        self.assertIn(f"{path} is a directory, expected a file", server.output())
 
     def test_a_copy_of_a_data_directory_does_not_take_the_place_of_the_server(self):
         cluster = Cluster(self, clients=0)
@@ -103,7 +103,7 @@ class LostLogTest(support.TestCase):
         cluster.caught_up(copied)
         copy.configure(settings[settings.index("\nserver {"):])
         copy.start().answers()
-        wait_until(lambda: "two servers have one node ID" in leader.output(), "the leader tells")
+        wait_until(lambda: "two servers have the same node ID" in leader.output(), "the leader tells")
         where = {server["ID"]: server["Address"] for server in
                  leader.read("/v1/operator/raft/configuration")["Servers"]}
         self.assertEqual(where[node_id(copied)], f"127.0.0.1:{copied.rpc}")
@@ -124,7 +124,7 @@ class LostLogTest(support.TestCase):
         stranger.rpc = gone.rpc
         stranger.configure("server {\n  enabled = true\n  bootstrap_expect = 1\n}\n")
         stranger.start().answers()
-        wait_until(lambda: "ignoring a Raft message that is for another server" in stranger.output(), "it tells")
+        wait_until(lambda: "ignoring a Raft message for another server" in stranger.output(), "it tells")
         self.run_job(stranger, "its-own")
         self.assertEqual(stranger.leader(), f"127.0.0.1:{stranger.rpc}")
         self.assertEqual(list(raft_peers(stranger)), [node_id(stranger)])

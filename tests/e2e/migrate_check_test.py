@@ -209,7 +209,7 @@ class AddressTest(support.TestCase):
         self.nomad.failing = {"/v1/acl/token/self": (400, "ACL support disabled"), "/v1/job/shop": (404, "job not found")}
         self.assertEqual(len(self.report(0)["Jobs"]), 2)
         self.nomad.endless = True
-        self.assertIn("do not end", self.report(1)["NotChecked"][0])
+        self.assertIn("pagination did not terminate", self.report(1)["NotChecked"][0])
 
     def test_the_flags_for_tls_count(self):
         authority = certificates.Authority(os.path.join(self.folder, "tls"))
@@ -229,7 +229,7 @@ class ArchiveTest(support.TestCase):
         self.assertEqual(code, 3, output + errors)
         left = json.loads(support.run(["operator", "snapshot", "inspect", "-json", str(ARCHIVE)])[1])["LeftBehind"]
         self.assertEqual([one["Message"] for one in json.loads(output)["Cluster"] if one["Kind"] == "import"],
-                         [f"An import leaves this behind: {one}" for one in sorted(left)])
+                         [f"Cannot be imported: {one}" for one in sorted(left)])
         verdicts = {job["ID"]: job["Verdict"] for job in json.loads(output)["Jobs"]}
         self.assertLessEqual({one.name.split(".")[0] for one in (ARCHIVE.parent / "jobs").iterdir()}, set(verdicts))
         self.assertEqual([verdicts[name] for name in ("web", "report", "collector")], ["runs"] * 3)

@@ -79,7 +79,7 @@ class MistakesTest(support.TestCase):
         dead.crash()
         time.sleep(1.5)  # wait until the outage is detected
         leader.signal(signal.SIGTERM)
-        wait_until(lambda: "without this server the others could decide nothing" in leader.output(), "it says so")
+        wait_until(lambda: "leaving now would break quorum" in leader.output(), "it says so")
         self.assertIn(f"silent={dead.name}.global", leader.output())
         self.assertTrue(leader.runs())
         self.assertEqual(last.nomad("server", "force-leave", f"{dead.name}.global")[0], 0)
@@ -109,7 +109,7 @@ class MistakesTest(support.TestCase):
         for _ in range(8):
             time.sleep(1)
             self.assertEqual([one["Status"] for one in server.nodes().values()], ["ready"])
-        self.assertIn("this process stood still", server.output())
+        self.assertIn("the process was paused", server.output())
 
     def test_two_machines_have_copies_of_one_folder(self) -> None:
         server = self.alone(grace="10s")
@@ -119,7 +119,7 @@ class MistakesTest(support.TestCase):
         copy.start().answers()
         wait_until(lambda: {name: one["Status"] for name, one in server.nodes().items()}
                    == {"client": "ready", "copy": "ready"}, "two nodes", 60)
-        self.assertIn("begins as a new node", copy.output())
+        self.assertIn("registering as a new node", copy.output())
         self.assertIn("two agents run under one node ID", server.output())
         self.run_job(server, "steady", count=4, more=SPREAD)
         allocs = server.running("steady", 4)
@@ -135,7 +135,7 @@ class MistakesTest(support.TestCase):
         copy_folder(client.data, copy.data)
         copy.start()
         self.assertEqual(copy.ended(), 1, copy.output())
-        self.assertIn("this data folder was copied from another one of this machine", copy.output())
+        self.assertIn("this data directory was copied from another client on this host", copy.output())
         self.assertTrue(process.lives(), "it is not the copy's to end")
 
     def test_an_older_copy_of_a_clients_folder_is_put_back(self) -> None:
@@ -172,7 +172,7 @@ client {{
   servers = ["127.0.0.1:{server.http}"]
 }}
 """).start().answers()
-        wait_until(lambda: "an HTTP server answers there" in wrong_port.output(), "it says whose port that is")
+        wait_until(lambda: "the peer is an HTTP server" in wrong_port.output(), "it says whose port that is")
 
     def test_the_folders_of_a_client_are_removed(self) -> None:
         server = self.alone()

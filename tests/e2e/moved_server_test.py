@@ -56,12 +56,12 @@ server {{
 }}
 """).start().answers()
         leader = cluster.leader()
-        wait_until(lambda: "two servers advertise one RPC address" in leader.output(), "the leader says so")
+        wait_until(lambda: "two servers advertise the same RPC address" in leader.output(), "the leader says so")
         index = leader.applied_index()
         self.run_job(leader, "written-meanwhile")
         self.assertLess(leader.applied_index(), index + 50)
         self.assertEqual(raft_addresses(leader), before)
-        self.assertEqual(leader.output().count("two servers advertise one RPC address"), 1)
+        self.assertEqual(leader.output().count("two servers advertise the same RPC address"), 1)
 
     def test_a_server_alone_corrects_its_own_entry(self):
         server = self.agent("alone", "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n").start().answers()

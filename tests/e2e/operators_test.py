@@ -93,7 +93,7 @@ server {{
                                 if line.startswith("second.global")][0])
         errors = self.refused(first, "operator", "raft", "transfer-leadership",
                               f"-peer-id={self.ids(first)['second']}")
-        self.assertIn("does not vote", errors)
+        self.assertIn("is not a voter", errors)
         wait_until(lambda: voters()["second.global"], "it votes")
         wait_until(lambda: "nomad.autopilot: Promoting server" in first.output(), "the promotion is logged")
 
@@ -182,14 +182,14 @@ server {{
             return repacked(lambda name, _: {"meta.json": meta, "state.bin": state, "SHA256SUMS": sums}[name])
 
         for name, bytes_, wanted in (
-                ("text", b'{"Jobs":[]}', 'it begins with "{"Jobs":", wanted a gzip file'),
+                ("text", b'{"Jobs":[]}', 'it begins with "{"Jobs":", expected a gzip file'),
                 ("cut", whole[:-20], "the archive is damaged at offset"),
                 ("turned", bytes(damaged), "damaged"),
                 ("without", repacked(lambda name, one: None if name == "SHA256SUMS" else one),
-                 "the archive holds meta.json, state.bin, wanted meta.json, state.bin and SHA256SUMS"),
+                 "the archive contains meta.json, state.bin, expected meta.json, state.bin and SHA256SUMS"),
                 ("changed", repacked(lambda name, one: one + b" " if name == "meta.json" else one),
                  "meta.json is damaged: its SHA-256 is"),
-                ("foreign", foreign(), 'wanted "NOMADSNP": this is a snapshot of another program')):
+                ("foreign", foreign(), 'expected "NOMADSNP": the snapshot was written by another program')):
             with self.subTest(name):
                 path = os.path.join(self.folder, name + ".snap")
                 with open(path, "wb") as file:
@@ -229,21 +229,21 @@ server {{
         state = json.loads(self.ok(survivor, "operator", "raft", "state", survivor.data))
         self.assertEqual([one["ID"] for one in state["Jobs"]], ["kept"])
         errors = self.refused(survivor, "operator", "raft", "state", "-last-index=9999", survivor.data)
-        self.assertIn("found 9999, wanted an index from", errors)
-        self.assertIn('holds no log of a server: wanted a folder "wal"',
+        self.assertIn("Invalid -last-index value 9999: this directory has indexes from", errors)
+        self.assertIn(f'no Raft log found in {self.folder}: expected a "wal" directory',
                       self.refused(survivor, "operator", "raft", "info", self.folder))
 
         peers = self.ok(survivor, "operator", "raft", "peers-json", f"-keep={ids[survivor.name]}", survivor.data)
         self.assertEqual(json.loads(peers), [{"id": ids[survivor.name], "address": f"127.0.0.1:{survivor.rpc}",
                                               "non_voter": False}])
-        self.assertIn("wanted one of", self.refused(survivor, "operator", "raft", "peers-json", "-keep=x", survivor.data))
+        self.assertIn("expected one of", self.refused(survivor, "operator", "raft", "peers-json", "-keep=x", survivor.data))
         path = os.path.join(survivor.data, "server", "raft", "peers.json")
         for wrong, wanted in (
                 ('[{"id": "x",\n "address": }]', "line 2:"),
-                ('{"id": "x"}', "wanted a list of servers"),
-                ('[{"id": "x", "address": "nowhere"}]', 'wanted IP:PORT, where the server'),
-                (f'[{{"id": "x", "address": "127.0.0.1:1"}}]', "found no server with the id of this one"),
-                ('["127.0.0.1:4647"]', "wanted an object with id, address and non_voter")):
+                ('{"id": "x"}', "expected a list of servers"),
+                ('[{"id": "x", "address": "nowhere"}]', "expected the server's RPC address as IP:PORT"),
+                (f'[{{"id": "x", "address": "127.0.0.1:1"}}]', "no entry has this server's ID"),
+                ('["127.0.0.1:4647"]', "expected an object with id, address and non_voter")):
             with open(path, "w", encoding="utf-8") as file:
                 file.write(wrong)
             survivor.start()

@@ -408,8 +408,8 @@ class PodmanTest(support.TestCase):
         text = support.job("gpu").replace("raw_exec", "containerd-driver").replace("cpu    = 20", 'device "nvidia/gpu" {}')
         for command in (["validate"], ["plan"], ["run", "-detach"]):
             said = "".join(self.node.nomad("job", *command, self.write("gpu.nomad", text))[1:])
-            self.assertIn('the driver "containerd-driver", which clients of this version do not have', said, command)
-            self.assertIn("no client of this version finds devices", said, command)
+            self.assertIn('the driver "containerd-driver", which is not supported', said, command)
+            self.assertIn("devices are not supported", said, command)
 
     def test_old_style_port_map(self) -> None:
         self.begin()

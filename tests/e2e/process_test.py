@@ -83,10 +83,10 @@ class DescriptorTest(support.TestCase):
         held = []
         for _ in range(most):
             held.append(socket.create_connection(("127.0.0.1", agent.rpc), timeout=5))
-        wait_until(lambda: "cannot take a connection: error=\"accept4: too many open files\"" in agent.output(),
+        wait_until(lambda: "failed to accept a connection: error=\"accept4: too many open files\"" in agent.output(),
                    "it tells what it lacks")
         time.sleep(1)
-        self.assertLess(agent.output().count("cannot take a connection"), 4)
+        self.assertLess(agent.output().count("failed to accept a connection"), 4)
         for one in held:
             one.close()
         wait_until(lambda: agent.request("GET", "/v1/agent/health", timeout=5).status == 200, "it answers again")
@@ -96,7 +96,7 @@ class DescriptorTest(support.TestCase):
         with socket.create_connection(("127.0.0.1", agent.rpc), timeout=10) as silent:
             self.assertEqual(silent.recv(1), b"")
         # Lines of the log come from a thread of their own.
-        wait_until(lambda: "it has not said who it is in time (limits.rpc_handshake_timeout)" in agent.output(),
+        wait_until(lambda: "no Hello received within limits.rpc_handshake_timeout" in agent.output(),
                    "it tells why")
         metrics = agent.request("GET", "/v1/metrics").json()
         counted = {one["Name"]: one["Count"] for one in metrics["Counters"]}

@@ -42,7 +42,7 @@ class RecordTest(support.TestCase):
             altered.write(text[:at] + bytes([text[at] ^ 0x55]) + text[at + 1 :])
         done = self.replay(file)
         self.assertEqual(done.returncode, 2, done.stdout)
-        self.assertIn("is damaged: its checksum differs", done.stdout)
+        self.assertIn("is damaged: checksum mismatch", done.stdout)
         # Cut short, as a killed agent leaves it: the same up to there.
         with open(file, "wb") as altered:
             altered.write(text[:at])
@@ -71,7 +71,7 @@ class RecordTest(support.TestCase):
         agent.crash()
         done = self.replay(file)
         self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertIn("the beginning is gone", done.stdout)
+        self.assertIn("the start of the recording is missing", done.stdout)
         self.assertRegex(done.stdout, r"[1-9]\d* entries applied, state [0-9a-f]{16}")
         self.assertIn("SAME as recorded", done.stdout)
         self.assertIn("SMSAFE and STATEHASH hold over", done.stdout)
@@ -123,7 +123,7 @@ class RecordTest(support.TestCase):
         other.ended()
         done = self.replay(*files, stranger)
         self.assertEqual(done.returncode, 2, done.stdout)
-        self.assertIn("found recordings of different clusters", done.stdout)
+        self.assertIn("the recordings are from different clusters", done.stdout)
         self.assertNotIn(" fell: ", done.stdout)
 
     def replay(self, *files):

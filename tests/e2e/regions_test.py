@@ -153,7 +153,7 @@ client {{
         # The region keeps working while the authoritative region is down, and replication resumes afterwards.
         for server in self.home:
             server.crash()
-        wait_until(lambda: "cannot copy namespaces" in "".join(server.output() for server in self.away),
+        wait_until(lambda: "failed to replicate namespaces" in "".join(server.output() for server in self.away),
                    "the log says that nothing is copied, and why", timeout=60)
         self.assertEqual(away.get("/v1/jobs").status, 200)
         for server in self.home:

@@ -66,10 +66,10 @@ class Stories(Rehearsing):
         self.assertNotIn("db", groups)
         said = self.rehearse(1, "-kill", "big", "-seeds", "3", "-expect", "room", "-expect", "web >= 2")
         self.assertIn("1 in 3 of 3 runs: memory exhausted on 1 node", said)
-        self.assertIn("FAILED in 3 of 3 runs: room: db.work finds no room", said)
+        self.assertIn("FAILED in 3 of 3 runs: room: db.work cannot be placed", said)
         self.assertIn("HELD: web >= 2", said)
         said = self.rehearse(4, "-kill", "big", "-for", "1s", "-expect", "room")
-        self.assertIn("The story ends before the servers react to big", said)
+        self.assertIn("The rehearsal ends before the servers react to big", said)
         self.assertIn("FAILED: counts: web.work falls to 1 of 2", self.rehearse(1, "-drain", "small", "-expect", "counts"))
 
     def servers(self):
@@ -108,12 +108,12 @@ class Stories(Rehearsing):
         deployed = ("-for", "1m", "-expect", "deployed")
         self.rehearse(0, "-run", self.write("plain.nomad", at_once), *deployed)
         said = self.rehearse(1, "-run", self.write("plain.nomad", at_once), "-fails", *deployed)
-        self.assertIn("registered, but not all of plain.work runs", said)
+        self.assertIn("registered, but not all instances of plain.work are running", said)
         huge = self.write("huge.nomad", support.job("huge", kind="batch").replace("memory = 10", "memory = 9000"))
-        self.assertIn("registered, but huge.work finds no room", self.rehearse(1, "-run", huge, *deployed))
+        self.assertIn("registered, but huge.work cannot be placed", self.rehearse(1, "-run", huge, *deployed))
         canary = self.web.replace(SECRET, "another").replace("update {", "update {\n canary = 1")
         said = self.rehearse(4, "-run", self.write("canary.nomad", canary), "-for", "1m", "-expect", "counts")
-        self.assertIn("The story ends during the deployment of web", said)
+        self.assertIn("The rehearsal ends during the deployment of web", said)
 
     def survey(self):
         losses = json.loads(self.rehearse(0, "-survey", "-json", "-for", "1m"))["Survey"]
@@ -130,7 +130,7 @@ class Stories(Rehearsing):
         said = self.rehearse(4, "-from", path, "-kill", "dc2", "-expect", "leader")
         self.assertIn("The datacenter of some servers is unknown", said)
         os.truncate(path, os.path.getsize(path) // 2)
-        self.refused("is no usable snapshot archive", "-from", path, "-kill", "big")
+        self.refused("is not a valid snapshot archive", "-from", path, "-kill", "big")
 
     def scenario(self):
         self.write("third.nomad", support.job("third"))
@@ -138,10 +138,10 @@ class Stories(Rehearsing):
                  "expect:\n  - {job: db, running: 1}\n  - {job: third, running: 1}\n")
         said = self.rehearse(0, self.write("story.yaml", story))
         self.assertIn("10s  big loses power", said)
-        self.assertIn("1 for a while: memory exhausted", said)
+        self.assertIn("1 temporarily: memory exhausted", said)
         self.rehearse(1, self.write("story.yaml", story.replace(", for: 1m", "")))
-        self.refused('found "client-1"', self.write("story.yaml", story.replace("big", "client-1")))
-        self.refused('found the key "cluster"', self.write("story.yaml", story + "cluster: {servers: 1}\n"))
+        self.refused('the cluster has no node "client-1"', self.write("story.yaml", story.replace("big", "client-1")))
+        self.refused('the key "cluster" is not supported', self.write("story.yaml", story + "cluster: {servers: 1}\n"))
 
     def page(self):
         path = os.path.join(self.folder, "page.html")
@@ -157,19 +157,19 @@ class BadInput(Rehearsing):
         self.server = self.dev_agent()
         self.refused("nothing to rehearse")
         self.refused("flag provided but not defined", "-kil", "dev")
-        self.refused('is called "devv" (did you mean dev?)', "-kill", "devv", "-expect", "leader")
-        self.refused("no node that is up has meta.rack=r3", "-kill", "meta.rack=r3")
-        self.refused("found one side", "-partition", "dc1")
+        self.refused('is named "devv" (did you mean dev?)', "-kill", "devv", "-expect", "leader")
+        self.refused("no running node has meta.rack=r3", "-kill", "meta.rack=r3")
+        self.refused("a partition needs at least two sides", "-partition", "dc1")
         self.refused("-add needs -like", "-add", "2")
         self.refused("-for: found", "-kill", "dev", "-for", "soon")
-        self.refused("-expect: found", "-kill", "dev", "-expect", "luck")
-        self.refused('is called "web"', "-kill", "dev", "-expect", "web >= 1")
-        self.refused("the story runs no job", "-kill", "dev", "-expect", "deployed")
+        self.refused("-expect: unknown expectation", "-kill", "dev", "-expect", "luck")
+        self.refused('is named "web"', "-kill", "dev", "-expect", "web >= 1")
+        self.refused("the rehearsal submits no job", "-kill", "dev", "-expect", "deployed")
         self.refused("cannot read", "-from", os.path.join(self.folder, "missing.snap"), "-kill", "dev")
         self.refused("cannot read /v1/nodes", "-from", f"http://127.0.0.1:{support.free_port()}", "-kill", "dev")
         self.refused("broken.nomad", "-run", self.write("broken.nomad", 'job "x" {'))
         lost = self.write("lost.nomad", support.job("lost", more='namespace = "none"'))
-        self.refused("the servers refuse the job lost", "-run", lost)
+        self.refused("the servers rejected job lost", "-run", lost)
 
     def test_too_few_rights_prove_nothing(self):
         self.server = self.agent("dev", "acl {\n enabled = true\n}", dev=True).start().answers()
@@ -185,7 +185,7 @@ class BadInput(Rehearsing):
         jobs = 'namespace "*" {\n policy = "read"\n}\n'
         nodes, operator = (f'{what} {{\n policy = "read"\n}}\n' for what in ("node", "operator"))
         use_token("jobs", jobs)
-        self.refused("it needs node:read", *story)
+        self.refused("the token needs node:read", *story)
         use_token("one", jobs.replace("*", "default") + nodes + operator)
         self.assertIn("UNPROVEN: The token lacks read-job or list-jobs in some", self.rehearse(4, *story))
         self.server.token = first["SecretID"]

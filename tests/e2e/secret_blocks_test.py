@@ -117,7 +117,7 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
         cases = {
             "fails": (secret("s", "own", "fails"), 'failed executing plugin "own" for secret "s": exit status 3'),
             "refuses": (secret("s", "own", "refuses"), 'response contained error: "no such thing"'),
-            "garbles": (secret("s", "own", "garbles"), "its output is not a JSON object"),
+            "garbles": (secret("s", "own", "garbles"), "output is not a JSON object"),
             "braces": (secret("s", "nomad", "a/${NOMAD_JOB_ID}"), "path cannot contain template delimiters"),
             "artifact": (secret("s", "own", "x") + 'artifact { source = "nothing::${secret.s.password}/${secret.s.password}" }',
                          "Failed Artifact Download"),

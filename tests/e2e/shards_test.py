@@ -128,7 +128,8 @@ class OnACluster(Case):
         same = [self.scenarios, "--seeds", "60", "--shard-seeds", "20"]
         campaign = Campaign(self, *same, "--on", leader.address, "--worker", worker,
                             "--shard-memory", str(memory * 2 // 3))  # one shard per node
-        wait_until(lambda: "node client0 is excluded: its nomad-sim is build 0.0.1-old" in campaign.read("err"), "it is noticed")
+        wait_until(lambda: "node client0 is excluded: the worker runs nomad-sim build 0.0.1-old" in campaign.read("err"),
+                   "it is noticed")
         self.write("excluded", "")
         self.assertEqual(campaign.report(), Campaign(self, *same).report(), campaign.read("err"))
 
@@ -170,7 +171,7 @@ class OnOneAgent(Case):
         campaign = self.on(agent, "--worker", self.worker("sleep 3600"), "--patience", "5s")
         wait_until(lambda: agent.read("/v1/jobs"), "a shard is submitted")
         agent.crash()
-        self.assert_refused(campaign, "did not recover", "may be left")
+        self.assert_refused(campaign, "did not recover", "could not purge the jobs")
         self.assert_refused(self.on(agent), "connection refused")
 
     def test_token_tls_region_and_namespace_come_from_the_environment(self):
@@ -207,7 +208,7 @@ class OnOneAgent(Case):
         self.assertEqual(json.loads(nomad("operator", "api", "/v1/jobs?namespace=sim")), [])
 
     def test_wrong_options_and_a_cluster_without_clients_are_refused(self):
-        for words, error in ((["--on", "host:4646", "--seeds", "2"], "wants an address"), (["--parallel", "2"], "needs --on"),
+        for words, error in ((["--on", "host:4646", "--seeds", "2"], "expects an address"), (["--parallel", "2"], "needs --on"),
                              (["--on", "unix:///nowhere"], "needs --seeds")):
             campaign = Campaign(self, self.calm, *words)
             self.assertEqual(campaign.code(), 2)

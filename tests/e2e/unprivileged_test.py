@@ -36,8 +36,9 @@ client {{
 }}
 """
 SECOND_KEY = "tniAi2vqX5N9rPCYFbyhD+I2h4/ijTZm43X68b3PF3E="
-LOST = ["the drivers exec and java are off", "limits on processors and memory hold only where", "no volumes are mounted",
-        "the secrets folders of tasks lie on the disk", "no networks of mode bridge or cni", "tasks run as the agent's own user"]
+LOST = ["the exec and java drivers are disabled", "CPU and memory limits are enforced only if",
+        "volumes can be mounted only in containers", "task secrets directories are stored on disk",
+        "the bridge and cni network modes are unavailable", "tasks run as the agent's user"]
 
 
 def open_to_others(folder: str) -> list[str]:

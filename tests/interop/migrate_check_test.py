@@ -85,7 +85,7 @@ class MigrateCheckTest(support.TestCase):
         refusal = new.type("operator", "snapshot", "restore", archive, code=1)
         left = sorted(line.removeprefix("  * ") for line in refusal.splitlines() if line.startswith("  * "))
         self.assertEqual(len(left), 3)
-        self.assertEqual([one["Message"] for one in live["Cluster"]], [f"An import leaves this behind: {one}" for one in left])
+        self.assertEqual([one["Message"] for one in live["Cluster"]], [f"Cannot be imported: {one}" for one in left])
         new.type("operator", "snapshot", "restore", "-leave-behind", archive)
         for file in files:
             new.type("job", "run", "-detach", file)

@@ -1,4 +1,4 @@
-# refused This agent writes no audit log
+# refused This agent does not support audit logging
 # unlike Nomad, whose community edition ignores the block
 data_dir = "/srv/nomad"
 

@@ -1,4 +1,4 @@
-# Every key written out, as configuration management does it.
+# Sets every key explicitly, as configuration management tools do.
 # shows Server/RaftProtocol = 3
 # warns disable_update_check autopilot.disable_upgrade_migration vault.token vault.task_token_ttl vault.allow_unauthenticated
 data_dir = "/srv/nomad"

@@ -1,4 +1,4 @@
-# One file under a name of its own, asked for with a header.
+# Downloads one file with a request header and saves it under a different name.
 # ends: complete
 # log show: token was s3cret
 variable "downloads" {

@@ -1,4 +1,4 @@
-# A repository at a tag.
+# Clones a git repository at a tag.
 # needs: git
 # ends: complete
 # log show: release one

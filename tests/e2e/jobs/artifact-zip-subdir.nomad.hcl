@@ -1,4 +1,4 @@
-# A folder within an archive, into the folder that the group shares.
+# Extracts one subdirectory of an archive into the shared allocation directory.
 # ends: complete
 # log show: the handbook
 variable "downloads" {

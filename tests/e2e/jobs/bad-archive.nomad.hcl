@@ -1,4 +1,4 @@
-# An archive that would unpack outside its folder: nothing of it is kept.
+# An archive with a path outside its destination is rejected, and no files are kept.
 # ends: failed
 # event app: Failed Artifact Download
 # not event app: Started

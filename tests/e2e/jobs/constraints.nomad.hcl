@@ -1,4 +1,4 @@
-# Where it may run and where it would like to.
+# A job with constraints and affinities.
 # ends: running 2
 job "constraints" {
   datacenters = ["dc1", "dc2"]

@@ -1,4 +1,4 @@
-# A task that fails is tried again as its policy says, and then no more.
+# A failing task restarts until it has used all attempts of its restart policy.
 # ends: failed
 # event app: Restarting
 # event app: Exceeded allowed attempts 2

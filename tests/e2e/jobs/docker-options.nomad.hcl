@@ -1,4 +1,4 @@
-# The many words of the docker driver at once.
+# Uses many options of the docker driver together.
 # needs: docker
 # ends: complete
 # log all: host web-1

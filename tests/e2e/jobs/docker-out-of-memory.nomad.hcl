@@ -1,4 +1,4 @@
-# A task that takes more memory than it asked for is ended, and its event says so.
+# A task that exceeds its memory limit is killed, and a task event reports the cause.
 # needs: docker memory
 # ends: failed
 # event hungry: OOM

@@ -1,4 +1,4 @@
-# Tasks made of a list, as generators of job files love them.
+# Generates tasks from a list with a dynamic block.
 # ends: complete
 # log worker-mail: queue mail, 2 workers
 # log worker-thumbs: queue thumbs, 5 workers

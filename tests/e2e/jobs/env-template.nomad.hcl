@@ -1,4 +1,4 @@
-# Settings as people keep them: an environment file made of meta and of what the scheduler chose.
+# Renders an environment file from metadata and values assigned by the scheduler.
 # ends: complete
 # log print: LOG_LEVEL=debug
 # log print: LISTEN=:\d+
@@ -23,7 +23,7 @@ job "env-template" {
         destination = "${NOMAD_SECRETS_DIR}/app.env"
         env         = true
         data        = <<EOH
-# as the operators' handbook has it
+# from the operators' handbook
 LOG_LEVEL={{ env "NOMAD_META_log_level" }}
 LISTEN=":{{ env "NOMAD_PORT_http" }}"
 

@@ -1,4 +1,4 @@
-# A task with a root and processes of its own, as nobody.
+# A task that runs as the user nobody in its own chroot and PID namespace.
 # needs: exec
 # ends: complete
 # log look: user nobody

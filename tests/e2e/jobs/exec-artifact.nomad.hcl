@@ -1,4 +1,4 @@
-# A program that is fetched, checked, unpacked and run in a root of its own.
+# Downloads, verifies and unpacks a program, then runs it in a chroot.
 # needs: exec
 # ends: complete
 # log greet: greetings from greet 1.4

@@ -1,4 +1,4 @@
-# A root user's task may change its root; the host does not notice.
+# A task that runs as root can modify its chroot without affecting the host.
 # needs: exec
 # ends: complete
 # log change: task-made

@@ -1,4 +1,4 @@
-# A whole script in the job file, as many write them.
+# A script embedded in the job file as a heredoc.
 # ends: complete
 # log backup: backed up 2 files
 job "heredoc-script" {

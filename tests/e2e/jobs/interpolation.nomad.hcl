@@ -1,4 +1,4 @@
-# What a task can ask of the place where it runs.
+# Interpolates node attributes and runtime variables.
 # ends: complete
 # log ask: arch (amd64|arm64)
 # log ask: node dc1

@@ -1,4 +1,4 @@
-# When the leader ends, its helpers end.
+# When the leader task exits, the other tasks are stopped.
 # ends: complete
 # event helper: Leader Task Dead
 job "leader" {

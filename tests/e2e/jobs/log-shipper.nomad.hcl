@@ -1,4 +1,4 @@
-# A sidecar that reads what the main task logs, from the folder that the group shares.
+# A sidecar that reads the main task's logs from the shared allocation directory.
 # needs: docker
 # ends: running
 # log shipper: shipped: order 1

@@ -1,4 +1,4 @@
-# The schema is migrated before the application starts; the migration ends.
+# A schema migration runs to completion before the application starts.
 # needs: docker
 # ends: running
 # log migrate: migrated to 42

@@ -1,4 +1,4 @@
-# A batch pipeline: extract, transform, load, one after the other over the shared folder.
+# A batch pipeline whose extract, transform and load tasks run in order and share the allocation directory.
 # ends: complete
 # log extract: 3 rows
 # log transform: 6

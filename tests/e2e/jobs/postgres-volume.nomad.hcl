@@ -1,4 +1,4 @@
-# A database that keeps its data on the host, with its password from a template in the secrets folder.
+# A database that keeps its data on the host, with its password from a template in the secrets directory.
 # needs: docker
 # ends: running
 # log postgres: user app
@@ -40,7 +40,7 @@ job "postgres-volume" {
 
       template {
         data        = <<-EOT
-          # quoted: the value has a blank
+          # quoted: the value contains a space
           POSTGRES_PASSWORD="pa$$ word"
         EOT
         destination = "secrets/db.env"

@@ -1,4 +1,4 @@
-# An image that is pulled from a registry, with a digest of progress in the events.
+# Pulls an image from a registry and reports the download in the task events.
 # needs: docker
 # ends: complete
 # event app: Driver.*Downloading image

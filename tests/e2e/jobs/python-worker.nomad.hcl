@@ -1,4 +1,4 @@
-# An interpreter of the host and a program from the job file.
+# Runs a script from the job file with the host's Python interpreter.
 # ends: complete
 # log work: sum of squares 30
 job "python-worker" {

@@ -1,4 +1,4 @@
-# A volume that the task may read and not change.
+# A volume that is mounted read-only.
 # needs: exec
 # ends: complete
 # log read: from the host

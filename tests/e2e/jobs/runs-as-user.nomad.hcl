@@ -1,4 +1,4 @@
-# The driver without walls, as another user.
+# A raw_exec task that runs as a different user.
 # needs: root
 # ends: complete
 # log who: uid=\d+\(nobody\)

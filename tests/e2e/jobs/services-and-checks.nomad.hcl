@@ -1,4 +1,4 @@
-# A job runs whose service has a check that fails: a check alone stops nobody.
+# A failing service check does not stop the job by itself.
 # ends: running
 job "services-and-checks" {
   datacenters = ["dc1"]

@@ -1,4 +1,4 @@
-# A proxy that runs before and beside the application, and ends with it.
+# A sidecar proxy that starts before the application and stops with it.
 # ends: complete
 # log app: through the proxy
 job "sidecar-first" {

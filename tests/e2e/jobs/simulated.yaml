@@ -1,5 +1,5 @@
-# What the programs, images and downloads of these job files do, for the simulator, which runs no program. job_files_test.py
-# adds the timeline.
+# Describes the programs, images and downloads of these job files for the simulator, which runs no real programs.
+# job_files_test.py adds the timeline.
 cluster:
   servers: 1
   clients:

@@ -1,4 +1,4 @@
-# Once on every node.
+# A sysbatch job, which runs once on every node.
 # ends: complete
 # log clean: cleaned
 job "sysbatch-cleanup" {

@@ -1,4 +1,4 @@
-# One on every node.
+# A system job, which runs one allocation on every node.
 # ends: running
 # log agent: watching node
 job "system-agent" {

@@ -1,4 +1,4 @@
-# A mistake in a template is told with its line.
+# A template error is reported with its line number.
 # ends: failed
 # event app: Template failed:.*function "enviroment" not defined
 # not event app: Started

@@ -1,4 +1,4 @@
-# A template that does what configuration generators do: JSON, loops, conditions, text functions.
+# A template that uses JSON, loops, conditions and string functions.
 # ends: complete
 # log show: server one:80 weight=10 primary
 # log show: server two:81 weight=10

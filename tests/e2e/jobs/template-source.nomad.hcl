@@ -1,4 +1,4 @@
-# The template comes with the release, as an artifact; the job fills it in.
+# Renders a template that is downloaded as an artifact.
 # ends: complete
 # log show: name = template-source
 variable "downloads" {

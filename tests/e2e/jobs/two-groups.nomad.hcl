@@ -1,4 +1,4 @@
-# An API and its workers, each in a group of its own, with limits for logs and a stop that takes its time.
+# An API and its workers in separate groups, with log limits and a graceful shutdown.
 # ends: running 4
 # log api: listening on 127\.0\.0\.1:\d+
 job "two-groups" {

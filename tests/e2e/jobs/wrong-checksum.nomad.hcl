@@ -1,4 +1,4 @@
-# What comes in is not what was promised: the task does not start, and its events say why.
+# An artifact with the wrong checksum prevents the task from starting, and a task event reports the cause.
 # ends: failed
 # event app: Failed Artifact Download.*Checksums did not match
 # not event app: Started

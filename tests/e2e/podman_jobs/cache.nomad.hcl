@@ -1,4 +1,4 @@
-# The image says what runs and how it is stopped. The task's service is listed at the container's own address.
+# The image defines the command and stop signal. The service is registered with the container's address.
 job "cache" {
   datacenters = ["dc1"]
 

@@ -1,4 +1,4 @@
-# A database on a host volume, with as few rights as it can have and with tuned limits.
+# A database on a host volume, with minimal privileges and tuned limits.
 job "database" {
   group "db" {
     volume "data" {

@@ -1,4 +1,4 @@
-# A proxy on the host's network of each machine, which reloads when its template changes.
+# A proxy that uses host networking on every node and reloads when its template changes.
 job "ingress" {
   type = "system"
 

@@ -1,4 +1,4 @@
-# No registry: the image is an artifact. Its root is no user of the host.
+# The image is an artifact, so no registry is needed. The container's root user is not mapped to a host account.
 job "offline" {
   type = "batch"
 

@@ -1,4 +1,4 @@
-# An image behind a login, pulled at each start.
+# An image that requires a registry login and is pulled at each start.
 variable "password" {
   default = "swordfish"
 }

@@ -1,4 +1,4 @@
-# An appliance at a fixed address in a network that the operator has made, with a device and a capability.
+# A container with a static address in an operator-defined network, a device and an added capability.
 job "resolver" {
   group "dns" {
     task "dns" {

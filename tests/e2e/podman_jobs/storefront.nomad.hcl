@@ -1,4 +1,4 @@
-# Two containers and a program of the host in the network of their group, updated one allocation at a time.
+# Two containers and a host process share the group network, and are updated one allocation at a time.
 job "storefront" {
   update {
     max_parallel     = 1

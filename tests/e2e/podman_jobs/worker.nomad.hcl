@@ -1,4 +1,4 @@
-# A script tells the worker of a new queue, and another checks it. It ignores SIGTERM, as a first process does by default.
+# One script notifies the worker of a new queue, and another checks its health. As PID 1, the worker ignores SIGTERM.
 job "worker" {
   group "worker" {
     task "worker" {
