@@ -53,7 +53,7 @@ class Life {
     const auto found = observe(*agent_);
     if (found && *found == recorded) return;
     if (!recorded_by_.empty()) return leave_agent(fmt::format("event {}", out_.events));
-    out_.divergence = fmt::format("after event {}: the server was {} when recorded, and is {} now", out_.events,
+    out_.divergence = fmt::format("after event {}: the server was {} when recorded and is {} now", out_.events,
                                   describe::text_of(recorded), found ? describe::text_of(*found) : "absent");
   }
 
@@ -101,7 +101,7 @@ class Life {
   void compare(const wire::Observed& recorded) {
     const state::State* const state = rebuilt_.state();
     if (state == nullptr || (recorded.applied == state->index() && recorded.state_hash == state->hash())) return;
-    differs(fmt::format("the state was {:016x} at index {} when recorded, and is {:016x} at index {} now",
+    differs(fmt::format("the state was {:016x} at index {} when recorded and is {:016x} at index {} now",
                         recorded.state_hash, recorded.applied, state->hash(), state->index()));
   }
 

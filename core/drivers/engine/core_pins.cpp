@@ -35,7 +35,7 @@ bool CorePins::handle(Turn& turn, const Answer& answer) {
   const bool has_ended = answer.status == 404 || answer.status == 409;
   if (!succeeded(answer) && !has_ended)
     turn.out.news.emplace_back(
-        Said{found->first, "The task's choice of CPU cores is not enforced: " + reason(answer), {}});
+        Said{found->first, "The task's CPU core pinning is not enforced: " + reason(answer), {}});
   if (pin.wanted != pin.asked) ask(turn, pin);
   return true;
 }

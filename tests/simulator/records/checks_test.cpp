@@ -255,7 +255,7 @@ TEST(Records, WithoutTheirBeginningFallWhenAnEntryIsAnother) {
     if (!replayed->divergence) continue;
     ++differed;
     const std::string& message = *replayed->divergence;
-    EXPECT_TRUE(message.contains("when recorded, and is") || message.contains("when recorded and is")) << message;
+    EXPECT_TRUE(message.contains("when recorded and is")) << message;
   }
   EXPECT_GT(doctored, 0U);
   EXPECT_EQ(differed, 1U);
