@@ -26,7 +26,7 @@ double polynomial(const std::array<double, N>& coefficients, double x) {  // the
 }  // namespace
 
 double natural_log(double x) {
-  core::check(x > 0 && x <= 0x1.fffffffffffffp1023, "only positive numbers have a logarithm");
+  core::check(x > 0 && x <= 0x1.fffffffffffffp1023, "the argument of a logarithm is positive and finite");
   int exponent = 0;
   if (x < 0x1p-1022) {  // subnormal
     x *= 0x1p54;

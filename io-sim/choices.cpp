@@ -52,7 +52,7 @@ Choices::Choices(Lineage lineage) : source_(std::make_unique<Source>()) {
 Choices::Choices(Script script) : source_(std::make_unique<Source>()) { source_->script = std::move(script); }
 
 void Choices::record() {
-  core::check(source_->tapes.empty(), "recording begins before anything is drawn");
+  core::check(source_->tapes.empty(), "recording starts before any random stream is created");
   source_->recording = true;
 }
 
@@ -64,7 +64,7 @@ Stream Choices::stream(std::string_view purpose, std::string_view entity) {
   const std::uint64_t* const salt = &source_->salts[seed_for(source_->lineage, hash)];
   if (!scripted && !source_->recording) return {hash, salt, nullptr};
   const auto [entry, is_new] = source_->tapes.try_emplace(name);
-  core::check(is_new, "each stream is asked for once");
+  core::check(is_new, "each random stream is requested only once");
   Stream::Tape& tape = entry->second;
   tape.scripted = scripted && !source_->branched;
   tape.recorded = source_->recording;

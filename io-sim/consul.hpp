@@ -22,15 +22,15 @@ class Consul {
   /// Consul's address on each machine.
   static constexpr const char* url = "http://127.0.0.1:8500";
 
-  /// Makes it behave like a recent Consul release, with Connect and ACLs.
+  /// Enables Connect and ACLs, as in a recent Consul release.
   void enable_mesh() { acl_.emplace(name_); }
   /// Null if ACLs are disabled.
   const ConsulAcl* acl() const { return acl_ ? &*acl_ : nullptr; }
-  /// The names of the configuration entries that were written here.
+  /// Returns the names of the configuration entries that were written to this agent.
   const std::set<std::string>& config_entries() const { return config_entries_; }
 
   core::world::HttpAnswered answer(const core::world::CallHttp& call);
-  /// `consul connect envoy -bootstrap`, run on its machine.
+  /// Simulates running `consul connect envoy -bootstrap` on this agent's machine.
   core::world::ProgramRan bootstrap(const core::world::RunProgram& program) const;
   void stop() {
     up_ = false;
@@ -39,12 +39,12 @@ class Consul {
   void start(bool has_forgotten);
   void forget();
   bool is_up() const { return up_; }
-  /// Changes with each restart. Responses from an earlier process are dropped.
+  /// Identifies the Consul process; changes on restart. Responses from an earlier process are dropped.
   std::uint64_t life() const { return life_; }
   /// The services by ID, in the format of `/v1/agent/services`.
   const boost::json::object& services() const { return services_; }
   const boost::json::object& checks() const { return checks_; }
-  /// How often its services or their health have changed.
+  /// Returns the number of changes to this agent's services or their health.
   std::uint64_t changes() const { return changes_; }
   /// Runs the HTTP and TCP checks that are due. A check keeps its initial status for half an interval, and each result
   /// for a full interval. `passes` receives an address such as "10.1.0.1:8080".
@@ -67,8 +67,9 @@ class Consul {
   std::uint64_t changes_ = 0;
   boost::json::object services_;
   boost::json::object checks_;
-  std::map<std::string, Schedule> schedules_;  // by check
-  std::set<std::string> new_sidecars_;  // registered since the last restart; only these are removed with their service
+  std::map<std::string, Schedule> schedules_;  // keyed by check ID
+  // sidecars registered since the last restart; only these are removed with their service
+  std::set<std::string> new_sidecars_;
   std::optional<ConsulAcl> acl_;
   std::set<std::string> config_entries_;
 };

@@ -64,7 +64,7 @@ class World::Carrier {
   }
 
  private:
-  // The C library tries three servers twice, for five seconds each.
+  // The C library's resolver tries up to three name servers twice, with a timeout of five seconds each.
   static constexpr core::Duration resolver_timeout{30'000'000'000};
 
   AgentLink& link() const { return node_.host.link(); }

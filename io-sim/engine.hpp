@@ -86,13 +86,13 @@ class Engine {
   Traits traits_;
   Script script_;
   bool up_ = true;
-  std::uint64_t runs_ = 1;  // Docker creates its default network again after it has stopped its containers
+  std::uint64_t runs_ = 1;  // counts engine runs; Docker recreates its default network after stopping its containers
   std::map<std::string, Container> containers_;
   engine::Images images_;
   engine::Execs execs_;
   std::multimap<TrueTime, core::world::EngineAnswered> answers_;
   std::map<core::world::EngineCallId, core::world::CallEngine> for_its_return_;
-  std::set<core::world::EngineCallId> watching_;  // streams that end with the engine
+  std::set<core::world::EngineCallId> watching_;  // streaming calls that stay open until the engine stops
   std::uint64_t last_id_ = 0;
 };
 

@@ -18,7 +18,7 @@ constexpr int packing_level = -1;  // negative levels skip the entropy coding, w
 std::string FileContent::unpacked(const Block& block) {
   std::string out(block.packed_from, '\0');
   const std::size_t size = ZSTD_decompress(out.data(), out.size(), block.bytes.data(), block.bytes.size());
-  core::check(size == block.packed_from, "a packed block unpacks to its bytes");
+  core::check(size == block.packed_from, "a compressed block decompresses to its original size");
   return out;
 }
 

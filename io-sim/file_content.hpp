@@ -15,13 +15,13 @@ namespace io_sim {
 class FileContent {
  public:
   std::uint64_t size() const { return size_; }
-  /// The end of the written data. The rest of the file is zeros.
+  /// Returns the offset at which the written data ends. The rest of the file is zeros.
   std::uint64_t written_size() const { return written_size_; }
   /// Bytes beyond the end of the file read as zeros.
   std::string read(std::uint64_t offset, std::size_t length) const;
   std::string whole() const { return read(0, size_); }
 
-  /// A write, a truncation or a reservation. Other operations change nothing.
+  /// Applies a write, truncation or space reservation. Other operations are ignored.
   void apply(const core::world::DiskOp& op);
   void write(std::uint64_t offset, std::string_view bytes);
   void grow_to(std::uint64_t size);

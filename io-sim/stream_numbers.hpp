@@ -12,11 +12,11 @@ class StreamNumbers {
  public:
   /// Returns 0 if the ID is unknown.
   std::uint64_t find(std::uint64_t id) const;
-  /// `number` must not be 0.
+  /// Maps the stream ID to a connection number, which must not be 0.
   void add(std::uint64_t id, std::uint64_t number);
   /// Returns false if the ID is unknown.
   bool erase(std::uint64_t id);
-  /// The numbers, in ascending order.
+  /// Returns all connection numbers in ascending order.
   std::vector<std::uint64_t> all() const;
 
  private:

@@ -31,7 +31,7 @@ void World::send_datagram(NodeId from, world::SendDatagram& send) {
 }
 
 World::Connection& World::open_connection(std::uint64_t id) {
-  core::check(streams_[id] != nullptr, "a stream is used while it is open");
+  core::check(streams_[id] != nullptr, "the stream is open");
   return *streams_[id];
 }
 

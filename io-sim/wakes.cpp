@@ -6,7 +6,7 @@
 namespace io_sim {
 namespace {
 
-constexpr std::size_t heap_children = 4;  // half as many levels as with two
+constexpr std::size_t heap_children = 4;  // a 4-ary heap has half as many levels as a binary heap
 
 }  // namespace
 

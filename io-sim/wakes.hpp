@@ -25,7 +25,7 @@ class Wakes {
     NodeId node = 0;
   };
 
-  /// Replaces the node's wake, if it has one.
+  /// Schedules the node's wake-up, replacing any previous one.
   void set(NodeId node, Due due);
   void cancel(NodeId node);
   /// Returns null if no wake-up is scheduled.

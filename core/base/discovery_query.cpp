@@ -13,7 +13,7 @@ void skip_query_blanks(std::string_view& text) {
   text.remove_prefix(std::min(text.find_first_not_of(query_blanks), text.size()));
 }
 
-// Returns nullopt if a quote is not closed.
+// Consumes one key or value from the front of `text`. Returns nullopt if a quote is not closed.
 std::optional<std::string> take_query_word(std::string_view& text, bool is_key) {
   skip_query_blanks(text);
   const bool quoted = text.starts_with('"');
@@ -45,8 +45,8 @@ std::expected<DiscoveryQuery, std::string> DiscoveryQuery::parse(std::string_vie
   while (!text.empty()) {
     const auto key = take_query_word(text, true);
     if (!key || key->empty() || !text.starts_with('='))
-      return std::unexpected("pair " + std::to_string(out.arguments.size() + 1) +
-                             " is not key=value; a value with spaces needs double quotes");
+      return std::unexpected("argument " + std::to_string(out.arguments.size() + 1) +
+                             " is not in key=value form; a value with spaces needs double quotes");
     text.remove_prefix(1);
     if (text.empty()) return std::unexpected(*key + " has no value");
     const auto value = take_query_word(text, false);

@@ -15,7 +15,7 @@ bool is_discovery_query(std::string_view text);
 
 struct DiscoveryQuery {
   std::string provider;                                       // for "exec", the program is in the argument "command"
-  std::map<std::string, std::string, std::less<>> arguments;  // without `provider`
+  std::map<std::string, std::string, std::less<>> arguments;  // all pairs except `provider`
 
   /// Parses key=value pairs. A value with spaces needs double quotes. Errors never include a value, which may be a
   /// secret.

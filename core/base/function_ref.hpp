@@ -1,5 +1,5 @@
-// A reference to something that can be called, for parameters that are called before the function returns. Unlike
-// std::function it neither copies nor allocates, and it costs the compiler one function for each lambda.
+// A non-owning reference to a callable, for callback parameters that are only used before the function returns. Unlike
+// std::function it neither copies nor allocates, and the compiler generates only one function for each lambda.
 #pragma once
 
 #include <type_traits>
@@ -9,7 +9,7 @@ namespace core::base {
 template <class Signature>
 class FunctionRef;
 
-/// Do not store one: it does not keep the callable alive.
+/// Do not store a FunctionRef, because it does not keep the callable alive.
 template <class Result, class... Arguments>
 class FunctionRef<Result(Arguments...)> {
  public:

@@ -1,4 +1,4 @@
-// The retry policy for reads that a task waits for.
+// The retry policy for reads of remote data that a task needs before it can proceed.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +18,8 @@ namespace core::base {
 struct Retry {
   /// Maximum number of retries; 0 means unlimited. If unset, a read gives up only when it is persistently refused.
   std::optional<std::int64_t> attempts{};
-  Duration backoff = std::chrono::seconds(6);  // doubles with each failure; jitter waits 50-100 % of it
+  // doubles after each failure; the actual wait is a random 50-100 % of this
+  Duration backoff = std::chrono::seconds(6);
   Duration max_backoff = std::chrono::seconds(6);
 };
 BOOST_DESCRIBE_STRUCT(Retry, (), (attempts, backoff, max_backoff))
@@ -26,7 +27,8 @@ BOOST_DESCRIBE_STRUCT(Retry, (), (attempts, backoff, max_backoff))
 /// The failures of one read since its last success.
 class Failures {
  public:
-  /// Longer than a client waits before it replaces a token that the servers refuse.
+  /// How long a read may be refused before it gives up. This is longer than a client takes to replace a token that the
+  /// servers refuse.
   static constexpr Duration refusal_timeout = std::chrono::minutes(6);
 
   /// Records a failure and returns the time of the next retry. Callers may keep retrying after is_given_up().

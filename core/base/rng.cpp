@@ -44,7 +44,7 @@ std::uint64_t Rng::below(std::uint64_t bound) {
 }
 
 std::int64_t Rng::between(std::int64_t low, std::int64_t high) {
-  check(low <= high, "a range to draw from is not empty");
+  check(low <= high, "the range of a random number is not empty");
   const auto width = static_cast<std::uint64_t>(high) - static_cast<std::uint64_t>(low) + 1;
   const std::uint64_t drawn = width == 0 ? next() : below(width);
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(low) + drawn);

@@ -55,7 +55,7 @@ std::string& TextMap::operator[](std::string_view key) {
   const const_iterator found = lower_bound(key);
   const std::ptrdiff_t place = found - begin();
   if (found != end() && found->first == key) return own(0).begin()[place].second;
-  std::string owned(key);  // the key may be a view of an entry
+  std::string owned(key);  // copy first, because `key` may point into an entry that is about to move
   std::vector<value_type>& entries = own(1);
   return entries.emplace(entries.begin() + place, std::move(owned), std::string())->second;
 }

@@ -4,7 +4,8 @@
 // interface of std::map. Entries are stored contiguously, so any change invalidates iterators and references, and
 // inserting in the middle takes linear time.
 //
-// Threads: any number may read, copy and destroy maps that share entries; one map object has one writer.
+// Thread safety: any number of threads may read, copy and destroy maps that share entries, but only one thread may
+// modify a given map object.
 #pragma once
 
 #include <cstddef>
@@ -55,7 +56,7 @@ class TextMap {
 
  private:
   const_iterator lower_bound(std::string_view key) const;
-  /// Unshares the entries and reserves space for `more` additional ones.
+  /// Copies the entries if they are shared with another map, and reserves space for `more` additional entries.
   std::vector<value_type>& own(std::size_t more);
 
   std::shared_ptr<std::vector<value_type>> entries_;  // may be null if the map is empty

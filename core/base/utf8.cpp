@@ -7,7 +7,7 @@ constexpr std::string_view replacement = "\xef\xbf\xbd";
 
 bool continues(unsigned char c) { return (c & 0xc0) == 0x80; }
 
-// The offset of the first byte from `at` that is not valid, or the text's size.
+// Returns the offset of the first invalid UTF-8 byte at or after `at`, or the size of the text if there is none.
 std::size_t find_invalid(std::string_view text, std::size_t at) {
   while (at < text.size()) {
     const std::size_t length = code_point_length(text.substr(at));

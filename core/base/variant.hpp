@@ -33,7 +33,7 @@ consteval std::size_t largest(std::initializer_list<std::size_t> numbers) {
   return out;
 }
 
-/// The position of the first `true`, or the size of the list.
+/// Returns the index of the first `true`, or the size of the list if there is none.
 consteval std::size_t first_true(std::initializer_list<bool> flags) {
   std::size_t at = 0;
   while (at < flags.size() && !flags.begin()[at]) ++at;
@@ -115,7 +115,7 @@ class Variant {
  public:
   using Kinds = List;
 
-  /// Holds the first alternative.
+  /// Default-constructs the first alternative.
   Variant();
   template <class T>
     requires AlternativeOf<std::remove_cvref_t<T>, Kinds>

@@ -77,7 +77,7 @@ std::optional<int> value_of(const Field& field, std::string_view text) {
 
 struct Span {
   int first, last, step;
-  bool all;  // "*" alone
+  bool all;  // true if the entry is just "*"
 };
 
 /// Parses "*", "5" or "5-20", with an optional step such as "/2". Returns nullopt for anything else.
@@ -101,7 +101,7 @@ std::optional<Span> span_of(const Field& field, std::string_view text) {
   if (hyphen != std::string_view::npos) {
     const auto last = value_of(field, range.substr(hyphen + 1));
     if (!last) return std::nullopt;
-    out.last = *last == 0 && field.words.starts_with("sun") ? 7 : *last;  // "fri-sun"
+    out.last = *last == 0 && field.words.starts_with("sun") ? 7 : *last;  // Sunday is 7 in "fri-sun"
     if (out.last < out.first) return std::nullopt;
   } else if (slash == std::string_view::npos) {
     out.last = out.first;

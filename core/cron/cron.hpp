@@ -23,7 +23,7 @@ inline constexpr std::size_t max_spec_bytes = 1024;
 
 class Cron {
  public:
-  /// The error says which field is wrong.
+  /// Parses a cron expression. The error names the invalid field, if there is one.
   static std::expected<Cron, std::string> parse(std::string_view text);
 
   /// Returns the first matching Unix time after `after`, or nullopt if there is none before 2100.

@@ -10,7 +10,7 @@
 
 namespace core::cron {
 
-/// Clocks are `offset` seconds ahead of UTC before `until`, in seconds since 1970.
+/// A period in which local time is `offset` seconds ahead of UTC. It ends at the Unix time `until`.
 struct ZonePeriod {
   std::int64_t until = 0;
   std::int64_t offset = 0;

@@ -47,7 +47,7 @@ std::optional<TzifBlock> take_block(std::string_view& bytes, std::uint64_t time_
                    data.substr(times * (time_bytes + 1), types * time_type_bytes)};
 }
 
-// The last period is open-ended.
+// Returns the block's UTC offset periods, or nullopt if the block is invalid. The last period has no end.
 std::optional<std::vector<ZonePeriod>> periods_of(const TzifBlock& block) {
   std::vector<ZonePeriod> out;
   for (std::size_t i = 0; i <= block.type_indexes.size(); ++i) {
@@ -68,8 +68,8 @@ std::string fixed_rule(std::int64_t offset) {
   return fmt::format("LMT{}{}:{}:{}", offset > 0 ? "-" : "", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
-// Whether the rule implies the period's offset from `from` to its end: either the rule's offset is constant, or the
-// period is one of the rule's seasons.
+// Returns true if `rule` alone gives the period's offset from `from` to the period's end. That is the case if the rule
+// has the same constant offset, or if the period is exactly one of the rule's daylight saving or standard time seasons.
 bool follows_from(const Zone& rule, std::int64_t from, const ZonePeriod& period) {
   if (rule.offsets().size() == 1) return rule.offsets().front() == period.offset;
   if (from <= 0 || period.until > end_of_2100 || period.until - from >= year_seconds) return false;

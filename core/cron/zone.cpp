@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int64_t hour = 3600;
 
-/// Reads a rule from left to right.
+/// Parses a POSIX TZ rule from left to right.
 class Reader {
  public:
   explicit Reader(std::string_view text) : rest_(text) {}

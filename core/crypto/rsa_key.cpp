@@ -119,7 +119,7 @@ std::string to_der(const std::array<std::pair<const char*, const BIGNUM*>, 8>& p
   const std::unique_ptr<EVP_PKEY, Free> key(made);
   unsigned char* der = nullptr;
   const int size = i2d_PrivateKey(key.get(), &der);
-  check(size > 0, "an RSA key has a DER form");
+  check(size > 0, "the RSA key can be encoded as DER");
   std::string out(reinterpret_cast<const char*>(der), static_cast<std::size_t>(size));
   OPENSSL_free(der);
   return out;

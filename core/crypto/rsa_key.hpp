@@ -7,7 +7,7 @@
 
 namespace core::crypto {
 
-/// A private key in DER. `bits` is 2048 or 4096.
+/// Returns a DER-encoded private key. `bits` must be 2048 or 4096.
 std::string rsa_key(std::string_view secret, std::size_t bits = 2048);
 
 }  // namespace core::crypto

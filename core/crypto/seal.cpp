@@ -33,7 +33,7 @@ const EVP_CIPHER* wrapping_cipher(std::size_t size) {
   }
 }
 
-// Wraps or unwraps. Returns nullopt if OpenSSL fails.
+// Wraps `text` if `encrypts` is 1, and unwraps it otherwise. Returns nullopt on failure.
 std::optional<std::string> wrapped(std::string_view wrapping_key, std::string_view text, int encrypts) {
   const EVP_CIPHER* const cipher = wrapping_cipher(wrapping_key.size());
   if (cipher == nullptr || text.empty()) return std::nullopt;
@@ -99,7 +99,7 @@ std::optional<std::string> unwrap_key(std::string_view wrapping_key, std::string
 std::string sha256(std::string_view text) {
   std::string out(32, '\0');
   check(EVP_Digest(text.data(), text.size(), bytes_of(out), nullptr, EVP_sha256(), nullptr) == 1,
-        "OpenSSL has SHA-256");
+        "computing SHA-256 succeeds");
   return out;
 }
 
@@ -107,7 +107,7 @@ std::string hmac_sha256(std::string_view key, std::string_view text) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> out;
   unsigned int size = 0;
   check(HMAC(EVP_sha256(), key.data(), size_of(key), bytes_of(text), text.size(), out.data(), &size) != nullptr,
-        "OpenSSL has HMAC");
+        "computing the HMAC succeeds");
   return {reinterpret_cast<const char*>(out.data()), size};
 }
 

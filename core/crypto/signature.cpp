@@ -43,14 +43,14 @@ struct Curve {
 };
 constexpr std::array curves{Curve{"ES256", "P-256", "prime256v1", 256}, Curve{"ES384", "P-384", "secp384r1", 384},
                             Curve{"ES512", "P-521", "secp521r1", 521}};
-// The DER of an Ed25519 key is a fixed head and the key's bytes (RFC 8410, sections 7 and 4). OpenSSL 3.0's decoders
-// and encoders take longer than a signature, so these keys are read and written without them.
+// A DER-encoded Ed25519 key is a fixed prefix followed by the raw key (RFC 8410, sections 7 and 4). OpenSSL 3.0's
+// decoders and encoders are slower than signing, so these keys are read and written without them.
 constexpr std::string_view ed25519_private_head("\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20", 16);
 constexpr std::string_view ed25519_public_head("\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00", 12);
 
 const unsigned char* octets(std::string_view text) { return reinterpret_cast<const unsigned char*>(text.data()); }
 
-// The bytes of the Ed25519 key that follow `head`; null if `der` is something else.
+// Returns the raw Ed25519 key that follows the prefix `head`, or null if `der` has a different prefix or size.
 const unsigned char* ed25519_after(std::string_view head, std::string_view der) {
   return der.size() == head.size() + ed25519_bytes && der.starts_with(head) ? octets(der) + head.size() : nullptr;
 }

@@ -1,4 +1,4 @@
-// JSON web tokens (RFC 7519) in their compact form: "head.claims.signature", each in base64url.
+// JSON Web Tokens (RFC 7519) in compact form: "header.claims.signature", with each part in base64url.
 #pragma once
 
 #include <optional>

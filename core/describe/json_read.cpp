@@ -220,13 +220,13 @@ class Reader {
 
   Read read_variant(const Type& type, const json::value& value, void* at, const JsonPath& path, int depth) {
     if (!value.is_object() || value.get_object().size() != 1)
-      return refuse(path, "an object with one key, the alternative's name", value);
+      return refuse(path, "an object whose only key is the name of a variant alternative", value);
     const auto& [name, inner] = *value.get_object().begin();
     for (std::size_t i = 0; i < type.alternatives.size(); ++i)
       if (type.alternatives[i]().name == name)
         return read(type.alternatives[i](), inner, type.emplace_alternative(at, i),
                     {&path, JsonPath::Step::member, name}, depth + 1);
-    return refuse(path, "a known alternative", value);
+    return refuse(path, "the name of a known variant alternative", value);
   }
 
   Read read_structure(const Type& type, const json::value& value, void* at, const JsonPath& path, int depth) {

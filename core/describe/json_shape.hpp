@@ -22,7 +22,7 @@ namespace core::describe {
 
 /// Storage for one computed value. The next computed value overwrites it.
 struct JsonScratch {
-  const void* context = nullptr;  // supplied by the caller for its getters
+  const void* context = nullptr;  // caller-supplied data that getters can read
   boost::json::value tree{};
   std::vector<const void*> items{};
 
@@ -53,7 +53,7 @@ struct JsonShape {
 
   // The following fields apply when the shape is a member of an object.
   std::string name{};
-  std::string label{};  // "\"Name\":"
+  std::string label{};  // the name as written in JSON, such as "\"Name\":"
   std::size_t offset = 0;
   JsonGetter get = nullptr;  // if set, used instead of the offset
   bool omit_empty = false;
@@ -71,7 +71,7 @@ JsonShape tree_shape();
 JsonShape pointers_to(JsonShape element);
 /// Returns a member with the given shape whose value is computed by `get`.
 JsonShape computed(std::string_view name, JsonShape shape, JsonGetter get);
-/// The same member under another name.
+/// Returns a copy of the member with a different name.
 JsonShape renamed(JsonShape member, std::string_view name);
 
 /// A value with its shape. Both must outlive the view.

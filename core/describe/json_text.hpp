@@ -21,7 +21,7 @@ class JsonWriter {
   void add_item(JsonView view);
   void end_list() { close(']'); }
 
-  /// The bytes written so far.
+  /// Returns the number of bytes written so far.
   std::size_t size() const { return text_.size() + used_; }
   std::string finish();
 

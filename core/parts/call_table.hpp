@@ -14,16 +14,17 @@
 
 namespace core::parts {
 
-/// Identifies a call. It is the token of the effect and of its answer, and is never reused.
+/// Identifies a call. The ticket is used as the `token` of both the outgoing effect and the answer, and is never
+/// reused.
 using Ticket = base::Strong<struct TicketTag>;
 
 /// The description and timeout of a call.
 struct Wait {
-  std::string what;  // completes "waiting for ...": "the CNI plugin bridge"
+  std::string what;  // shown after "waiting for", such as "the CNI plugin bridge"
   Duration limit{};
   bool is_enforced = true;  // if false, the limit is only displayed
   bool gives_up = true;     // if false, the call stays open past the limit and is listed as overdue
-  bool is_listed = true;    // false: waits() leaves it out, because another table lists the same call
+  bool is_listed = true;    // if false, waits() omits the call, because another table lists it
 
   /// For a call that may wait forever, such as for a container's exit or the next line of a stream.
   static Wait without_limit(std::string what) { return {std::move(what), Duration::max()}; }
@@ -36,7 +37,7 @@ struct Wait {
   }
 };
 
-/// An open call, as operators see it.
+/// Describes an open call for display to operators.
 struct Waiting {
   std::string what;
   Instant since;
@@ -47,7 +48,7 @@ class CallTable {
  public:
   using OwnerId = base::Strong<struct OwnerIdTag>;
   using Then = std::function<void(void* turn, void* answer)>;
-  /// There is one Kind per answer type.
+  /// The functions that time out and cancel a call. There is one Kind per answer type.
   struct Kind {
     void (*time_out)(const Then& then, void* turn, Ticket ticket, const std::string& message);
     void (*cancel)(void* turn, Ticket ticket);

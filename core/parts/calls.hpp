@@ -97,11 +97,11 @@ class Calls {
   Instant deadline() const { return table_.deadline(); }
   /// Emits the effects for cancelled calls. Call it at the end of each turn.
   void flush(Turn& turn) { table_.flush(&turn); }
-  /// The calls of Wait::until_answered that wake() has found overdue since this was last called.
+  /// Returns the Wait::until_answered calls that wake() has found overdue since the previous take_overdue().
   std::vector<Waiting> take_overdue() { return table_.take_overdue(); }
   /// The open calls, oldest first.
   std::vector<Waiting> waits() const { return table_.waits(); }
-  /// Null if the call has ended.
+  /// Returns the description of an open call, or null if the call has ended.
   const Waiting* find(Ticket ticket) const { return table_.find(ticket); }
 
  private:

@@ -58,7 +58,7 @@ class Parts : Slot<Each>... {
     return wired<Part>(const_cast<Parts&>(*this));
   }
 
-  /// Visits the parts in order, for hooks beyond those of this header.
+  /// Calls `visit` on each part in order. Use it to call methods other than on(), wake() and deadline().
   template <class Visit>
   void each(Visit visit) {
     (visit(get<Each>()), ...);

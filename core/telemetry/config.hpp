@@ -19,7 +19,7 @@ BOOST_DESCRIBE_ENUM(Dialect, statsd, dogstatsd)
 struct Sink {
   world::MetricsDestination to;
   Dialect dialect = Dialect::statsd;
-  std::vector<std::string> tags{};  // dogstatsd: added to every line
+  std::vector<std::string> tags{};  // tags added to every line (DogStatsD only)
 };
 BOOST_DESCRIBE_STRUCT(Sink, (), (to, dialect, tags))
 
@@ -37,7 +37,7 @@ struct Config {
   bool prometheus = true;
   std::vector<Sink> sinks;
   Duration collection_interval = 1s;
-  Duration in_memory_interval{};  // zero: no intervals are kept
+  Duration in_memory_interval{};  // if zero, no intervals are kept in memory
   Duration in_memory_retention = 1min;
 
   bool process = false;  // whether to report process metrics

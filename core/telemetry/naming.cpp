@@ -10,7 +10,7 @@ namespace {
 
 bool passes_filter(const std::string& name, const Config& config) {
   bool allowed = config.filter_default;
-  // A prefix sorts before its extensions, so the last match is the longest.
+  // A prefix sorts before any longer prefix that starts with it, so the last match is the longest.
   for (const auto& [prefix, allows] : config.prefixes)
     if (name.starts_with(prefix)) allowed = allows;
   return allowed;

@@ -9,10 +9,11 @@
 
 namespace core::telemetry {
 
-/// Puts "nomad." before each name, adds the host, and drops what the filter blocks.
+/// Prefixes each name with "nomad.", adds the hostname as configured, and drops the metrics that the prefix filter
+/// blocks.
 std::vector<base::Metric> named(std::vector<base::Metric> metrics, const Config& config, const std::string& node_name);
 
-/// The name followed by the values of the labels, in the order in which Nomad appends them: for formats without labels.
+/// Returns the metric's name with its label values appended in Nomad's order. Used for formats that have no labels.
 std::string flat_name(const base::Metric& metric);
 
 }  // namespace core::telemetry

@@ -8,7 +8,8 @@
 
 namespace core::telemetry {
 
-/// Samples become summaries. Of several metrics that would be the same series, the first is kept.
+/// Formats the metrics, with samples as Prometheus summaries. If several metrics map to the same series, only the first
+/// is kept.
 std::string prometheus_text(const std::vector<base::Metric>& metrics);
 
 }  // namespace core::telemetry

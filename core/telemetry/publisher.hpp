@@ -22,11 +22,12 @@ class Publisher {
 
   Publisher(Config config, Instant now);
 
-  /// When publish() must be called next.
+  /// Returns the time at which publish() must be called next.
   Instant deadline() const;
-  /// Takes a reading of all metrics (naming.hpp), and pushes or summarizes it if due. Missed intervals are skipped.
+  /// Accepts the current metrics, as returned by named(). Returns the packets for the sinks if a push is due, and
+  /// stores a summary if an interval has ended. Missed intervals are skipped.
   std::vector<world::SendMetrics> publish(Now now, const std::vector<base::Metric>& metrics);
-  /// The finished intervals within the retention period, the oldest first.
+  /// Returns the finished intervals within the retention period, oldest first.
   const std::deque<Summary>& intervals() const { return intervals_; }
 
  private:

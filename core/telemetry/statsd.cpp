@@ -24,7 +24,7 @@ std::string tags_field(const base::Metric& metric, const Sink& sink) {
   return out;
 }
 
-// A line's value, type and sample rate, for each line that the metric needs.
+// Returns the value, type and sample rate of each statsd line that the metric needs.
 std::vector<std::string> value_fields(const base::Metric& metric, Dialect dialect) {
   const base::Tally& value = metric.value;
   if (metric.kind == base::Metric::Kind::counter) return {fmt::format("{:f}|c", value.sum)};

@@ -12,7 +12,8 @@ namespace core::telemetry {
 
 inline constexpr std::size_t max_packet_bytes = 1400;  // fits in an Ethernet frame
 
-/// The lines for `deltas` (deltas.hpp). A packet is larger than max_packet_bytes only if its one line is.
+/// Formats `deltas` (deltas.hpp) as statsd lines and groups them into packets. A packet exceeds max_packet_bytes only
+/// if it consists of a single longer line.
 std::vector<std::string> statsd_packets(const std::vector<base::Metric>& deltas, const Sink& sink);
 
 }  // namespace core::telemetry

@@ -35,7 +35,7 @@ json::object metric_json(const base::Metric& metric, Duration span) {
       {"Labels", std::move(labels)}};
 }
 
-// "2026-11-22 12:16:20 +0000 UTC"
+// Formats a time like Go: "2026-11-22 12:16:20 +0000 UTC".
 std::string timestamp(WallTime time) {
   if (time.is_set()) time.unix_ns -= time.unix_ns % 1'000'000'000;
   std::string text = describe::wall_time_text(time);

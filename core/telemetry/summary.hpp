@@ -17,7 +17,7 @@ struct Summary {
   std::vector<base::Metric> metrics;
 };
 
-/// The body of /v1/metrics.
+/// Returns the response body for /v1/metrics.
 boost::json::value summary_json(const Summary& summary);
 /// The text printed on SIGUSR1, one line per metric.
 std::string summary_text(const Summary& summary);

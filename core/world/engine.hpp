@@ -19,10 +19,10 @@ namespace core::world {
 
 using EngineCallId = base::Strong<struct EngineCallIdTag>;
 
-/// A path in an allocation's folder that the engine is to mount.
+/// A path in an allocation directory that the container engine will mount.
 struct GivenPath {
   std::string path;     // relative to the allocation directory
-  bool exact = false;   // forbids symlinks; otherwise they may point into the task or shared directory
+  bool exact = false;   // if true, no symlinks; if false, they may point into the task or shared directory
   std::string refusal;  // the error message if the check fails
 };
 /// The status that the shell returns when a GivenPath fails its check. The body is the path's `refusal`.
@@ -43,8 +43,8 @@ struct CallEngine {
   bool both_ways = false;   // becomes a two-way stream after the response headers (SendToEngine)
   TaskKey task{};
   std::vector<GivenPath> paths{};  // the task's mount paths, checked just before the request is sent
-  /// The engine is rootless and needs access to these paths. The owner of its socket gets access to the allocation
-  /// directory. If the owner is root or there is no socket, all users do.
+  /// Set if the engine is rootless and so needs to be granted access to `paths`. The user who owns the engine's socket
+  /// gets access to the allocation directory. If that user is root or there is no socket, all users get access.
   bool rootless = false;
 };
 /// Event: the response, or its next chunk. With `error`, this is the final event, and status and body hold the data

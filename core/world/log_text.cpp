@@ -39,7 +39,7 @@ std::string in_quotes(std::string_view value) {
   return out + '"';
 }
 
-// Prevents a message from injecting a log line.
+// Escapes newlines and other control characters, so that a message cannot inject a log line.
 std::string one_line(std::string_view message) {
   std::string out;
   for (const char letter : message)

@@ -1,4 +1,4 @@
-// The text of a log line, for the agent's log and for `monitor` alike.
+// Formats log lines for both the agent's log and `nomad monitor`.
 #pragma once
 
 #include <string>

@@ -27,7 +27,7 @@ struct SendMetrics {
   MetricsDestination to;
   std::vector<std::string> packets;  // whole lines; each fits in a datagram
 };
-/// Event: the operator wants the metrics printed (SIGUSR1).
+/// Event: the agent received SIGUSR1, which requests a dump of its metrics.
 struct MetricsDumpRequested {};
 
 enum class Inspection { usage, command_line, host, cpu, trace, memory, threads, log_file, journal };
@@ -42,13 +42,14 @@ struct InspectProcess {
   std::string unit{};    // journal: the systemd unit
   bool follow = false;   // journal: wait for new lines
 };
-/// Event: the result, or with `more` a part of it. The next part is read only after ContinueInspection.
+/// Event: the result of an inspection. If `more` is set, this is one chunk, and the next chunk is read only after
+/// ContinueInspection.
 struct ProcessInspected {
   HostToken token;
   std::string bytes{};
   bool more = false;
   std::string error{};
-  std::map<std::string, double> figures{};  // usage: named as in Prometheus' process collector
+  std::map<std::string, double> figures{};  // for `usage`; keys follow Prometheus' process collector
 };
 struct ContinueInspection {
   HostToken token;

@@ -17,10 +17,10 @@ namespace core::world {
 struct MeasureHost {
   HostToken token;
 };
-/// Time since the machine's start, in clock ticks.
+/// The time that one CPU has spent in each state since boot, in clock ticks.
 struct CpuTime {
   std::string cpu;         // "cpu0"
-  std::uint64_t user = 0;  // nice included
+  std::uint64_t user = 0;  // includes nice time
   std::uint64_t system = 0;
   std::uint64_t idle = 0;  // includes iowait
   std::uint64_t total = 0;
@@ -43,7 +43,7 @@ struct HostMeasured {
   std::uint64_t memory_available = 0;
   std::uint64_t memory_free = 0;
   std::vector<DiskUse> disks;
-  DiskUse alloc_dir;  // the file system that allocations live on
+  DiskUse alloc_dir;  // the file system that holds the allocation directories
   std::string error;
 };
 

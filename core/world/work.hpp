@@ -25,7 +25,7 @@ using WorkToken = base::Strong<struct WorkTokenTag>;
 
 /// Limits for fetching an artifact; zero means unlimited. Exceeding a limit fails with an error that names it.
 struct FetchLimits {
-  Duration time{};            // in an effect: for this attempt; in the configuration: for all attempts together
+  Duration time{};            // limits one attempt in an effect, and all attempts together in the configuration
   std::uint64_t bytes = 0;    // applies separately to the download and to the unpacked size
   std::uint64_t files = 0;    // number of files unpacked from an archive
   std::uint32_t retries = 0;  // retries of a failed transfer; used only by core
@@ -38,11 +38,11 @@ struct FetchLimits {
 struct FetchArtifact {
   WorkToken token;
   TaskKey key;
-  std::string source;                          // a URL, or a path, as go-getter reads it
+  std::string source;                          // a URL or path in go-getter's syntax
   std::map<std::string, std::string> options;  // checksum, archive, ref, depth, sshkey, ...
   std::map<std::string, std::string> headers;
   std::string mode;         // any, file, dir
-  std::string destination;  // a path
+  std::string destination;  // relative to the allocation directory
   bool insecure = false;    // certificates are not verified
   std::string owner;        // owner of the files; defaults to the agent's user
   FetchLimits limits;
@@ -145,7 +145,7 @@ struct RunProgram {
   bool inherits_env = false;       // also passes the agent's whole environment
   bool ends_at_limit = false;      // host only: kills the program when stdout reaches the limit
 };
-/// The agent's own program, for RunProgram (volume_program.hpp).
+/// The path of the agent's own binary, for use with RunProgram (see volume_program.hpp).
 inline constexpr const char* own_program = "/proc/self/exe";
 
 struct ProgramRan {

@@ -49,7 +49,7 @@ std::expected<std::unique_ptr<FileDisk>, std::string> FileDisk::open(const std::
   if (::faccessat(directory.get(), ".", R_OK | W_OK | X_OK, AT_EACCESS) != 0)
     return std::unexpected(error_text("access", root, errno));
   if (!lock_patiently(directory)) {
-    if (errno == EWOULDBLOCK) return std::unexpected("lock " + root + ": another agent uses this data directory");
+    if (errno == EWOULDBLOCK) return std::unexpected("lock " + root + ": another agent is using this data directory");
     return std::unexpected(error_text("lock", root, errno));
   }
   return std::unique_ptr<FileDisk>(new FileDisk(std::move(directory), std::move(report)));

@@ -35,8 +35,8 @@ Failure failure(const char* operation, const std::string& path, int error) {
   return {error_text(operation, path, error), passes};
 }
 
-/// ENOENT can mean that the directory was never created, or that a symlink points to an unmounted volume that holds the
-/// log.
+/// Tells the two causes of ENOENT apart. A directory that was never created is not an error. A dangling symlink is an
+/// error, because it may point to an unmounted volume that holds the Raft log.
 Failure missing(int root, const std::string& path) {
   for (std::size_t end = 0; end != std::string::npos && !path.empty();) {
     end = path.find('/', end + 1);

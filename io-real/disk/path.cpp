@@ -26,7 +26,7 @@ std::string path_error_text(std::string_view path) {
     case PathError::leaves_root:
       return "path " + std::string(path) + ": escapes the data directory";
     case PathError::malformed:
-      return "path " + std::string(path) + ": malformed";
+      return "path " + std::string(path) + ": not a valid path";
   }
   return {};
 }

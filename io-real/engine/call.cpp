@@ -69,7 +69,7 @@ class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
   void give(const world::SendToEngine& word);
 
  private:
-  // A handler that does nothing once the call has ended.
+  // Wraps a completion handler so that it does nothing once the call has ended.
   template <class Then>
   auto then(Then what) {
     return [self = shared_from_this(), what = std::move(what)](const Error& error, auto&&... rest) {

@@ -48,7 +48,8 @@ std::int64_t unix_seconds(const std::string& at) {
   tm when{};
   const char* rest = ::strptime(at.c_str(), "%Y-%m-%dT%H:%M:%S", &when);
   if (rest == nullptr) return 0;
-  // Podman uses local time ("...+02:00"). Err on the early side, which only requests some output twice.
+  // Podman reports local time ("...+02:00"), so subtract the largest possible UTC offset. A time that is too early is
+  // harmless: some output is just requested twice.
   constexpr std::int64_t longest_offset = 14 * 3600;
   return ::timegm(&when) - (at.ends_with('Z') ? 0 : longest_offset);
 }

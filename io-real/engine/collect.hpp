@@ -15,7 +15,7 @@ namespace io_real::engine {
 inline constexpr const char* collect_argument = "__collect";
 
 struct CollectSpec {
-  std::string alloc_id;  // these two identify the process in `ps`
+  std::string alloc_id;  // `alloc_id` and `task` identify the process in `ps`
   std::string task;
   std::string endpoint;
   std::string container;
@@ -23,7 +23,7 @@ struct CollectSpec {
   std::string log_folder;
   std::uint32_t max_files = 10;
   std::uint64_t max_file_bytes = 10 * 1024 * 1024;
-  std::string journal;  // a path
+  std::string journal;  // path of the journal file
 
   friend bool operator==(const CollectSpec&, const CollectSpec&) = default;
 };

@@ -61,7 +61,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
   void begin() {
     asio::post(loop_, [self = shared_from_this()] { self->look(); });
   }
-  // The process is our child and must still be reaped.
+  // Only disables the callback. The process is still watched, because it may be our child and must be reaped.
   void end() { ended_ = true; }
   void stop() {
     if (!process_) return;
@@ -74,7 +74,7 @@ class Collector::Impl : public std::enable_shared_from_this<Collector::Impl> {
   }
 
  private:
-  // The journal is written after each piece of output.
+  // Returns the time of the collector's last output, which is when the journal was last written.
   fs::file_time_type written_at() const {
     std::error_code ignored;
     return fs::last_write_time(spec_.journal, ignored);

@@ -31,7 +31,7 @@ class Collector {
   Collector(const Collector&) = delete;
   Collector& operator=(const Collector&) = delete;
 
-  /// Also terminates the process, but only once it is idle, because the last lines may still be in flight.
+  /// Terminates the collector process once it is idle. Killing it immediately could lose the container's last lines.
   void stop();
 
  private:

@@ -16,7 +16,7 @@ struct Endpoint {
   std::string text() const;  // "unix /run/docker.sock", "tcp 127.0.0.1:2375"
 };
 
-/// Reads "unix:///var/run/docker.sock", "tcp://127.0.0.1:2375", "http://[::1]:2375" and a bare path.
+/// Parses "unix:///var/run/docker.sock", "tcp://127.0.0.1:2375", "http://[::1]:2375" or a plain socket path.
 std::expected<Endpoint, std::string> parse_endpoint(std::string_view text);
 
 }  // namespace io_real::engine

@@ -59,7 +59,7 @@ void Output::take(std::string_view message) {
   if (at < known_until_) return;
   // The engine keeps only recent output, so the messages with the saved timestamp may be gone.
   if (!known_until_.empty() && at > known_until_) skipped_ = grown_;
-  known_until_.clear();  // from here on an older time means a clock that was set back
+  known_until_.clear();  // from now on, an earlier timestamp means that the clock was set back
   if (at != progress_.at) progress_.bytes_at = 0;
   progress_.at = at;
   progress_.bytes_at += text.size();

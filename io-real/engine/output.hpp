@@ -17,11 +17,12 @@ class Output {
  public:
   Output(std::string folder, std::string name, host::RotatedLog::Limits limits);
 
-  /// Starts on a container whose output has not been written yet.
+  /// Prepares for a new container, none of whose output has been written yet.
   void begin_new();
   /// Resumes from `progress` plus any growth of the files since then. The engine resends everything from `progress.at`.
   void go_on(const Progress& progress);
-  /// Whether the input is still repeating earlier output. Until that ends, the saved progress remains valid.
+  /// Returns true while the engine is still resending output that was already written. During that time the saved
+  /// progress remains valid.
   bool catches_up() const { return !known_until_.empty() || skipped_ > 0; }
   /// Accepts a message of the form "2024-05-01T10:00:00.000000001Z text".
   void take(std::string_view message);
@@ -37,8 +38,8 @@ class Output {
   host::RotatedLog log_;
   Progress progress_;
   std::string unwritten_;
-  std::string known_until_;    // while catching up, older messages are skipped
-  std::uint64_t grown_ = 0;    // bytes already written with later timestamps
+  std::string known_until_;    // while catching up, messages before this timestamp are skipped
+  std::uint64_t grown_ = 0;    // bytes written to the files since the progress was saved
   std::uint64_t skipped_ = 0;  // bytes still to skip
 };
 

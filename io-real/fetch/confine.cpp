@@ -25,7 +25,7 @@ namespace {
 
 using host::errno_text;
 
-// The path after "d:rx:".
+// Returns the path part of an entry such as "d:rx:/srv/git".
 std::string_view path_of(std::string_view extra) {
   for (int i = 0; i < 2; ++i) extra.remove_prefix(std::min(extra.size(), extra.find(':') + 1));
   return extra;
@@ -59,7 +59,7 @@ void set_limits(std::uint64_t max_file_bytes) {
   set(RLIMIT_NOFILE, open_files);
   set(RLIMIT_FSIZE, max_file_bytes == 0 ? RLIM_INFINITY : max_file_bytes);
   ::signal(SIGXFSZ, SIG_IGN);                              // writes then fail with EFBIG, a clearer error
-  host::write_control("/proc/self/oom_score_adj", "500");  // a fetch can be retried
+  host::write_control("/proc/self/oom_score_adj", "500");  // OOM-kill a fetch first; it can be retried
 }
 
 std::string drop_privileges() {
@@ -78,7 +78,9 @@ Confined confine(const Confinement& what) {
   Confined confined{.folder = what.folder, .error = ""};
   set_limits(what.max_file_bytes);
   if (::geteuid() == 0) confined.folder = bind_where_reachable(what).value_or(what.folder);
-  const auto fail = [&](std::string error) { return confined.error = "confine: " + std::move(error), confined; };
+  const auto fail = [&](std::string error) {
+    return confined.error = "failed to sandbox the download: " + std::move(error), confined;
+  };
   if (::chdir(confined.folder.c_str()) != 0) return fail(errno_text(confined.folder, errno));
   ::umask(022);
   std::optional<Landlock> rules;

@@ -20,7 +20,7 @@ struct Confined {
   std::string folder;  // the path of Confinement::folder in the sandbox; also the working directory
   std::string error;
 };
-/// Cannot be undone. Children inherit it.
+/// Sandboxes the calling process. The sandbox cannot be removed, and child processes inherit it.
 Confined confine(const Confinement& what);
 
 }  // namespace io_real::fetch

@@ -55,7 +55,7 @@ class Transfer {
   Transfer(const Curl& curl, const Download& what, Fd file, Progress& progress)
       : curl_(curl), what_(what), file_(std::move(file)), written_(progress.bytes), validator_(progress.validator) {}
   Report run();
-  /// The answer had `Content-Encoding: gzip`.
+  /// Returns true if the response had `Content-Encoding: gzip`.
   bool is_gzip_encoded() const { return is_gzip_encoded_; }
 
  private:
@@ -204,8 +204,9 @@ std::size_t Transfer::take_body(const char* bytes, std::size_t count) {
   return count;
 }
 
-// Keep the encoding if the job requests one explicitly. Also, some servers mark a ".tar.gz" as gzip-encoded, although
-// its checksum covers the compressed file.
+// Returns true if a gzip-encoded response must be stored without decoding. That is the case if the job sets
+// Accept-Encoding itself, or if the file is a ".gz" or ".tgz": some servers mark those as gzip-encoded, but the
+// checksum covers the compressed file.
 bool wants_it_encoded(const Download& what) {
   return what.url.path.ends_with(".gz") || what.url.path.ends_with(".tgz") ||
          std::ranges::any_of(what.headers, [](const auto& header) {
@@ -246,7 +247,7 @@ Report download(const Curl& curl, const Download& what, const std::string& path,
   Report report = transfer.run();
   if (report.error.empty() && transfer.is_gzip_encoded() && !wants_it_encoded(what)) {
     report.error = decode_gzip(path, what.max_bytes);
-    progress = {};  // the file is no longer what the server sent
+    progress = {};  // a decoded file cannot be resumed
   }
   progress.complete = report.error.empty();
   return report;

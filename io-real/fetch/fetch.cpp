@@ -122,7 +122,8 @@ void Fetcher::Impl::install(const world::InstallArtifact& wanted) {
   tell(world::TaskFileWritten{wanted.token, "the downloaded files no longer exist"});
 }
 
-// Returns false if no keeper is waiting for the earlier token.
+// Sends `command` to the keeper process of the fetch with the token `earlier`, and gives that fetch the new `token`.
+// Returns false if there is no such fetch in the `expected` stage.
 bool Fetcher::Impl::take_over(world::WorkToken earlier, Stage expected, world::WorkToken token,
                               const Command& command) {
   for (auto& [life, fetch] : running_) {
@@ -160,7 +161,7 @@ std::string Fetcher::Impl::start(const world::FetchArtifact& artifact) {
                     .artifact = artifact,
                     .unpacked_bytes = config_.decompression_size_limit.value_or(artifact.limits.bytes)});
   if (bytes.size() > max_order_bytes) return "the artifact's options and headers are too long";
-  // Pass the order in a memfd, because it contains headers and keys, and command lines are world-readable.
+  // Pass the request in a memfd, because it contains headers and keys, and command lines are world-readable.
   const Fd memory = host::memory_file(bytes);
   int ends[2];
   if (!memory || ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_text("start", errno);

@@ -51,9 +51,9 @@ class Fetcher {
   void carry_out(const core::world::FetchArtifact& effect);
   /// Answered by one TaskFileWritten, unless EndWork comes first.
   void carry_out(const core::world::InstallArtifact& effect);
-  /// Discards what is still staged for that allocation.
+  /// Discards any artifacts that are still staged for the allocation.
   void carry_out(const core::world::RemoveAllocDir& effect);
-  /// Tokens of other work are ignored.
+  /// Cancels a fetch. Tokens that do not belong to a fetch are ignored.
   void carry_out(const core::world::EndWork& effect);
 
  private:

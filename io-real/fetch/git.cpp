@@ -57,7 +57,7 @@ std::string prepare_ssh(const Clone& what) {
     std::string text = what.source.ssh_key;
     std::ranges::replace(text, ' ', '+');
     const auto key = core::describe::from_base64(text);
-    if (!key) return "sshkey is not base64";
+    if (!key) return "the sshkey option is not valid base64";
     const std::string path = what.home + "/artifact-key";
     if (!write_secret(path, key->ends_with('\n') ? *key : *key + '\n')) return host::errno_text("sshkey", errno);
     command += " -i " + path;

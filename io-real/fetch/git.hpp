@@ -11,7 +11,7 @@ struct Clone {
   const core::artifact::Source& source;
   std::string url;     // without credentials, because command lines are world-readable
   std::string home;    // contains `.gitconfig` and the files written by `prepare_git`
-  std::string folder;  // made by git
+  std::string folder;  // the clone's directory, which git creates
   bool insecure = false;
 };
 

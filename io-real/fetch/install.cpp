@@ -178,7 +178,8 @@ Fd make_aside(const Fd& folder) {
 std::optional<std::string> move_beneath_mount(const Destination& destination, const std::string& workplace,
                                               const Folder& beside, bool exists) {
   const std::string path = destination.alloc.path_of(beside.fd());
-  // The task's folder holds the mount for secrets, which the clone lacks.
+  // The cloned mount cannot be used for the task directory itself, because it lacks the secrets mount inside that
+  // directory.
   if (path == destination.key.task || !on_one_mount(destination.alloc.get(), beside.get())) return std::nullopt;
   const Folder all(host::clone_mount(Folder::at(destination.alloc_dir).fd(), false));
   const Destination plain{Folder::of_task(host::link_to(all.fd()), destination.key.alloc_id, destination.key.task),
@@ -245,7 +246,7 @@ std::string install(const Destination& destination, const std::string& workplace
   auto parent_path = destination.path;
   if (!parent_path.empty()) parent_path.pop_back();
   Move move(destination, make_aside(from));
-  // Symlinks are followed if they do not escape.
+  // Symlinks are followed if they stay inside the task's directories.
   const Folder there = destination.alloc.folder(joined(destination.path));
   const Folder parent = there ? Folder() : move.folder(parent_path);
   const Folder& beside = there ? there : parent;

@@ -14,10 +14,10 @@ namespace io_real::fetch {
 namespace {
 
 // From the kernel documentation (userspace-api/landlock), because older headers lack these constants.
-constexpr std::uint64_t refer = 1ULL << 13;     // version 2
-constexpr std::uint64_t truncate = 1ULL << 14;  // version 3
-constexpr std::uint64_t bind_tcp = 1ULL << 0;   // version 4
-constexpr std::uint64_t scopes = 3;             // version 6: blocks abstract sockets and signals outside the sandbox
+constexpr std::uint64_t refer = 1ULL << 13;     // since Landlock ABI 2
+constexpr std::uint64_t truncate = 1ULL << 14;  // since Landlock ABI 3
+constexpr std::uint64_t bind_tcp = 1ULL << 0;   // since Landlock ABI 4
+constexpr std::uint64_t scopes = 3;             // ABI 6: blocks abstract sockets and signals outside the sandbox
 struct Attributes {
   std::uint64_t files;
   std::uint64_t net;

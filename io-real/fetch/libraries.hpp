@@ -11,7 +11,7 @@
 
 namespace io_real::fetch {
 
-/// The functions that we use, named as in <curl/curl.h> without their prefix.
+/// Pointers to the libcurl functions that we use, named without the `curl_` prefix.
 struct Curl {
   decltype(&::curl_global_init) global_init;
   decltype(&::curl_easy_init) easy_init;
@@ -32,7 +32,7 @@ struct Curl {
   decltype(&::curl_slist_free_all) slist_free_all;
 };
 
-/// The functions that we use from <archive.h> and <archive_entry.h>, without their prefix.
+/// Pointers to the libarchive functions that we use, under shortened names.
 struct Archive {
   decltype(&::archive_read_new) read_new;
   decltype(&::archive_read_free) read_free;
@@ -59,7 +59,7 @@ struct Archive {
   decltype(&::archive_entry_mtime_is_set) mtime_is_set;
 };
 
-/// The error names the library that is missing.
+/// These functions load a library. The error names the missing library or symbol.
 std::expected<Curl, std::string> load_curl();
 std::expected<Archive, std::string> load_archive();
 

@@ -57,7 +57,7 @@ std::optional<Order> decode_order(std::string_view bytes) {
   return std::move(*order);
 }
 
-// "503 0\nbad response code: 503"
+// The first line holds the status and the `interrupted` flag, and the error follows: "503 0\nbad response code: 503".
 std::string encode_report(const Report& report) {
   const std::string head = std::to_string(report.status) + (report.interrupted ? " 1\n" : " 0\n");
   return head + readable(report.error, max_report_bytes - head.size());

@@ -32,13 +32,13 @@ inline constexpr std::size_t max_report_bytes = 4096;
 std::string encode_order(const Order& order);
 std::optional<Order> decode_order(std::string_view bytes);
 
-/// The answer to an order or a command.
+/// The result that a fetch process sends in reply to an Order or a Command.
 struct Report {
   std::string error;  // empty on success
   std::uint16_t status = 0;
   bool interrupted = false;  // as in ArtifactFetched
 
-  /// Whether the confined process waits for another attempt.
+  /// Returns true if the failure can be retried, in which case the sandboxed worker waits for a command.
   bool can_resume() const { return status != 0 || interrupted; }
 };
 std::string encode_report(const Report& report);

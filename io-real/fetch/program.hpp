@@ -11,7 +11,7 @@ struct Ran {
   std::string output;  // the tail of the combined stdout and stderr
 };
 
-/// `argv[0]` is looked up in PATH; `folder` is where it runs.
+/// Runs the program in the working directory `folder`. `argv[0]` is looked up in PATH.
 Ran run_program(const std::vector<std::string>& argv, const std::string& folder);
 
 }  // namespace io_real::fetch

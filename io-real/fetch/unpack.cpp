@@ -201,7 +201,8 @@ std::string Unpacker::copy_data(const std::string& name, const Fd& file, std::ui
       return errno_text(name, errno);
   }
   if (result != ARCHIVE_EOF) return problem() + " (" + name + ')';
-  // libarchive hands out no block for a hole at the end. add_file has checked the declared size against the limit.
+  // libarchive returns no block for a hole at the end of a sparse file, so extend the file to its declared size.
+  // add_file has already checked that size against the limit.
   const std::uint64_t whole = std::max(end, declared_size);
   bytes_ += whole - end;
   return ::ftruncate(file.get(), static_cast<off_t>(whole)) == 0 ? "" : errno_text(name, errno);

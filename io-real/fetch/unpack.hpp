@@ -9,7 +9,7 @@
 namespace io_real::fetch {
 
 struct Unpacking {
-  std::string archive;  // a path
+  std::string archive;  // path of the archive file
   std::string type;     // an archive type from core::artifact, such as "tar.gz" or "zip"
   std::string target;   // an existing directory, or the file to create
   bool single_file = false;

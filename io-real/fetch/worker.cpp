@@ -49,7 +49,7 @@ class Worker {
  public:
   Worker(const Order& order, const Source& source, std::string folder, Curl curl, Archive archive)
       : order_(order), source_(source), folder_(std::move(folder)), curl_(curl), archive_(archive) {}
-  /// Leaves out the downloads that an earlier attempt has completed.
+  /// Makes one fetch attempt, skipping the downloads that an earlier attempt completed.
   Report attempt();
 
  private:

@@ -107,7 +107,7 @@ class SyslogSink final : public spdlog::sinks::base_sink<std::mutex> {
 };
 
 static_assert(static_cast<int>(world::LogLevel::error) == spdlog::level::err,
-              "LogLevel and spdlog must number the levels alike");
+              "LogLevel must have the same numeric values as spdlog's levels");
 
 }  // namespace
 

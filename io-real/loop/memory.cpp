@@ -11,7 +11,7 @@
 #include <span>
 #include <string>
 
-// Null without mimalloc. The single-file builds use glibc's allocator.
+// This weak symbol is null if mimalloc is not linked, as in the single-file builds, which use glibc's allocator.
 extern "C" [[gnu::weak]] void mi_collect(bool force) noexcept;
 
 namespace io_real::loop {

@@ -48,7 +48,7 @@ ServiceNotifier::ServiceNotifier(ServiceConfig config) : config_(std::move(confi
   const std::string& path = config_.notify_socket;
   if ((!path.starts_with('/') && !path.starts_with('@')) || path.size() >= sizeof(sockaddr_un::sun_path)) return;
   socket_ = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  // systemd's queue can be full for a moment, and the loop must not hang on it.
+  // Set a send timeout, so that the event loop does not block if systemd's queue is full.
   const timeval timeout{.tv_sec = 1, .tv_usec = 0};
   ::setsockopt(socket_, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
 }

@@ -29,7 +29,7 @@ class ServiceNotifier {
   /// Notifies systemd if the phase has changed.
   void follow(core::world::Phase phase);
   void reloading();
-  /// `error` is empty if the new configuration is in force.
+  /// Reports that a reload has finished. `error` is empty if the new configuration was applied.
   void reloaded(std::string_view error);
   /// Signals that the loop is alive. This resets the watchdog and extends the stop timeout during a drain.
   void beat();

@@ -1,4 +1,4 @@
-// Notices events that keep the loop busy for too long.
+// Detects events that block the event loop for too long.
 #pragma once
 
 #include <optional>

@@ -1,2 +1,2 @@
-// Asio's own code for TLS, compiled once.
+// Compiles Asio's TLS implementation once for the whole program.
 #include <boost/asio/ssl/impl/src.hpp>

@@ -33,7 +33,7 @@ using AuthorityFiles = std::vector<std::string>;
 
 std::string cannot_open(const std::string& path, int error) { return "open " + path + ": " + go_error(error); }
 
-// Links to files are followed, and links to folders are not.
+// Adds the files below `folder` to `out`. Follows symlinks to files, but not symlinks to directories.
 std::expected<void, std::string> add_files_below(const std::string& folder, AuthorityFiles& out) {
   std::error_code error;
   std::error_code ignored;
@@ -159,7 +159,8 @@ std::expected<std::string, std::string> trusted_authorities(const core::world::C
   std::ranges::sort(files);
   std::string key = version_of_file(tls.ca_file) + tls.ca_pem;
   for (const std::string& path : files) key += version_of_file(path);
-  // Each call to Consul or Vault comes here, and parsing a system's certificates takes 100 ms.
+  // Cache the result, because this runs for every call to Consul or Vault, and parsing the system's certificates takes
+  // 100 ms.
   thread_local std::map<std::string, std::string> cache;
   if (const auto known = cache.find(key); known != cache.end()) return known->second;
   auto pem = read_authorities(tls, files);

@@ -22,7 +22,7 @@ asio::ip::address ip_of(const core::Address& address) {
     std::ranges::copy(address.ip, bytes.begin());
     return asio::ip::address_v4(bytes);
   }
-  core::check(address.ip.size() == 16, "an address that is used has 4 or 16 bytes");
+  core::check(address.ip.size() == 16, "an IP address has 4 or 16 bytes");
   asio::ip::address_v6::bytes_type bytes;
   std::ranges::copy(address.ip, bytes.begin());
   return asio::ip::address_v6(bytes);

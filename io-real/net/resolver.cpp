@@ -33,7 +33,7 @@ Resolver::~Resolver() {
 void Resolver::carry_out(world::ResolveName name) {
   std::unique_lock lock(state_->mutex);
   if (state_->waiting.size() == max_waiting_lookups)
-    return state_->report(world::NameResolved{name.token, {}, "too many lookups at once"});
+    return state_->report(world::NameResolved{name.token, {}, "too many concurrent DNS lookups"});
   state_->waiting.push_back(std::move(name));
   if (state_->threads == max_lookup_threads) return;
   ++state_->threads;

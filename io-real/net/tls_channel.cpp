@@ -55,7 +55,7 @@ struct TlsChannel::Wire {
 
 namespace {
 
-// TLS's alerts (RFC 8446 §6) as Go names them.
+// Returns Go's name for a TLS alert (RFC 8446 §6).
 std::string alert_name(int alert) {
   static constexpr std::array<std::pair<int, const char*>, 17> names{{{10, "unexpected message"},
                                                                       {20, "bad record MAC"},

@@ -120,7 +120,7 @@ std::string show(SSL_CTX* context, const std::string& cert_file, const std::stri
 TlsContext new_context() {
   TlsContext context(::SSL_CTX_new(::TLS_method()), ::SSL_CTX_free);
   if (!context) return context;
-  // An idle connection keeps no buffers.
+  // Release the buffers of idle connections to save memory.
   ::SSL_CTX_set_mode(context.get(), SSL_MODE_RELEASE_BUFFERS | SSL_MODE_AUTO_RETRY);
   // Disable session resumption, so that an expired or replaced certificate cannot be used through a ticket.
   ::SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
@@ -181,8 +181,7 @@ core::WallTime certificate_end(const std::string& cert_file) {
 
 std::expected<TlsContext, std::string> server_context(const TlsFiles& files, bool asks) {
   if (asks && files.ca_file.empty()) return std::unexpected("VerifyIncoming set, and no CA certificate provided!");
-  if (lacks_certificate(files))
-    return std::unexpected("tls.http needs a certificate and its key: cert_file and key_file");
+  if (lacks_certificate(files)) return std::unexpected("tls.http requires both cert_file and key_file");
   auto context = agent_context(files);
   if (context && asks) ::SSL_CTX_set_verify(context->get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   return context;

@@ -33,8 +33,8 @@ std::string check_min_version(const std::string& version);
 /// Returns the expiry time of the first certificate in the file, or an unset time if it cannot be read.
 core::WallTime certificate_end(const std::string& cert_file);
 
-/// Creates a server context. With `asks`, clients must present a certificate signed by our CA. Errors use Go's format:
-/// "Failed to read CA file: open /etc/nomad/ca.pem: no such file or directory".
+/// Creates a server context. If `asks` is true, clients must present a certificate signed by the configured CA. Errors
+/// use Go's format: "Failed to read CA file: open /etc/nomad/ca.pem: no such file or directory".
 std::expected<TlsContext, std::string> server_context(const TlsFiles& files, bool asks);
 /// Creates the context for both sides of RPC. An untrusted certificate does not abort the handshake.
 /// TlsChannel::problem() reports it, so that the reason can be sent to the peer.

@@ -62,7 +62,7 @@ void Calls::answered(world::HttpAnswered answer) {
     return deliver_(std::move(answer));
   }
   const auto now = std::chrono::steady_clock::now();
-  // Zero would mean no limit.
+  // Subtract the elapsed time, but keep at least 1 ms, because a timeout of zero means no limit.
   if (next->timeout > core::Duration{})
     next->timeout = std::max<core::Duration>(next->timeout - (now - call.sent), std::chrono::milliseconds(1));
   call = {std::move(*next), now, call.redirects + 1};

@@ -15,9 +15,9 @@ class CurlCalls {
   /// Called on the libcurl thread.
   using Deliver = std::function<void(core::world::HttpAnswered)>;
 
-  /// Loads libcurl. The error names what is missing.
+  /// Loads libcurl and starts the thread. Returns an error if libcurl cannot be loaded or initialized.
   static std::expected<std::unique_ptr<CurlCalls>, std::string> open(Deliver deliver);
-  /// Ends all calls. Nothing is delivered afterwards.
+  /// Cancels all calls. No answers are delivered afterwards.
   ~CurlCalls();
 
   /// `proxy` is a URL, or empty for none.

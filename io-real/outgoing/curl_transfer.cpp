@@ -18,7 +18,8 @@
 namespace io_real::outgoing {
 namespace {
 
-// Covers all addresses of a name. libcurl gives each address except the last half of the remaining time.
+// The connect timeout for all of a host's addresses together. Each address except the last gets half of the remaining
+// time.
 constexpr long connect_timeout_ms = 20'000;
 constexpr std::uint64_t max_answer_bytes = std::uint64_t{64} << 20;
 constexpr std::size_t max_header_fields = 256;
@@ -45,7 +46,7 @@ std::string CurlTransfer::prepare(const std::string& proxy) {
   set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
   set(CURLOPT_FRESH_CONNECT, 1L);
   set(CURLOPT_FORBID_REUSE, 1L);
-  set(CURLOPT_DNS_CACHE_TIMEOUT, 0L);  // "active.vault.service.consul" moves with a failover
+  set(CURLOPT_DNS_CACHE_TIMEOUT, 0L);  // "active.vault.service.consul" changes address on failover
   set(CURLOPT_TCP_KEEPALIVE, 1L);
   set(CURLOPT_CONNECTTIMEOUT_MS, connect_timeout_ms);
   set(CURLOPT_TIMEOUT_MS, static_cast<long>(std::chrono::ceil<std::chrono::milliseconds>(call_.timeout).count()));
@@ -123,7 +124,7 @@ std::string CurlTransfer::set_certificates() {
   set(CURLOPT_SSL_VERIFYHOST, tls.skip_verify || tls.server_name == "*" ? 0L : 2L);
   set(CURLOPT_SSLCERT, or_null(tls.cert_file));
   set(CURLOPT_SSLKEY, or_null(tls.key_file));
-  // Without a folder libcurl reads the system's bundle once, and not for each connection.
+  // With no CA directory set, libcurl caches the system's CA bundle instead of reading it for each connection.
   set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
   if (authorities->empty()) {
     if (const char* const file = std::getenv("SSL_CERT_FILE")) set(CURLOPT_CAINFO, file);
@@ -154,7 +155,7 @@ std::size_t CurlTransfer::take_body(std::string_view bytes) {
   const std::uint64_t limit = call_.answer_limit == 0 ? max_answer_bytes : call_.answer_limit;
   answer_.body += bytes.substr(0, limit - answer_.body.size());
   is_full_ = answer_.body.size() == limit;
-  return is_full_ ? 0 : bytes.size();  // any other count ends the transfer
+  return is_full_ ? 0 : bytes.size();  // returning less than the full size aborts the transfer
 }
 
 long CurlTransfer::number(CURLINFO what) const {
@@ -166,12 +167,12 @@ long CurlTransfer::number(CURLINFO what) const {
 std::string CurlTransfer::error_of(CURLcode result) const {
   const std::string dial = has_proxy_ ? "proxyconnect tcp" : "dial tcp " + address_;
   if (const long status = number(CURLINFO_HTTP_CONNECTCODE); status >= 300)
-    return "proxyconnect tcp: the proxy answered with status " + std::to_string(status);
+    return "proxyconnect tcp: the proxy returned HTTP status " + std::to_string(status);
   switch (result) {
     case CURLE_COULDNT_RESOLVE_HOST:
       return "dial tcp: lookup " + host_ + ": no such host";
     case CURLE_COULDNT_RESOLVE_PROXY:
-      return "proxyconnect tcp: lookup of the proxy: no such host";
+      return "proxyconnect tcp: failed to resolve the proxy: no such host";
     case CURLE_COULDNT_CONNECT:
       return dial + ": connect: " + net::go_error(static_cast<int>(number(CURLINFO_OS_ERRNO)));
     case CURLE_OPERATION_TIMEDOUT:
@@ -179,7 +180,7 @@ std::string CurlTransfer::error_of(CURLcode result) const {
       return has_head_ ? "context deadline exceeded (Client.Timeout or context cancellation while reading body)"
                        : "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
     case CURLE_PEER_FAILED_VERIFICATION: {
-      // libcurl compares the name itself, and then leaves OpenSSL's result as "ok" or "unspecified".
+      // libcurl checks the hostname itself, so an OpenSSL result of "ok" or "unspecified" means a hostname mismatch.
       const long verified = number(CURLINFO_SSL_VERIFYRESULT);
       return net::certificate_problem(verified > X509_V_ERR_UNSPECIFIED ? verified : X509_V_ERR_HOSTNAME_MISMATCH,
                                       call_.tls.server_name.empty() ? host_ : call_.tls.server_name);

@@ -55,7 +55,7 @@ void collect_samples(StackCounts& counts) {
     const int depth = slot.depth;
     if (depth <= 0) continue;
     std::vector<std::uint64_t> stack;
-    // A caller's frame has the address after its call, which may belong to the next function.
+    // Subtract one from return addresses, because the address after a call may belong to the next function.
     for (std::size_t i = handler_frames; i < static_cast<std::size_t>(depth); ++i)
       stack.push_back(reinterpret_cast<std::uintptr_t>(slot.frames[i]) - (i > handler_frames ? 1 : 0));
     slot.depth = StackSlot::empty;

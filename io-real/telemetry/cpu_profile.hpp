@@ -9,8 +9,8 @@
 
 namespace io_real::telemetry {
 
-/// Samples until `pause` returns false. It should return every few tenths of a second: samples are collected between
-/// its calls. One profile at a time can be taken.
+/// Samples until `pause` returns false. `pause` should return every few tenths of a second, because samples are
+/// collected between calls to it. Only one profile can be taken at a time.
 std::expected<Profile, std::string> cpu_profile(const std::function<bool()>& pause);
 
 }  // namespace io_real::telemetry

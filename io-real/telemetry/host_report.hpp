@@ -5,7 +5,7 @@
 
 namespace io_real::telemetry {
 
-/// Nomad's HostData, as JSON. Environment variables that look like secrets are redacted.
+/// Returns Nomad's HostData as JSON. Environment variables that look like secrets are redacted.
 std::string host_report();
 
 }  // namespace io_real::telemetry

@@ -123,7 +123,7 @@ void Inspector::carry_out(const world::InspectProcess& effect) {
   try {
     jobs_.emplace(effect.token, std::make_unique<Job>(*this, effect));
   } catch (const std::system_error& error) {
-    report_(world::ProcessInspected{effect.token, "", false, std::string("start a thread: ") + error.what()});
+    report_(world::ProcessInspected{effect.token, "", false, std::string("failed to start a thread: ") + error.what()});
   }
 }
 

@@ -15,7 +15,7 @@ class Inspector {
  public:
   using Report = std::function<void(core::world::Event)>;
 
-  /// `log_file` is empty when there is none. `report` is called from any thread.
+  /// `log_file` is empty if the agent has no log file. `report` may be called from any thread.
   Inspector(std::string log_file, Report report);
   /// Cancels running inspections and waits for their threads.
   ~Inspector();

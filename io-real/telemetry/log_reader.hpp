@@ -17,14 +17,14 @@ class LogReader {
   LogReader() = default;
   LogReader(const LogReader&) = delete;
   LogReader& operator=(const LogReader&) = delete;
-  /// Ends journalctl.
+  /// Terminates journalctl if it is running.
   ~LogReader();
 
-  /// Call one of these, once.
+  /// Call either open_file() or open_journal() once before read().
   std::expected<void, std::string> open_file(const std::string& path);
   std::expected<void, std::string> open_journal(const core::world::InspectProcess& what);
 
-  /// Waits for the next part. It is empty at the end, and after a stop.
+  /// Waits for the next chunk. Returns "" at the end of the log or when `stop` is requested.
   std::expected<std::string, std::string> read(const std::stop_token& stop);
 
  private:

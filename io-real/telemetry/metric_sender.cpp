@@ -104,12 +104,12 @@ class CollectorSocket {
 }  // namespace
 
 struct MetricSender::Queue {
-  std::mutex mutex;  // guards all below
+  std::mutex mutex;  // guards all fields below
   std::condition_variable changed;
   std::deque<std::vector<std::string>> batches;
   bool has_thread = false;
   bool closed = false;
-  std::string error;  // since the last batch was queued
+  std::string error;  // an error that occurred since the last batch was queued
   steady_clock::time_point quiet_until;
 
   void drain_to(const MetricsDestination& to) {
@@ -150,7 +150,7 @@ void MetricSender::carry_out(core::world::SendMetrics effect) {
       std::thread(&Queue::drain_to, queue, effect.to).detach();
       queue->has_thread = true;
     } catch (const std::system_error& failure) {
-      error = std::string("start a thread: ") + failure.what();
+      error = std::string("failed to start a thread: ") + failure.what();
     }
   }
   queue->batches.push_back(std::move(effect.packets));

@@ -1,4 +1,5 @@
-// Carries out SendMetrics. Each destination has a thread, so that a slow one delays neither the agent nor the others.
+// Implements the SendMetrics effect. Each destination has its own thread, so a slow destination delays neither the
+// agent nor other destinations.
 #pragma once
 
 #include <functional>

@@ -15,12 +15,12 @@
 namespace io_real::telemetry {
 namespace {
 
-// The file `stat` of a process or a thread, with the field numbers of proc(5).
+// Parses the /proc `stat` file of a process or thread. Fields are numbered as in proc(5).
 class StatFile {
  public:
   explicit StatFile(const std::string& folder) {
     const std::string line = host::read_line(folder + "/stat");
-    std::istringstream rest(line.substr(line.rfind(')') + 1));  // the name before it may contain anything
+    std::istringstream rest(line.substr(line.rfind(')') + 1));  // the process name may itself contain ')'
     fields_.assign(std::istream_iterator<std::string>(rest), {});
   }
   bool was_read() const { return fields_.size() + first_field > 22; }

@@ -11,12 +11,12 @@ namespace io_real::telemetry {
 
 /// Keys are the metric names of Prometheus' process collector. Unreadable values are omitted.
 std::map<std::string, double> process_figures();
-/// The arguments, separated by NUL.
+/// Returns the process's command-line arguments, separated by NUL bytes.
 std::string command_line();
 std::vector<Mapping> executable_mappings();
-/// Resident memory per mapping.
+/// Returns a profile of resident memory per mapped file.
 Profile memory_profile();
-/// Each thread with its state, and the kernel function that it waits in.
+/// Returns a profile that lists each thread, its state and the kernel function that it is waiting in.
 Profile thread_profile();
 
 }  // namespace io_real::telemetry

@@ -24,12 +24,12 @@ std::string field(std::uint64_t number, const std::string& bytes) {
   return varint(number << 3 | 2) + varint(bytes.size()) + bytes;
 }
 
-// The fields of the message Profile.
+// Field numbers of the protobuf message Profile.
 constexpr std::uint64_t sample_type_field = 1, sample_field = 2, mapping_field = 3, location_field = 4,
                         function_field = 5, string_field = 6, time_field = 9, duration_field = 10,
                         period_type_field = 11, period_field = 12, comment_field = 13;
 
-// Strings, locations and functions, each written once and referred to by number.
+// Builds the profile's tables of strings, locations and functions. Each entry is written once and referenced by ID.
 class ProfileTables {
  public:
   ProfileTables() { string(""); }
@@ -63,7 +63,8 @@ class ProfileTables {
   const std::string& bytes() const { return bytes_; }
 
  private:
-  // The field `line` of a location. A function's ID is the number of its name; pprof demangles the system name.
+  // Encodes the `line` field of a location. A function's ID is the index of its name in the string table. The name is
+  // written mangled, and pprof demangles it.
   std::string line_in(const std::string& function) {
     const std::uint64_t id = string(function);
     if (functions_.insert(id).second) bytes_ += field(function_field, field(1, id) + field(2, id) + field(3, id));

@@ -1,4 +1,4 @@
-// The file format of pprof (profile.proto of github.com/google/pprof).
+// Encodes profiles in pprof's file format (profile.proto in github.com/google/pprof).
 #pragma once
 
 #include <cstdint>
@@ -35,7 +35,7 @@ struct Profile {
   std::map<std::uint64_t, std::string> functions{};  // mangled names, by address
 };
 
-/// Gzipped protobuf.
+/// Encodes the profile as gzipped protobuf.
 std::string encode(const Profile& profile);
 /// Returns one line per named sample, largest first.
 std::string as_text(Profile profile);

@@ -54,7 +54,7 @@ void name_functions(Profile& profile) {
   for (const Mapping& mapping : profile.mappings) {
     const std::set<std::uint64_t> within(all.lower_bound(mapping.start), all.lower_bound(mapping.limit));
     if (within.empty() || !mapping.file.starts_with('/')) continue;
-    // An upgrade may have replaced the program's file.
+    // Read our own binary through /proc/self/exe, because an upgrade may have replaced the file on disk.
     const bool is_program = mapping.start <= own_code && own_code < mapping.limit;
     name_functions_in(mapping, is_program ? "/proc/self/exe" : mapping.file, within, profile.functions);
   }

@@ -14,7 +14,7 @@ namespace io_real::volumes {
 namespace {
 
 constexpr std::size_t frame_head = 5;                // compression flag and length
-constexpr std::size_t max_response_bytes = 4 << 20;  // gRPC's usual limit
+constexpr std::size_t max_response_bytes = 4 << 20;  // gRPC's default limit
 constexpr std::size_t internal = 13;
 constexpr std::size_t unavailable = 14;
 
@@ -105,7 +105,7 @@ std::expected<std::string, std::string> call_grpc(const std::string& socket, con
   std::from_chars(status.data(), status.data() + status.size(), code);
   if (code != 0) return rpc_error(code, percent_decoded(field_of(fields, "grpc-message")));
   std::string message = body.substr(std::min(frame_head, body.size()));
-  if (framed(message) != body) return rpc_error(internal, "the response is not one uncompressed message");
+  if (framed(message) != body) return rpc_error(internal, "the response must contain exactly one uncompressed message");
   return message;
 }
 

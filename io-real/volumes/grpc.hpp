@@ -1,4 +1,5 @@
-// One unary gRPC call over a Unix socket. libcurl speaks HTTP/2; this adds the message frame and the status.
+// Makes a unary gRPC call over a Unix socket. libcurl provides HTTP/2, and this code handles gRPC's message framing and
+// status.
 #pragma once
 
 #include <expected>

@@ -42,7 +42,8 @@ Result make_volume(const std::string& path, mode_t mode, uid_t uid, gid_t gid) {
   return failed("set owner and mode of", path, error);
 }
 
-// A containerized plugin may run as any user, and sees only directories below `top`.
+// Creates world-writable directories below a private `top`. A containerized plugin may run as any user, and sees only
+// the directories below `top`.
 void make_folders(const fs::path& top, std::span<const std::string> paths) {
   fs::create_directories(top);
   fs::permissions(top, fs::perms::owner_all);

@@ -1,4 +1,4 @@
-// The helper process for volumes. core/world/volume_program.hpp lists what it does.
+// Implements the helper process for volumes. Its subcommands are listed in core/world/volume_program.hpp.
 #pragma once
 
 #include "core/world/volume_program.hpp"

@@ -1,4 +1,4 @@
-// One simulated container, and how the engine's API shows it.
+// A simulated container and its representation in the engine's API.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct Container {
 
   std::string name;
   boost::json::object configuration;  // from the create request
-  Launch launch;                      // the configuration as a task launch
+  Launch launch;                      // the configuration, converted to a Launch
   std::string network_of;             // the name of the container whose network it joins
   enum class State { created, running, exited } state = State::created;
   std::int32_t exit_code = 0;

@@ -1,4 +1,4 @@
-// Commands inside of simulated containers.
+// Simulates the engine's exec API, which runs commands inside containers.
 #pragma once
 
 #include <cstdint>

@@ -17,7 +17,8 @@ class Images {
 
   Reply inspect(const std::string& name, const ImageLife& life);
   Reply pull(const Request& request, const ImageLife& life, core::Duration usual);
-  /// Assumes that the archive contains the next missing image that is looked up.
+  /// Simulates loading an image archive. The next missing image that is inspected is assumed to have been in the
+  /// archive.
   Reply load();
   Reply remove(const std::string& name, bool is_in_use);
 

@@ -28,13 +28,13 @@ struct CallFailure {
   core::world::ErrorCode code() const;
 };
 
-/// One call of the agent that is answered once.
+/// A call from the agent to its host or an external service. It gets a single answer.
 struct OutsideCall {
   std::optional<Service> service{};  // the service whose faults apply
   core::world::WorkToken token{};    // for cancellation by EndWork; zero if not cancellable
   core::Duration takes{};            // duration without faults
   core::Duration timeout{};          // zero: none
-  bool done_at_its_end = false;      // has no effect if the agent exits or cancels before the answer
+  bool done_at_its_end = false;      // if true, the call has no effect if the agent exits or cancels first
   std::function<core::world::Event()> serve{};
   std::function<core::world::Event(const CallFailure&)> fail{};
   std::function<bool()> is_cut_off{};  // checked when the answer is due: whether the service has stopped
@@ -47,9 +47,9 @@ class AgentLink {
   World& world() const { return world_; }
   NodeId node() const { return node_; }
   TrueTime now() const;
-  /// Calls `what` later, whatever happens to the agent meanwhile.
+  /// Calls `what` after `delay`, even if the agent has stopped or restarted by then.
   void after(core::Duration delay, std::function<void()> what) const;
-  /// Changes each time the agent restarts.
+  /// Identifies the current agent process; changes on restart.
   std::uint64_t life() const;
   /// Sends an event to the current agent process, if one is running.
   void tell(core::world::Event event, core::Duration delay = {}) const;
@@ -86,7 +86,7 @@ class AgentLink {
   World& world_;
   NodeId node_;
   std::set<core::world::WorkToken> open_;
-  std::unique_ptr<Stream> fates_;  // created at the first fault
+  std::unique_ptr<Stream> fates_;  // random stream for fault outcomes; created at the first fault
 };
 
 }  // namespace io_sim

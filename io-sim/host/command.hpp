@@ -1,4 +1,4 @@
-// Commands inside of tasks: exec sessions, script checks, change scripts.
+// Simulates commands that run inside tasks: exec sessions, script checks and change scripts.
 //
 // `echo`, `true`, `false`, `sleep`, `exit` and `cat` (without arguments) behave as usual, also in `sh -c "a; b"`. Any
 // other command acts as a health check: it prints nothing, and exits with 0 if the task is healthy and 2 otherwise.

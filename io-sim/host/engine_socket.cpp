@@ -171,7 +171,7 @@ void EngineSocket::agent_ended() {
 void EngineSocket::stop(Engine::Ending how) {
   if (!engine_) return;
   ++stops_;
-  // Unread requests fail in the same way as new ones.
+  // Stop before thawing, so that requests queued while the engine was frozen fail in the same way as new requests.
   engine_->stop(link_.now(), how);
   thaw();
 }

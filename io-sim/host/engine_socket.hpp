@@ -58,7 +58,7 @@ class EngineSocket {
   TrueTime wakes_at_ = TrueTime::never();
   std::uint64_t stops_ = 0;
   bool frozen_ = false;
-  std::vector<std::function<void()>> while_frozen_;  // requests and answers, in order
+  std::vector<std::function<void()>> while_frozen_;  // requests and answers queued while frozen, in order
 };
 
 }  // namespace io_sim

@@ -62,7 +62,7 @@ class AllocFiles {
   const Machinery& machinery_;
   std::map<std::string, std::vector<std::string>> folders_;
   std::map<std::string, std::set<std::string>> linked_tasks_;  // by allocation
-  std::map<FileName, std::string> contents_;                   // a symlink stores its target, an explicit directory ""
+  std::map<FileName, std::string> contents_;                   // for a symlink, its target; for a directory, ""
   std::map<FileName, Details> details_;
 };
 

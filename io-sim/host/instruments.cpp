@@ -50,7 +50,7 @@ void Instruments::on(const world::InspectProcess& inspect) const {
   if (inspect.what == world::Inspection::command_line)
     out.bytes = std::string("nomad") + '\0' + "agent";
   else if (inspect.what != world::Inspection::usage)
-    out.error = "a simulated agent has no process";
+    out.error = "this inspection is not supported for a simulated agent";
   link_.tell(std::move(out));
 }
 

@@ -19,9 +19,9 @@ class Instruments {
   void on(const core::world::FingerprintHost& wanted) const;
   void on(const core::world::MeasureHost& measure) const;
   void on(const core::world::SendMetrics& send) { metric_packets_ += send.packets.size(); }
-  /// There is no process to profile, and no log file to export: those are refused.
+  /// Profiles and log exports return an error, because a simulated agent has no real process or log file.
   void on(const core::world::InspectProcess& inspect) const;
-  // Every inspection is answered in one part, so nothing is left to continue or to end.
+  // These do nothing, because every simulated inspection is answered with a single event.
   static void on(const core::world::ContinueInspection& /*more*/) {}
   static void on(const core::world::EndInspection& /*end*/) {}
 

@@ -55,7 +55,7 @@ bool run_secret_provider(AgentLink& link, const Machinery& machinery, const core
     ran.output = fetched_secret(program);
   else
     ran.output = boost::json::serialize(boost::json::object{{"type", "secrets"}, {"version", file->second}});
-  // A failing provider prints the secret to stdout and stderr first.
+  // A failing provider still prints the secret to stdout and stderr, so that leaks through error messages are detected.
   const auto fail = [ran](const CallFailure& failure) {
     ProgramRan failed{.token = ran.token, .exit_code = 1, .output = ran.output, .errors = ran.output};
     if (failure.kind == CallFailure::Kind::timed_out) {

@@ -20,7 +20,7 @@ inline constexpr std::string_view secret_mark = "top-secret-";
 
 std::string provided_password(std::string_view job_id, std::string_view path);
 
-/// Returns false if the program neither is a provider nor lists the provider directory.
+/// Simulates running a provider or listing the provider directory. Returns false for any other program.
 bool run_secret_provider(AgentLink& link, const Machinery& machinery, const core::world::RunProgram& program);
 
 }  // namespace io_sim

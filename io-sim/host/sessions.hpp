@@ -17,7 +17,7 @@ class Sessions {
 
   void on(const core::world::OpenSession& open);
   void on(const core::world::SendToSession& input);
-  /// No simulated command looks at the size of its terminal.
+  /// Does nothing, because no simulated command uses the terminal size.
   static void on(const core::world::ResizeSession& /*size*/) {}
   void on(const core::world::CloseSession& close) { open_.erase(close.session); }
   void agent_ended() { open_.clear(); }

@@ -3,7 +3,7 @@
 namespace io_sim {
 namespace {
 
-// From SIGCHLD to SIGURG, and SIGWINCH: the kernel ignores them, or stops the process.
+// Returns true for SIGCHLD through SIGURG, and for SIGWINCH. By default these signals do not terminate a process.
 constexpr bool is_non_fatal(std::int32_t signal) { return (signal >= 17 && signal <= 23) || signal == 28; }
 
 }  // namespace

@@ -21,7 +21,7 @@ using core::world::signal_names;
 using core::world::signal_number;
 constexpr std::uint32_t signal_bit(std::int32_t signal) { return 1U << static_cast<std::uint32_t>(signal); }
 
-/// A task that is about to start: as a process, or with `image` in a container.
+/// A task that is about to start. It runs in a container if `image` is set, and as a process otherwise.
 struct Launch : core::world::StartTask {
   std::string image;
   std::string network_mode{};                        // the container's network mode
@@ -40,8 +40,8 @@ struct TaskLife {
   std::uint32_t crashes = 0;
   core::Duration crashes_after = core::Duration{100'000'000};
   std::int32_t crash_exit_code = 1;
-  /// The task passes checks from `healthy_after` until `healthy_for`, both measured from its start. If unset, it stays
-  /// healthy.
+  /// The task passes checks from `healthy_after` until `healthy_for`, both measured from its start. If `healthy_for` is
+  /// unset, the task stays healthy.
   std::optional<core::Duration> healthy_for;
   core::Duration healthy_after{};
   /// The signals that the task handles or ignores, as a signal_bit() mask. Most servers reload on SIGHUP, SIGUSR1 or

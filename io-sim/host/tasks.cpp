@@ -198,8 +198,8 @@ void Tasks::on(const world::RemoveAllocDir& remove) {
   std::erase_if(starts_, [&](const auto& each) { return each.first.alloc_id == remove.alloc_id; });
 }
 
-// Mirrors the real supervisors (io-real/host/supervisor/supervise_task.cpp), which check every five seconds, signal the
-// task after the second miss and kill it after the third.
+// Mirrors the real supervisors (io-real/host/supervisor/supervise_task.cpp), which check for their record every five
+// seconds. They signal the task after the second failed check and kill it after the third.
 void Tasks::lose_records() {
   constexpr core::Duration look = 5s;
   for (auto& [key, task] : tasks_) {

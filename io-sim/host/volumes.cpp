@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t length_delimited = 2;  // protobuf's wire type
 
-// A protobuf field of under 128 bytes.
+// Encodes a length-delimited protobuf field. `bytes` must be shorter than 128 bytes.
 std::string short_field(std::uint64_t number, const std::string& bytes) {
   return std::string{static_cast<char>(number << 3U | length_delimited), static_cast<char>(bytes.size())} + bytes;
 }
@@ -31,7 +31,8 @@ std::uint64_t take_varint(std::string_view& bytes) {
   return value;
 }
 
-// CSI's requests have strings, messages and varints only.
+// Returns a string field of a protobuf message. Only strings, messages and varints are handled, which is enough for CSI
+// requests.
 std::string string_field(std::string_view message, std::uint64_t number) {
   while (!message.empty()) {
     const std::uint64_t tag = take_varint(message);
@@ -45,9 +46,9 @@ std::string string_field(std::string_view message, std::uint64_t number) {
 
 std::string csi_response(std::string_view method) {
   if (method == "GetPluginInfo" || method == "NodeGetInfo") return short_field(1, "simulated");
-  if (method == "GetPluginCapabilities") return csi_feature(1);                       // it has a controller
-  if (method == "ControllerGetCapabilities") return csi_feature(1) + csi_feature(2);  // create, attach
-  if (method == "NodeGetCapabilities") return csi_feature(1);                         // stage
+  if (method == "GetPluginCapabilities") return csi_feature(1);                       // controller service
+  if (method == "ControllerGetCapabilities") return csi_feature(1) + csi_feature(2);  // create and attach volumes
+  if (method == "NodeGetCapabilities") return csi_feature(1);                         // stage volumes
   if (method == "CreateVolume") return short_field(1, short_field(2, "simulated"));
   return "";
 }

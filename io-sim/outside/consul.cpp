@@ -185,7 +185,7 @@ Consul& World::give_consul(NodeId id) {
 
 namespace {
 
-// A simulated Consul runs the checks that are due whenever somebody calls it.
+// Runs the due checks of all simulated Consul agents. Checks run when Consul is called instead of on a timer.
 void run_all_checks(World& all) {
   for (NodeId node = 0; node < all.node_count(); ++node)
     if (Consul* const consul = all.consul(node); consul != nullptr && consul->is_up())

@@ -23,7 +23,7 @@ const ConsulAcl::Token* ConsulAcl::find(const std::string& secret) const {
   return found == tokens_.end() || found->second.is_logged_out ? nullptr : &found->second;
 }
 
-// The signature is not checked: other checkers look at keys.
+// The JWT's signature is not verified here, because the simulator's checkers verify keys separately.
 core::world::HttpAnswered ConsulAcl::log_in(const boost::json::object& body) {
   const std::string jwt = text_at_pointer(body, "/BearerToken");
   const std::size_t begin = jwt.find('.') + 1;

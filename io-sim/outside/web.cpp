@@ -121,7 +121,7 @@ void call_http(AgentLink& link, const world::CallHttp& call) {
     if (takes(link, call)) return;
 }
 
-// A task that is unhealthy accepts no connection.
+// In the simulation, an unhealthy task refuses connections.
 void connect_tcp(AgentLink& link, const world::ConnectTcp& call) {
   const bool healthy = is_healthy_at(link, call.address);
   link.call(

@@ -89,7 +89,7 @@ bool mount_nosuid(const std::filesystem::path& alloc) {
   const Folder folder = Folder::at(alloc);
   const auto mounted = folder ? is_mount(folder.fd()) : std::nullopt;
   if (!mounted || *mounted) return mounted.has_value();
-  unmount_secrets(alloc);  // they could not be unmounted once the new mount hides them
+  unmount_secrets(alloc);  // the new mount would hide the secrets mounts and prevent unmounting them
   // Make the mount private. Otherwise its submounts would propagate to the parent mount.
   const Fd bound = clone_mount(folder.fd(), false);
   return (bound && change_mount(bound, MOUNT_ATTR_NOSUID, MS_PRIVATE, false) && put_mount(bound, folder.fd())) ||

@@ -32,8 +32,8 @@ struct Planned {
 // As in Nomad, task-writable directories are owned by "nobody", so all task users have the same access.
 constexpr uid_t nobody = 65534;
 
-// `shown` is the path for error messages. If tasks have used the directory, their changes are kept, unless the agent
-// never finished setting it up.
+// Creates one directory and sets its mode and owner. `shown` is the path for error messages. If tasks have used the
+// directory, their changes are kept, unless the agent never finished setting it up.
 std::string make_folder(const Folder& root, const Planned& wanted, const std::string& shown, bool is_used) {
   constexpr mode_t unfinished = 0700;
   const Folder parent = root.exact_folder(wanted.path.parent_path());
@@ -107,7 +107,8 @@ std::string move_data(const fs::path& alloc_dir, const core::world::MakeAllocDir
   return "";
 }
 
-// Also restricts a directory that is in use, because earlier releases left it world-accessible.
+// Creates the allocation directory and restricts access to it. Access is also restricted if the directory is already in
+// use, because earlier releases left it world-accessible.
 std::string make_top_folder(const fs::path& path, const core::world::MakeAllocDir& make) {
   const auto failed = [&](const char* what) { return errno_text(what + (' ' + path.string()), errno); };
   std::vector<uid_t> users;

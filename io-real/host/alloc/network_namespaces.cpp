@@ -82,7 +82,7 @@ std::expected<MadeNamespace, std::string> make_network_namespace(const std::stri
   if (::symlink(owner.c_str(), note_of(alloc_id).c_str()) != 0 && errno != EEXIST)
     return std::unexpected(errno_text("symlink " + note_of(alloc_id).string(), errno));
   if (fs::read_symlink(note_of(alloc_id), error) != owner)
-    return std::unexpected("another agent has a network namespace of that name");
+    return std::unexpected("another agent already has a network namespace with the same name");
   if (is_namespace(path)) return MadeNamespace{path.string(), true};
   if (!share_names()) return std::unexpected(errno_text("mount " + std::string(names_folder), errno));
   const Fd file(::open(path.c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0444));

@@ -15,7 +15,8 @@ struct MadeNamespace {
   std::string path;
   bool was_there = false;
 };
-/// `owner` is the folder of the agent's allocations. The loopback interface is up.
+/// Creates the allocation's network namespace if it does not exist, and brings up its loopback interface. `owner` is
+/// the agent's `alloc_dir`, which identifies the agent.
 std::expected<MadeNamespace, std::string> make_network_namespace(const std::string& alloc_id,
                                                                  const std::filesystem::path& owner);
 /// Returns "" on success, or if the namespace does not exist.

@@ -24,9 +24,10 @@ constexpr const char* size_file = ".in-memory";
 
 mode_t mode_of(const SecretsFolder& wanted) { return wanted.for_any_user ? 0777 : 0700; }
 
-// Whether other processes see the agent's mounts. If not (in a container, or with PrivateTmp), a container engine would
-// find the empty directory under the tmpfs. `path` is the parent of all allocation directories, whose mounts have the
-// same visibility. Returns nullopt and sets errno on failure, as does has_marker.
+// Returns true if other processes can see the agent's mounts. If they cannot (the agent runs in a container or with
+// PrivateTmp), a container engine would see the empty directory instead of the tmpfs. `path` is the parent of all
+// allocation directories; mounts below it have the same visibility. Like has_marker, returns nullopt and sets errno on
+// failure.
 std::optional<bool> is_seen_by_others(const fs::path& path) {
   const Folder folder = Folder::at(path);
   const std::string text = folder ? mountinfo_as_far_as(folder.get()) : "";
@@ -96,9 +97,9 @@ std::string make_secrets_folder(const Folder& task, const fs::path& path, const 
   if (mode == Mode::restore && !is_new && !*is_marked) return "";
   const fs::path alloc_dir = path.parent_path().parent_path().parent_path();
   const auto may_mount = ::geteuid() == 0 ? is_seen_by_others(alloc_dir) : std::optional(false);
-  if (!may_mount) return failed("find the mount of");
+  if (!may_mount) return failed("find the mount point of");
   if (*may_mount) {
-    // Do this first, because the mount hides the directory's contents.
+    // Empty the directory before mounting, because the mount hides its contents.
     if (!folder.remove_entries(size_file)) return failed("empty");
     if (!*is_marked && !replace_file(link_to(folder.fd()) + '/' + size_file, text_of(wanted), false))
       return failed("write");

@@ -34,9 +34,9 @@ Folder folder_of(const fs::path& alloc_dir, const core::world::TaskKey& key) {
   return Folder::of_task(alloc_dir, key.alloc_id, key.task);
 }
 
-// Returns false and sets errno on failure. A permanent error means that the user does not exist or the agent cannot
-// chown. A private directory with another owner belongs to the task's user, whose UID in the task's root may differ
-// from the host's.
+// Changes the file's owner to the user `name`. If `folder` is private and not owned by the agent, its owner is used
+// instead: that is the task's user, whose UID inside the task's root may differ from the host's. Returns false and sets
+// errno on failure. A permanent error means that the user does not exist or the agent cannot chown.
 bool give_to(const Fd& file, const Folder& folder, const std::string& name) {
   struct stat status{};
   if (::fstat(folder.get(), &status) != 0) return false;

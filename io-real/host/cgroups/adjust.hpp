@@ -10,7 +10,7 @@ namespace io_real::host {
 /// additional cgroups that its supervisor does not track.
 core::world::TaskAdjusted adjust_task(const LaunchPad& pad, TaskScope& scope, const core::world::AdjustTask& wanted);
 
-/// Removes the additional cgroups after the task has exited.
+/// Removes the cgroups that adjust_task added, after the task has exited.
 void remove_gained_groups(const LaunchPad& pad, const core::world::TaskKey& key);
 
 }  // namespace io_real::host

@@ -35,7 +35,7 @@ std::vector<std::string> tree_of(const std::string& folder, std::error_code& err
   return groups;
 }
 
-// A removed cgroup has no members. Returns nullopt and sets errno on failure.
+// Returns the PIDs in a cgroup, or an empty list if the cgroup was removed. Returns nullopt and sets errno on failure.
 std::optional<std::vector<pid_t>> members_of(const std::string& folder) {
   std::vector<pid_t> pids;
   const auto members = read_small_file(folder + "/cgroup.procs");
@@ -52,7 +52,7 @@ std::optional<std::vector<pid_t>> members_of(const std::string& folder) {
   return pids;
 }
 
-// Returns the groups of the tree, as far as they can be listed.
+// Kills all processes in a cgroup and its descendants. Returns the cgroups that could be listed.
 std::vector<std::string> kill_members_of_tree(const std::string& folder) {
   std::error_code ignored;
   std::vector<std::string> groups = tree_of(folder, ignored);
@@ -122,7 +122,7 @@ bool join_cgroup(const std::string& folder, pid_t pid) {
 }
 
 bool join_cgroup_with_all(const std::string& folder, const std::string& others) {
-  // A process that has not been moved yet may fork.
+  // Repeat the move, because a process that has not been moved yet may fork.
   constexpr int max_rounds = 8;
   bool has_moved = true;
   for (int round = 0; round < max_rounds && std::exchange(has_moved, false); ++round) {

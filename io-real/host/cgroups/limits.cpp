@@ -20,7 +20,7 @@ constexpr std::int64_t min_shares = 2;  // the kernel's bounds of cpu.shares
 constexpr std::int64_t max_shares = 262'144;
 
 struct Memory {
-  std::int64_t hard = 0;  // 0: none
+  std::int64_t hard = 0;  // 0 means no limit
   std::int64_t reserved = 0;
 };
 Memory memory_of(const TaskLimits& limits) {
@@ -46,7 +46,7 @@ class Groups {
   Groups(const CgroupMounts& mounts, const std::string& parent, const core::world::TaskKey& key)
       : mounts_(mounts), parent_(parent), name_(cgroup_name(key)) {}
 
-  /// The settings of one controller, for whichever hierarchy has it.
+  /// Adds a controller's settings: `v1` if the controller is mounted as cgroup v1, and `v2` otherwise.
   void add(const std::string& controller, std::vector<GroupSetting> v1, std::vector<GroupSetting> v2) {
     if (v1.empty() && v2.empty()) return;
     if (const auto mount = mounts_.controllers.find(controller); mount != mounts_.controllers.end())
@@ -103,7 +103,7 @@ void limit_memory(Groups& groups, const TaskLimits& limits) {
   if (hard > 0) {
     v1.push_back({"memory.limit_in_bytes", std::to_string(hard), "memory limit"});
     v2.push_back({"memory.max", std::to_string(hard), "memory limit"});
-    // Otherwise a task over its limit would swap instead of being killed.
+    // Disable swap, so that a task over its limit is killed instead of swapping.
     v1.push_back({"memory.swappiness", "0", ""});
     v2.push_back({"memory.swap.max", "0", ""});
   }

@@ -20,7 +20,7 @@ struct GroupSetting {
   std::string enforces;  // named in the warning if the write fails, such as "memory limit"; may be empty
 };
 
-/// A cgroup in addition to the one used to kill the task.
+/// A cgroup that is set up to enforce limits, in addition to the cgroup used to kill the task.
 struct ControlGroup {
   std::string folder;
   std::vector<GroupSetting> settings;

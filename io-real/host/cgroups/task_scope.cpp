@@ -33,7 +33,8 @@ struct Spawned {
   std::string said;  // output up to `is_holding` or the process's exit
 };
 
-// The shell looks the program up in PATH and sets argv[0].
+// Runs the command until it prints `is_holding` or exits. It runs through a shell, which looks the program up in PATH
+// and sets argv[0].
 std::expected<Spawned, std::string> run_until_holding(std::vector<std::string> command) {
   command.insert(command.begin(), {"-c", R"(exec "$@")", "sh"});
   Pipe input;
@@ -81,7 +82,8 @@ std::string path_of_slice(const std::string& slice) {
   return path + slice;
 }
 
-// The packaged units are named too, because the scope may outlive a change from one to the other.
+// Returns the systemd units that may run the agent. Both packaged units are always included, because the scope may
+// outlive a switch from one unit to the other.
 std::string agent_units() {
   const std::string own = std::filesystem::path(read_line("/proc/self/cgroup")).filename();
   return "nomad.service nomad-client.service" + (own.ends_with(".service") ? ' ' + own : "");
@@ -124,7 +126,8 @@ TaskScope::Place TaskScope::place() {
               error_};
 }
 
-// The scope may end, or another agent may create it, between any two steps.
+// Joins the scope or creates it. Joining is tried again at the end, because the scope may stop, or another agent may
+// create it, between any two steps.
 std::expected<TaskScope::Holder, std::string> TaskScope::hold() const {
   if (auto joined = join()) return joined;
   auto created = create();

@@ -1,4 +1,4 @@
-// The control group that holds the groups of all tasks.
+// Manages the parent cgroup of all task cgroups.
 //
 // systemd allows one writer per cgroup, and rewrites the settings of its slices whenever a unit in them starts or
 // stops. So under systemd with cgroup v2, the agent requests a scope with `Delegate=yes` and writes only below it:
@@ -60,7 +60,7 @@ class TaskScope {
   std::string unit_;
   std::string supervisors_;
   std::mutex mutex_;
-  Holder holder_;      // guarded by mutex_, as are the next two
+  Holder holder_;      // mutex_ guards holder_, error_ and next_try_
   std::string error_;  // error of the last attempt
   std::chrono::steady_clock::time_point next_try_;
 };

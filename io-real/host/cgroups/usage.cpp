@@ -106,7 +106,7 @@ struct ProcessUse {
 
 std::optional<ProcessUse> use_of(const std::string& pid) {
   const std::string stat = read_small_file("/proc/" + pid + "/stat").value_or("");
-  // The name in parentheses may hold anything, parentheses too.
+  // Search from the end, because the process name may itself contain parentheses.
   const auto name_ends = stat.rfind(')');
   if (name_ends == std::string::npos) return std::nullopt;
   std::istringstream words(stat.substr(name_ends + 1));

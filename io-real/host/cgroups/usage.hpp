@@ -10,7 +10,7 @@ namespace io_real::host {
 /// Blocks if a file system is unresponsive.
 core::world::HostMeasured measure_host(const std::filesystem::path& alloc_dir, const core::world::MeasureHost& what);
 
-/// The task is found by its record below `state_dir`.
+/// Reads a task's usage. The task is looked up through its record in `state_dir`.
 core::world::TaskMeasured measure_task(const std::filesystem::path& state_dir, const core::world::MeasureTask& what);
 
 }  // namespace io_real::host

@@ -133,7 +133,7 @@ class Runner {
   ProgramSpec spec_;
 };
 
-// Namespaces that a task may have without a root of its own.
+// Enters the task's network and UTS namespaces, which a task can have even without an isolated root.
 bool enter_network(const Fd& process, std::int64_t pid) {
   for (const auto& [name, kind] : {std::pair{"net", CLONE_NEWNET}, std::pair{"uts", CLONE_NEWUTS}}) {
     std::error_code error;

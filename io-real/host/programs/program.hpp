@@ -16,11 +16,11 @@
 namespace io_real::host {
 
 inline constexpr const char* program_argument = "program";
-/// The helper's exit code after it has written a `failure`. Shells use the same code.
+/// The helper's exit code when it could not execute the program. Shells use the same code.
 inline constexpr int exit_not_executed = 126;
 inline constexpr int exit_not_found = 127;
 
-/// Poll these descriptors for readability.
+/// A running program. The caller polls its descriptors for readability.
 struct StartedProgram {
   pid_t pid = 0;
   Fd process;  // readable when the process has exited
@@ -29,7 +29,8 @@ struct StartedProgram {
   Fd failure;  // yields an error message if exec failed
 };
 
-/// Blocks for a few milliseconds. `path` is where a bare name is looked up on the host ("/usr/bin:/bin").
+/// Starts the program, which blocks for a few milliseconds. `path` is the host's search path for commands without a
+/// slash, such as "/usr/bin:/bin".
 std::expected<StartedProgram, Failure> start_program(const std::filesystem::path& state_dir, const std::string& path,
                                                      const core::world::RunProgram& program);
 
@@ -54,7 +55,7 @@ void kill_program(pid_t pid);
 /// Waits for the program and returns its exit code, or 128 plus the signal number.
 int wait_for_program(pid_t pid);
 
-/// The helper's main.
+/// The entry point of the helper process.
 int program_main();
 
 }  // namespace io_real::host

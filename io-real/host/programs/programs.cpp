@@ -23,8 +23,8 @@ struct Programs::Stream {
   std::string bytes;
   std::uint64_t limit = 0;
 
-  // Reads available output. The bound exceeds a pipe's capacity, but keeps a busy writer from blocking the loop.
-  // Returns false at EOF.
+  // Reads the available output, and returns false at EOF. The number of reads is enough to empty a full pipe, but is
+  // limited so that a busy writer cannot block the event loop.
   bool drain() {
     constexpr int max_reads = 64;
     char buffer[16 * 1024];

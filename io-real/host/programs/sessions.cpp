@@ -33,7 +33,7 @@ using Descriptor = std::optional<asio::posix::stream_descriptor>;
 }  // namespace
 
 class Sessions::Running : public std::enable_shared_from_this<Running> {
-  // A handler that does nothing once the session is gone.
+  // Wraps a completion handler so that it does nothing after an error or once the session is destroyed.
   template <class Do>
   auto when_alive(Do what) {
     return [weak = weak_from_this(), what = std::move(what)](const boost::system::error_code& error) {

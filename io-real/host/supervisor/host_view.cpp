@@ -44,7 +44,7 @@ Fd HostView::mount_of(const Fd& source, const Fd& empty) const {
   const auto uid_before = static_cast<uid_t>(::setfsuid(uid));
   // These calls return the previous value and never report errors.
   const bool is_reader = static_cast<uid_t>(::setfsuid(uid)) == uid && static_cast<gid_t>(::setfsgid(gid)) == gid;
-  // Without an upper layer there must be two lower ones.
+  // Overlayfs requires at least two lower layers if there is no upper layer.
   const std::string layers = link_to(source) + ':' + link_to(empty);
   constexpr std::uint64_t attributes = MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV | MOUNT_ATTR_RDONLY;
   Fd view = is_reader ? make_mount("overlay", {{"lowerdir", layers.c_str()}}, attributes) : Fd();

@@ -84,8 +84,9 @@ void RotatedLog::remove_old() const {
     if (::unlinkat(folder_.get(), file_name(kept_from - 1).c_str(), 0) != 0) return;
 }
 
-// Returns as many whole lines as fit, or part of a line that is larger than a file. Programs write blocks that end
-// mid-line. Near the end of a file the rest of such a line may not fit, so the line starts the next file.
+// Returns the prefix of `bytes` to write to the current file: as many whole lines as fit, or part of a line that is
+// larger than a file. Programs often write blocks that end mid-line. When the file is nearly full, the rest of such a
+// line may not fit, so the line goes to the next file.
 std::string_view RotatedLog::part_for_this_file(std::string_view bytes) const {
   const auto part = bytes.substr(0, limits_.max_file_bytes - file_bytes_);
   const std::uint64_t room_after = limits_.max_file_bytes - file_bytes_ - part.size();

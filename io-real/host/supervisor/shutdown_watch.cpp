@@ -8,7 +8,8 @@ namespace io_real::host {
 namespace {
 
 // Outside the task scope (task_scope.hpp), the last phase of a shutdown sends SIGTERM to all processes, and SIGKILL at
-// most 90 seconds later. An older SIGTERM had another cause, such as `pkill nomad`, and is ignored.
+// most 90 seconds later. A SIGTERM received more than 100 seconds ago is ignored, because it must have had another
+// cause, such as `pkill nomad`.
 constexpr std::int64_t last_phase_ms = 100'000;
 
 }  // namespace

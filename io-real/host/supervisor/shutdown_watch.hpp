@@ -25,15 +25,15 @@ class ShutdownWatch {
 
   static void add_signals(sigset_t& set);
   static std::int64_t now();
-  /// Returns the signal to send to the task now, if any.
+  /// Handles a signal that the supervisor received. Returns the signal to send to the task, if any.
   std::optional<int> hear(const signalfd_siginfo& signal, std::int64_t now);
   /// Returns true once, when the task must be killed.
   bool take_kill(std::int64_t now);
-  /// How long the supervisor may sleep, at most `longest`.
+  /// Returns how many milliseconds the supervisor may sleep, up to `longest`.
   int sleep_ms(std::int64_t now, int longest) const;
-  /// Whether systemd is stopping the scope of the tasks.
+  /// Returns true if systemd is stopping the task scope.
   bool is_stopping() const { return is_stopping_; }
-  /// Whether a SIGTERM came so recently that it may belong to the last phase of a shutdown.
+  /// Returns true if a SIGTERM was received in the last 100 seconds, in which case the host may be shutting down.
   bool had_sigterm(std::int64_t now) const;
 
  private:

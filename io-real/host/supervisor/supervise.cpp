@@ -10,7 +10,8 @@
 namespace io_real::host {
 
 int supervise_main(int argc, char** argv) {
-  // A supervisor has more arguments: its allocation, task and record.
+  // The argument count distinguishes the program helper from a supervisor, which also gets an allocation ID, a task
+  // name and a record path.
   if (argc == 3 && std::string_view(argv[2]) == program_argument) ::_exit(program_main());
   supervise_task();
 }

@@ -262,8 +262,8 @@ void Supervisor::take_signals() {
   reap_children();
 }
 
-// Kills the task if the agent has exited and its directories were removed or moved. No agent can find the task then,
-// and it may have been replaced. Other errors in reading the record do not count.
+// Kills the task if the agent has exited and the task's record was removed or moved. No agent can find the task then,
+// and a replacement may already be running. Errors other than a missing record are ignored.
 void Supervisor::end_if_unknown() {
   next_look_ns_ = clock_ns(CLOCK_MONOTONIC) + std::int64_t{record_look_ms} * 1'000'000;
   struct stat record{};
@@ -284,7 +284,7 @@ void Supervisor::obey(int signal) const {
   ::kill(-task_, signal);
 }
 
-// False when no child is left at all.
+// Reaps exited children and notes the task's exit status. Returns false if no children remain.
 bool Supervisor::reap_children() {
   int status = 0;
   pid_t child = 0;
@@ -295,7 +295,7 @@ bool Supervisor::reap_children() {
     end.unix_ns = clock_ns(CLOCK_REALTIME);
     end.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     end.exit_code = WIFSIGNALED(status) ? 128 + end.signal : WEXITSTATUS(status);
-    // An OOM-killed child does not count if the task exits successfully.
+    // Do not report an OOM kill if the task exited successfully, even if one of its children was OOM-killed.
     end.oom_killed = end.exit_code != 0 && std::ranges::any_of(record_.groups(), cgroup_was_oom_killed);
     if (shutdown_.is_stopping()) end.exit_code = TaskEnd::interrupted;
     end.after_sigterm = shutdown_.had_sigterm(ShutdownWatch::now());

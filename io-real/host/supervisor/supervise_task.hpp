@@ -3,7 +3,7 @@
 
 namespace io_real::host {
 
-/// Reads the spec from descriptor 0, runs the task, and ends the process.
+/// Reads the spec from stdin, supervises the task until it ends, and exits the process.
 [[noreturn]] void supervise_task();
 
 }  // namespace io_real::host

@@ -5,6 +5,6 @@
 #include "io-real/host/supervisor/supervisor_program.hpp"
 
 int main() {
-  ::close(io_real::host::supervisor_program_fd);  // or the task would inherit it
+  ::close(io_real::host::supervisor_program_fd);  // so that the task does not inherit it
   io_real::host::supervise_task();
 }

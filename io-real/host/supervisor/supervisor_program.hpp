@@ -22,8 +22,8 @@ std::span<const unsigned char> supervisor_program_bytes();
 /// Returns a sealed memfd that contains the program, or an empty Fd if the system forbids it.
 Fd open_supervisor_program();
 
-/// Starts `program` like spawn_helper(). Falls back to the agent binary if it is empty or cannot be executed. Returns 0
-/// or an errno.
+/// Starts `program` like spawn_helper(). If `program` is empty or cannot be executed, starts the agent binary instead.
+/// Returns 0 or an errno.
 int spawn_supervisor(const Fd& program, const std::vector<std::string>& args, const Fd& spec, const Fd& report,
                      pid_t& pid);
 

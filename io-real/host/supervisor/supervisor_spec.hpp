@@ -55,10 +55,10 @@ struct SupervisorSpec {
   std::string directory;          // the task's working directory
   std::string record_path;
   std::string boot_id;
-  std::vector<std::string> cgroups;  // folders to try, best first
+  std::vector<std::string> cgroups;  // candidate cgroup paths, in order of preference
   std::vector<ControlGroup> limits;
   bool may_lack_limits = false;  // suppresses the warning if no cgroup is available
-  std::string own_cgroup;        // TaskScope::Place::supervisors
+  std::string own_cgroup;        // the cgroup that the supervisor itself joins, if any
   StopSpec stop;
   std::optional<ProcessName> guards;  // if set, act as this supervisor's guardian (guardian.hpp) and start no task
   std::int64_t oom_score_adj = 0;
@@ -75,7 +75,7 @@ struct SupervisorSpec {
   std::uint64_t log_max_file_bytes = 0;
 };
 
-inline constexpr std::size_t max_spec_bytes = 8 * 1024 * 1024;  // four times what execve takes by default
+inline constexpr std::size_t max_spec_bytes = 8 * 1024 * 1024;  // four times execve's default size limit
 
 std::string encode_spec(const SupervisorSpec& spec);
 /// Returns nullopt unless the bytes contain exactly one spec.

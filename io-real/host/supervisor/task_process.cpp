@@ -75,11 +75,12 @@ void Child::take_output(const Fd& output, const Fd& errors) const {
 void Child::take_network() {
   if (!spec_.network_namespace.empty()) {
     const Fd network(::open(spec_.network_namespace.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!network || ::setns(network.get(), CLONE_NEWNET) != 0) fail("network namespace " + spec_.network_namespace);
+    if (!network || ::setns(network.get(), CLONE_NEWNET) != 0)
+      fail("join network namespace " + spec_.network_namespace);
   }
   if (spec_.hostname.empty()) return;
   if (::unshare(CLONE_NEWUTS) != 0 || ::sethostname(spec_.hostname.data(), spec_.hostname.size()) != 0)
-    fail("hostname " + spec_.hostname);
+    fail("set hostname " + spec_.hostname);
 }
 
 void Child::take_root() {
@@ -179,11 +180,11 @@ void become_task(const SupervisorSpec& spec, const std::string& cgroup, ChildPip
   char go[2];
   if (::read(pipes.gate.read.get(), go, sizeof go) <= 0) ::_exit(127);
   child.take_output(pipes.output, pipes.errors);
-  // Do not inherit the agent's value, which may exempt it from OOM kills. An unprivileged agent cannot lower the value,
-  // even to 0.
+  // Do not inherit the agent's oom_score_adj, which could exempt the task from OOM kills. An unprivileged agent cannot
+  // lower the value, even to 0.
   if (!write_control("/proc/self/oom_score_adj", std::to_string(spec.oom_score_adj)) &&
       (spec.oom_score_adj != 0 || may_pass(errno)))
-    child.warn(errno_text("The task's oom_score_adj is not set", errno));
+    child.warn(errno_text("Failed to set the task's oom_score_adj", errno));
   child.take_network();
   child.take_root();
   if (spec.open_files != 0) limit_open_files(spec.open_files);

@@ -32,7 +32,7 @@ struct ChildPipes {
   Fd errors;
 };
 
-/// Never returns. Keeps the child's ends of the pipes and closes the others.
+/// Sets up the child and executes the task's program. Keeps the child's ends of the pipes and closes the others.
 [[noreturn]] void become_task(const SupervisorSpec& spec, const std::string& cgroup, ChildPipes& pipes);
 
 /// Resets signal handling and executes a file. Returns only on failure, with errno set.

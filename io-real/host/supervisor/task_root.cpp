@@ -41,7 +41,7 @@ bool is_inside(const fs::path& path, const fs::path& folder) {
   return !way.empty() && *way.begin() != "..";
 }
 
-// The name is empty if a path ends with a slash.
+// Creates a directory if it does not exist. An empty name, which results from a trailing slash, is accepted.
 bool make_folder_at(int parent, const char* name, mode_t mode) {
   return *name == '\0' || ::mkdirat(parent, name, mode) == 0 || errno == EEXIST;
 }
@@ -127,8 +127,8 @@ bool TaskRoot::put(const Fd& mount, const std::string& target, bool folder) cons
   return at && put_mount(mount, at);
 }
 
-// A task or artifact could replace a source in the allocation directory, such as resolv.conf, with a symlink. Other
-// sources come from the operator and are trusted.
+// Opens a mount source. Symlinks are rejected inside the allocation directory, because a task or artifact could replace
+// a source such as resolv.conf with one. Other sources come from the operator and are trusted.
 Fd TaskRoot::open_source(const std::string& source) const {
   const fs::path allocation = fs::path(spec_.task_dir).parent_path().lexically_normal();
   const fs::path path = fs::path(source).lexically_normal();
@@ -210,7 +210,8 @@ std::optional<std::string> TaskRoot::link_within(const HostPath& path) const {
   return errno = ENOENT, std::nullopt;
 }
 
-// Returns false if the task already has a directory of that name. The host's directory is then mounted over it.
+// Creates a symlink in the task's root. Returns false if the task already has a directory of that name; the host's
+// directory is then mounted over it.
 bool TaskRoot::add_link(const std::string& target, const std::string& text) {
   const Fd parent = point(fs::path(target).parent_path(), true);
   const std::string name = fs::path(target).filename().string();
@@ -227,8 +228,8 @@ bool TaskRoot::add_file(const std::string& target, const Fd& source) {
   return bound && change_mount(bound, plain | MOUNT_ATTR_RDONLY, MS_PRIVATE, false) && put(bound, target, false);
 }
 
-// The task sees the upper directory's owner and mode, so copy them from the host. It is created with mode 0, which lets
-// the next start detect an interrupted setup.
+// Opens or creates an overlay's upper directory. The task sees its owner and mode, so they are copied from the host.
+// The directory is created with mode 0, which lets the next start detect an interrupted setup.
 Fd TaskRoot::upper_folder(const fs::path& target, const struct stat& host) const {
   if (!target.has_filename() && !target.empty()) return upper_folder(target.parent_path(), host);  // "etc/"
   Fd at = root_.open_as_root(target, O_PATH);
@@ -277,8 +278,8 @@ Folder TaskRoot::make_work_folder() {
   return all && make_folder_at(all.get(), name.c_str(), 0755) ? all.exact_folder(name) : Folder();
 }
 
-// The view is attached in the task's private directory, because older kernels do not accept a detached mount as a
-// layer.
+// Mounts a restricted view of `source` (host_view.hpp). The view is attached in the task's private directory, because
+// older kernels do not accept a detached mount as an overlay layer.
 Fd TaskRoot::make_view(const Fd& source) {
   const Folder empty = make_work_folder();
   const Folder place = empty ? make_work_folder() : Folder();
@@ -350,7 +351,7 @@ bool TaskRoot::add_own_folders() {
 // The secrets tmpfs is not part of the cloned task directory, so mount it separately.
 bool TaskRoot::add_secrets() {
   const Folder secrets = task_.exact_folder("secrets");
-  if (!secrets) return !may_pass(errno);  // the task has put something else there
+  if (!secrets) return !may_pass(errno);  // the task has replaced the secrets directory
   const Fd bound = clone_mount(secrets.fd(), false);
   return bound && change_mount(bound, plain, MS_PRIVATE, false) && put(bound, "secrets");
 }
@@ -477,7 +478,8 @@ bool make_executable(const Fd& file) {
   struct stat status{};
   if (::fstat(file.get(), &status) != 0) return false;
   if (!S_ISREG(status.st_mode)) return errno = EACCES, false;
-  // A host file may be mounted read-only, and its existing mode may be sufficient.
+  // Ignore a permanent chmod error, because a host file may be mounted read-only and its mode may already be
+  // sufficient.
   return (status.st_mode & 0111) == 0111 || ::fchmod(file.get(), (status.st_mode & 0777) | 0111) == 0 ||
          !may_pass(errno);
 }

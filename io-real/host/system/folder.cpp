@@ -171,8 +171,8 @@ Folder Folder::make_folders(const std::filesystem::path& path, std::vector<std::
   const Folder parent = make_folders(path.parent_path(), made);
   if (!parent) return {};
   if (::mkdirat(parent.get(), path.filename().c_str(), 0755) != 0) return errno == EEXIST ? folder(path) : Folder();
-  // Restore the permissions that the umask removed and the task's user needs. Later calls would not repair an existing
-  // directory.
+  // Restore the permissions that the umask removed, because the task's user needs them. On failure, remove the
+  // directory, because later calls do not change the mode of an existing one.
   Folder fresh = parent.exact_folder(path.filename());
   struct stat status{};
   if (!fresh || ::fstat(fresh.get(), &status) != 0 ||

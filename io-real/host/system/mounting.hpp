@@ -17,7 +17,7 @@ struct MountOption {
   const char* name;
   const char* value;  // null for a flag
 };
-/// A new instance of a file system; `attributes` are MOUNT_ATTR_*.
+/// Creates a detached mount of a new file system of the given type. `attributes` are MOUNT_ATTR_* flags.
 Fd make_mount(const char* type, std::initializer_list<MountOption> options, std::uint64_t attributes);
 
 /// Sets MOUNT_ATTR_* flags on a mount, recursively if `whole` is set. `propagation` is a flag such as MS_PRIVATE, or 0
@@ -30,7 +30,8 @@ bool put_mount(const Fd& mount, const Fd& at);
 /// Whether the directory is a mount point. Returns nullopt on error.
 std::optional<bool> is_mount(const Fd& folder);
 
-/// Whether an errno of these calls means that this process may not mount, or that the kernel cannot.
+/// Returns true if `error` means that this process lacks permission to mount, or that the kernel does not support these
+/// calls.
 bool forbids_mounts(int error);
 
 }  // namespace io_real::host

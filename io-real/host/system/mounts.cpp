@@ -24,7 +24,7 @@ std::string_view take(std::string_view& rest, char end) {
 std::vector<Mount> parse_mountinfo(std::string_view text) {
   std::vector<Mount> mounts;
   while (!text.empty()) {
-    // "36 35 98:0 root mount-point options ... - type source super-options"
+    // Each line has the form "36 35 98:0 root mount-point options ... - type source super-options".
     auto line = take(text, '\n');
     const auto dash = line.find(" - ");
     if (dash == std::string_view::npos) continue;

@@ -22,14 +22,14 @@ struct Mount {
 /// Parses /proc/self/mountinfo in order; a later mount at the same point is on top. The results are views into `text`.
 std::vector<Mount> parse_mountinfo(std::string_view text);
 
-/// The text of /proc/self/mountinfo, at least up to the line of the mount that holds this descriptor's file. Each task
-/// adds a line, so reading all of them for each task would take quadratic time.
+/// Reads /proc/self/mountinfo at least up to the line of the mount that contains the descriptor's file. It stops early
+/// because each task adds a line, so reading the whole file for each task would take quadratic time.
 std::string mountinfo_as_far_as(int descriptor);
 
 /// Decodes the octal escapes in a mountinfo path, such as "\\040" for a space.
 std::string unescape_mount_path(std::string_view path);
 
-/// Whether anything is mounted below the folder now.
+/// Returns true if anything is currently mounted below the directory.
 bool has_mounts_below(const std::filesystem::path& folder);
 
 }  // namespace io_real::host

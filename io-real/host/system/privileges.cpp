@@ -49,7 +49,7 @@ bool become_confined_user(const TaskUser& user, const std::vector<std::uint64_t>
   if (!held || !kept || !vectors) return false;
   for (cap_value_t each = 0; each < ::cap_max_bits(); ++each) {
     cap_flag_value_t has = CAP_CLEAR;
-    ::cap_get_flag(held.get(), each, CAP_PERMITTED, &has);  // a containerized agent may lack it
+    ::cap_get_flag(held.get(), each, CAP_PERMITTED, &has);  // an agent in a container may lack some capabilities
     const bool given = has == CAP_SET && std::ranges::find(capabilities, each) != capabilities.end();
     // In libcap, CAP_IAB_BOUND lists the blocked capabilities.
     if (::cap_iab_set_vector(vectors.get(), given ? CAP_IAB_AMB : CAP_IAB_BOUND, each, CAP_SET) != 0) return false;

@@ -16,7 +16,7 @@ namespace io_real::host {
 /// and sets errno if none is free.
 Fd lifted(Fd low);
 
-/// Returns a lifted() memfd that contains `bytes`, positioned at the start.
+/// Returns a memfd that contains `bytes`, positioned at the start. The descriptor has been passed through lifted().
 Fd memory_file(const std::string& bytes);
 
 /// Whether a helper starts with all signals blocked or with none.

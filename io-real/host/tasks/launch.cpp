@@ -75,9 +75,9 @@ std::expected<std::string, LaunchError> made_executable(const fs::path& task_dir
   return path.string();
 }
 
-// Makes the task's user the owner of the secrets directory and the Vault token, which only their owner can read. Skips
-// anything that an earlier run has replaced, for example with a link. Returns false and sets errno on a transient
-// error.
+// Makes the task's user the owner of the secrets directory and the Vault token, because only their owner can read them.
+// Skips either if an earlier run of the task has replaced it, for example with a link. Returns false and sets errno on
+// a transient error.
 bool hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
   const auto hand_over = [&](const Fd& what) {
     return ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid)) == 0 || !may_pass(errno);

@@ -50,7 +50,8 @@ RecordRead read_with_retries(const std::filesystem::path& path) {
   return with_retries([&] { return read_record(path); });
 }
 
-// Running processes are not touched. The task's next start kills them first, or fails while the record is unreadable.
+// Reports the task as lost without killing its processes. The task's next start kills them first, or fails if the
+// record is still unreadable.
 TaskLost lost_without_record(const TaskKey& key, const RecordRead& read) {
   if (read) return {key, "the task's state record is missing"};
   return {key, errno_text("the task's record cannot be read", read.error())};

@@ -40,7 +40,7 @@ std::filesystem::path record_kept_by(std::int64_t pid) {
 core::world::TasksFound find_tasks(const std::filesystem::path& state_dir, core::world::WorkToken token) {
   core::world::TasksFound found{.token = token};
   const auto processes = paths_in("/proc");
-  if (processes.empty()) found.error = "/proc cannot be listed";
+  if (processes.empty()) found.error = "failed to list the processes in /proc";
   for (const auto& folder : processes) {
     const std::string name = folder.filename();
     pid_t pid = 0;

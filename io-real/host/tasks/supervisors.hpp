@@ -13,7 +13,7 @@ namespace io_real::host {
 /// release that does not expose the path.
 std::filesystem::path record_kept_by(std::int64_t pid);
 
-/// The tasks whose supervisors keep their records below this folder, in the order of their keys.
+/// Returns the running tasks whose records are below `state_dir`, sorted by key.
 core::world::TasksFound find_tasks(const std::filesystem::path& state_dir, core::world::WorkToken token);
 
 /// Makes the supervisors kill their tasks, and waits for them.

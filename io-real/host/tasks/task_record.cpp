@@ -109,8 +109,8 @@ bool parse_line(std::string_view line, TaskRecord& record) {
   if (name == "capabilities") return parse_numbers(value, record.capabilities.emplace());
   if (name == "end") return parse_end(value, record.end);
   if (name == "after" && value == "SIGTERM" && record.end) return record.end->after_sigterm = true;
-  // Release 0.2.0 wrote `work_dir` unescaped. The fields below always precede it, so a line that follows it is part of
-  // its value.
+  // Release 0.2.0 did not escape newlines in `work_dir`. The fields below are always written before the directory, so a
+  // line that appears after it is a continuation of the directory's value.
   if (!record.directory.empty()) return record.directory += '\n' + std::string(line), true;
   if (name == "boot") return record.boot_id = value, !value.empty();
   if (name == "supervisor") return parse_process(value, record.supervisor);
@@ -214,7 +214,8 @@ bool store_end(const std::filesystem::path& path, const TaskRecord& record) {
   const std::string text = format_record(record);
   const std::filesystem::path task = path.parent_path();
   if (!replace_file(path, text, true)) {
-    // A full disk has no room for a new file, but the old record's block has room for the longer text.
+    // Overwrite the record in place. A full disk has no room for a new file, but the old record's disk block has room
+    // for the longer text.
     const int error = errno;
     const Fd old(::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
     if (!old) return errno = error, false;

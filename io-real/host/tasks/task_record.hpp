@@ -16,14 +16,15 @@
 namespace io_real::host {
 
 struct TaskEnd {
-  /// The exit code of a task that a shutdown has ended. Release 0.3.0 reads it as a failure.
+  /// The exit code recorded for a task that was stopped by a host shutdown. Release 0.3.0 treats it as a failure.
   static constexpr std::int32_t interrupted = -1;
 
   std::int32_t exit_code = 0;  // 128 + signal if killed by a signal, as in shells and Nomad
   std::int32_t signal = 0;
   bool oom_killed = false;
   std::int64_t unix_ns = 0;
-  /// The supervisor had received SIGTERM. This indicates a shutdown only if the host has rebooted since.
+  /// True if the supervisor had received SIGTERM before the task exited. This indicates a shutdown only if the host has
+  /// rebooted since.
   bool after_sigterm = false;
   friend bool operator==(const TaskEnd&, const TaskEnd&) = default;
 };
@@ -34,7 +35,7 @@ struct TaskRecord {
   ProcessName task;                       // the process shown to users and stored in TaskHandle
   std::string cgroup;                     // cgroup path, or "" if the task has none
   std::vector<std::string> limit_groups;  // cgroup paths in other hierarchies
-  // Needed to run commands inside the task later.
+  // The next three fields are needed to run commands inside the task later.
   std::string directory;
   std::optional<TaskUser> user;                            // unset for the agent's user
   std::optional<std::vector<std::uint64_t>> capabilities;  // set only for an isolated task
@@ -45,7 +46,7 @@ struct TaskRecord {
   friend bool operator==(const TaskRecord&, const TaskRecord&) = default;
 };
 
-/// `<state_dir>/tasks/<alloc>/<task>/record`.
+/// Returns `<state_dir>/tasks/<alloc>/<task>/record`.
 std::filesystem::path record_path(const std::filesystem::path& state_dir, const core::world::TaskKey& key);
 
 std::string format_record(const TaskRecord& record);

@@ -29,7 +29,7 @@ class Socket {
 
 using Deadline = std::chrono::steady_clock::time_point;
 
-/// Waits until `socket` is ready for `events`; false when `deadline` comes first.
+/// Waits until `socket` is ready for `events`. Returns false if `deadline` passes first.
 bool wait_for(int socket, short events, Deadline deadline);
 
 class Line {

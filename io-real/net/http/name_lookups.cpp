@@ -27,7 +27,7 @@ void NameLookups::find(const std::string& name, Done done) {
     return known->second.all.push_back(std::move(done));
   if (waiting_.size() == max_names_at_once)
     return boost::asio::post(loop_, [name, done = std::move(done)] {
-      done(std::unexpected("lookup " + name + ": too many lookups at once"));
+      done(std::unexpected("lookup " + name + ": too many concurrent DNS lookups"));
     });
   waiting_.emplace(name, Waiting{boost::asio::make_work_guard(loop_), {std::move(done)}});
   const thread::SignalsBlocked blocked;

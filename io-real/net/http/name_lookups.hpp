@@ -19,7 +19,7 @@ namespace io_real::net::http {
 /// Maximum number of distinct names being resolved. Further lookups fail.
 inline constexpr std::size_t max_names_at_once = 256;
 
-/// A service of the loop: boost::asio::use_service<NameLookups>(loop).
+/// An Asio service. Get the loop's instance with boost::asio::use_service<NameLookups>(loop).
 class NameLookups : public boost::asio::execution_context::service {
  public:
   using key_type = NameLookups;
@@ -27,7 +27,7 @@ class NameLookups : public boost::asio::execution_context::service {
   using LookUp = std::function<Addresses(const std::string& name)>;
   using Done = std::function<void(const Addresses&)>;
 
-  /// `loop` is an io_context. `blocking` is called on other threads.
+  /// `loop` must be an io_context. `blocking` is the resolver function, which runs on separate threads.
   explicit NameLookups(boost::asio::execution_context& loop, LookUp blocking = look_up);
 
   /// `done` is called on the loop's thread, never synchronously.
@@ -39,7 +39,7 @@ class NameLookups : public boost::asio::execution_context::service {
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keeps_loop_running;
     std::vector<Done> all;
   };
-  /// Does not wait for the look-ups under way, which may take half a minute.
+  /// Does not wait for lookups in progress, which can take 30 seconds.
   void shutdown() override;
   void found(const std::string& name, const Addresses& addresses);
 

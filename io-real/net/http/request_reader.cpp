@@ -72,15 +72,15 @@ class RequestReader::Parser final : public beast::http::basic_parser<true> {
   static beast::error_code ambiguous() { return beast::http::error::bad_field; }
   std::string ambiguity(beast::http::field field, std::string_view value) const {
     const auto again = [&](const char* name) { return request.headers.contains(name); };
-    if (field == beast::http::field::host && again("host")) return "several Host headers";
+    if (field == beast::http::field::host && again("host")) return "multiple Host headers";
     if (field == beast::http::field::content_length && (again("content-length") || value.contains(',')))
       return "multiple Content-Length values";
     if (field == beast::http::field::content_length && again("transfer-encoding"))
-      return "both Content-Length and Transfer-Encoding";
+      return "Content-Length and Transfer-Encoding cannot both be set";
     if (field != beast::http::field::transfer_encoding) return {};
-    if (again("content-length")) return "both Content-Length and Transfer-Encoding";
-    if (!request.chunks_understood) return "Transfer-Encoding in HTTP/1.0";
-    return lower(value) == "chunked" && !again("transfer-encoding") ? "" : "a Transfer-Encoding other than chunked";
+    if (again("content-length")) return "Content-Length and Transfer-Encoding cannot both be set";
+    if (!request.chunks_understood) return "Transfer-Encoding is not allowed in HTTP/1.0";
+    return lower(value) == "chunked" && !again("transfer-encoding") ? "" : "Transfer-Encoding must be chunked";
   }
 
   void on_request_impl(beast::http::verb, string_view method, string_view target, int version, error_code&) override {

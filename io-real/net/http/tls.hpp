@@ -14,7 +14,8 @@
 
 namespace io_real::net::http {
 
-/// Caches TLS contexts until their files change, because the system alone has about a hundred CAs to parse.
+/// Caches TLS contexts until their files change, because creating one may require parsing about a hundred system CA
+/// certificates.
 class TlsContexts {
  public:
   using Context = std::shared_ptr<boost::asio::ssl::context>;

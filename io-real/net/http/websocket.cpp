@@ -22,7 +22,7 @@ namespace {
 constexpr int messages_ahead = 8;
 constexpr std::size_t max_message_bytes = std::size_t{1} << 20;
 constexpr std::size_t max_handshake_bytes = std::size_t{16} << 10;
-constexpr std::size_t max_reason_bytes = 114;  // the protocol allows 123; repairing a cut character adds bytes
+constexpr std::size_t max_reason_bytes = 114;  // the limit is 123; repairing truncated UTF-8 can add bytes
 constexpr std::chrono::seconds handshake_time{10};
 constexpr std::chrono::seconds silence{60};  // idle timeout, for keep-alive pings
 
@@ -98,7 +98,7 @@ void WebSocket::read_handshake(world::ApiRequested request) {
                        const auto token = token_of_handshake(beast::buffers_to_string(self->input_.data()));
                        self->input_.clear();
                        self->stream_.read_message_max(max_message_bytes);
-                       if (!token) return self->refuse("the first message must be a handshake of version 1");
+                       if (!token) return self->refuse("the first message must be a handshake with \"version\": 1");
                        if (!token->empty()) asked.headers["x-nomad-token"] = *token;
                        self->shop_->report(std::move(asked));
                      }));
@@ -106,12 +106,12 @@ void WebSocket::read_handshake(world::ApiRequested request) {
 
 void WebSocket::answer(const world::ApiAnswered& answered) {
   if (answered.status == 101) return read();
-  // Only errors are passed on: pages of other sites can open websockets, too.
-  refuse(answered.status >= 400 ? answered.body : "this route is not a websocket");
+  // Forward only error responses, because pages from other origins can also open WebSockets and must not read API data.
+  refuse(answered.status >= 400 ? answered.body : "this endpoint does not support WebSockets");
 }
 
 void WebSocket::refuse(std::string_view why) {
-  const std::string policy_violation = "\x03\xf0";  // 1008
+  const std::string policy_violation = "\x03\xf0";  // close code 1008
   stream({request_, policy_violation + core::base::valid_utf8(std::string(why.substr(0, max_reason_bytes))), false});
 }
 

@@ -1,10 +1,11 @@
-// An API request that has been upgraded to a WebSocket. Connection hands its socket over. Internal to this directory.
+// An API request that has been upgraded to a WebSocket. It takes over the socket from Connection. Internal to this
+// directory.
 //
 // Flow control: an empty ApiStreamed acknowledges a received message, and only a few may be unacknowledged. An empty
 // ApiReceived acknowledges each sent message.
 //
-// A browser cannot set headers on a websocket. With `ws_handshake=true` the websocket is accepted first, and the
-// request is reported when the first message, {"version": 1, "auth_token": "..."}, has brought the token.
+// A browser cannot set headers on a WebSocket. With `ws_handshake=true`, the WebSocket is accepted first, and the
+// request is passed to core only after the first message, {"version": 1, "auth_token": "..."}, has supplied the token.
 #pragma once
 
 #include <deque>
@@ -24,7 +25,7 @@
 
 namespace io_real::net::http {
 
-/// Whether the target is one of the routes that run a command in a task, with `ws_handshake=true`.
+/// Returns true if the target is a route that runs a command in a task and has `ws_handshake=true`.
 bool wants_token_handshake(std::string_view target);
 
 class WebSocket : public std::enable_shared_from_this<WebSocket> {
@@ -35,7 +36,8 @@ class WebSocket : public std::enable_shared_from_this<WebSocket> {
   /// Completes the upgrade handshake. Names in `headers` are lowercase.
   void accept(const std::string& target, const std::map<std::string, std::string>& headers,
               std::optional<core::world::ApiRequested> after_handshake);
-  /// The answer to a request that was reported after its handshake. Any status but 101 closes the websocket.
+  /// Handles core's response to a request that used the token handshake. Any status other than 101 closes the
+  /// WebSocket.
   void answer(const core::world::ApiAnswered& answered);
   void stream(core::world::ApiStreamed streamed);
   void stop();
