@@ -10,7 +10,7 @@ namespace io_real::fetch {
 struct Clone {
   const core::artifact::Source& source;
   std::string url;     // without credentials, because command lines are world-readable
-  std::string home;    // contains `.gitconfig` and the files written by `prepare_git`
+  std::string home;    // contains `.gitconfig` and the credential files that clone() writes
   std::string folder;  // the clone's directory, which git creates
   bool insecure = false;
 };
