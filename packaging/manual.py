@@ -93,7 +93,7 @@ def section(command: str, own: str) -> list[str]:
 
 
 def page(program: str, what: str, about: str, version: str, neighbour: str) -> str:
-    """The manual page of a program."""
+    """Returns the manual page of a program, in troff."""
     name = os.path.basename(program)
     moment = int(os.environ.get("SOURCE_DATE_EPOCH", pathlib.Path(program).stat().st_mtime))
     date = datetime.datetime.fromtimestamp(moment, datetime.timezone.utc).date()

@@ -73,7 +73,7 @@ class CleanFiles:
         return self._keys[file] in self._clean
 
     def add(self, files: Iterable[str]) -> None:
-        """Saves immediately, so that an interrupted run keeps its results."""
+        """Records that `files` passed. Writes the cache immediately, so that an interrupted run keeps its results."""
         self._clean.update(self._keys[file] for file in files)
         current = [key for key in self._keys.values() if key in self._clean]
         self._path.parent.mkdir(parents=True, exist_ok=True)

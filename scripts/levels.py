@@ -42,7 +42,7 @@ def read_groups() -> list[Group]:
 
 
 def find_group(test: str, groups: list[Group]) -> tuple[Group, str] | None:
-    """The first group that matches, with its pattern."""
+    """Returns the first group that matches the test name, and the matching pattern."""
     return next(((group, pattern) for group in groups for pattern in group.tests if re.fullmatch(pattern, test)), None)
 
 

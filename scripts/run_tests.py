@@ -101,7 +101,7 @@ def provide_programs(prefix: pathlib.Path) -> None:
 
 
 def list_tests(build: pathlib.Path, arguments: Sequence[str] = ()) -> list[dict[str, Any]]:
-    """ctest's description of the tests that its `arguments` select."""
+    """Returns ctest's JSON description of the tests that `arguments` select."""
     listed = subprocess.run(["ctest", "--test-dir", str(build), *arguments, "--show-only=json-v1"], check=True,
                             stdout=subprocess.PIPE)
     return list(json.loads(listed.stdout)["tests"])
@@ -113,7 +113,7 @@ def select(numbers: Iterable[int]) -> list[str]:
 
 
 def retryable_tests(build: pathlib.Path) -> dict[str, int]:
-    """The tests that may be retried, with the numbers by which ctest selects them."""
+    """Returns the ctest number of each test that may be retried, keyed by test name."""
     return {test["name"]: number for number, test in enumerate(list_tests(build), 1)
             if any(one["name"] == "LABELS" and RETRY_LABEL in one["value"] for one in test.get("properties", []))}
 
@@ -164,7 +164,7 @@ def holds(condition: str, *arguments: str) -> bool:
 
 
 def judge(skip: Skip, allowed: list[AllowedSkip]) -> tuple[bool, str]:
-    """Whether the skip is allowed on this machine, and why."""
+    """Returns whether the skip is allowed on this machine, and the reason."""
     refusal = f"It is not in {ALLOWED_SKIPS}."
     for entry in allowed:
         match = re.fullmatch(entry.reason, skip.reason)

@@ -30,7 +30,7 @@ class Unit(NamedTuple):
 
 
 def check_unit(unit: Unit) -> tuple[set[str], str]:
-    """The files with findings, and the findings as text."""
+    """Runs clang-tidy on a unit. Returns the files that have findings, and the findings as text."""
     # Concatenate the sources, because clang-tidy checks included files less thoroughly.
     lines: list[str] = []
     starts: list[int] = []
@@ -66,7 +66,7 @@ def check_unit(unit: Unit) -> tuple[set[str], str]:
 def units_of(files: dict[str, tuple[str, ...]]) -> list[Unit]:
     groups: dict[tuple[str, ...], list[str]] = {}
     for file, flags in sorted(files.items()):
-        # Tests of different folders have many names in common.
+        # Tests in different folders often define the same names, so they go into separate units.
         apart = os.path.dirname(file) if file.startswith("tests/") else ""
         groups.setdefault((apart, *flags), []).append(file)
     out = []

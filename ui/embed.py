@@ -12,12 +12,12 @@ CONTENT_TYPES = {".html": "text/html; charset=utf-8", ".js": "text/javascript; c
 
 
 def files(esbuild: str, xterm: pathlib.Path) -> dict[str, bytes]:
-    """What the agent serves, by name."""
+    """Returns the contents of the UI files that the agent serves, keyed by file name."""
     def bundle(entry: pathlib.Path, *flags: str) -> bytes:
         command = [esbuild, str(entry), "--bundle", "--minify", "--log-level=warning", *flags]
         return subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout
 
-    styles = xterm.with_suffix(".css")  # xterm.js 3
+    styles = xterm.with_suffix(".css")  # location of the style sheet in xterm.js 3
     if not styles.exists():
         styles = xterm.parents[1] / "css/xterm.css"
     script = ("--format=esm", "--target=es2020")

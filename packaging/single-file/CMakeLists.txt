@@ -12,12 +12,12 @@ add_library(older_glibc OBJECT older_glibc.cpp)
 add_library(fmt_and_spdlog OBJECT EXCLUDE_FROM_ALL fmt_and_spdlog.cpp)
 target_link_libraries(fmt_and_spdlog PRIVATE spdlog::spdlog)
 set_target_properties(older_glibc fmt_and_spdlog PROPERTIES UNITY_BUILD OFF)
-# This program is embedded in `nomad`.
+# nomad-supervise is embedded in `nomad`, so it must also run with the older glibc.
 if(TARGET nomad-supervise)
   target_link_libraries(nomad-supervise PRIVATE older_glibc)
 endif()
 
-# own_libraries(OUT TARGET): the static libraries of this project that TARGET links, directly or not.
+# Sets `out` to the static libraries of this project that `target` links, directly or indirectly.
 function(own_libraries out target)
   set(found "")
   set(seen "")

@@ -4,7 +4,8 @@ set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
 set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -L ${CMAKE_SYSROOT})  # the build runs make_contract
 
-# `char` is signed, as on amd64, where the tests run. -Wpsabi reports differences from GCC 10 and earlier.
+# Make `char` signed, as it is on amd64, where the tests run. -Wno-psabi silences notes about ABI changes since older
+# GCC versions.
 set(CMAKE_CXX_FLAGS_INIT "-fsigned-char -Wno-psabi")
 # GNU ld works around the errata of the Cortex-A53, which many small machines have. mold does not.
 set(MOLD OFF CACHE FILEPATH "")

@@ -1,6 +1,6 @@
-// The functions of glibc 2.35 and 2.36 that the programs and their libraries call. With these definitions a program
-// that is built on Debian 12 also starts with glibc 2.34. They are hidden, so a library that is loaded later uses
-// glibc's own.
+// Defines the functions added in glibc 2.35 and 2.36 that the programs and their libraries call, so that a program
+// built on Debian 12 also starts with glibc 2.34. The symbols are hidden, so a library that is loaded later uses
+// glibc's definitions.
 #include <dlfcn.h>
 #include <link.h>
 #include <sys/mount.h>
@@ -68,7 +68,8 @@ int mount_setattr(int fd, const char* path, unsigned flags, mount_attr* attribut
   return static_cast<int>(::syscall(SYS_mount_setattr, fd, path, flags, attributes, size));
 }
 
-// libxcrypt and libstdc++ call these two. They cannot report an error, so they abort, as glibc's do.
+// libxcrypt and libstdc++ call the next two functions. Neither can return an error, so they abort on failure, as in
+// glibc.
 void arc4random_buf(void* buffer, std::size_t size) noexcept {
   for (std::span rest(static_cast<char*>(buffer), size); !rest.empty();) {
     const ssize_t count = ::getrandom(rest.data(), rest.size(), 0);
@@ -85,7 +86,8 @@ std::uint32_t arc4random() noexcept {
   return number;
 }
 
-// libgcc calls it for each frame that an exception passes. On amd64 and arm64 it reads only `dlfo_eh_frame`.
+// libgcc calls this function for each stack frame that an exception unwinds. On amd64 and arm64, libgcc reads only
+// `dlfo_eh_frame` from the result.
 int _dl_find_object(void* address, dl_find_object* result) noexcept {
   Search search{.address = reinterpret_cast<std::uintptr_t>(address), .result = result};
   return ::dl_iterate_phdr(check_object, &search) == 1 ? 0 : -1;

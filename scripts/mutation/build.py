@@ -50,7 +50,7 @@ def link_command(original: list[str], objects: list[str], program: pathlib.Path)
 
 
 def build(root: pathlib.Path, out: pathlib.Path, mutants: list[Mutant], jobs: int) -> pathlib.Path:
-    """The release build of nomad-sim must be up to date. Returns the program."""
+    """Builds nomad-sim with the mutants and returns its path. The release build must be up to date."""
     release = root / "build/release"
 
     def run(command: list[str]) -> str:

@@ -1,4 +1,4 @@
-"""The results, as text and as JSON."""
+"""Formats the results of mutation testing as text and as JSON."""
 import collections
 import pathlib
 

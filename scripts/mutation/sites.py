@@ -30,9 +30,9 @@ class Mutant:
     file: str
     line: int
     function: str
-    change: str  # a description with the code; a duplicate within a function gets "#2"
+    change: str  # describes the mutation and quotes the code; a duplicate within a function gets the suffix "#2"
     only_reports: bool  # the mutant only affects a check(...), a log line or a metric
-    switch: str  # the function of simulator/mutants/mechanical.hpp
+    switch: str  # name of the function in simulator/mutants/mechanical.hpp that applies the mutation
     begin: int
     end: int
     operator: int = 0  # offset of the operator, for a moved bound

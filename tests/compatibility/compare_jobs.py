@@ -98,7 +98,7 @@ def fill_all(value: Any, place: str) -> None:
 
 
 def fill_policies(job: dict[str, Any]) -> None:
-    """Blocks that groups inherit from their job, and tasks from their group."""
+    """Fills in the policy blocks that groups inherit from their job and that tasks inherit from their group."""
     batch = "batch" in job["Type"]
     kind = "batch" if batch else "service"
     for name, defaults in (("Update", UPDATE), ("Migrate", MIGRATE), ("Reschedule", RESCHEDULE.get(job["Type"], {}))):

@@ -1,4 +1,5 @@
-"""The routes and commands of the features that came after the first release, on an agent that has one object of each kind."""
+"""Lists the routes and commands of features added after the first release, and sets up an agent with one object of each
+kind to test them."""
 
 from __future__ import annotations
 

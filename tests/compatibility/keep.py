@@ -66,7 +66,8 @@ def routes(agent: Any) -> list[str]:
 
 
 def all_routes() -> list[str]:
-    """Every route as `METHOD PATH`, from the manual's table, which `tests/docs/tables_test.py` keeps equal to the program's."""
+    """Returns every route as `METHOD PATH`. Reads the manual's route table, which tests/docs/tables_test.py checks
+    against the code."""
     with open(os.path.join(support.ROOT, "docs/reference/http-api.md"), encoding="utf-8") as file:
         table = file.read().split("<!-- table: routes -->")[1].split("<!-- end of table -->")[0]
     return [f"{method} {path}" for path, methods in re.findall(r"^\| `(/[^`]*)` \|(.*)", table, re.M)
@@ -74,7 +75,7 @@ def all_routes() -> list[str]:
 
 
 def commands() -> dict[str, list[str]]:
-    """Every command of the program with its flags, from its own help."""
+    """Returns the flags of every command, parsed from the program's help output."""
     found: dict[str, list[str]] = {}
 
     def look(words: list[str]) -> None:

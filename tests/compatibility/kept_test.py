@@ -56,7 +56,7 @@ class KeptTest(kept.TestCase):
 
 
 class LaterReleaseCases:
-    """Run for each release after the first. Their archives hold the same objects."""
+    """Test cases that run for each release after the first. The archives of those releases contain the same objects."""
 
     release: releases.Release
 

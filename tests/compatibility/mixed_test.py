@@ -153,7 +153,8 @@ class MixedTest(support.TestCase):
             self.runs_version("logs", 1, 3)
 
     def go_back(self) -> None:
-        """The older release stops at a log entry or snapshot whose feature level it does not support."""
+        """Downgrades a server. The older release would stop at a log entry or snapshot whose feature level it does not
+        support."""
         newer = self.cluster.servers[1]
         newer.crash()
         newer.start(program=RELEASE).answers()

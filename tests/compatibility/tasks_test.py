@@ -20,7 +20,7 @@ from support import wait_until
 
 
 class TaskCases:
-    """Run for each release after the first."""
+    """Test cases that run for each release after the first."""
 
     release: releases.Release
 
@@ -46,7 +46,7 @@ class TaskCases:
         else:
             self.unpack(f"{self.release.commit}-tasks")
             self.revive_tasks()
-            log = ["ready", "ready"]  # one is stored, and one is from the revived task
+            log = ["ready", "ready"]  # one line is from the archive, and one from the restarted task
         process, container = self.exec_process(), self.only_container()
 
         agent.start().answers()

@@ -13,7 +13,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 _FENCE = re.compile(r"^\s*```.*?^\s*```$", re.MULTILINE | re.DOTALL)
 _CODE = re.compile(r"`([^`\n]*)`")
 _QUOTE = re.compile(r"`([\w./-]+)`[^`\n]*:\n\n```(?:cpp|cmake)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-_FIGURE = re.compile(r"\*\*(\d[\d.,]* [^*\n]+)\*\*")  # on the front page: **22 ms**
+_FIGURE = re.compile(r"\*\*(\d[\d.,]* [^*\n]+)\*\*")  # matches a figure in the README, such as **22 ms**
 _LINK = re.compile(r"\]\(([^)\s]+)\)")
 _HEADING = re.compile(r"^#+ +(.*)$", re.MULTILINE)
 # Design notes that are not part of the repository.
@@ -29,7 +29,7 @@ def markdown_files() -> list[pathlib.Path]:
 
 
 def anchors(text: str) -> set[str]:
-    """The names that GitHub gives the headings of a page."""
+    """Returns the anchors that GitHub generates for the headings of a page."""
     found: set[str] = set()
     for heading in _HEADING.findall(_FENCE.sub("", text)):
         plain = re.sub(r"\]\([^)]*\)", "", heading).lower()
@@ -56,7 +56,7 @@ def wrong_links(path: pathlib.Path, text: str) -> list[str]:
 
 
 def wrong_paths(path: pathlib.Path, text: str, folders: set[str]) -> list[str]:
-    """Paths in backticks that exist neither below the project's root nor beside the page."""
+    """Reports paths in backticks that exist neither relative to the project root nor relative to the page."""
     wrong = []
     for code in _CODE.findall(text):
         if code.split("/")[0] in folders and re.fullmatch(r"[\w.-]+(/[\w.-]+)+/?", code):
@@ -67,7 +67,7 @@ def wrong_paths(path: pathlib.Path, text: str, folders: set[str]) -> list[str]:
 
 
 def wrong_quotes(text: str) -> list[str]:
-    """Code blocks after "`some/file.cpp`:" that the file does not contain."""
+    """Reports code blocks that are introduced by "`some/file.cpp`:" but do not appear in that file."""
     return [f"{name} does not contain this code: {block.strip().splitlines()[0]}"
             for name, block in _QUOTE.findall(text)
             if (ROOT / name).is_file() and block.strip() not in (ROOT / name).read_text(encoding="utf-8")]

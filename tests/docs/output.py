@@ -35,7 +35,7 @@ class Ids:
         return self._known.get(shown)
 
     def put_into(self, command: str) -> str:
-        """The command with the page's IDs replaced."""
+        """Returns the command with the IDs shown on the page replaced by the actual IDs."""
         return re.sub(_ID, lambda found: self._known.get(found.group(), found.group()), command)
 
 

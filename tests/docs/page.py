@@ -67,7 +67,8 @@ def steps(path: pathlib.Path) -> list[File | Command]:
         else:
             if language == "console":
                 out += [dataclasses.replace(command, after=after) for command in _commands(block, start)]
-            elif (named := _NAMED.search(before)) and not (ROOT / named.group(1)).exists():  # else the page quotes it
+            # an existing file is only being quoted
+            elif (named := _NAMED.search(before)) and not (ROOT / named.group(1)).exists():
                 out.append(File(start, named.group(1), "\n".join(block) + "\n", after))
             language, before = None, ""
     return out

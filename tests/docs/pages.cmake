@@ -1,4 +1,5 @@
-# Read by ctest, with `root`, `python` and `environment` set by tests.cmake: one test for each page that has examples.
+# Adds one test for each page that has examples. ctest reads this file, with `root`, `python` and `environment` set by
+# tests.cmake.
 file(GLOB_RECURSE pages RELATIVE "${root}" "${root}/docs/*.md")
 foreach(page IN LISTS pages ITEMS README.md)
   file(STRINGS "${root}/${page}" examples REGEX "^ *```console$")

@@ -28,7 +28,7 @@ _TABLE = re.compile(r"(?<=<!-- table: )([\w-]+)( -->\n)(.*?)(?=<!-- end of table
 
 
 def library() -> str:
-    """Every scenario with its leading comment."""
+    """Returns a Markdown table of all scenarios, using each file's leading comment as its description."""
     rows = ["| scenario | description |", "| --- | --- |"]
     for path in sorted((ROOT / "scenarios").glob("*.yaml")):
         story = itertools.takewhile(lambda line: line.startswith("#"), path.read_text(encoding="utf-8").splitlines())
@@ -37,7 +37,7 @@ def library() -> str:
 
 
 def help_sections(program: str) -> str:
-    """The help of every command. The general options are shown once."""
+    """Returns the help of every command as Markdown sections. The general options appear only once."""
     general, sections = "", ""
     for name, own, shared in manual.commands(program, []):
         sections += f"## {name}\n\n```text\n{own.strip()}\n```\n\n"

@@ -74,7 +74,7 @@ class AclRollTest(support.TestCase):
         secret = first.request("PUT", "/v1/acl/token", {"Type": "client", "Policies": ["ci"]}).json()["SecretID"]
         for agent in cluster.servers + cluster.clients:
             agent.token = secret
-        # The first server was right to reject requests made before a token existed.
+        # Ignore the failures so far: the first server correctly rejected requests made before a token existed.
         callers.failed.clear()
         for server in cluster.servers:
             if server is not first:

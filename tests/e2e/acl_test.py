@@ -68,7 +68,7 @@ class AclTest(support.TestCase):
         reads = self.server.running("reader")[0]
         wait_until(lambda: "found " in self.server.logs(reads), "the template has the service")
 
-        # A deleted token is rejected, on the client after a short delay.
+        # A deleted token is rejected. On the client agent, this takes effect after a short delay.
         accessor = self.server.get("/v1/acl/tokens").json()
         for one in accessor:
             if one["Policies"] == ["files"]:

@@ -129,7 +129,7 @@ class TestCase(unittest.TestCase):
         return answer
 
     def events_until(self, query: str, last: str, token: str = "") -> str:
-        """The event stream from its start to the first line that contains `last`."""
+        """Returns the event stream from its start up to the first line that contains `last`."""
         text = ""
         for line in self.open("/v1/event/stream?index=1&" + query, token):
             text += line.decode()

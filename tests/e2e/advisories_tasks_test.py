@@ -18,7 +18,7 @@ DOWNLOAD_FAILED = "Failed Artifact Download"
 
 class TasksTest(advisories.TestCase):
     def outside(self, name: str) -> Path:
-        """A folder outside all allocations that every user may write to. It holds the file `secret`."""
+        """Creates a world-writable folder outside all allocation directories, containing the file `secret`."""
         folder = self.folder / name
         folder.mkdir()
         folder.chmod(0o777)

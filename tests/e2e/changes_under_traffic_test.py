@@ -27,10 +27,11 @@ BLOCKS = """
     min_healthy_time = "200ms"
   }
 """
-# A task that fails must not become healthy first, however long a busy machine takes to report its exit.
+# Use a long min_healthy_time, so that a failing task is not marked healthy before a busy machine reports its exit.
 LONG_HEALTHY_TIME = BLOCKS.replace('"200ms"', '"1h"', 1)
-# An instance is listed before it listens. Without the check it would also be healthy before it listens, and several
-# could refuse connections at the same time. With the check there is at most one, so a visitor's second try succeeds.
+# A service instance is registered before it starts listening. Without the health check, it would also count as healthy,
+# and several instances could refuse connections at the same time. With the check, at most one instance refuses, so a
+# retry on another instance succeeds.
 GROUP = """
 shutdown_delay = "1s"
 network {
@@ -69,7 +70,7 @@ class Visitors(threading.Thread):
         self.over = threading.Event()
 
     def instances(self) -> list[tuple[str, int]]:
-        """The newest list, or none if no server answers."""
+        """Returns the newest list of service instances, or an empty list if no server responds."""
         found: list[tuple[str, int]] = []
         for server in random.sample(self.servers, len(self.servers)):
             try:

@@ -20,7 +20,7 @@ from support import wait_until
 
 JOBS = pathlib.Path(__file__).parent / "connect"
 ANSWERS = JOBS / "nomad_answers.json"
-RUNNING = {"shop": 2, "ledger": 1, "edge": 3, "search": 1}  # allocations
+RUNNING = {"shop": 2, "ledger": 1, "edge": 3, "search": 1}  # expected number of allocations per job
 ALL_JOBS = [*RUNNING, "report", "forms"]
 EMPTY_BLOCKS = ("SidecarService", "TransparentProxy", "Mesh")  # significant even when empty
 HOST = "10.77.0.1"

@@ -81,7 +81,7 @@ class MeshTest(Stage):
     def ask_ledger(self, shows_certificate: bool) -> str:
         """Sends a request over mutual TLS, using the certificates rendered by `caLeaf` and `caRoots`."""
         context = ssl.create_default_context(cafile=self.file_of("ledger", "ledger", "books/local/ca.pem"))
-        context.check_hostname = False  # the mesh has SPIFFE names
+        context.check_hostname = False  # mesh certificates contain SPIFFE IDs instead of host names
         if shows_certificate:
             context.load_cert_chain(self.file_of("ledger", "ledger", "books/local/auditor.pem"))
         with context.wrap_socket(socket.create_connection((HOST, self.listed("ledger")["Port"]), 5)) as connection:

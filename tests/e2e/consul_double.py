@@ -56,7 +56,7 @@ class Consul:
         return {key: one for key, one in self.read("/v1/agent/services").items() if key.startswith("_nomad-task-")}
 
     def agents(self) -> list[tuple[str, str]]:
-        """Name and first tag of the services of Nomad's own agents."""
+        """Returns the name and first tag of each service that Nomad agents register for themselves."""
         return sorted((one["Service"], one["Tags"][0]) for key, one in self.read("/v1/agent/services").items()
                       if key.startswith(("_nomad-server-", "_nomad-client-")))
 
@@ -90,7 +90,8 @@ class RealConsul(Consul):
         self.process: subprocess.Popen[bytes] | None = None
 
     def start(self, query: str = "") -> RealConsul:
-        """`query` contains the token if ACLs are enabled."""
+        """Starts Consul and waits until it responds. If ACLs are enabled, `query` must be a query string with a
+        token."""
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(self.command, stdout=log, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL)
         wait_until(lambda: self.read("/v1/catalog/nodes" + query), "Consul answers")

@@ -155,7 +155,7 @@ class MeshConsul:
         claims = claims_of(login["BearerToken"], json.loads(ask(self.nomad, "GET", "/.well-known/jwks.json")[1])["keys"])
         if not claims or claims["aud"] != "consul.io" or login["AuthMethod"] != "nomad-workloads":
             return 403, {}, b"Permission denied"
-        # The binding rules that `nomad setup consul` writes.
+        # Imitate the binding rules that `nomad setup consul` creates.
         rights = ({"ServiceIdentities": [{"ServiceName": claims["nomad_service"]}]} if "nomad_service" in claims
                   else {"Policies": [{"Name": "tasks"}]})
         made = self.as_root("PUT", "/v1/acl/token", rights)

@@ -16,7 +16,7 @@ CAREFUL = """update {
     healthy_deadline  = "5s"
     progress_deadline = "10s"
   }"""
-# A task that fails must not become healthy first, however long a busy machine takes to report its exit.
+# Use a long min_healthy_time, so that a failing task is not marked healthy before a busy machine reports its exit.
 LONG_HEALTHY_TIME = CAREFUL.replace('"100ms"', '"1h"').replace('"5s"', '"2h"').replace('"10s"', '"3h"')
 NO_RETRIES = """reschedule {
   attempts  = 0

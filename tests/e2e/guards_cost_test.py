@@ -18,7 +18,7 @@ from support import wait_until
 
 
 def batch_job(name: str, count: int = 1, task: dict[str, Any] | None = None, **fields: Any) -> dict[str, Any]:
-    """A job that is tried once."""
+    """Returns a batch job with restarts and rescheduling disabled."""
     main = {"Name": "main", "Driver": "raw_exec", "Config": {"command": "/bin/true"}, **(task or {})}
     group = {"Name": "work", "Count": count, "Tasks": [main], "RestartPolicy": {"Attempts": 0, "Mode": "fail"},
              "ReschedulePolicy": {"Attempts": 0, "Unlimited": False}}
@@ -102,7 +102,7 @@ class CostTest(advisories.TestCase):
         self.assertEqual(large_requests(), before + 1)
 
     def test_heavy_templates(self) -> None:
-        # Each template makes and drops 16 MB of text, which is a small part of the limit.
+        # Each template generates and discards 16 MB of text, which is well below the rendering limit.
         heavy = '{{ range loop 16 }}{{ $text := sprig_repeat 1000 (sprig_repeat 1000 "x") }}{{ end }}done'
         for name, count in (("one-template", 1), ("many-templates", 40)):
             templates = [{"DestPath": f"local/{number}", "EmbeddedTmpl": heavy} for number in range(count)]

@@ -54,7 +54,7 @@ def task(name: str, script: str, driver: str = "raw_exec", **fields: Any) -> dic
 class FilesTest(advisories.TestCase):
     @classmethod
     def agent(cls, name: str, config: str) -> support.Agent:
-        # The network namespace of the test has no other interface.
+        # Use the loopback interface, because the test's network namespace has no other.
         return super().agent(name, config.replace("client {", 'client {\n  network_interface = "lo"'))
 
     @classmethod
@@ -73,7 +73,7 @@ class FilesTest(advisories.TestCase):
         cls.server.node_is("restricted", "ready")
 
     def register(self, name: str, *tasks: dict[str, Any], pool: str = "default", **group: Any) -> None:
-        """A batch job that is tried once."""
+        """Registers a batch job with restarts and rescheduling disabled."""
         self.put("/v1/jobs", {"Job": {"ID": name, "Type": "batch", "NodePool": pool, "TaskGroups": [{
             "Name": "work", "Tasks": tasks, "RestartPolicy": {"Attempts": 0, "Mode": "fail"},
             "ReschedulePolicy": {"Attempts": 0, "Unlimited": False}, "EphemeralDisk": {"SizeMB": 10}, **group}]}})
@@ -87,7 +87,7 @@ class FilesTest(advisories.TestCase):
         return self.server.logs(alloc)
 
     def archive_of_link(self, name: str, target: str) -> dict[str, str]:
-        """An artifact that puts one link into the task's folder."""
+        """Returns an artifact that unpacks one symlink into the task directory."""
         link = tarfile.TarInfo(name)
         link.type, link.linkname = tarfile.SYMTYPE, target
         with tarfile.open(self.served / f"{name}.tgz", "w:gz") as archive:
@@ -98,7 +98,8 @@ class FilesTest(advisories.TestCase):
         secret = Path(self.client.folder, "secret")
         secret.write_text("planted\n")
         secret.chmod(0o600)
-        # Each link alone stays in the task's folder. With both, its resolv.conf is `secret`, which must not be mounted.
+        # Neither symlink escapes the task directory alone. Together they make the task's resolv.conf point to the host
+        # file `secret`, which must not be mounted.
         links = [self.archive_of_link("n", "."), self.archive_of_link("resolv.conf", "n/n/n/n/../../../../secret")]
         for name, artifacts in (("links-forward", links), ("links-backward", links[::-1])):
             with self.subTest(name):

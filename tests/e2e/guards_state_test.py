@@ -25,7 +25,7 @@ def put(agent: Agent, path: str) -> None:
 
 
 def variables(agent: Agent) -> set[str]:
-    """The variables in this server's own state."""
+    """Returns the variable paths in this server's local state, using a stale read."""
     return {variable["Path"] for variable in agent.read("/v1/vars?stale")}
 
 
@@ -42,7 +42,7 @@ def contents(folder: pathlib.Path) -> dict[str, bytes | None]:
 class RestartTest(support.TestCase):
     def test_accepted_scaling_messages_survive_a_snapshot_a_restart_and_a_restore(self) -> None:
         server = self.agent("alone", ALONE % 'raft_snapshot_threshold = 4\n  raft_snapshot_interval = "100ms"').start().answers()
-        put(server, "ready")  # immediately, when there may be no root key yet
+        put(server, "ready")  # write immediately after startup, when there may be no root key yet
         self.run_job(server, "scaled", count=0)
 
         def scale(message: str) -> support.Response:
@@ -55,7 +55,7 @@ class RestartTest(support.TestCase):
         refused = scale("x" * (limit + 1))
         self.assertEqual(refused.status, 413)
         self.assertIn(f"the limit is {limit} bytes", refused.text())
-        # The agent may close the connection before it has read such a body.
+        # The agent may close the connection before it has read the whole oversized body.
         with contextlib.suppress(OSError):
             self.assertEqual(scale("x" * (14 << 20)).status, 413)
         accepted = [letter * limit for letter in "abcde"]
@@ -200,7 +200,8 @@ class OlderCopyTest(support.TestCase):
 
 class ForeignFolderTest(support.TestCase):
     def is_refused(self, config: str, files: dict[str, bytes], message: str) -> None:
-        """`files` are below one folder of the data directory, which must not change."""
+        """Writes `files` into one folder of the data directory. Asserts that the agent refuses to start with `message`
+        and leaves that folder unchanged."""
         agent = self.agent("ours", config)
         for name, data in files.items():
             path = pathlib.Path(agent.data, name)

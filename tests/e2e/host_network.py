@@ -14,7 +14,8 @@ ADDRESSES = "/run/cni/nomad"
 
 
 def own_host() -> None:
-    """Called first thing in a test's `__main__`. Skips the test where namespaces or plugins are missing."""
+    """Enters private namespaces, or skips the test if namespaces or CNI plugins are unavailable. Call this at the start
+    of the test's `__main__`."""
     isolate_or_skip()
     if not os.path.exists("/usr/lib/cni/bridge") and not os.path.exists("/opt/cni/bin/bridge"):
         skips.skip_all("needs the CNI plugins")

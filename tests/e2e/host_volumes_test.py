@@ -1,4 +1,4 @@
-"""Dynamic host volumes, from the command line to the folder that a task writes to."""
+"""Tests dynamic host volumes end to end: the CLI commands, and tasks that write to the volumes."""
 
 import json
 import re

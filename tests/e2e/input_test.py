@@ -12,7 +12,8 @@ import urllib.request
 import support
 
 MIB = 1 << 20
-# Each command that reads a text file, with a file whose NAME appears in the route's response.
+# The commands that read a text file. Each entry has a sample file, and a route whose response contains the value
+# substituted for NAME.
 READERS = (
     (("var", "put", "-force", "-in", "json", "@FILE"), "v.json", '{"Path": "a",\n"Items": {"k": "NAME"}}\n', "/v1/var/a"),
     (("var", "put", "-force", "-in", "hcl", "@FILE"), "v.hcl", 'path = "b"\nitems { k = "NAME" }\n', "/v1/var/b"),

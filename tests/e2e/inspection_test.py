@@ -110,7 +110,7 @@ class InspectionTest(support.TestCase):
     def test_the_debug_bundle(self) -> None:
         agent = self.dev_agent(f'log_file = "{self.folder}/logs/"')
         self.run_job(agent, "web")
-        # The agent stands in for Consul: it has routes of the same names.
+        # Use the Nomad agent as a fake Consul, because it serves routes with the same paths.
         code, output, errors = agent.nomad("operator", "debug", "-duration=2s", "-interval=1s", "-log-file-export",
                                            "-event-topic=Job:web,Node", f"-consul-http-addr={agent.address}", "-vault-address=",
                                            f"-output={self.folder}/new")

@@ -104,7 +104,7 @@ def make_downloads(folder):
 
 
 def make_repository(folder, write):
-    """A repository that a plain file server can serve."""
+    """Creates a Git repository that a static file server can serve."""
     work = os.path.join(folder, "site")
     write("site/README", "release one\n")
     git = ["git", "-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "init.defaultBranch=main"]

@@ -1,4 +1,5 @@
-"""How agents find their servers: names with several addresses, SRV records, IPv6, a program, addresses that change."""
+"""Tests server discovery through DNS names with several addresses, SRV records, IPv6 and an external program, and after
+addresses change."""
 
 import json
 import os

@@ -222,7 +222,7 @@ def environment(process: support.Process) -> list[str]:
 
 
 def tasks_of(alloc: str) -> list[support.Process]:
-    """The processes that have this allocation in their environment."""
+    """Returns the running processes whose NOMAD_ALLOC_ID is `alloc`."""
     every = [support.Process(name) for name in os.listdir("/proc") if name.isdigit()]
     return [process for process in every if f"NOMAD_ALLOC_ID={alloc}" in environment(process) and process.lives()]
 
@@ -243,7 +243,7 @@ def left_of(allocs: list[str], folder: str) -> list[str]:
 
 
 class KilledWithIsolatedTasksTest(KilledAgents):
-    """Tasks with their own root file systems, mounts and cgroups."""
+    """Kills the agent while it starts tasks that have their own root file systems, mounts and cgroups."""
 
     def test_at_any_moment_of_a_start(self) -> None:
         if not namespaces.possible():

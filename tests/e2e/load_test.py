@@ -1,4 +1,5 @@
-"""`nomad-sim load` against a real server: its clients register, run jobs and come back after a restart."""
+"""Tests `nomad-sim load` against a real server: the simulated clients register, run jobs and reconnect after a
+restart."""
 
 import json
 import resource

@@ -15,12 +15,14 @@ NEEDED = "needs mounts and namespaces"  # the skip reason
 
 @functools.cache
 def possible() -> bool:
-    """False for an ordinary user, and for root in a container that is not privileged."""
+    """Returns whether this process can create namespaces. Ordinary users and root in an unprivileged container
+    cannot."""
     return subprocess.run(["unshare", "--mount", "--net", "--pid", "--fork", "true"], stderr=subprocess.DEVNULL).returncode == 0
 
 
 def isolate() -> bool:
-    """Called first thing in a test's `__main__`: runs the program again in its namespaces, if that is possible."""
+    """Re-executes the program in private namespaces, or returns False if they are unavailable. Call this at the start
+    of the test's `__main__`."""
     if os.environ.get(_MARK):
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
         subprocess.run(["mount", "-t", "tmpfs", "own", "/run"], check=True)  # named network namespaces live here

@@ -1,4 +1,5 @@
-"""The Debian package on a bare Debian: installed, used, upgraded under a running task, removed and purged by the real dpkg."""
+"""Tests the Debian package with dpkg on a minimal Debian system: installation, use, an upgrade while a task runs,
+removal and purge."""
 
 from __future__ import annotations
 
@@ -21,8 +22,7 @@ import examples_test  # noqa: E402
 import machines  # noqa: E402
 import page  # noqa: E402
 
-# The first pages that a user of the package reads. The package has an equivalent of the project folder that they refer
-# to.
+# The introductory pages of the manual. With the package, their examples run in FOLDER instead of a source checkout.
 FIRST_PAGES = ["start.md", "simulator/start.md"]
 FOLDER = "/usr/share/nomad"
 SECOND_KEY = "tniAi2vqX5N9rPCYFbyhD+I2h4/ijTZm43X68b3PF3E="
@@ -177,7 +177,7 @@ class PackageTest(unittest.TestCase):
 
     def do_what_operators_do(self) -> None:
         """Runs common operator commands against a server with the hardened systemd unit."""
-        # Files that only root and the service's group may read.
+        # Create TLS files that only root and the `nomad` group can read.
         self.run_there("cd /etc/nomad.d && nomad tls ca create && nomad tls cert create -server && chgrp nomad *.pem"
                        " && chmod 640 *.pem")
         (self.machine.root / "etc" / "nomad.d" / "more.hcl").write_text(MORE_OF_A_SERVER, encoding="utf-8")

@@ -19,7 +19,7 @@ vault {
   default_identity { aud = ["vault.io"] }
 }"""
 SET_BY_THE_SERVER = {"CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime"}
-# Settings that the model gives a default other than zero, or spells in an unusual way.
+# A job with settings that have a non-zero default or an unusual field name in the job model.
 RARE_SETTINGS = support.job("rare", group="""
     network {
       mode = "cni/lan"
@@ -76,7 +76,8 @@ class ParseRouteTest(support.TestCase):
         return stored
 
     def compare(self, file: pathlib.Path) -> bool:
-        """False if there is no job to compare."""
+        """Checks that the CLI and the parse route produce the same job from `file`. Returns False if there is no job to
+        compare."""
         text = file.read_text(encoding="utf-8")
         parsed = [self.server.request("POST", "/v1/jobs/parse", {"JobHCL": text, "Canonicalize": complete})
                   for complete in (False, True)]

@@ -230,7 +230,7 @@ class _DelegatedGroup:
 
 
 class Service:
-    """`podman system service` at its usual socket."""
+    """Runs `podman system service` on its default socket."""
 
     def __init__(self, rootless: bool) -> None:
         self._user = USER_ID if rootless else 0

@@ -32,7 +32,7 @@ class Stories(Rehearsing):
 
     def setUp(self):
         super().setUp()
-        # Long enough for a client to give up on a dead server and ask another.
+        # The grace period is long enough for a client to fail over from a dead server to another.
         grace = self.write("grace.hcl", 'server {\n heartbeat_grace = "7s"\n}')
         cluster = Cluster(self, clients=0, flags=lambda name: ("-config", grace))
         self.server = cluster.leader()

@@ -17,7 +17,7 @@ import vault_double
 from secret_blocks_test import ONE_TRY, secret
 from support import wait_until
 
-# Each encoding changes the end of such a value, and most leave its start alone.
+# The special characters are at the end of each marker, so most encodings leave the start of the marker unchanged.
 MARKERS = {source: f"Marker{number}{source}x <a+b&c>" for number, source in enumerate(("variable", "vault", "own"))}
 PROVIDER = f"""#!/bin/sh
 [ "$1" = fingerprint ] && echo '{{"type": "secrets", "version": "1.0.0"}}' && exit

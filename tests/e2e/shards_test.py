@@ -1,4 +1,4 @@
-"""`nomad-sim run --on`: campaigns as batch jobs on real agents."""
+"""Tests `nomad-sim run --on`, which runs simulation campaigns as batch jobs on real agents."""
 
 import contextlib
 import functools
@@ -56,7 +56,7 @@ class Campaign:
         return self.process.wait(4 * support.PATIENCE)
 
     def report(self):
-        """The exit code, the output, and all files that it wrote."""
+        """Returns the campaign's exit code, its output and all files that it wrote."""
         code = self.code()
         return {"code": code, **{name: without_real_time(self.read(name)) for name in os.listdir(self.folder) if name != "err"}}
 
@@ -104,7 +104,7 @@ class OnACluster(Case):
         campaign = Campaign(self, *same, "--on", f"{server.address},{other.address}", "--shard-memory", "200",
                             "--worker", self.worker(f"while [ -e {hold} ]; do sleep 0.1; done"))
         alloc = running_shard(other)
-        os.rename(self.scenarios, self.scenarios + "-moved")  # the workers do not read them
+        os.rename(self.scenarios, self.scenarios + "-moved")  # the workers must not need the scenario files
         worker = cluster.client_of(alloc)
         worker.crash()
         for process in support.processes_in(worker.folder):

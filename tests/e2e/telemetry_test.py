@@ -1,4 +1,5 @@
-"""The `telemetry` block: sinks, names and labels; and the packaged dashboard and alerts in a real Prometheus."""
+"""Tests the sinks, metric names and labels of the `telemetry` block, and tests the packaged dashboard and alerts in a
+real Prometheus."""
 
 from __future__ import annotations
 
@@ -19,7 +20,7 @@ import support
 from support import wait_until
 
 MONITORING = os.path.join(support.ROOT, "packaging", "monitoring")
-# promtool's complaints about metric names that come from Nomad.
+# Expected promtool warnings about metric names inherited from Nomad.
 OF_NOMADS_NAMES = ('nomad_.* counter metrics should have "_total" suffix|nomad_(raft|serf|memberlist|state)_.* .camelCase.|'
                    'nomad_.*_total_ticks_count .* "_count" suffix|nomad_serf_coordinate_adjustment_ms .* abbreviated units|'
                    'nomad_client_host_(cpu|memory)_total non-counter .*|'

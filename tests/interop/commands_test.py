@@ -365,7 +365,7 @@ class CommandsTest(Comparison):
         file = os.path.join(os.path.dirname(os.path.abspath(__file__)), "plan.nomad.hcl")
         for side in self.sides:
             side.type("job", "run", "-detach", "-var", "n=1", file)
-        # Nomad calls the wait block of a template "Template", too.
+        # In a plan diff, Nomad labels a template's `wait` block "Template", while we label it "Wait".
         ours, theirs = [[line.replace("Wait {", "Template {") for line in side.type("job", "plan", "-var", "n=2", file)
                          if line.lstrip().startswith(("+", "-", "exit code"))] for side in self.sides]
         self.assertGreater(len(theirs), 100)

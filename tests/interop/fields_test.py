@@ -142,7 +142,7 @@ def fields(value: Any, path: str = "") -> Iterator[tuple[str, Any]]:
 
 
 def kinds(document: Any) -> set[str]:
-    """The fields that are not empty or zero, with their types."""
+    """Returns the path and type of each compared field that is not empty or zero."""
     return {f"{path}: {'number' if type(value) in (int, float) else type(value).__name__}"
             for path, value in fields(document) if value and not NOT_COMPARED.search(path)}
 

@@ -11,7 +11,7 @@ from typing import Iterator
 
 from commands_test import OTHER, main, support
 
-# Nomad does not list these. Most are older names.
+# Commands that Nomad's help does not list. Most are legacy aliases.
 UNLISTED = ["alloc-status", "check", "client-config", "debug", "eval-status", "exec", "fs", "init", "inspect", "logs",
             "node-drain", "node-status", "plan", "run", "server-force-leave", "server-join", "server-members", "start", "stop",
             "validate", "operator client-state"]
@@ -40,7 +40,8 @@ class FlagsTest(support.TestCase):
                 yield from self.their_commands([*words, word])
 
     def refuses(self, program: str, words: list[str], flag: str) -> bool:
-        """The second flag keeps the command from doing anything."""
+        """Returns True if the command rejects `flag` as undefined. An extra invalid flag prevents the command from
+        running."""
         answer = self.printed(program, *words, flag + "=1", "-no-such-flag")
         return re.search(rf"not defined: {flag}(\s|$)", answer) is not None
 

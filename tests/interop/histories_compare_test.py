@@ -12,7 +12,7 @@ from histories.known import RULES
 from histories.observe import Alloc, Deployment, JobState, Point
 
 MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "docs/reference/compatibility.md")
-SEED = 9  # a service
+SEED = 9  # this seed generates a service job
 RUNNING = Alloc("one", "job", "g", 0, 0, "run", "running", False, True, "a", 0, "")
 JOB = JobState("job", "running", False, 0, True)
 DEPLOYMENT = Deployment("first", 0, "successful", "", {})

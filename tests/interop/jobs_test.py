@@ -54,7 +54,7 @@ class JobsTest(Comparison):
             self.assertEqual(done.returncode, 0, done.stdout)
             job = side.read("/v1/job/partial")
             group, = job["TaskGroups"]
-            # A scaling policy gets an ID and indexes of its own.
+            # Ignore the scaling policy's ID and indexes, which each server assigns itself.
             group["Scaling"] = {key: group["Scaling"][key] for key in ("Enabled", "Min", "Max")}
             stored.append({"Periodic": job["Periodic"], **group})
         self.assertTrue(stored[1]["Periodic"]["Enabled"])

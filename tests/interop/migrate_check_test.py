@@ -11,7 +11,7 @@ from commands_test import OTHER, main, support
 from moving import shop
 from secret_blocks_test import secret
 
-# Blocks of a job, of a group and of a task, and groups with different providers.
+# A job with `secret` blocks at job, group and task level, whose groups use different providers.
 WITH_SECRETS = """
 job "secrets" {
   namespace = "billing"

@@ -43,7 +43,7 @@ class MovingConnectTest(support.TestCase):
         self.ours.type("operator", "snapshot", "save", "-format", "nomad", archive)
         self.theirs.type("operator", "snapshot", "restore", archive)
         support.wait_until(lambda: set(self.theirs.jobs()) == set(ALL_JOBS), "Nomad has the jobs")
-        # An export stops batch jobs, and the file starts them again.
+        # Skip the batch job: the export stops it, so running its job file would start it again.
         self.expect_files_change_nothing(self.theirs, [name for name in ALL_JOBS if name != "report"])
 
     def test_jobs_of_nomad_come_here_and_go_back(self) -> None:

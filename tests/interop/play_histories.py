@@ -9,7 +9,7 @@ from histories import record
 from histories.compare import Outcome, judge, report
 from histories.generate import history
 from histories.play import play_all
-from namespaces import isolate  # `histories` has put its folder on the path
+from namespaces import isolate  # importing `histories` adds tests/e2e to sys.path
 
 
 def _seeds(text: str) -> list[int]:

@@ -155,7 +155,7 @@ vault {{
                 for name, one in found.items()}
 
     def local(self, side: Side, name: str) -> str:
-        """The folder `local` of a group's task."""
+        """Returns the path of the `local` directory of the group's task."""
         alloc = self.allocs(side, "rendered")[name]["ID"]
         return str(side.agent.get(f"/v1/client/fs/cat/{alloc}?path=main/local/{len(templates_in(name))}").text())
 

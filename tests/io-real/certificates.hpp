@@ -1,4 +1,4 @@
-// Certificates of a small cluster, in files.
+// Creates TLS certificate files for a small test cluster.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -19,7 +19,8 @@ inline bool has_ipv6_loopback() {
   return false;
 }
 
-/// False for an ordinary user, and for root in a container that is not privileged.
+/// Returns whether this process can create namespaces and mount in them. Ordinary users and root in an unprivileged
+/// container cannot.
 inline bool can_mount_in_namespaces() {
   const pid_t child = ::fork();
   if (child == 0) {
@@ -31,7 +32,8 @@ inline bool can_mount_in_namespaces() {
   return child > 0 && ::waitpid(child, &status, 0) == child && status == 0;
 }
 
-/// `hierarchy` is a folder of /sys/fs/cgroup, or "." for that folder itself.
+/// Returns whether a cgroup hierarchy is writable. `hierarchy` is a subdirectory of /sys/fs/cgroup, or "." for
+/// /sys/fs/cgroup itself.
 inline bool can_write_cgroups(const std::string& hierarchy) {
   return ::access(("/sys/fs/cgroup/" + hierarchy + "/cgroup.procs").c_str(), W_OK) == 0;
 }

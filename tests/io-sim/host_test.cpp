@@ -1,4 +1,4 @@
-// The simulated host: signals, files, the container engine, and calls that are slow, fail or outlive their agent.
+// Tests the simulated host: signals, files, the container engine, and calls that are slow, fail or outlive their agent.
 #include <gtest/gtest.h>
 
 #include "io-sim/world.hpp"

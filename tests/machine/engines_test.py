@@ -1,4 +1,4 @@
-"""Docker and Podman under systemd with cgroup v2: their restarts, reboots and power losses."""
+"""Tests Docker and Podman tasks across engine restarts, reboots and power losses, under systemd with cgroup v2."""
 
 from __future__ import annotations
 

@@ -38,7 +38,7 @@ sed -n 's,^[^ ]* \\(/run/netns/[^ ]*\\) .*,namespace \\1,p; s,^[^ ]* \\([^ ]*/se
 iptables-save -t nat | sed -n 's/^-A CNI-HOSTPORT-DNAT /rule /p'
 for port in {" ".join(map(str, PORTS.values()))}; do echo port $port $(wget -q -T 5 -O - http://10.0.2.15:$port/ 2>&1); done
 """
-# A plain bind mount of the root shows what lies beneath each tmpfs.
+# Searches the disk for the secret. A non-recursive bind mount of / exposes the files hidden under each tmpfs.
 FIND_SECRET = f"""
 unshare -m sh -c 'mount --make-rprivate /; mount --bind / /mnt; grep -rls {SECRET_TEXT} /mnt/var/lib/nomad /mnt/var/log' || true
 """

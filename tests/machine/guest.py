@@ -26,7 +26,8 @@ HANGS_AFTER = 1500
 END_MARK = "\n--- exit code "
 KERNEL_OPTIONS = ("root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off nowatchdog no_timer_check tsc=reliable "
                   "cryptomgr.notests init_on_alloc=0 norandmaps")
-# Without CMPXCHG16B: under QEMU 7.2 the guest's kernel has crashed right after that instruction, with garbage in its flags.
+# Disable the CMPXCHG16B instruction. Under QEMU 7.2, the guest kernel has crashed with corrupt CPU flags right after
+# executing it.
 CPU = "Nehalem,-cx16"
 # A command's first line is its length, because QEMU does not forward a half-close.
 SHELL = f"""#!/bin/sh
@@ -61,7 +62,8 @@ def free_port() -> int:
 
 
 def wait_until(what: Callable[[], T | None], name: str | Callable[[], str], timeout: float = HANGS_AFTER) -> T:
-    """Polls infrequently, because each poll uses the emulated CPU."""
+    """Waits until `what` returns a true value, and returns that value. Polls infrequently, because each poll uses the
+    emulated CPU."""
     end = time.monotonic() + timeout
     while not (found := what()):
         if time.monotonic() > end:
@@ -78,7 +80,8 @@ class Guest:
         self._shell_port, self.api_port = free_port(), free_port()
         self._make_payload(files)
         forwards = f"hostfwd=tcp:127.0.0.1:{self._shell_port}-:4000,hostfwd=tcp:127.0.0.1:{self.api_port}-:4646"
-        # With -icount the guest's clock follows the work that it has done, so a busy host trips none of its timeouts.
+        # With -icount, the guest's clock advances with executed instructions, so a busy host does not cause timeouts in
+        # the guest.
         self._qemu = subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-nodefaults", "-display", "none", "-machine", "q35",
              "-accel", "tcg", "-cpu", CPU, "-icount", "shift=1", "-rtc", "clock=vm", "-smp", "2", "-m", "1024",
@@ -132,7 +135,8 @@ class Guest:
         return (int(code), output.strip()) if mark else None
 
     def attempt(self, script: str) -> tuple[int, str]:
-        """The exit code and the output. The script runs in BusyBox's shell, and ends at the first command that fails."""
+        """Runs a script in the guest's BusyBox shell and returns the exit code and output. The script stops at the
+        first command that fails."""
         answer = self._ask(script, HANGS_AFTER)
         if answer is None:
             raise GuestError(f"the guest has not answered to: {script}")

@@ -1,4 +1,4 @@
-"""A guest with the Debian package of the programs under test, and the jobs that its tests run."""
+"""Provides an emulated machine that installs the Debian package under test, and the jobs that the machine tests run."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ for name in sh sleep; do ln -sf /usr/bin/busybox /tmp/box/bin/$name; done
 tar -C /tmp/box -c . | $engine import -c 'CMD ["/bin/sh", "-c", "trap exit TERM; sleep 99999 & wait"]' - {IMAGE}
 """
 FOR_EVER = "sleep 99999 & wait"
-# The template puts the text together, because the job itself is stored on the disk.
+# The template builds the secret at run time. The job is stored on disk, so it must not contain the secret's text.
 SECRET_TEXT = "hunter2"
 SECRET = 'template {\n data = "hunter{{ add 1 1 }}"\n destination = "secrets/key"\n}\nresources { memory = 32 }'
 
@@ -203,7 +203,8 @@ class Machine(Guest):
         return self.attempt(f"wget -q -T 5 -O - http://10.0.2.15:{port}/")[1] == "hello"
 
     def cgroup(self, job: str) -> str:
-        """The folder of the task's control group, for any driver. Empty if it has no process."""
+        """Returns the cgroup directory of the job's task, for any driver, or an empty string if the task has no
+        process."""
         marker = f"NOMAD_ALLOC_NAME={job}.g"
         found = self.run(f"for file in $(grep -ls {marker} /proc/[0-9]*/environ); do cat ${{file%environ}}cgroup; break; done")
         return found and "/sys/fs/cgroup" + found.removeprefix("0::")

@@ -1,4 +1,5 @@
-"""The packaged service under systemd with cgroup v2, with tasks that need no container engine. CI runs this."""
+"""Tests the packaged service under systemd with cgroup v2, using tasks that need no container engine. CI runs this
+test."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""An operator replaces release 0.3.0 under running tasks, and keeps a unit file like that of HashiCorp's package."""
+"""Tests an upgrade from release 0.3.0 while tasks are running, with a systemd unit like the one in HashiCorp's
+package."""
 
 from __future__ import annotations
 
@@ -14,7 +15,8 @@ from guest import wait_until
 from machine import graceful
 
 MIB = 2**20
-# Unlike ours, that unit has no watchdog, no cgroup delegation and no ordering after the container engines.
+# Unlike our packaged unit, this unit has no watchdog or cgroup delegation, and is not ordered after the container
+# engines.
 UNIT = """[Unit]
 Wants=network-online.target
 After=network-online.target

@@ -12,8 +12,9 @@ RELEASES = {12: "bookworm", 13: "trixie"}
 # The cloud fingerprints would query the metadata address.
 NO_CLOUDS = 'client {\n  options = { "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean" }\n}\n'
 
-# Its mounts exist only in the command's own namespace, so a root can be deleted without touching /dev or a shared folder.
-# The root is moved to /, because a process in a plain chroot may not make user namespaces.
+# This script runs a command in a root file system. It mounts only in the command's own namespace, so deleting the root
+# does not affect /dev or a shared folder. It moves the root to /, because a process in a plain chroot cannot create
+# user namespaces.
 _ENTER = """
 set -e
 root=$1 shared=$2 inside=$3
@@ -31,7 +32,7 @@ exec chroot . env --chdir=/root -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root
 
 
 def make(test: unittest.TestCase, release: int, variant: str, *packages: str) -> pathlib.Path:
-    """A root with mmdebstrap's `variant` and these packages, which is deleted after the test."""
+    """Creates a root file system with mmdebstrap's `variant` and the given packages. It is deleted after the test."""
     folder = tempfile.TemporaryDirectory(prefix="bare-debian-")
     test.addCleanup(folder.cleanup)
     root = pathlib.Path(folder.name, "root")

@@ -1,4 +1,4 @@
-"""scripts/setup chooses among the packages that a distribution offers. Here apt and dpkg are small scripts."""
+"""Tests that scripts/setup selects packages that the distribution offers. Shell scripts replace apt and dpkg."""
 
 import pathlib
 import shutil
@@ -20,7 +20,8 @@ class SetupTest(checkout.TestCase):
         self.environment["PATH"] = str(self.root / "bin")
 
     def distribution(self, lacks: str, installed: str = "nothing") -> None:
-        """Both arguments are shell patterns for names of packages."""
+        """Sets up fake apt and dpkg commands. `lacks` and `installed` are shell patterns for the unavailable and the
+        installed packages."""
         self.program("bin/dpkg-query", f"case $3 in {installed}) printf installed ;; *) exit 1 ;; esac")
         self.program("bin/apt-cache", f"case $4 in {lacks}) echo 'Candidate: (none)' ;; *) echo 'Candidate: 1.0' ;; esac")
         self.program("bin/apt-get", 'echo "apt-get $*"')

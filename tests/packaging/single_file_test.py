@@ -28,7 +28,7 @@ from support import NOMAD, ROOT, SIMULATOR, wait_until  # noqa: E402
 WORK = pathlib.Path(tempfile.mkdtemp(prefix="nomad-single-file-"))
 atexit.register(shutil.rmtree, WORK)
 MAX_BYTES = 28_000_000
-OLDEST_GLIBC = 34  # 2.34
+OLDEST_GLIBC = 34  # minor version: glibc 2.34
 GLIBC_FILES = {"libc.so.6", "libm.so.6", "libresolv.so.2", "ld-linux-x86-64.so.2", "ld-linux-aarch64.so.1"}
 ARM64_GLIBC = "/usr/aarch64-linux-gnu"  # installed with the cross-compiler
 ALONE = "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nclient {\n  enabled = true\n}\n" + roots.NO_CLOUDS

@@ -10,7 +10,7 @@ if(TARGET nomad)
   add_test(NAME packaging.single_file COMMAND ${Python3_EXECUTABLE} -B ${folder}/single_file_test.py -v)
   add_test(NAME packaging.debian_12 COMMAND ${Python3_EXECUTABLE} -B ${folder}/readme_test.py -v Readme.test_debian_12)
   add_test(NAME packaging.debian_13 COMMAND ${Python3_EXECUTABLE} -B ${folder}/readme_test.py -v Readme.test_debian_13)
-  # Each uses all cores, and the first writes to build/package, as other tests do.
+  # Run these tests serially: each uses all cores, and packaging.single_file shares build/package with other tests.
   set_tests_properties(packaging.single_file packaging.debian_12 packaging.debian_13 PROPERTIES RUN_SERIAL ON SKIP_RETURN_CODE 77
     ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>")
 endif()

@@ -1,4 +1,4 @@
-"""scripts/run_tests.py with the real ctest, on projects of a few shell commands."""
+"""Tests scripts/run_tests.py with the real ctest, on small projects whose tests are shell commands."""
 
 from __future__ import annotations
 

@@ -18,12 +18,13 @@ target_precompile_headers(small PRIVATE <library.h>)
 
 class CompileCachedTest(checkout.TestCase):
     def build(self, name: str) -> tuple[int, int]:
-        """The program's exit code, and how many units came from the cache."""
+        """Builds and runs the project. Returns the program's exit code and the number of compiler cache hits."""
         self.environment["CCACHE_DIR"] = str(self.root / "cache")
         self.write(f"{name}/CMakeLists.txt", PROJECT.format(launcher=checkout.ROOT / "scripts/compile-cached",
                                                             library=self.root / "library"))
         self.write(f"{name}/main.cpp", "int main() { return answer(); }\n")
-        # ccache does not trust a file that is as new as the compilation.
+        # The files are backdated below, because ccache does not cache results whose inputs were modified just before
+        # compilation.
         self.run_here("cmake", "-G", "Ninja", "-S", name, "-B", f"{name}/build", "-DCMAKE_CXX_COMPILER=g++", code=0)
         self.run_here("find", name, "library", "-type", "f", "-exec", "touch", "-d", "1 minute ago", "{}", "+", code=0)
         # Each checkout compiles the header itself, as it must whenever the cache lacks that large file.

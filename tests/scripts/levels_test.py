@@ -1,4 +1,5 @@
-"""scripts/test runs the tests of a level, installs only what they need, and no test is left without a level."""
+"""Tests that scripts/test runs the tests of a level and installs only their dependencies, and that every test belongs
+to a level."""
 
 import os
 import unittest

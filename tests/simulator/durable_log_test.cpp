@@ -48,7 +48,7 @@ class EffectWriter {
   raft::PersistSequence sequence_;
 };
 
-// All unsynced data is lost.
+// Returns the log that recovery would read if all unsynced data on the disk were lost.
 storage::Wal::Recovered after_a_power_loss(const io_sim::Disk& disk) {
   io_sim::Disk copy = disk;
   copy.watch(nullptr);

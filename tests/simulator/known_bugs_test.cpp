@@ -38,7 +38,8 @@ Output run_with_known_bugs(const std::string& arguments) {
   return {.code = -1, .text = tests::clang_nomad_sim() + " is missing: scripts/build clang nomad-sim"};
 }
 
-// Whether the search failed, and printed "NAME VERB" for an invariant that the bug's "Found by:" names.
+// Succeeds if the search failed and printed the name of an invariant from the bug's "Found by:" line, followed by
+// `verb`.
 testing::AssertionResult has_found(const Output& search, std::string_view bug, std::string_view verb) {
   const std::string found_by(mutants::find_known_bug(bug)->found_by);
   std::istringstream names(found_by);

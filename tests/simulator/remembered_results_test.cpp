@@ -1,5 +1,5 @@
-// Servers share a result only if they would have computed the same one. run_test.cpp checks that sharing does not
-// change whole runs.
+// Tests that simulated servers share a cached result only if each would have computed the same result. run_test.cpp
+// checks that sharing does not change whole runs.
 #include "simulator/cluster/remembered_results.hpp"
 
 #include <cstdint>

@@ -6,13 +6,13 @@
 
 namespace tests {
 
-/// The top of the checkout, without a final slash.
+/// Returns the root directory of the checkout, without a trailing slash.
 std::string source_dir();
 
-/// The `nomad-sim` of the build that this test belongs to.
+/// Returns the path of the `nomad-sim` from the same build as this test.
 std::string nomad_sim();
 
-/// The `nomad-sim` of the preset `clang`, which has the known bugs behind their switch.
+/// Returns the path of the `nomad-sim` built with the `clang` preset, in which known bugs can be enabled at run time.
 std::string clang_nomad_sim();
 
 }  // namespace tests

@@ -9,7 +9,7 @@ from support import wait_until
 
 
 class RedirectingProvider(login_test.Provider):
-    """Its user is signed in already, so the browser is sent straight back."""
+    """An OIDC provider whose user is already signed in, so it immediately redirects the browser back to the UI."""
 
     def answer(self, handler, document):
         url = urllib.parse.urlsplit(handler.path)

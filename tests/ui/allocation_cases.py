@@ -1,4 +1,4 @@
-"""Allocations: events, charts, checks, logs, files and the terminal."""
+"""Tests the allocation pages: events, charts, checks, logs, files and the terminal."""
 
 import re
 

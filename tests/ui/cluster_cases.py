@@ -1,4 +1,4 @@
-"""Clients, the topology, node pools, servers, regions and storage."""
+"""Tests the pages for clients, topology, node pools, servers, regions and storage."""
 
 import os
 import signal

@@ -153,7 +153,7 @@ class Everywhere(stage.Case):
 
 
 class Serving(support.TestCase):
-    """The agent's `ui` block, with an agent of its own that has no ACLs and no TLS."""
+    """Tests the `ui` configuration block on a separate agent without ACLs or TLS."""
 
     def fetch(self, agent, path, **headers):
         connection = http.client.HTTPConnection("127.0.0.1", agent.http, timeout=support.PATIENCE)

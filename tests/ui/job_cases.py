@@ -1,4 +1,4 @@
-"""Jobs: the list, running and editing, deployments, versions, scaling, children and actions."""
+"""Tests the job pages: the list, running and editing jobs, deployments, versions, scaling, child jobs and actions."""
 
 import stage
 from support import wait_until

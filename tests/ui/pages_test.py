@@ -1,4 +1,4 @@
-"""The web UI in Chromium, against real agents. `pages_test.py Jobs` runs one class of cases."""
+"""Tests the web UI in Chromium against real agents. `pages_test.py Jobs` runs only the test class Jobs."""
 
 import os
 import sys
@@ -23,7 +23,7 @@ from stage import STAGE  # noqa: E402
 
 
 def load_tests(loader, _tests, _pattern):
-    """A change of leader starts the heartbeats' timers again, so Problems comes before Cluster."""
+    """Orders the test classes. Problems must run before Cluster, whose leader change resets the heartbeat timers."""
     order = (Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Serving, Outages)
     return unittest.TestSuite(map(loader.loadTestsFromTestCase, order))
 

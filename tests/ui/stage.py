@@ -52,7 +52,7 @@ CHATTER = 'echo "warning: cache is cold" >&2; n=0; while sleep 1; do n=$((n+1));
 
 
 def job(name, script="exec sleep 3600", memory=64, update="", **parts):
-    """support.job() with a quick deployment."""
+    """Returns a job file like support.job(), with an `update` block that makes service deployments finish quickly."""
     quick = QUICK % update if parts.get("kind", "service") == "service" else ""
     text = support.job(name, script, **(parts | {"group": quick + parts.get("group", "")}))
     return text.replace("memory = 10", f"memory = {memory}").replace("cpu    = 20", "cpu    = 150")
@@ -172,7 +172,8 @@ STAGE = Stage()
 
 
 class Case(unittest.TestCase):
-    """Begins signed in as an administrator. Ends by checking that no script failed and nothing else was contacted."""
+    """Base class for UI tests. Each test starts signed in as an administrator, and fails if a script error occurred or
+    the page contacted another origin."""
 
     def setUp(self):
         self.stage, self.api, self.ui = STAGE, STAGE.server, STAGE.browser

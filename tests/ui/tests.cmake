@@ -1,4 +1,4 @@
-# The web UI in a headless Chromium. One program, because its cases share a cluster and a browser.
+# Tests the web UI in headless Chromium. All cases run in one program, because they share a cluster and a browser.
 if(TARGET nomad)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME ui.pages COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/ui/pages_test.py -v)

@@ -1,4 +1,4 @@
-// Requests to the agent's HTTP API, with the user's token and the region of the page.
+// Sends requests to the agent's HTTP API, with the user's token and the current page's region.
 import { query, withQuery } from './location.js';
 
 const TOKEN_KEY = 'nomadTokenSecret';

@@ -1,4 +1,4 @@
-// A command that runs inside a task, over a websocket.
+// Runs a command inside a task over a WebSocket.
 import { apiUrl, fromBase64, toBase64, token } from './api.js';
 
 /**

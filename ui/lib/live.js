@@ -33,7 +33,8 @@ export async function followChanges() {
     }
     const began = performance.now();
     if (connection.online && !isFirst) await refresh();
-    // In a busy cluster a page takes at most a fifth of one thread's time.
+    // Pause for at least four times as long as the refresh took, so that a page spends at most a fifth of its time
+    // refreshing.
     await sleep(Math.max(SHORTEST_PAUSE_MS, 4 * (performance.now() - began)));
   }
 }

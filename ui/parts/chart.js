@@ -19,7 +19,7 @@ export function chart({ key, title, sample, value, limit, format }) {
   // If the values are far below the limit, scale to the values so that the line is not flat.
   const peak = Math.max(...values, limit / 128, 1);
   const top = peak > limit ? peak : limit / 2 ** Math.max(0, Math.floor(Math.log2(limit / peak)) - 1);
-  // The first points are spread over the whole width.
+  // Spread the points over the whole width, even while there are only a few.
   const points = (values.length === 1 ? [...values, ...values] : values)
     .map((one, at, all) => `${(100 * at / (all.length - 1)).toFixed(2)} ${(39 - 38 * one / top).toFixed(2)}`).join('L');
   const text = value === undefined ? 'no data' : format(value);

@@ -1,4 +1,4 @@
-// Job diffs and placement failures.
+// Renders job diffs and placement failures.
 import { h } from '../lib/dom.js';
 import { counted } from '../lib/format.js';
 import { notice } from './basics.js';

@@ -1,4 +1,4 @@
-// Forms. Fields keep what was typed while the page around them is updated.
+// Renders forms. Fields keep the user's input when the page is redrawn.
 import { h } from '../lib/dom.js';
 import { redraw, refresh, remember } from '../lib/store.js';
 import { notice } from './basics.js';

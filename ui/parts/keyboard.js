@@ -1,4 +1,4 @@
-// Keyboard shortcuts. "?" lists them.
+// Implements the keyboard shortcuts. Pressing "?" lists them.
 import { h } from '../lib/dom.js';
 import { navigate, url } from '../lib/location.js';
 import { closeButton, openDialog } from './dialog.js';

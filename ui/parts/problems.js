@@ -19,7 +19,7 @@ function lastLines(problem, type) {
   /** @type {string | undefined} */
   const text = peek(path`/v1/client/fs/logs/${problem.AllocID ?? ''}`, parameters, { as: 'text', everyMs: EVIDENCE_MS }).data;
   if (text === undefined) return undefined;
-  // A crash loop prints the same lines repeatedly.
+  // Remove duplicate lines, because a task in a crash loop prints the same lines repeatedly.
   const lines = plainText(text).split('\n').filter(line => line.trim()).reverse();
   return [...new Set(lines.slice(0, LOG_LINES))].reverse().join('\n');
 }

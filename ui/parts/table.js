@@ -1,4 +1,4 @@
-// Tables, and lists that the server filters and pages.
+// Renders tables, and lists with server-side filtering and pagination.
 import { h, valueOf } from '../lib/dom.js';
 import { query, setQuery, urlWith } from '../lib/location.js';
 import { namespaces } from '../lib/session.js';

@@ -85,7 +85,7 @@ def job(name: str, kind: str, count: int, command: list[str]) -> str:
 
 @contextmanager
 def ready_agent(program: str, folder: str) -> Iterator[tuple[agents.Agent, int]]:
-    """An `agent -dev` whose node is ready, and its process ID."""
+    """Starts `agent -dev`, waits until its node is ready, and yields the agent and its process ID."""
     with agents.Agent(program, folder, "dev", ["-dev"], CONFIGURATION) as agent:
         agent.start()
         agents.wait_until([agent], "a ready node",

@@ -1,4 +1,5 @@
-"""Measures a client's cost of 1,000 services with one health check per second each, compared with another Nomad."""
+"""Measures the CPU and memory that a client uses to check 1,000 services once a second, compared with another Nomad
+binary."""
 
 from __future__ import annotations
 

@@ -41,7 +41,7 @@ def stat_fields(pid: int) -> list[str]:
 
 
 def family(pid: int) -> list[int]:
-    """The process and all its descendants."""
+    """Returns the IDs of the process and all its descendants."""
     children: dict[int, list[int]] = {}
     for other in map(int, filter(str.isdigit, os.listdir("/proc"))):
         try:
@@ -77,7 +77,7 @@ def family_mebibytes(pid: int) -> float:
 
 
 def run_batch_jobs(agent: agents.Agent, numbers: range) -> float:
-    """Seconds from the first registration until all jobs have ended."""
+    """Runs batch jobs and returns the seconds from the first registration until all jobs have ended."""
     def some(part: range) -> None:
         own = Connection(agent.http)
         for number in part:
@@ -134,7 +134,7 @@ def running(program: str, folder: str) -> Figures:
 
 @contextmanager
 def unmounted_afterwards(folder: str) -> Iterator[None]:
-    """A client that stops leaves the secrets folders of its allocations mounted."""
+    """Unmounts the allocations' secrets folders on exit, because a stopped client leaves them mounted."""
     try:
         yield
     finally:
@@ -147,14 +147,15 @@ def unmounted_afterwards(folder: str) -> Iterator[None]:
 
 
 def ended(program: str, folder: str, ours: str) -> Figures:
-    """The server runs as a separate process. Its memory growth includes the Raft entries that it keeps in memory."""
+    """Measures memory growth per finished job. The server runs in its own process, and its growth includes the Raft
+    entries that it keeps in memory."""
     loopback = 'bind_addr = "127.0.0.1"\nadvertise {\n  http = "127.0.0.1"\n  rpc = "127.0.0.1"\n  serf = "127.0.0.1"\n}\n'
     data = os.path.join(folder, "ended-" + ("ours" if program == ours else "other"))
     server = agents.Agent(program, folder, "server", ["-server", "-bootstrap-expect=1", f"-data-dir={data}/server"],
                           'log_level = "WARN"\n' + loopback)
     client = agents.Agent(program, folder, "client", ["-client", f"-servers=127.0.0.1:{server.rpc}", f"-data-dir={data}/client"],
                           beside.CONFIGURATION + loopback)
-    # Nomad runs about ten jobs per second.
+    # HashiCorp's Nomad runs only about ten jobs per second, so it gets fewer jobs.
     count = ENDED_JOBS if program == ours else ENDED_JOBS // 10
     with unmounted_afterwards(data), server, client:
         server.start()

@@ -33,7 +33,7 @@ def registrations(tool, leader, ca_file):
 
 
 def job_runs(nomad, server, scheme, ca_file, path):
-    """Seconds that each `nomad job run -detach` takes."""
+    """Runs `nomad job run -detach` repeatedly and returns the duration of each run in seconds."""
     environment = os.environ | {"NOMAD_ADDR": f"{scheme}://127.0.0.1:{server.http}", "NOMAD_CACERT": "".join(ca_file)}
     times = []
     for _ in range(RUNS):

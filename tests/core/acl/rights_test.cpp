@@ -109,7 +109,8 @@ TEST(AclRights, AWorkloadReadsTheVariablesThatAreKeptForIt) {
   EXPECT_FALSE(none.on_variable("prod", "nomad/jobs/db", web).may("read"));
   EXPECT_FALSE(none.on_variable("prod", "nomad/jobs/web/front/nginx/more", web).may("read"));
 
-  // An exact path rule takes precedence over the task's implicit access, which takes precedence over a glob.
+  // An exact path rule takes precedence over the task's implicit access, and implicit access takes precedence over a
+  // glob rule.
   const Rights some = rights({R"(namespace "prod" { variables {
     path "nomad/jobs/web" { capabilities = ["deny"] }
     path "nomad/*" { capabilities = ["write"] } } })"});

@@ -88,8 +88,8 @@ TEST_F(Forwarding, AWriteRightAfterAServerOfAnotherRegionWasKilledGoesToAnotherS
   const NodeId asked =
       start_server(1, "10.0.0.1", [](Config& config) { config.region = config.server->region = "eu"; });
   run(15s);
-  // Requests rotate through the region's servers. These open a connection to each, so one write will hit the dead
-  // server.
+  // Forwarded requests rotate through the region's servers. These three reads open a connection to each server, so one
+  // of the later writes goes to the killed server.
   for (int i = 0; i < 3; ++i) ASSERT_EQ(answer(asked, "GET", "/v1/jobs?region=global").status, 200);
   world().kill(follower());
   std::vector<std::shared_ptr<Reply>> writes;

@@ -1,4 +1,4 @@
-// Components that number their own tokens share one table of tickets.
+// Tests TokenMap, which lets components number their requests independently while they share the agent's ticket table.
 #include "core/agent/halves/token_map.hpp"
 
 #include <gtest/gtest.h>

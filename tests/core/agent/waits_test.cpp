@@ -37,14 +37,14 @@ class UnansweredAgent : public testing::Test {
       if (const auto* one = std::get_if<Effect>(&effect)) out.push_back(*one);
     return out;
   }
-  /// The first field of each line with this message.
+  /// Returns the first field of each log line that has this message.
   std::vector<std::string> logged(const std::string& message) const {
     std::vector<std::string> out;
     for (const world::Logged& line : all<world::Logged>())
       if (line.message == message) out.push_back(line.fields.at(0).value);
     return out;
   }
-  /// Returns null if the agent is not waiting for `what`.
+  /// Returns the entry for `what` in /v1/agent/waits, or null if the agent is not waiting for it.
   boost::json::value shown(const std::string& what) {
     tell(world::ApiRequested{{1}, "GET", "/v1/agent/waits"});
     const auto body = boost::json::parse(all<world::ApiAnswered>().back().body);

@@ -19,7 +19,7 @@ const boost::json::value job = boost::json::parse(R"({
   "TaskGroups": [{"Name": "front", "Count": 3}, {"Name": "back", "Count": 1}],
   "TaskStates": {"server": {"State": "running", "Failed": false}, "helper": {"State": "dead", "Failed": true}}})");
 
-/// "yes", "no", or the error.
+/// Evaluates a filter and returns "yes", "no" or the error message.
 std::string filter_result(const std::string& text) {
   base::Budget budget(request_budget);
   const auto filter = Filter::parse(text, budget);

@@ -51,7 +51,7 @@ TEST_F(JobSource, SurvivesScalingStopsAndStarts) {
     EXPECT_EQ(found.at("Source"), "the file");
     EXPECT_EQ(found.at("Version"), version);
   };
-  // More versions than servers keep.
+  // Create more job versions than the servers keep.
   for (int count = 2; count < 9; ++count)
     expect_source(
         write("PUT", "/v1/job/web/scale", R"({"Target": {"Group": "g"}, "Count": )" + std::to_string(count) + "}"));

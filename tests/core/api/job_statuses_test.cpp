@@ -1,4 +1,4 @@
-// /v1/jobs/statuses, dispatch with a raw payload, and the check for Vault identities.
+// Tests /v1/jobs/statuses, dispatch with a raw payload, and the check for Vault identities.
 #include "core/base/snappy.hpp"
 #include "tests/core/api/fixture.hpp"
 

@@ -79,7 +79,7 @@ TEST_F(Lists, PagesGoOnInANamespaceWhoseNameBeginsWithAnother) {
 
 TEST_F(Lists, AFilterFailsOnlyForARowThatThePageReaches) {
   make_evals();
-  // An evaluation without a node has no such field. The oldest three get one.
+  // An evaluation without a node has no NodeID field. Assign a node to the oldest three evaluations.
   for (const char* id : {"cccccccc-0000-4000-8000-000000000001", "bbbbbbbb-0000-4000-8000-000000000002",
                          "bbbbbbbb-1111-4000-8000-000000000003"}) {
     model::Evaluation eval = *view.held.eval(id);
@@ -131,7 +131,7 @@ TEST_F(Lists, HoldWhatTheFilterSaysAndNoMore) {
     return out;
   };
   EXPECT_EQ(names("Name+%3D%3D+web"), "web ");
-  // The rows of the list have no groups, but the jobs do.
+  // The filter sees the full job, so it can use task groups although the list entries omit them.
   EXPECT_EQ(names("any+TaskGroups+as+g+%7B+g.Name+is+not+empty+%7D"), "toobig web ");
   const Answer page = get("/v1/jobs?per_page=1&filter=Name+%21%3D+toobig");
   EXPECT_EQ(json::parse(page.body).at(0).at("ID").as_string(), "web");

@@ -7,7 +7,7 @@ namespace {
 
 class RootKeyRace : public Api {
  protected:
-  state::PutRows rotation, rsa;  // both made from the same state
+  state::PutRows rotation, rsa;  // both commands are built from the same state
 
   void SetUp() override {
     ASSERT_EQ(apply(keyring::rotation(view.held, {.key_id = "old"}, false, now.wall)).error, "");

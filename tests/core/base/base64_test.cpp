@@ -1,4 +1,4 @@
-// Base64 in both alphabets of RFC 4648.
+// Tests Base64 with both alphabets of RFC 4648.
 #include "core/base/base64.hpp"
 
 #include <string>

@@ -266,7 +266,7 @@ TEST(ClientChecks, OfTwoServicesMayBeNamedAlike) {
   EXPECT_EQ(rig.client_->check_results(checked).size(), 2U);
 }
 
-// This applies regardless of the service's `task` field.
+// A failing check of a group service restarts all tasks, regardless of the service's `task` field.
 TEST(ClientChecks, OfTheGroupRestartAllItsTasks) {
   Rig rig;
   rig.run(1s);

@@ -211,7 +211,7 @@ TEST(ConsulServices, StayFlatWhileAThousandAllocationsComeAndGoForAWeek) {
     }
   }
   EXPECT_LE(rig.client_->waits().size(), early_waits + 2);  // a heartbeat and an update may be in flight
-  EXPECT_LE(mallinfo2().uordblks, early_bytes + 32'000);    // leaking one ID per round would take twice this
+  EXPECT_LE(mallinfo2().uordblks, early_bytes + 32'000);    // leaking one ID per round would use twice this allowance
 }
 
 }  // namespace

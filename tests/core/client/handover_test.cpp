@@ -93,7 +93,7 @@ TEST_F(Handover, WaitsForAnotherNodeOverARestartOfTheAgent) {
   EXPECT_GE(rig.calls<wire::rpc::NodeAllocsWanted>().back().second.max_wait, 1min);
 }
 
-// "a1" may run for a minute without the servers.
+// The allocation "a1" may keep running for one minute after the client loses contact with the servers.
 struct StopOnClientAfter : testing::Test {
   Rig rig;
   StopOnClientAfter() {

@@ -1,4 +1,4 @@
-// The filter finds a secret however a message has quoted it, and leaves other text alone.
+// Tests that the filter finds secrets in quoted and escaped forms, and leaves other text unchanged.
 #include "core/client/task/secret_filter.hpp"
 
 #include <gtest/gtest.h>

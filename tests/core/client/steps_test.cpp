@@ -343,7 +343,7 @@ TEST(Steps, DataIsThatOfTheLastOneThatRan) {
 TEST(Steps, DataComesFromTheNodeOfTheOneBefore) {
   for (const std::string end : {"complete", "lost"}) {
     Rig rig;
-    // Large enough to be parsed off the loop.
+    // The padding makes the response large enough to be parsed outside the event loop.
     rig.http_bodies_ = {
         {"/v1/allocation/old", R"({"ClientStatus":"running","NodeID":"n"})" + std::string(100'000, ' ')},
         {"/v1/node/n", R"({"Status":"ready"})"},

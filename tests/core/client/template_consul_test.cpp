@@ -46,7 +46,7 @@ class FollowingConsul : public Rig {
     std::uint64_t index;
     Instant since;
   };
-  std::map<world::WorkToken, Query> open;  // each is a connection
+  std::map<world::WorkToken, Query> open;  // each pending query holds one connection
   std::map<std::string, std::string> keys;
   std::set<std::string> services;
   std::uint64_t index = 1;
@@ -156,7 +156,7 @@ TEST(ConsulTemplates, StayFlatWhileAThousandServicesComeAndGoForAWeek) {
     }
   }
   EXPECT_LE(rig.client_->waits().size(), early_waits + 2);  // a heartbeat and an update may be in flight
-  // 900 leaked watches would be 100 bytes each at the very least.
+  // A leak of 900 watches, at 100 bytes or more each, would exceed this allowance.
   EXPECT_LE(mallinfo2().uordblks, early_bytes + 32'000);
 }
 

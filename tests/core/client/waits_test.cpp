@@ -25,7 +25,7 @@ TEST(Waits, AWriteThatHangsIsNeitherDoneNorFailed) {
   rig.place("a");
   rig.run(10min);
   EXPECT_TRUE(is_waiting_for(rig, "the disk to store the state of allocation a"));
-  // After one, two, four and eight minutes.
+  // The wait is logged after one, two, four and eight minutes.
   EXPECT_EQ(rig.log_lines("still waiting").size(), 4U);
   EXPECT_TRUE(has_line(rig.log_lines("still waiting"), "for=the disk to store the state of allocation a waited=1m0s"));
   EXPECT_TRUE(rig.log_lines("error persisting local allocation state").empty());

@@ -49,7 +49,7 @@ TEST(ConsulQuestions, AreAskedOnceForAll) {
   const auto again = asking.due();
   ASSERT_EQ(again.size(), 1U);
   EXPECT_TRUE(again[0].url.ends_with("?index=7&wait=60s&stale"));
-  EXPECT_EQ(asking.answer(again[0].token, 200, "7", "[1]"), 0U);  // nothing new
+  EXPECT_EQ(asking.answer(again[0].token, 200, "7", "[1]"), 0U);  // the result is unchanged
 }
 
 TEST(ConsulQuestions, KnowWhatIsNotThere) {

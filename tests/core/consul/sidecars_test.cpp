@@ -1,4 +1,4 @@
-// Sidecars and ACL tokens in the registry.
+// Tests how the Consul registry handles sidecar services and ACL tokens.
 #include <gtest/gtest.h>
 
 #include "core/consul/self.hpp"

@@ -23,7 +23,7 @@ std::string big_endian_bytes(std::int64_t number, int size) {
   return out;
 }
 
-/// `offsets` has one more element than `changes`.
+/// Builds a TZif file. `offsets` must have one more element than `changes`.
 std::string tzif(const std::vector<std::int64_t>& changes, const std::vector<std::int64_t>& offsets,
                  const std::string& rule) {
   const auto header = [](std::int64_t times, std::int64_t types) {

@@ -119,7 +119,8 @@ TEST(ConsulConstraints, OnlyAGroupThatNeedsConsulWaitsForOne) {
             (Texts{"${attr.consul.version} >= 1.8.0", "${attr.nomad.version} >= 1.7.0-a"}));
 }
 
-// This happens when the output of `job inspect` is registered after the servers were configured with identities.
+// A stored job gets identities when the output of `job inspect` is registered again after identities were configured on
+// the servers.
 TEST(ConsulConstraints, AreNotDoubledWhenAStoredJobGetsIdentities) {
   const model::Job job = parse_good(small_job("", "service {}", "vault {}"));
   EXPECT_EQ(constraints_of(as_stored(as_stored(job), true).task_groups.at(0)),

@@ -1,4 +1,4 @@
-// The import and the export, on an archive that HashiCorp's Nomad 2.0.5 has saved (tests/interop/save_archives.py).
+// Tests import and export with a snapshot archive saved by HashiCorp's Nomad 2.0.5 (tests/interop/save_archives.py).
 #include <fstream>
 #include <functional>
 #include <sstream>
@@ -182,7 +182,7 @@ TEST(NomadArchive, HasConnectInTheFormOfJobFiles) {
 }
 
 TEST(NomadArchive, OfVersion19HasOtherRecordsAndFields) {
-  // A time table, and the accessor of a Vault token.
+  // Append two record types of Nomad 1.9: a time table and a Vault token accessor.
   const std::string_view more =
       "\x05\x91\x81\xa5Index\x01\x08\x81\xa8"
       "Accessor\xa1x";
@@ -348,7 +348,7 @@ TEST(HeldJob, IsNeitherPlacedNorCollectedUntilItIsReleased) {
   EXPECT_EQ(applied(state, hold), "");
   const model::Plan placed = plan().plan;
   EXPECT_EQ(placed.placements.size(), 1U);
-  // Another hold is applied before the plan.
+  // The job is put on hold again before the plan is applied.
   hold.held = true;
   EXPECT_EQ(applied(state, hold), "");
   EXPECT_EQ(applied(state, state::ApplyPlanResult{"e", placed.job, {}, placed.placements, {}, saved_at()}),

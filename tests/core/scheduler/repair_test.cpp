@@ -305,7 +305,7 @@ TEST_F(ServiceRepair, CountsWhatItPlacesForOneVersionInTheSpreadOfAnother) {
   world.now = world.now + 30s;
   evaluate();
   ASSERT_EQ(live(), "0:a 0:a 1:a");
-  // The canary is placed first, so even the first old-version allocation has a value to differ from.
+  // The canary is placed first, so even the first allocation of the old version gets a spread score.
   for (const Alloc& alloc : world.live("web")) {
     if (alloc->job->version == 1) continue;
     EXPECT_TRUE(alloc->metrics->score_meta_data.at(0).scores.contains("allocation-spread"));

@@ -37,7 +37,7 @@ TEST(Reschedule, WaitsInAnEvaluationOfItsOwn) {
   EXPECT_EQ(waiting->triggered_by, EvalTrigger::alloc_failure);
   EXPECT_TRUE(world.live("web").empty());
 
-  // Another evaluation meanwhile changes nothing.
+  // An evaluation during the reschedule delay produces an empty plan.
   EXPECT_TRUE(world.plan(world.new_eval("web", EvalTrigger::node_update)).plan.empty());
 
   world.now = world.now + 30s;
@@ -106,7 +106,7 @@ TEST(Reschedule, DelaysAsItsFunctionSays) {
     alloc.reschedule_tracker.reset();
     std::vector<std::int64_t> seconds;
     for (int i = 0; i < 6; ++i) {
-      const core::WallTime at{std::int64_t{i} * 1'000'000'000};  // fails again at once each time
+      const core::WallTime at{std::int64_t{i} * 1'000'000'000};  // each replacement fails immediately
       alloc.task_states["server"].finished_at = at;
       seconds.push_back(scheduler::next_delay(alloc) / 1s);
       alloc.reschedule_tracker = scheduler::next_tracker(alloc, at);

@@ -140,7 +140,8 @@ TEST_F(Rollout, StopsTheCanariesOfAVersionThatIsGivenUp) {
   EXPECT_EQ(of_release("1").size(), 3U);
 }
 
-// An abandoned canary has the name of an old allocation, but must not count as its replacement when that one is gone.
+// An abandoned canary has the same name as an old allocation, but must not count as a replacement for the old
+// allocation.
 TEST_F(Rollout, ForgetsTheCanariesOfAVersionThatWasGivenUp) {
   run_first(2, 1, 1);
   world.run(job(2, 1, 1, "2"));
@@ -192,7 +193,7 @@ TEST_F(Rollout, ComesAtOnceWhereOneServerKnowsNoDeployments) {
   EXPECT_EQ(world.state.latest_deployment("default", "web"), nullptr);
 }
 
-// Two of five may be unavailable. One already is, so only one healthy allocation is stopped.
+// Two of the five allocations may be unavailable. One is already unhealthy, so only one healthy allocation is stopped.
 TEST_F(Rollout, ReplacesThoseFirstThatAreNotHealthy) {
   run_first(5, 2, 0);
   report_health(of_release("1").back(), false);

@@ -1,4 +1,4 @@
-// System and sysbatch jobs on a set of nodes that changes.
+// Tests system and sysbatch jobs while the set of nodes changes.
 #include <algorithm>
 #include <set>
 
@@ -361,7 +361,8 @@ struct ChangingNodes : OnAllNodes, testing::WithParamInterface<std::uint64_t> {
     } else if (step == 2) {
       set_eligible(node_id, node->scheduling_eligibility != model::Eligibility::eligible);
     } else if (step == 3) {
-      world.state.apply(++world.index, state::PromoteDeployment{deployment().id, {}, {}, world.now});  // may be early
+      // the canaries may not be healthy yet
+      world.state.apply(++world.index, state::PromoteDeployment{deployment().id, {}, {}, world.now});
     } else if (step == 5) {
       finish_stops();
     } else if (on(node_id) != nullptr && node->status == NodeStatus::ready) {

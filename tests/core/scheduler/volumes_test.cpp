@@ -1,4 +1,4 @@
-// Volumes in placement, in the plan applier and in the state.
+// Tests how the scheduler, the plan applier and the state store handle volumes.
 #include <gtest/gtest.h>
 
 #include "core/scheduler/applier.hpp"

@@ -12,7 +12,8 @@ struct WebJob {
   using Alloc = state::Ref<model::Allocation>;
   World world;
 
-  /// A service that is rescheduled after 30 s, for ever. A new `release` is a destructive update.
+  /// Returns a service job with unlimited rescheduling and a 30 s delay. Changing `release` causes a destructive
+  /// update.
   static model::Job service(std::int32_t count, const std::string& release, std::int32_t max_parallel = 1,
                             std::int32_t canaries = 0);
   /// A batch job that is rescheduled once, after 30 s.
@@ -41,7 +42,7 @@ struct WebJob {
   void promote();
 
   model::Deployment deployment() const { return *world.state.latest_deployment("default", "web"); }
-  /// The live allocations of a release, by index.
+  /// Returns the live allocations of a release, sorted by allocation index.
   std::vector<Alloc> of_release(const std::string& release) const;
   /// All live allocations as "INDEX:RELEASE", in order: "0:a 0:b 1:a".
   std::string live() const;

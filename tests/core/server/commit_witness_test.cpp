@@ -18,7 +18,7 @@ class CommitWitnessTest : public testing::Test {
  protected:
   CommitWitnessTest() { restart(); }
 
-  // Restarts the server with an empty log and the note that is stored on disk.
+  // Restarts the server with an empty log, keeping the commit record that it stored on disk.
   void restart() {
     consensus_.emplace(Consensus::Config{.self = "a",
                                          .address = "127.0.0.1:4647",

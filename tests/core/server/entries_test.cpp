@@ -79,7 +79,7 @@ TEST(Entries, AFieldThatAJobUsesIsNeverDroppedForAnOlderServer) {
   EXPECT_TRUE(std::get<state::RegisterJob>(*read->command).job.task_groups[0].prevent_reschedule_on_lost);
 }
 
-// Otherwise no job could be registered while any server runs an older release.
+// A job without new fields must be readable by older servers. Otherwise no job could be registered during an upgrade.
 TEST(Entries, AJobThatUsesNothingNewIsTakenByOlderServers) {
   const auto encoded = encode_command({registration(jobspec::example_job(true))}, 1, Wish::of_a_user, "1.7.0");
   ASSERT_TRUE(encoded) << encoded.error() << ": what canonicalizing puts into a new field must be what it is born with";
@@ -106,7 +106,8 @@ TEST(Entries, WhatAgentsNoteDownGoesWithoutWhatOlderServersDoNotKnow) {
   }
 }
 
-// Otherwise no job could be scaled while any server runs an older release, and scaling would prevent a downgrade.
+// The scaling event is omitted while any server runs an older release. Otherwise jobs could not be scaled during an
+// upgrade, and scaling would prevent a downgrade.
 TEST(Entries, AJobIsScaledWithOlderServersWithoutTheNoteOfIt) {
   state::RegisterJob command = registration(jobspec::example_job(true));
   command.scaling = model::ScalingEvent{.task_group = "cache", .count = 3, .message = "busy"};
@@ -148,7 +149,7 @@ TEST_F(SnapshotOfALevel, IsRefusedByWhoDoesNotKnowItWithTheVersionThatDoes) {
   ASSERT_TRUE(opened);
   EXPECT_EQ(opened->level(), (state::SnapshotLevel{2, "1.7.0"}));
   EXPECT_EQ(opened->cluster_id(), "c");
-  // The level of a snapshot received in messages must be read from its contents.
+  // The feature level of a snapshot received from another server must be read from the snapshot's contents.
   auto sent = std::make_shared<raft::Snapshot>(*snapshot);
   sent->level = 1;
   OpenSnapshot work(sent, 2);

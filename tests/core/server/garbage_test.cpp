@@ -71,7 +71,7 @@ TEST_F(Garbage, IsAsOldAsTheSettingsSay) {
   EXPECT_EQ(garbage_of(world.state, world.now + 5h, config).jobs.size(), 1U);
 }
 
-// Otherwise the batch job would run again.
+// If a completed allocation were collected without its batch job, the job would run again.
 TEST_F(Garbage, KeepsWhatABatchJobHasDone) {
   model::Job job = make_job("sums", 1);
   job.type = "batch";

@@ -9,7 +9,7 @@ namespace {
 
 using namespace core;
 
-// The files that a server writes before it uses its log, when the log's first segment holds `bytes`.
+// Returns the files that a server writes before it uses its log, if the log's first segment contains `bytes`.
 std::vector<std::string> files_written_beside(const std::string& bytes) {
   server::Server started(server::Config{}, Rng(1));
   world::Effects reads;
@@ -41,7 +41,8 @@ TEST(Starting, MarksALogThatHasNoMarker) {
             std::vector<std::string>{"server/has-log"});
 }
 
-// Recovery removes that segment. With a marker, the next start would treat the log as lost and choose a new ID.
+// Recovery removes an unfinished first segment. If the server had written its log marker file, the next start would
+// treat the log as lost and choose a new server ID.
 TEST(Starting, DoesNotMarkAFirstSegmentThatWasNeverFinished) {
   EXPECT_EQ(files_written_beside(""), std::vector<std::string>{});
   EXPECT_EQ(files_written_beside(std::string(4096, '\0')), std::vector<std::string>{});

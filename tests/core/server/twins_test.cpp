@@ -26,7 +26,8 @@ TEST_F(TwinsTest, AnAgentThatIsStartedAgainIsOne) {
   }
 }
 
-// Late messages from a dead process never count as a live duplicate, because none reflects the server's later replies.
+// Delayed messages from a dead client process do not count as a running duplicate, because they do not echo the stamps
+// of the server's later replies.
 TEST_F(TwinsTest, LastWordsOfTheDeadAreNoLife) {
   registers(1);
   const std::uint64_t before = stamp();

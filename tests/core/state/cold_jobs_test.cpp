@@ -1,4 +1,4 @@
-// Whether a dead job is cold has no effect on commands, reads or snapshots.
+// Tests that storing a dead job in packed ("cold") form does not affect commands, reads or snapshots.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
@@ -47,7 +47,7 @@ model::Job job_number(int n, int priority = 50) {
   return out;
 }
 
-/// Dead jobs with two versions, an evaluation, an allocation and an active deployment each.
+/// Returns a store of dead jobs. Each has two versions, an evaluation, an allocation and an active deployment.
 Store dead_jobs() {
   Store store;
   for (int n = 0; n < pool - 1; ++n) {
@@ -82,7 +82,8 @@ ApplyPlanResult drawn_plan(const Draw& n) {
   return plan;
 }
 
-/// Most commands refer to only one job, each in a different way, so that no other field causes it to be unpacked.
+/// Builds a command from random numbers. Most commands refer to a job through only one field, so that the test shows
+/// whether that field alone causes the job to be unpacked.
 Command drawn_command(const Draw& n) {
   const std::string id = job_id(n[1]);
   const auto some_eval = eval(id_of('e', n[2]), job_id(n[3]), static_cast<model::EvalStatus>(n[4] % 5));
@@ -173,7 +174,7 @@ RC_GTEST_PROP(ColdJobs, CommandsAndReadersFindThemAsIfTheyWereHot, ()) {
   int step = 0;
   for (const Draw& draw : *rc::gen::container<std::vector<Draw>>(
            rc::gen::container<Draw>(rc::gen::resize(100, rc::gen::inRange(0, 60))))) {
-    if (++step % 4 == 0) hot = cold = start;  // few jobs stay dead for longer
+    if (++step % 4 == 0) hot = cold = start;  // reset, because few jobs are still dead after four commands
     cold.state = cold.state.with_dead_jobs_cold(true);
     const Command command = drawn_command(draw);
     const Applied there = hot.apply(command);

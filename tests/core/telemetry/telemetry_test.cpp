@@ -1,4 +1,4 @@
-// Names, formats and intervals of metrics.
+// Tests the names, formats and reporting intervals of metrics.
 #include <algorithm>
 
 #include <gtest/gtest.h>

@@ -261,7 +261,7 @@ RC_GTEST_PROP(TemplateProperty, AnySourceEndsInWordsOrAnError, ()) {
 }
 
 TEST(Render, YamlIsNotCutShortByAnotherEncoding) {
-  // "a: 1\n# \xe9\nb: 2\n"
+  // The base64 input decodes to "a: 1\n# \xe9\nb: 2\n".
   EXPECT_TRUE(
       render_with({.text = R"({{ base64Decode "YTogMQojIOkKYjogMgo=" | parseYAML }})"}).ends_with("invalid UTF-8"));
 }

@@ -26,7 +26,7 @@ struct Reading {
   std::vector<world::CallHttp> due() {
     return secrets.take_due(now, config, access, [&] { return world::WorkToken{++last}; });
   }
-  /// The one request that is due, as "GET /v1/...".
+  /// Returns the due request as "GET /v1/...", or the request count if it is not exactly one.
   std::string next() {
     const auto calls = due();
     if (calls.size() != 1) return std::to_string(calls.size()) + " requests";

@@ -1,4 +1,4 @@
-// The lists of commands and HTTP routes, and of those in Nomad that are not supported.
+// Generates the tables of commands and HTTP routes, including the Nomad commands and routes that are not supported.
 #include <algorithm>
 #include <map>
 #include <string>

@@ -123,7 +123,7 @@ std::string job_gaps_table() {
     const auto place = places.find(field.type);
     const std::string row =
         fmt::format("| `{}` | {} |\n", place == places.end() ? field.type : place->second, field.warning);
-    if (!out.ends_with(row)) out += row;  // two forms of one block
+    if (!out.ends_with(row)) out += row;  // two fields can map to the same block; list it once
   }
   return out;
 }

@@ -1,4 +1,4 @@
-// The agent's settings: every described key with its type, default, flag and description.
+// Generates the tables of agent settings, with each key's type, default, flag and description.
 #include <algorithm>
 #include <cstdlib>
 #include <map>
@@ -28,7 +28,7 @@ bool contains(std::span<const std::string_view> list, std::string_view key) {
   return std::ranges::find(list, key) != list.end();
 }
 
-// Every key is listed exactly once.
+// Checks that every key is listed exactly once, as either supported or ignored.
 void check_complete(const std::vector<Leaf>& all) {
   for (const Leaf& leaf : all) {
     if (leaf.key == "dev_mode") continue;  // only the -dev flag sets it

@@ -21,7 +21,8 @@ FILTERS = [b'Name == "web" and (Count != 4 or not Stop == true)', b'"a" in Tags 
            b'all Meta as k, _ { any Tags as t { k != "x" and t is not empty } }']
 CRON_SPECS = [b"30 2 * * *", b"*/15 0-6/2 1,15 jan-jun MON-FRI", b"0 0 L * ?", b"0 0 15W,LW * * 2030-2040",
               b"10 30 1 * * 5L,0#2 *", b"0 0 29 february *", b"@weekly", b"* * * * * * *"]
-# Shortly before clocks change in 2026: forward and back in Berlin, back on Lord Howe Island, forward in Santiago.
+# Start times shortly before daylight saving changes in 2026: forward and back in Berlin, back on Lord Howe Island, and
+# forward in Santiago.
 CRON_STARTS = [(1774745000, 0), (1792889000, 0), (1775314000, 2), (1788666000, 3)]
 SECRETS = [b'{"result": {"a": "b", "c": null}}', b'{"Error": "\\u00e4"}', b'{"type": "secrets", "version": "v1.2.3-rc.1"}']
 RECORD = b"nomad task 1\nboot b\nsupervisor 10 20\ntask 11 21\ncgroup /a\n"
@@ -114,7 +115,8 @@ def connect_inputs() -> list[bytes]:
 
 
 def hcl_files() -> list[bytes]:
-    """The first byte chooses the dialect (1) and the JSON form (2)."""
+    """Returns seed inputs for the HCL fuzzer. In the first byte, bit 0 selects the dialect and bit 1 selects JSON
+    syntax."""
     files = [path.read_bytes() for path in sorted((TESTS / "core/hcl/jobs").iterdir())]
     return [b'\2{"job": {"a": {"count": "${1 + 2}"}}}', *(dialect + text for text in files for dialect in (b"\0", b"\1"))]
 

@@ -8,7 +8,7 @@
 #include "core/cron/cron.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  // Daylight saving time in both hemispheres, with a half-hour shift, and starting at midnight.
+  // These zones cover daylight saving time in both hemispheres, a half-hour shift, and a change at midnight.
   constexpr std::array zones{"Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "America/Santiago", "UTC"};
   constexpr std::int64_t year_2100 = 4'102'444'800;
   constexpr std::size_t head = 5;

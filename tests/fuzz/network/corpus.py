@@ -6,7 +6,7 @@ import struct
 import sys
 
 HEAD = b"PUT /v1/jobs?x=y HTTP/1.1\r\nHost: a\r\n"
-# The examples of RFC 8037 A and RFC 7517 A.1: public keys.
+# Example public keys from RFC 8037, appendix A, and RFC 7517, appendix A.1.
 KEYS = {"keys": [
     {"kty": "OKP", "crv": "Ed25519", "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"},
     {"kty": "EC", "crv": "P-256", "x": "MKBCTNIcKUSDii11ySs3526iDZ8AiTo7Tu6KPAqv7D4",

@@ -1,4 +1,5 @@
-"""Runs generated histories on HashiCorp's Nomad and on this program. README.md describes the method."""
+"""Runs histories (generated sequences of operator actions on a job) on HashiCorp's Nomad and on this program. README.md
+describes the method."""
 
 import os
 import sys

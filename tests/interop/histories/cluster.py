@@ -1,4 +1,5 @@
-"""One server and three clients of either program, in two zones."""
+"""Runs a cluster of one server and three clients in two datacenters ("zones"), using this program or HashiCorp's
+Nomad."""
 
 from __future__ import annotations
 

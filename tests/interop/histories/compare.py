@@ -1,4 +1,5 @@
-"""Compares each quiet point of our run with two or more runs of HashiCorp's Nomad."""
+"""Compares the settled state after each step (a "quiet point") in our run with two or more runs of HashiCorp's
+Nomad."""
 
 from __future__ import annotations
 
@@ -74,7 +75,7 @@ def _judge_history(seed: int, ours: list[Point], plays: list[list[Point]]) -> It
 
 
 def judge(ours: Play, theirs: list[Play]) -> list[Verdict]:
-    """Nomad's runs may contain any seeds, but each of our seeds must appear in two of them."""
+    """Returns the verdicts for our run. Each of our seeds must appear in at least two of Nomad's runs."""
     verdicts: list[Verdict] = []
     for seed, points in sorted(ours.items()):
         plays = [play[seed] for play in theirs if seed in play]

@@ -141,7 +141,7 @@ def _step(rng: Random, job: Job, before: list[Step]) -> Step:
 
 
 def history(seed: int) -> list[Step]:
-    """One step for each round."""
+    """Generates the history for `seed`, with one step per round."""
     rng = Random(f"history {seed}")
     common = cluster_steps(batch_of(seed))
     job = _job(rng)

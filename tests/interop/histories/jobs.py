@@ -16,7 +16,7 @@ SHORT_DEADLINE = 20  # seconds: enough for one rescheduling, whose delay is at l
 # The command of the main task for each behaviour of a version.
 COMMANDS = {"runs": "/bin/sleep", "completes": "/bin/true", "exits": "/bin/false", "cannot-start": "/bin/no-such-program",
             "no-node": "/bin/sleep", "no-memory": "/bin/sleep"}
-# A second task: its hook, whether it is a sidecar, and its behaviour.
+# The kinds of helper task, each as (lifecycle hook, whether it is a sidecar, behaviour).
 HELPERS = {"prestart": ("prestart", False, "completes"), "sidecar": ("prestart", True, "runs"),
            "poststart": ("poststart", False, "completes"), "poststop": ("poststop", False, "completes")}
 
@@ -44,8 +44,8 @@ class Group:
     distinct_hosts: bool = False
     spread: int = 0  # the weight; 0 leaves the block out
     helper: str = ""  # a key of HELPERS
-    image: int = 0  # in the task's environment: a change is destructive
-    kill_timeout: int = 5  # a change is made in place
+    image: int = 0  # set in the task's environment, so changing it causes a destructive update
+    kill_timeout: int = 5  # changing it causes an in-place update
 
 
 @dataclass(frozen=True)

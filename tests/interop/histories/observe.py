@@ -13,7 +13,7 @@ from .jobs import JOB_ID, SECOND, SHORT_DEADLINE, Json
 
 STILL = 4.0  # seconds without a change; longer than min_healthy_time and the delay of a restart
 STILL_BEFORE_HEALTH = 13.0  # used while health is undecided, because min_healthy_time defaults to 10 s
-HORIZON = 120.0  # a timer that is further away does not fire within a history
+HORIZON = 120.0  # seconds; timers further in the future do not fire during a history
 PATIENCE = 100.0  # a history that still changes after this time is marked restless
 
 
@@ -28,7 +28,7 @@ class Alloc(NamedTuple):
     canary: bool
     healthy: bool | None
     zone: str
-    rescheduled: int  # how many reschedulings led to it
+    rescheduled: int  # number of reschedules before this allocation
     description: str
 
 

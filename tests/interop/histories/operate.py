@@ -1,4 +1,4 @@
-"""Carries a step out through the HTTP API. Targets are chosen by their role, never by an ID."""
+"""Executes a history step through the HTTP API. Targets are selected by their role, because IDs differ between runs."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def _on_stored_job(api: Api, namespace: str, step: Step) -> Answer:
 
 
 def operate_job(api: Api, namespace: str, step: Step, last: Point) -> Answer:
-    """`last` is the quiet point before the step."""
+    """Executes a step on the job. `last` is the settled state before the step."""
     if step.job:
         return api.write(f"/v1/jobs?namespace={namespace}", {"Job": api_form(step.job, namespace)})
     if step.action in ("stop-alloc", "crash"):

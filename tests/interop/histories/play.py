@@ -13,7 +13,7 @@ from .generate import ROUNDS, batch_of, cluster_steps, history
 from .observe import Observer, Point, wait_for_rest
 from .operate import Answer, operate_cluster, operate_job, set_eligibility
 
-Play = dict[int, list[Point]]  # by seed, a point for each step; a restless point is the last
+Play = dict[int, list[Point]]  # the state after each step, by seed; a list ends early if its history does not settle
 
 PAUSE = 0.4  # seconds between the steps of two histories, so that their tasks do not all start at once
 
@@ -53,7 +53,7 @@ def _play_batch(program: str, batch: list[int]) -> Play:
                 _purge(api, namespace)
                 del seeds[namespace]
             print(f"batch {batch_of(batch[0])}: round {at + 1} of {ROUNDS}, {len(restless)} restless", flush=True)
-        for namespace in seeds:  # clients remove the control groups of tasks that they stop
+        for namespace in seeds:  # stop all tasks, so that the clients remove their cgroups
             _purge(api, namespace)
         wait_for_rest(api, list(seeds))
     return play

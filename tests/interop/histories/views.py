@@ -1,4 +1,5 @@
-"""The comparable part of a quiet point, which does not depend on IDs, times or the choice of a node within a zone."""
+"""Reduces the settled state after a step to the parts that can be compared. IDs, times and the choice of node within a
+zone are omitted."""
 
 from __future__ import annotations
 

@@ -92,7 +92,8 @@ class Cluster:
 
 
 def fill_with_settings(cluster: Cluster) -> str:
-    """Returns the secret of a token that may read jobs through its role."""
+    """Creates the cluster's namespace, node pool, ACL objects and other settings. Returns the secret ID of a token
+    whose role can read jobs."""
     cluster.put("/v1/namespace/billing", {"Name": "billing", "Description": "Invoices", "Meta": {"owner": "finance"}})
     cluster.put("/v1/node/pool/edge", {"Name": "edge", "Description": "Near the customers"})
     cluster.put("/v1/acl/policy/read", {"Name": "read", "Rules": 'namespace "*" {\n  policy = "read"\n}\n'})

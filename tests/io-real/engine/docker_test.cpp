@@ -33,7 +33,7 @@ class Docker : public testing::Test {
   }
   void TearDown() override {
     agent.reset();
-    if (folder.empty()) return;  // skipped
+    if (folder.empty()) return;  // the test was skipped
     std::error_code ignored;
     for (const auto& alloc : fs::directory_iterator(folder / "allocs", ignored))
       for (const auto& task : fs::directory_iterator(alloc, ignored))
@@ -50,7 +50,7 @@ class Docker : public testing::Test {
     text << file.rdbuf();
     return text.str();
   }
-  // Also removes the task's container.
+  // Kills the task and removes its container.
   void end(const std::string& task) {
     agent->kill(task);
     agent->wait_for<world::TaskExited>();

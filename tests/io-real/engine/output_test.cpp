@@ -75,7 +75,8 @@ TEST_F(Outputs, OfATerminalComeInLines) {
   EXPECT_EQ(file("web.stdout.0"), "one\r\n" + longer + "rest\r\nlast");
 }
 
-// After a kill at any message and with any earlier journal, exactly the repeated bytes are skipped.
+// The log collector may be killed after any message, and its journal may be out of date. On resuming, it skips exactly
+// the bytes that are already in the log files.
 TEST_F(Outputs, GoOnWhereTheFilesEnd) {
   const std::vector<std::string> messages{"2026-01-01T00:00:01Z a\n", "2026-01-01T00:00:01Z bb\n",
                                           "2026-01-01T00:00:02Z ccc\n", "2026-01-01T00:00:03Z dddd\n"};

@@ -28,7 +28,7 @@ class RealEngine {
   void tell(const std::string& order);
 
   std::string endpoint;
-  std::string image;  // in the registry
+  std::string image;  // name of the test image in the private registry
 
  private:
   std::string line();

@@ -44,7 +44,7 @@ TEST_F(FetchTest, ArchivesAreUnpacked) {
   }
   struct stat status{};
   ASSERT_EQ(::stat((task() / "local/tar/app/run").c_str(), &status), 0);
-  EXPECT_EQ(status.st_mode & 07777, 0755U);  // not setuid any more
+  EXPECT_EQ(status.st_mode & 07777, 0755U);  // the setuid bit was cleared
   EXPECT_EQ(status.st_mtime, 1'000'000'000);
   EXPECT_EQ(fetch("/archive/good.zip"), "");
   EXPECT_EQ(text("local/app/run"), "hello, artifact\n");

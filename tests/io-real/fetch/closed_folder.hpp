@@ -1,4 +1,5 @@
-// A root agent's worker reaches a private folder through a mount, which root in a container may be unable to create.
+// When the agent runs as root, its download worker uses a mount to access a folder that other users cannot enter. Root
+// in a container may not be allowed to create that mount.
 #pragma once
 
 #include <sched.h>
@@ -17,7 +18,8 @@ inline bool may_mount() {
   return status == 0;
 }
 
-/// In that case, opens the folder's permissions as the worker's error message recommends.
+/// If this process is root but cannot mount, lets other users traverse `folder`, as the worker's error message
+/// recommends.
 inline void open_if_root_cannot_mount(const std::filesystem::path& folder) {
   if (::geteuid() == 0 && !may_mount())
     std::filesystem::permissions(folder, std::filesystem::perms::others_exec, std::filesystem::perm_options::add);

@@ -1,4 +1,4 @@
-// A Fetcher over a temporary folder, and the server that it fetches from.
+// Provides a test fixture with a Fetcher, a temporary folder and an HTTP server to download from.
 #pragma once
 
 #include <sys/types.h>
@@ -59,7 +59,7 @@ class FetchTest : public testing::Test {
 
   std::filesystem::path task() const { return config.alloc_dir / alloc_id / "web"; }
   std::string text(const std::string& path) const;
-  /// All paths below web/local, sorted, with spaces between.
+  /// Returns all paths under web/local, sorted and separated by spaces.
   std::string files() const;
   /// Counts the entries that downloads have left in the staging area.
   std::size_t leftovers() const;

@@ -219,7 +219,7 @@ TEST_F(FetchTest, ItEndsWithAKilledAgent) {
 
 TEST_F(FetchTest, WhatAKilledFetchLeftIsRemovedByTheNext) {
   std::filesystem::create_directories(config.alloc_dir / ".fetch" / "abcdef" / "work" / "tree");
-  EXPECT_EQ(fetch("/text"), "");  // looks for leftovers
+  EXPECT_EQ(fetch("/text"), "");  // fetch() also checks that no staging files remain
 }
 
 }  // namespace

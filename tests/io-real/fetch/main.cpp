@@ -1,4 +1,5 @@
-// The test program is also the process that fetches, and the agent that is killed.
+// Depending on its arguments, this program runs the tests, acts as the download process, or acts as an agent for a test
+// to kill.
 #include <sys/prctl.h>
 
 #include <cstring>

@@ -72,7 +72,7 @@ def make_archive(name: str) -> bytes:
 
 
 def sparse_archive() -> bytes:
-    """A file of 2 MiB that ends with a hole."""
+    """Returns an archive with a 2 MiB sparse file that ends in a hole."""
     with tempfile.TemporaryDirectory(dir=sys.argv[1]) as folder:
         with open(f"{folder}/disk", "wb") as disk:
             disk.write(TEXT)

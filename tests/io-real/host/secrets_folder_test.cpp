@@ -21,8 +21,8 @@ namespace fs = std::filesystem;
 
 class SecretsFolderTest : public HostTest {
  protected:
-  // The agent uses a tmpfs only where other processes see its mounts. The sandbox becomes a shared mount, so that this
-  // holds whatever kind of mount /tmp is on. It is made private first, to leave the peer group of that mount.
+  // The agent mounts a tmpfs only if its mounts propagate to other processes, so make the sandbox a shared mount
+  // regardless of how /tmp is mounted. Making it private first removes it from the peer group of /tmp's mount.
   void SetUp() override {
     if (!tests::can_mount_in_namespaces()) GTEST_SKIP() << "needs mounts and namespaces";
     ASSERT_EQ(::mount(sandbox.root.c_str(), sandbox.root.c_str(), nullptr, MS_BIND, nullptr), 0);
@@ -117,7 +117,8 @@ TEST_F(SecretsFolderTest, IsInMemoryAfterAPowerLossWhateverHasReachedTheDisk) {
   }
 }
 
-// Many containers have this setup. An engine outside would see only the empty directory under the tmpfs.
+// Private bind mounts are common when the agent runs in a container. A container engine on the host would not see a
+// tmpfs mounted there, only the empty directory under it.
 TEST_F(SecretsFolderTest, StaysOnTheDiskInAPrivateBindMount) {
   ASSERT_TRUE(set_propagation(MS_PRIVATE));
   Agent agent(sandbox.config());

@@ -1,4 +1,4 @@
-// Waiting for a descriptor while others are closed.
+// Tests waiting on a file descriptor while other descriptors are being closed.
 #include "io-real/host/system/watched.hpp"
 
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-// Tests TLS streams between two carriers in one thread.
+// Tests TLS streams between two endpoints that run on one thread.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -30,7 +30,7 @@ struct TlsSide {
         std::make_shared<io_real::net::Intake>()));
     streams->start();
   }
-  /// The next event, which must be an `E`.
+  /// Waits for the next event, which must be of type `E`, and returns it.
   template <class E>
   E next() {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);

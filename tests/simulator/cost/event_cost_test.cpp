@@ -22,7 +22,8 @@ struct EventCost {
 EventCost cost_of_an_event(const std::string& text) {
   const auto scenario = read_scenario(tests::source_dir() + "/scenarios/bench.yaml", text);
   EXPECT_TRUE(scenario.has_value());
-  run_once(scenario.value(), {.seed = 1, .stop_at = core::Duration{std::chrono::seconds(6)}});  // makes the type tables
+  // warm up, so that building the type tables is not counted
+  run_once(scenario.value(), {.seed = 1, .stop_at = core::Duration{std::chrono::seconds(6)}});
   const tests::AllocationCount before = tests::allocations_so_far();
   const RunResult result = run_once(scenario.value(), {.seed = 1});
   const tests::AllocationCount used = tests::allocations_so_far() - before;

@@ -2,7 +2,7 @@
 # tests/compatibility/README.md describes the files that are read here.
 get_filename_component(released ${CMAKE_CURRENT_LIST_DIR}/../../compatibility ABSOLUTE)
 
-# The files of all releases whose names end in `suffix`.
+# Sets `out` to the recorded files of all releases whose names end in `suffix`.
 function(released_files suffix out)
   file(GLOB files ${released}/*${suffix})
   if(NOT files)
@@ -11,7 +11,8 @@ function(released_files suffix out)
   set(${out} ${files} PARENT_SCOPE)
 endfunction()
 
-# Every target and header that a release installed is below `prefix`, except those in dropped-headers.txt.
+# Checks that every target and header of an earlier release is still installed under `prefix`, except the headers in
+# dropped-headers.txt.
 function(check_released_names prefix)
   file(GLOB_RECURSE installed RELATIVE ${prefix}/include/nomad ${prefix}/include/nomad/*)
   file(STRINGS ${prefix}/lib/cmake/nomad/nomad-targets.cmake targets REGEX "^add_library\\(")
@@ -32,7 +33,7 @@ function(check_released_names prefix)
   endif()
 endfunction()
 
-# A digest of the files in `folder`, without its CMakeLists.txt.
+# Sets `out` to a hash of the files in `folder`, excluding its CMakeLists.txt.
 function(digest_of_sources folder out)
   file(GLOB_RECURSE files RELATIVE ${folder} ${folder}/*)
   list(REMOVE_ITEM files CMakeLists.txt)

@@ -1,4 +1,5 @@
-// The story and the job lanes show versions, deployments, drains, restarts and health, and stay short.
+// Tests that a run's story and the report's per-job timelines show versions, deployments, drains, restarts and health
+// concisely.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>

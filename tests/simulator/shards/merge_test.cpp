@@ -1,4 +1,4 @@
-// Compares real shards, merged through their messages and the ledger, with the same campaign on one thread.
+// Tests that merging the results of a campaign's shards gives the same report as running the campaign on one thread.
 #include <gtest/gtest.h>
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Policies, roles, tokens and namespaces.
+// Renders the administration pages for ACL policies, roles, tokens and namespaces.
 import { h } from '../../lib/dom.js';
 import { toDate } from '../../lib/format.js';
 import { url } from '../../lib/location.js';

@@ -1,4 +1,4 @@
-// Signing in by token or by OIDC, and the token that is in use.
+// Renders the page for signing in with a token or OIDC, and shows the current token.
 import { token } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { navigate, url } from '../../lib/location.js';

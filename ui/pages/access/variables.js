@@ -1,4 +1,4 @@
-// Variables: the list, one variable with its values hidden, and the editor.
+// Renders the variable list, the variable editor, and the detail page, which hides values by default.
 import { ApiError, put, remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { contains } from '../../lib/format.js';
@@ -113,7 +113,7 @@ export function variableEditPage(params) {
     state.rows = rows;
     redraw();
   };
-  // A removed row leaves a gap, so that the rows after it keep their fields.
+  // A removed row leaves an empty slot, so that later rows keep their input elements and the text typed into them.
   const slots = Array.from({ length: Math.max(0, ...state.rows.map(row => row.id + 1)) },
     (unused, id) => state.rows.find(row => row.id === id));
   return [

@@ -1,4 +1,4 @@
-// One allocation: its header and tabs, and its tasks with their charts and events.
+// Renders the allocation page: its header and tabs, and each task's charts and events.
 import { path, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { bytes, megahertz, shortId } from '../../lib/format.js';

@@ -1,4 +1,4 @@
-// The folders and files of an allocation.
+// Renders the file browser for an allocation directory.
 import { path, request, saveFile, WITHOUT_TIMEOUT } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { bytes } from '../../lib/format.js';

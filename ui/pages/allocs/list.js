@@ -1,4 +1,4 @@
-// Lists of allocations.
+// Renders lists of allocations.
 import { h } from '../../lib/dom.js';
 import { allOf, contains, equals } from '../../lib/format.js';
 import { query } from '../../lib/location.js';

@@ -1,4 +1,4 @@
-// The logs of one or several allocations in one view: follow, search and download.
+// Renders the log viewer, which follows, searches and downloads the logs of one or more allocations.
 import { path, request, saveFile, WITHOUT_TIMEOUT } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { colorOf, counted, shortId } from '../../lib/format.js';

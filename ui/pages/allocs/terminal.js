@@ -1,5 +1,5 @@
-// A terminal in a task. The emulator, xterm.js, is loaded when a session starts. No URL starts a command.
-// It works with xterm.js 3, which Debian 12 has, and with xterm.js 5 of Debian 13.
+// Renders an interactive terminal for a task. Opening a URL does not start a command; the user must connect explicitly.
+// xterm.js is loaded when a session starts. Versions 3 (Debian 12) and 5 (Debian 13) are supported.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { openSession } from '../../lib/exec.js';

@@ -1,4 +1,4 @@
-// One client: its usage, allocations, events and attributes; drain and eligibility.
+// Renders the client page: resource usage, allocations, events, attributes, and the drain and eligibility controls.
 import { path, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { bytes, megahertz } from '../../lib/format.js';

@@ -1,4 +1,4 @@
-// Node pools.
+// Renders the node pool pages.
 import { h } from '../../lib/dom.js';
 import { url } from '../../lib/location.js';
 import { canOn } from '../../lib/session.js';

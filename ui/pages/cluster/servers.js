@@ -1,4 +1,4 @@
-// The servers with their Raft and gossip health, and the regions.
+// Renders the pages that show the servers, their Raft and gossip health, and the regions.
 import { put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { counted } from '../../lib/format.js';

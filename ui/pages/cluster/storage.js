@@ -1,4 +1,4 @@
-// Host volumes, CSI volumes and CSI plugins.
+// Renders the pages for host volumes, CSI volumes and CSI plugins.
 import { path, remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { bytes } from '../../lib/format.js';

@@ -1,4 +1,4 @@
-// The `action` blocks of a job's tasks: commands that run in an allocation, with their output in a dialog.
+// Runs the commands defined by a job's `action` blocks in an allocation, and shows their output in a dialog.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { openSession } from '../../lib/exec.js';

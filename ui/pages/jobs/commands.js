@@ -1,4 +1,4 @@
-// Job commands: stop, start, purge, launch and dispatch.
+// Implements the buttons that stop, start, purge, launch and dispatch a job.
 import { get, path, put, remove, toBase64 } from '../../lib/api.js';
 import { jobUrl, navigate, url } from '../../lib/location.js';
 import { can } from '../../lib/session.js';

@@ -1,4 +1,4 @@
-// Deployments: the progress of each group, and the promote, pause, fail and revert actions.
+// Renders deployments, with the progress of each group and the promote, pause, fail and revert actions.
 import { path, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { jobUrl, navigate } from '../../lib/location.js';

@@ -1,4 +1,4 @@
-// Running a new job and editing one. Nothing is submitted before its plan has been shown.
+// Renders the editor for new and existing jobs. It shows a job's plan before the user can submit the job.
 import { path, put, saveFile, token } from '../../lib/api.js';
 import { h, valueOf } from '../../lib/dom.js';
 import { counted } from '../../lib/format.js';

@@ -1,4 +1,4 @@
-// Evaluations and their results.
+// Renders evaluations and their results.
 import { path } from '../../lib/api.js';
 import { shortId } from '../../lib/format.js';
 import { query, url } from '../../lib/location.js';

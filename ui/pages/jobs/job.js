@@ -1,4 +1,4 @@
-// One job: its header and tabs. Each tab has a module of its own.
+// Renders the header and tabs of the job page. Other modules render the contents of the tabs.
 import { path } from '../../lib/api.js';
 import { allOf, equals } from '../../lib/format.js';
 import { allocUrl, jobUrl, navigate, query, splitName, url } from '../../lib/location.js';

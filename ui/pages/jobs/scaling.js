@@ -1,4 +1,4 @@
-// Scaling a task group, and the list of scaling events.
+// Renders the controls for scaling a task group, and the list of scaling events.
 import { path, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { can } from '../../lib/session.js';

@@ -1,4 +1,4 @@
-// A job's versions and their diffs.
+// Renders a job's versions and the differences between them.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { can } from '../../lib/session.js';

@@ -45,7 +45,7 @@ class Allocated : public Api {
     std::size_t text_bytes = 0;
   };
   Counted count(const std::string& target) {
-    get(target);  // warm up: shapes are built once per process
+    get(target);  // warm up, so that one-time initialization is not counted
     const AllocationCount before = ::tests::allocations_so_far();
     const Outcome outcome = ask("GET", target);
     const AllocationCount used = ::tests::allocations_so_far() - before;

@@ -88,7 +88,7 @@ void Cluster::add_named_rows(const std::string& suffix) {
     return must("PUT", target, body);
   };
   const std::string scaled = job_body("job~", "", R"("Scaling": {"Min": 1, "Max": 3})");
-  ids_["$ORPHAN"] = string_at(put("/v1/jobs", scaled), "/EvalID");  // it has no allocations
+  ids_["$ORPHAN"] = string_at(put("/v1/jobs", scaled), "/EvalID");  // this evaluation has no allocations
   put("/v1/namespace/other~", R"({"Name": "other~"})");
   put("/v1/node/pool/gpu~", R"({"Name": "gpu~"})");
   put("/v1/var/app/db~", R"({"Items": {"user": "a"}})");

@@ -26,7 +26,7 @@ struct Served {
 /// Encodes the command as a log entry and decodes it. Returns an error if it could not be applied to the state.
 std::expected<std::shared_ptr<const state::Command>, std::string> through_log(const state::Command& command);
 
-/// A copy is cheap, and independent of the original.
+/// A single-server test cluster. Copying it is cheap, and the copy is independent of the original.
 class Cluster {
  public:
   /// Creates about `rows` rows in each table, and as many allocations of the job `web`.

@@ -41,7 +41,7 @@ Measured measure(Cluster cluster, const Input& input, std::size_t size) {
 void expect_linear(const std::string& name, const Measured& usual, const Measured& tenfold) {
   const Served& a = usual.served;
   const Served& b = tenfold.served;
-  // More than ten, because containers grow in steps and trees get deeper.
+  // The input grows tenfold. The allowed factor is higher, because containers grow in steps and trees get deeper.
   constexpr std::uint64_t maximum = 13;
   EXPECT_LE(b.spent.steps, maximum * a.spent.steps);
   EXPECT_LE(b.spent.bytes, maximum * a.spent.bytes);

@@ -68,7 +68,8 @@ extern "C" int __sanitizer_install_malloc_and_free_hooks(void (*allocated)(const
   return setrlimit(RLIMIT_AS, &limit);  // fails only if a lower limit is set already
 }();
 
-// The array and nothrow forms call these. Inlined, they would make GCC warn of free() after new.
+// The array and nothrow operators call these operators. If they were inlined, GCC would warn that memory from `new` is
+// passed to free().
 [[gnu::noinline]] void* operator new(std::size_t bytes) {
   void* const memory = std::malloc(std::max<std::size_t>(bytes, 1));
   if (memory == nullptr) core::api::tests::out_of_memory();

@@ -35,7 +35,8 @@ struct Edge {
 std::string name_of_route(const Route& route);
 /// Returns the route's path with the ID of an existing object filled in.
 std::string path_of_route(std::string_view route);
-/// Empty for a route that is not listed. The first input is the route's ordinary request.
+/// Returns the request templates of a route, starting with its typical request. Returns an empty list for a route
+/// without templates.
 std::vector<Input> inputs_of(const Route& route);
 /// Returns a substring of the expected error if the test cluster cannot execute the route, or else an empty string.
 std::string_view expected_refusal(std::string_view route);

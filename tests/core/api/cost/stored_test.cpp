@@ -1,4 +1,4 @@
-// Whatever the API accepts survives the log, a snapshot, a restart and a restore.
+// Tests that data accepted by the API is preserved through the Raft log, a snapshot, a restart and a restore.
 #include <algorithm>
 #include <memory>
 #include <sstream>
@@ -87,7 +87,8 @@ TEST(Stored, WhatTheApiAcceptsSurvivesSnapshotAndRestore) {
     if (const auto inputs = inputs_of(route); route.method != Method::get)
       writes.insert(writes.end(), inputs.begin(), inputs.end());
 
-  // A case writes megabytes, so it runs a tenth of the cases that RC_PARAMS asks for, and is not shrunk.
+  // Each case writes megabytes, so the test runs a tenth of the cases that RC_PARAMS requests and does not shrink
+  // failures.
   rc::detail::TestParams params = rc::detail::configuration().testParams;
   params.maxSuccess = std::max(1, params.maxSuccess / 10);
   params.disableShrinking = true;

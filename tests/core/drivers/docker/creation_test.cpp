@@ -202,7 +202,7 @@ TEST(DockerCreation, AllowsWhatThePluginsConfigurationAllows) {
 TEST(DockerCredentials, OfTheTaskTheFileAndTheHelper) {
   const auto login = [](const std::string& config, const json::value& plugin) {
     DockerRig rig(plugin);
-    // "me:secret"
+    // The `auth` value is "me:secret" in base64.
     rig.programs["cat -- /auth.json"] =
         R"({"auths":{"quay.io":{"auth":"bWU6c2VjcmV0"}},"credHelpers":{"ecr.aws":"ecr"}})";
     rig.programs["docker-credential-ecr get"] = R"({"Username":"AWS","Secret":"token"})";

@@ -233,7 +233,7 @@ TEST(Podman, TaskWaitsForTheOneThatItJoins) {
             R"(not started web (recoverable): cannot join task "db": the task is not running)");
 }
 
-// The simulated engine is behind both sockets.
+// Both sockets connect to the same simulated engine.
 TEST(Podman, TaskIsFoundOnceAndKeptWhereTwoSocketsLeadToOneService) {
   Rig rig(two_sockets);
   const DockerJob job = job_of(R"("socket":"app 1")");

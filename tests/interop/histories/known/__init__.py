@@ -1,4 +1,5 @@
-"""The differences that docs/reference/compatibility.md lists, one rule each, in the order in which they are tried."""
+"""Lists one rule for each known difference in docs/reference/compatibility.md, in the order in which the rules are
+applied."""
 
 from . import api, deployments, repair, system
 

@@ -1,4 +1,4 @@
-"""The definition of a rule and of its input."""
+"""Defines Rule, which recognizes one known difference from Nomad, and Case, the input to a rule."""
 
 from __future__ import annotations
 
@@ -43,7 +43,8 @@ def without(view: View, allocs: Iterable[AllocView]) -> View:
 
 @dataclass(frozen=True)
 class Case:
-    """One quiet point of both programs, with the steps and points up to it. Rules change only `ours` and `theirs`."""
+    """The settled state of both programs after a step, with the preceding steps and states. Rules change only `ours`
+    and `theirs`."""
 
     steps: list[Step]
     our_points: list[Point]
@@ -79,7 +80,8 @@ class Case:
         return replace(self, ours=without(self.ours, ours), theirs=without(self.theirs, theirs))
 
     def pairing(self, match: Callable[[AllocView, AllocView], bool]) -> Case:
-        """Drops pairs of one allocation that only we have and one that only Nomad has."""
+        """Removes allocations from the comparison in pairs that satisfy `match`: one found only in our run, and one
+        found only in Nomad's."""
         for mine in self.only_ours:
             for other in self.only_theirs:
                 if match(mine, other):
@@ -87,7 +89,7 @@ class Case:
         return self
 
     def allowing_status(self, *pairs: str) -> Case:
-        """Accepts statuses of jobs, each pair written as "OURS/THEIRS"."""
+        """Allows the given differences in job status. Each pair is written as "OURS/THEIRS"."""
         statuses = {one.job: one.status for one in self.theirs.jobs}
         jobs = tuple(one._replace(status=statuses[one.job]) if f"{one.status}/{statuses.get(one.job)}" in pairs else one
                      for one in self.ours.jobs)
@@ -121,4 +123,4 @@ class Rule:
 
     name: str  # text from the rule's row in the manual
     remove: Callable[[Case], Case]
-    lasting: bool = True  # the next step begins in different states, so it is not compared
+    lasting: bool = True  # if True, the programs start the next step in different states, so that step is not compared

@@ -30,8 +30,8 @@ def _unplaced_deadline(case: Case) -> Case:
 
 
 def _deadline_of_older(case: Case) -> Case:
-    """Garbage collection makes older deployments part of the comparison again. Nomad cancelled this one for the next
-    version."""
+    """Handles an older deployment that Nomad cancelled when the next job version arrived. Older deployments are
+    compared again after garbage collection."""
     cancelled = {one.version for one in case.their_points[-1].deployments
                  if one.status == "cancelled" and any(group["PlacedAllocs"] == 0 for group in one.groups.values())}
     for one in case.our_points[-1].deployments:

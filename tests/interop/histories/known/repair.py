@@ -17,7 +17,7 @@ def _has_no_deployments(group: Group) -> bool:
 
 
 def _placed_while_held(case: Case, were_placed_before: bool) -> Case:
-    """Drops our new allocations of instances for which Nomad has none."""
+    """Ignores our new allocations for group instances that have no allocation in Nomad."""
     held = held_deployment(case.our_points[-1])
     if case.type != "service" or held is None or (not were_placed_before and held.status != "failed"):
         return case

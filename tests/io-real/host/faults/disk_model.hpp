@@ -20,7 +20,7 @@ struct DiskEntry {
   std::string bytes;  // for a symlink, its target
   friend auto operator<=>(const DiskEntry&, const DiskEntry&) = default;
 };
-/// By relative path, so a folder comes before its entries.
+/// Disk entries keyed by relative path, so that a directory sorts before its contents.
 using DiskImage = std::map<std::string, DiskEntry>;
 
 /// Creates the image's entries in `root`.

@@ -43,7 +43,8 @@ class FaultyLife : public TaskLife {
     if (path.starts_with("/memfd:nomad") && call.name == "write") return {ENOSPC};
     if (call.kind != read && call.kind != allocate) return {};
     if (path.starts_with("/sys/fs/cgroup/")) return {call.name == "mkdir" ? ENOSPC : ENOMEM};
-    // Sanitizers read other files of /proc. How many reads the list of mounts takes depends on the machine.
+    // Only fail reads of the /proc files that the host code uses, because sanitizers read /proc too. For mountinfo,
+    // only fail the open, because the number of reads depends on the machine.
     const bool is_ours = path.ends_with("/boot_id") || path.ends_with("/stat") || path.ends_with("/oom_score_adj") ||
                          path.ends_with("/root") || (path.ends_with("/mountinfo") && call.name == "open");
     return path.starts_with("/proc/") && is_ours ? std::vector{ENOMEM} : std::vector<int>{};
@@ -66,7 +67,7 @@ class FaultyLife : public TaskLife {
     const std::vector<int> errors = errors_of(call);
     if (errors.empty()) return std::nullopt;
     const bool needs_space = call.kind == SystemCall::Kind::allocate && machine_.is_on_disk(call.path);
-    // A record that is overwritten stays within its block.
+    // Overwriting a task record needs no new disk block, so it succeeds on a full disk.
     if (is_full_ && needs_space && !(call.name == "write" && call.path.ends_with("/record"))) return ENOSPC;
     if (has_failed_call) return std::nullopt;
     const std::string name = name_call(call);

@@ -91,7 +91,8 @@ Fd install_filter() {
     listener.reset(
         static_cast<int>(::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &program)));
   if (!listener) throw std::system_error(errno, std::generic_category(), "seccomp");
-  // SECCOMP_IOCTL_NOTIF_SET_FLAGS with SYNC_WAKE_UP: Linux 6.6 and later then keep both sides on one core.
+  // Set SYNC_WAKE_UP with SECCOMP_IOCTL_NOTIF_SET_FLAGS, so that Linux 6.6 and later run the intercepted thread and the
+  // handler on the same CPU.
   ::ioctl(listener.get(), SECCOMP_IOW(4, std::uint64_t), 1UL);
   return listener;
 }
@@ -102,7 +103,7 @@ std::string target_of(const std::string& link) {
   return {path, length > 0 ? static_cast<std::size_t>(length) : 0};
 }
 
-// `process` is the process's directory in /proc, with a trailing slash.
+// Reads a string from another process's memory. `process` is its directory in /proc, with a trailing slash.
 std::string string_at(const std::string& process, std::uint64_t address) {
   const Fd memory(::open((process + "mem").c_str(), O_RDONLY | O_CLOEXEC));
   char bytes[512] = "";

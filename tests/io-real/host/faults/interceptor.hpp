@@ -39,7 +39,7 @@ class Interceptor {
   using Decide = std::function<std::optional<int>(const SystemCall&)>;
 
   explicit Interceptor(Decide decide);
-  /// Processes that still have the filter get ENOSYS from here on.
+  /// After destruction, intercepted calls fail with ENOSYS in any process that still has the filter.
   ~Interceptor();
   Interceptor(const Interceptor&) = delete;
   Interceptor& operator=(const Interceptor&) = delete;

@@ -61,7 +61,7 @@ TEST_F(LastingFaultTest, ATaskWithoutLimitsIsWarnedThatItGotNoGroup) {
   });
 }
 
-// Release 0.2.0 made such folders.
+// Release 0.2.0 created secrets directories as ordinary directories on disk.
 TEST_F(LastingFaultTest, SecretsInAnOrdinaryFolderStayWhenItsMarkerCannotBeRead) {
   const auto allocs = sandbox.config().alloc_dir;
   std::filesystem::create_directories(alloc_root() / "web/secrets");

@@ -165,7 +165,7 @@ void TestMachine::check_agent_folders() const {
 
 void TestMachine::check_alloc_folders() const {
   const uid_t stranger = ::geteuid() == 0 ? host_nobody : ::geteuid();
-  // With an access control list, the group's bits are its mask.
+  // If the directory has a POSIX ACL, the group permission bits show the ACL mask.
   check_rights(alloc(), is_isolated() ? 0750 : 0700, ::geteuid());
   struct statvfs mount{};
   require(!is_isolated() || (::statvfs(alloc().c_str(), &mount) == 0 && (mount.f_flag & ST_NOSUID) != 0),

@@ -49,7 +49,8 @@ class TestMachine {
 
   void check_agent_folders() const;
   void check_alloc_folders() const;
-  /// `path` is relative to the task's folder. For an isolated task that runs, `pid` is its process.
+  /// Checks a file's contents. `path` is relative to the task directory. For a running isolated task, `pid` is the
+  /// task's process ID.
   void check_file(const std::string& path, const std::string& bytes, std::int64_t pid = 0) const;
   void check_process(const core::world::TaskHandle& handle, const core::world::TaskLimits& limits) const;
   void check_logs(const std::string& wanted) const;

@@ -133,7 +133,8 @@ TEST(HttpCalls, AreSilentOnceTheirWorkIsEnded) {
   const SilentServer silent;
   rig.carry_out(world::CallHttp{.token = {1}, .url = "http://" + silent.address(), .timeout = 50ms});
   rig.carry_out(world::EndWork{{1}});
-  // The cancelled call would have timed out first, so getting the second call's result shows that it stays silent.
+  // The cancelled call has the shorter timeout. If the second call's result arrives first, the cancelled call produced
+  // no result.
   EXPECT_EQ(rig.http({.token = {2}, .url = "http://" + silent.address(), .timeout = 150ms}).token.value, 2u);
 }
 

@@ -1,4 +1,4 @@
-// Streams share their common compressed pieces, and each is still a valid gzip of its own data.
+// Tests that gzip streams can share compressed chunks, and that each stream still decompresses to its own data.
 #include "io-real/net/http/gzip.hpp"
 
 #include <array>
