@@ -7,7 +7,7 @@
 namespace agent::cli {
 namespace {
 
-// These get a separate error message, so that users do not suspect a typo.
+// These commands get their own error message, so that users do not suspect a typo.
 constexpr std::string_view missing[] = {
     "operator snapshot agent",
     "windows",

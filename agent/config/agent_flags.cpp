@@ -43,7 +43,7 @@ struct FlagKey {
 
 std::string json_name_at(const core::describe::Type& type, std::ptrdiff_t offset) {
   const auto field = std::ranges::find(type.fields, static_cast<std::size_t>(offset), &core::describe::Field::offset);
-  core::check(field != type.fields.end(), "a flag sets a described field");
+  core::check(field != type.fields.end(), "the field that a flag sets is listed in its struct's description");
   return field->json_name;
 }
 
@@ -70,7 +70,7 @@ const std::vector<FlagKey>& flag_keys() {
       {"bind", path_of(&AgentConfig::bind_addr), Form::text, "addr",
        "The address the agent binds all of its listeners to."},
       {"data-dir", path_of(&AgentConfig::data_dir), Form::text, "path",
-       "The directory for the agent's state; an absolute path."},
+       "Absolute path of the directory for the agent's state."},
       {"plugin-dir", path_of(&AgentConfig::plugin_dir), Form::text, "path",
        "Has no effect: no external drivers are loaded."},
       {"dc", path_of(&AgentConfig::datacenter), Form::text, "datacenter",
@@ -78,10 +78,10 @@ const std::vector<FlagKey>& flag_keys() {
       {"region", path_of(&AgentConfig::region), Form::text, "region", "The region of the agent. Default \"global\"."},
       {"node", path_of(&AgentConfig::name), Form::text, "name", "The name of the agent. Default: the host's name."},
       {"log-level", path_of(&AgentConfig::log_level), Form::text, "level",
-       "TRACE, DEBUG, INFO, WARN, ERROR or OFF. Default INFO."},
+       "Log level: TRACE, DEBUG, INFO, WARN, ERROR or OFF. Default INFO."},
       {"log-json", path_of(&AgentConfig::log_json), Form::boolean, "", "Write log lines as JSON."},
       {"log-include-location", path_of(&AgentConfig::log_include_location), Form::boolean, "",
-       "Has no effect: log lines name their module."},
+       "Has no effect: log lines include the module name instead of the source location."},
       {"server", path_of(&ServerConfig::enabled), Form::boolean, "", "Run as a server."},
       {"client", path_of(&ClientConfig::enabled), Form::boolean, "", "Run as a client."},
       {"bootstrap-expect", path_of(&ServerConfig::bootstrap_expect), Form::integer, "number",
@@ -90,9 +90,9 @@ const std::vector<FlagKey>& flag_keys() {
       {"raft-protocol", path_of(&ServerConfig::raft_protocol), Form::integer, "number",
        "Raft protocol version. Only 3 is supported."},
       {"rejoin", path_of(&ServerConfig::rejoin_after_leave), Form::boolean, "",
-       "Rejoin the cluster after having left it."},
+       "Rejoin the cluster at startup even if the server previously left it."},
       {"join", path_of(&ServerJoin::start_join), Form::repeated, "address",
-       "A server to join at start; may be repeated. Failing to join any is fatal."},
+       "Address of a server to join at startup. Can be repeated. The agent exits if it cannot join any of them."},
       {"retry-join", path_of(&ServerJoin::retry_join), Form::repeated, "address",
        "Like -join, but retries until the join succeeds."},
       {"retry-max", path_of(&ServerJoin::retry_max), Form::integer, "number",
@@ -110,7 +110,7 @@ const std::vector<FlagKey>& flag_keys() {
       {"preferred-address-family", path_of(&ClientConfig::preferred_address_family), Form::text, "family",
        "Preferred address family for task ports: ipv4 or ipv6."},
       {"node-class", path_of(&ClientConfig::node_class), Form::text, "class",
-       "The class of the node, for constraints."},
+       "Node class, which jobs can use in constraints."},
       {"node-pool", path_of(&ClientConfig::node_pool), Form::text, "pool",
        "The pool the node belongs to. Default \"default\"."},
       {"servers", path_of(&ClientConfig::servers), Form::comma_list, "addresses",
@@ -124,7 +124,7 @@ const std::vector<FlagKey>& flag_keys() {
        "Network speed in Mbit/s, used if it cannot be detected."},
       {"acl-enabled", path_of(&AclConfig::enabled), Form::boolean, "", "Enable ACLs."},
       {"acl-replication-token", path_of(&AclConfig::replication_token), Form::text, "token",
-       "A management token of the authoritative region."},
+       "Management token for replicating ACLs from the authoritative region."},
       {"consul-address", path_of(&ConsulConfig::address), Form::text, "addr", "Address of the local Consul agent."},
       {"consul-token", path_of(&ConsulConfig::token), Form::text, "token", "ACL token for Consul."},
       {"consul-auth", path_of(&ConsulConfig::auth), Form::text, "user:password",
@@ -275,11 +275,11 @@ Flags agent_flags(AgentFlags& into) {
       return {};
     };
   };
-  flags.add(
-      "record-size", "MiB",
-      "Maximum size of the recording. Default 1024. At the limit the oldest eighth is deleted; the rest can no longer "
-      "be replayed, but its state changes can be inspected. The newest two parts are kept regardless of size.",
-      number(into.record.most_mb, 1 << 20));
+  flags.add("record-size", "MiB",
+            "Maximum size of the recording. Default 1024. The recording is split into segments, each an eighth of this "
+            "size, and the oldest segment is deleted at the limit. After that, the recording cannot be replayed, but "
+            "its state changes can still be inspected. The newest two segments are kept regardless of size.",
+            number(into.record.most_mb, 1 << 20));
   flags.add("record-minutes", "number",
             "Approximate number of minutes of the recording to keep. By default only -record-size limits it.",
             number(into.record.minutes, 1 << 20));

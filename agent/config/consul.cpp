@@ -110,7 +110,8 @@ core::Address reachable(core::Address address) {
   return address;
 }
 
-/// The agent's own services. Their ids stay the same when its addresses change.
+/// Builds the Consul service registrations for the agent itself. The service IDs do not change when the agent's
+/// addresses change.
 class OwnServices {
  public:
   OwnServices(const AgentConfig& config, const Addresses& addresses) : config_(config), addresses_(addresses) {}
@@ -145,7 +146,7 @@ class OwnServices {
     return config_.consul.checks_use_advertise ? advertised : reachable(bind_address);
   }
   consul::Check http_check(const std::string& name, const char* half) const {
-    // Consul has no client certificate, so use a TCP check.
+    // The HTTP API requires a client certificate, which Consul's check does not have, so use a TCP check.
     if (config_.tls.http && config_.tls.verify_https_client)
       return tcp_check(name, addresses_.bind_http.front(), addresses_.advertise_http);
     consul::Check out;

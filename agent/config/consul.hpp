@@ -14,7 +14,8 @@ namespace agent::config {
 /// The standard CONSUL_* environment variables, by name.
 using Environment = std::map<std::string, std::string>;
 Environment consul_environment();
-/// Copies addresses that are templates from the environment into `config`, where fill_in_host_values() finds them.
+/// If a Consul address in the environment is an address template, copies it into `config`, so that
+/// fill_in_host_values() renders it.
 void take_consul_address_templates(const Environment& environment, ConsulConfig& config);
 
 /// Configures the connection to the local Consul agent. The configuration overrides the environment. Returns an error

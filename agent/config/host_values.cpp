@@ -51,7 +51,8 @@ std::vector<std::string> addresses_in(const std::string& value) {
   return out;
 }
 
-// A name of only digits and dots is a mistyped address, which the resolver would interpret as a different one.
+// Returns true if the text is a host name with an optional port. A name must contain a letter: text with only digits
+// and dots is a mistyped IP address, which the resolver could turn into a different address.
 bool is_host_name(const std::string& text) {
   return *core::templates::regex_match(R"(^[\w.-]*[a-zA-Z][\w.-]*(:\d+)?$)", text);
 }
@@ -69,8 +70,8 @@ std::string check_addresses(const HostValue& one) {
   return "";
 }
 
-// An empty result is an error. Nomad falls back to the default, but an operator who names one interface does not want
-// to listen on all.
+// Renders an address template. An empty result is an error. Nomad falls back to the default address, but an operator
+// who selects one interface does not want the agent to listen on all interfaces.
 std::string fill_in_template(const HostValue& one, const Interfaces& host) {
   if (!core::templates::is_address_template(one.value)) return "";
   const auto text = core::templates::render_address_template(one.value, host);
@@ -111,7 +112,8 @@ Problems fill_in_host_values(AgentConfig& config, const Interfaces& host, const 
     std::string error = fill_in_template(one, host);
     if (error.empty()) error = fill_in_names(one, look_up);
     if (error.empty()) continue;
-    if (one.key == "advertise.http") {  // often resolvable only by users; agents do not depend on it
+    // Only warn about advertise.http: often only users' machines can resolve this name, and agents do not depend on it.
+    if (one.key == "advertise.http") {
       out.warnings.push_back(fmt::format("WARNING: {} is left at its default: {}", one.key, error));
       one.value.clear();
     } else {

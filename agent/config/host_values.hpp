@@ -1,4 +1,5 @@
-// Settings whose value depends on the host: address templates, and host names where the agent needs an address.
+// Resolves the settings whose value depends on the host: address templates, and host names in settings that need an IP
+// address.
 #pragma once
 
 #include <functional>
@@ -18,7 +19,7 @@ using LookUp = std::function<io_real::net::Addresses(const std::string& name)>;
 /// Resolves the templates and host names on this host.
 Problems fill_in_host_values(AgentConfig& config, const Interfaces& host, const LookUp& look_up);
 
-/// Returns the errors in these settings that do not depend on the host.
+/// Validates the address templates and host names. Returns only the errors that would occur on any host.
 std::vector<std::string> check_host_values(AgentConfig config);
 
 }  // namespace agent::config

@@ -11,8 +11,9 @@ namespace agent::config {
 
 struct IdleSettings {
   std::string_view why;
-  /// Space-separated keys, written as in settings.hpp. A block covers all its keys, and '*' is a wildcard. A value
-  /// after '=' matches the agent's fixed behavior and causes no warning.
+  /// Space-separated keys, written as in settings.hpp. A block name covers all keys in the block, and '*' is a
+  /// wildcard. In KEY=VALUE, the value describes what the agent always does, so setting the key to that value causes no
+  /// warning.
   std::string_view keys;
 };
 std::span<const IdleSettings> idle_settings();

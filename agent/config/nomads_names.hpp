@@ -6,7 +6,7 @@
 
 namespace agent::config {
 
-/// Adds a copy of each such setting under Nomad's name.
+/// Adds a copy of each setting that Nomad names differently, under Nomad's name.
 void add_nomads_names(boost::json::value& config);
 
 }  // namespace agent::config

@@ -194,7 +194,7 @@ class Sifter {
       both.items.insert(both.items.end(), second->items.begin(), second->items.end());
       attribute.value = hcl::make_expression(attribute.value->range, std::move(both));
     } else {
-      warn(earlier->name_range, fmt::format("{}{} has no effect: it is set again in line {}", path, attribute.name,
+      warn(earlier->name_range, fmt::format("{}{} has no effect: it is set again on line {}", path, attribute.name,
                                             attribute.name_range.start.line));
     }
     *earlier = std::move(attribute);

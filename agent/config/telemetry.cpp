@@ -74,7 +74,8 @@ core::telemetry::Config telemetry_config(const TelemetryConfig& block) {
     if (const auto to = sink_destination(row, block.*row.address))
       out.sinks.push_back({*to, row.dialect, block.datadog_tags});
   out.prometheus = block.prometheus_metrics.value_or(true);
-  // With both keys, Nomad moves the node's name into the names of gauges, except for Datadog and the plain JSON.
+  // If both disable_hostname and use_node_name are set, Nomad puts the node name into gauge names. It does not do so
+  // with Datadog, or if metrics are served only as JSON.
   const bool names_in_gauges = block.use_node_name && block.datadog_address.empty() &&
                                (!out.sinks.empty() || block.prometheus_metrics.value_or(false));
   if (block.disable_hostname) out.host_in = names_in_gauges ? HostIn::gauge_name : HostIn::nothing;

@@ -1,4 +1,4 @@
-// The small files that an agent reads as it starts. Errors begin with the path.
+// Reads the small files that an agent needs at startup. Error messages begin with the file's path.
 #pragma once
 
 #include <expected>

@@ -1,4 +1,4 @@
-// The machine's time zones, for periodic jobs.
+// Loads the machine's time zone database for periodic jobs.
 #pragma once
 
 #include <cstdint>

@@ -39,7 +39,7 @@ void check_vaults(const AgentConfig& config, std::vector<std::string>& out) {
   for (const VaultConfig& vault : config.vault) {
     if (!vault.enabled.value_or(false)) continue;
     if (!is_name(vault.name))
-      out.push_back(fmt::format("vault.name: \"{}\" may only have letters, digits, '-' and '_'", vault.name));
+      out.push_back(fmt::format("vault.name: \"{}\" may contain only letters, digits, '-' and '_'", vault.name));
     if (!is_url(url_of(vault)))
       out.push_back(
           fmt::format("vault.address: \"{}\" is not a URL such as https://vault.example.com:8200", vault.address));

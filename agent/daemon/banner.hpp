@@ -1,4 +1,4 @@
-// The agent's startup banner. With `log_json`, these lines are also JSON.
+// Prints the agent's startup banner. If `log_json` is set, the banner is printed as JSON.
 #pragma once
 
 #include <string>

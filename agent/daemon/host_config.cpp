@@ -37,7 +37,8 @@ std::string_view ip_bytes(const sockaddr* address) {
   return {};
 }
 
-// Returns IPv4 addresses first. Each family is in interface order.
+// Returns the addresses of the host's network interfaces, IPv4 first. Within each address family, they are in interface
+// order.
 config::Interfaces host_interfaces() {
   config::Interfaces out;
   ifaddrs* all = nullptr;

@@ -15,7 +15,7 @@ std::string host_name();
 
 struct HostConfig {
   config::AgentSetup setup;
-  config::AgentConfig as_written;  // before templates and names were replaced
+  config::AgentConfig as_written;  // before address templates and host names were resolved
   config::Addresses addresses;
   config::Problems problems;  // if this contains an error, the other fields are invalid
 };

@@ -43,7 +43,7 @@ std::string_view request_header(const http::HttpRequest& request, const char* na
 std::optional<core::world::ApiAnswered> ui_answer(const http::HttpRequest& request, const std::string& policy) {
   const std::string_view path = std::string_view(request.target).substr(0, request.target.find('?'));
   if (!path.starts_with("/ui/") || (request.method != "GET" && request.method != "HEAD")) return std::nullopt;
-  // All other paths serve index.html, and the script renders the page.
+  // Paths outside /ui/assets/ get index.html, and the UI's JavaScript renders the requested page.
   constexpr std::string_view assets = "/ui/assets/";
   const std::string_view name = path.starts_with(assets) ? path.substr(assets.size()) : "index.html";
   const auto files = ui_files();

@@ -6,7 +6,8 @@
 
 namespace agent::daemon {
 
-/// Returns null if the UI is disabled. `core/api` then serves a page explaining that.
+/// Returns the handler for the UI's files, or null if the UI is disabled. In that case `core/api` serves a page that
+/// says so.
 io_real::net::http::StaticFiles web_ui(const config::UiConfig& config);
 
 }  // namespace agent::daemon

@@ -20,8 +20,10 @@ bool spend_on_block(const EvalContext* context, const Block& block, std::size_t 
   if (context == nullptr) return true;
   if (context->budget->spent() && has_errors(out)) return false;
   if (context->budget->spend(steps_a_block + steps_a_repeated_byte * repeated_bytes)) return true;
-  report_error(out, block.header, "Evaluation too costly",
-               fmt::format("The configuration has too many blocks: the limit is {} steps.", max_evaluation_steps));
+  report_error(
+      out, block.header, "Evaluation too costly",
+      fmt::format("The configuration has too many blocks: expanding them exceeds the limit of {} evaluation steps.",
+                  max_evaluation_steps));
   return false;
 }
 

@@ -49,8 +49,7 @@ std::nullopt_t Evaluator::fail(const Range& range, std::string summary, std::str
 }
 
 static std::string too_costly_detail() {
-  return fmt::format("Evaluating the configuration takes more work than is allowed: the limit is {} steps.",
-                     max_evaluation_steps);
+  return fmt::format("Evaluating the configuration exceeds the limit of {} steps.", max_evaluation_steps);
 }
 
 std::nullopt_t Evaluator::too_costly(const Range& range) {
@@ -58,7 +57,7 @@ std::nullopt_t Evaluator::too_costly(const Range& range) {
 }
 
 std::nullopt_t Evaluator::too_large(const Range& range) {
-  return fail(range, "Value too large", "The value of this expression is larger than is allowed.");
+  return fail(range, "Value too large", "The value of this expression exceeds the size limit.");
 }
 
 Evaluator::Result Evaluator::evaluate(const Expression& expression) {

@@ -13,10 +13,10 @@ namespace {
 using Role = Piece::Role;
 using Pieces = std::span<Piece>;
 
-/// A line split into columns for alignment. All but the first may be empty.
+/// A line split into columns for alignment. `assignment` and `comment` may be empty.
 struct Cells {
   Pieces lead;
-  Pieces assignment;  // starts at `=`; only if the value ends on this line
+  Pieces assignment;  // starts at `=`; empty unless the value ends on this line
   Pieces comment;     // trailing comment
 };
 
@@ -62,7 +62,8 @@ std::vector<Cells> lines_of(Pieces pieces) {
 }
 
 void indent_lines(std::span<Cells> lines) {
-  std::vector<int> opened;  // for each level, how many brackets its line left open
+  // For each indentation level, the number of brackets still open from the line that started the level.
+  std::vector<int> opened;
   for (const Cells& line : lines) {
     if (line.lead[0].is(TokenKind::newline)) continue;
     int depth = net_depth(line.lead);
@@ -96,12 +97,13 @@ bool is_of_string(const Piece& left, const Piece& right) {
 bool needs_space(const Piece* before, const Piece& left, const Piece& right) {
   using enum TokenKind;
   if (right.is(newline)) return false;
-  if (left.is(identifier) && right.is(left_paren)) return false;  // a call
+  if (left.is(identifier) && right.is(left_paren)) return false;  // function call, as in f(x)
   if (left.is(dot) || right.is(dot) || right.is(comma) || right.is(ellipsis)) return false;
   if (left.is(comma)) return true;
   if (is_of_string(left, right)) return false;
   if (left.is(identifier) && left.text == "in" && is_one_of(before, {identifier})) return true;  // [for x in [1]: x]
-  if (right.is(left_bracket) && (left.is(identifier) || left.is(number) || left.depth() < 0)) return false;  // an index
+  // No space before an index, as in list[0].
+  if (right.is(left_bracket) && (left.is(identifier) || left.is(number) || left.depth() < 0)) return false;
   if (left.is(bang)) return false;
   if (left.is(minus)) return !is_sign(before);
   if (left.is(left_brace) || right.is(right_brace)) return !(left.is(left_brace) && right.is(right_brace));

@@ -23,7 +23,8 @@ Integer integer_power(unsigned base, int exponent) {
   return boost::multiprecision::pow(Integer(base), static_cast<unsigned>(exponent));
 }
 
-// Further digits cannot affect the 512-bit mantissa of a number within the exponent limits.
+// Maximum number of digits in a parsed number. More digits could not affect the 512-bit mantissa of a number within the
+// exponent limits.
 constexpr std::size_t max_digits = 4000;
 constexpr int max_decimal_exponent = Number::max_binary_exponent * 3 / 10 + 10;
 
@@ -45,7 +46,7 @@ struct Number::Parts {
     exponent += surplus;
     if (rest > half || (rest == half && (more || boost::multiprecision::bit_test(mantissa, 0)))) ++mantissa;
   }
-  /// Takes the factors of two out of the mantissa, so that equal numbers have equal parts.
+  /// Moves factors of two from the mantissa to the exponent, so that equal numbers have the same representation.
   void normalize() {
     if (mantissa.is_zero()) {
       exponent = 0;
@@ -248,7 +249,7 @@ std::size_t Number::weight() const {
 }
 
 std::string Number::whole_text(int base) const {
-  check(is_whole(), "a whole number");
+  check(is_whole(), "the number is an integer");
   const Parts exact = parts();
   Integer rest = exact.whole();
   std::string out;
@@ -301,7 +302,7 @@ std::optional<Number> multiply(const Number& a, const Number& b) {
   Number::Parts out{x.mantissa * y.mantissa, x.exponent + y.exponent, x.negative != y.negative};
   out.round(Number::written_precision);
   out.normalize();
-  // The product of two narrow numbers keeps all its bits.
+  // Increase the precision if needed, so that the product of two low-precision numbers is exact.
   precision = std::max(precision, static_cast<unsigned>(bit_length(out.mantissa)));
   return Number::made(std::move(out), precision);
 }
@@ -319,7 +320,7 @@ std::optional<Number> divide(const Number& a, const Number& b) {
   return Number::made(std::move(out), precision);
 }
 
-// a - b * whole(a / b), where cty rounds each step after the division to the precision of `a`.
+// Computes a - b * trunc(a / b). As in go-cty, each step after the division is rounded to the precision of `a`.
 std::optional<Number> remainder(const Number& a, const Number& b) {
   const auto narrow = [&](const std::optional<Number>& wide) -> std::optional<Number> {
     if (!wide) return std::nullopt;

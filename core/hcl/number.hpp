@@ -40,7 +40,7 @@ class Number {
   double as_double() const;
 
   Number negated() const;
-  /// These round up or down to an integer.
+  /// ceiling() rounds up to an integer, and floor() rounds down.
   Number ceiling() const;
   Number floor() const;
 

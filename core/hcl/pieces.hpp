@@ -15,10 +15,10 @@ struct Piece {
     token,           // a token outside strings; see `kind`
     comment,         // a line comment includes its newline
     literal,         // raw text of a string or heredoc
-    quote_end,       // "
+    quote_end,       // the closing quote of a string
     heredoc_end,     // the closing marker, with its indentation
-    template_begin,  // ${ ${~ %{ %{~
-    template_end     // } ~}
+    template_begin,  // one of ${, ${~, %{ and %{~
+    template_end     // either } or ~}
   };
 
   Role role = Role::token;

@@ -1,4 +1,4 @@
-// Consul Connect in job files (core/model/connect.hpp), and the tasks and ports that servers add for it.
+// Handles Consul Connect blocks in job files (see core/model/connect.hpp), and adds the tasks and ports that they need.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,8 @@
 
 namespace core::jobspec {
 
-/// Limit per group. Each proxy uses two loopback ports, numbered from 19000 and 19100.
+/// Maximum number of Connect services per group. Each proxy uses two loopback ports, one numbered from 19000 and one
+/// from 19100.
 inline constexpr std::size_t max_connect_services = 100;
 
 /// Returns the rules that map job file keys to the Connect types.
@@ -20,8 +21,8 @@ std::span<const KeyRule> connect_key_rules();
 /// Normalizes each service's `connect` block and applies defaults. An error names the field and the expected value.
 std::expected<void, std::string> complete_connect(model::Job& job);
 
-/// Adds sidecar and gateway tasks and ports, the kinds of native tasks, and exposed check paths to a canonical job, as
-/// Nomad's servers do. Idempotent. Skips anything that validate() rejects.
+/// Adds sidecar and gateway tasks, their ports and exposed check paths to a canonical job, and sets `kind` on Connect
+/// native tasks, as Nomad's servers do. Idempotent. Skips anything that validate() rejects.
 void add_proxies(model::Job& job);
 
 /// Returns the service's port inside its group for an exposed check, or 0 if the port is not fixed.

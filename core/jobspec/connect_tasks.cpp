@@ -18,7 +18,9 @@
 namespace core::jobspec {
 namespace {
 
-constexpr std::int32_t same_port_inside = -1;  // also marks a gateway port that the client assigns
+// A port's `to` value that maps the host port to the same port inside the network namespace. It also marks a gateway
+// port that the client assigns.
+constexpr std::int32_t same_port_inside = -1;
 constexpr std::size_t longest_service_name = 4096;
 
 std::string short_digest(std::string_view text) {

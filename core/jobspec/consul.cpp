@@ -106,7 +106,7 @@ std::size_t add_consul_constraints(model::TaskGroup& group, std::size_t written)
   if (add_partition_constraint(group.consul, all, end_of_written())) ++written;
   for (model::Task& task : group.tasks) add_partition_constraint(task.consul, task.constraints, task.constraints.end());
   if (!needs_consul(group)) return written;
-  // In a previously stored job, the Consul preference is among the explicit constraints.
+  // If the job was stored before, its soft preference for nodes with Consul is among the first `written` constraints.
   const auto wishes = static_cast<std::size_t>(std::count_if(all.begin(), end_of_written(), model::is_wish_for_consul));
   reword_implied(all, written);
   if (has_consul_service(group.services)) add_version_constraint(all, model::consul_target, consul_versions);

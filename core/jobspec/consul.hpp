@@ -20,9 +20,10 @@ BOOST_DESCRIBE_STRUCT(ConsulIdentities, (), (service, task))
 /// Adds the default identities and sets the names of existing service identities. Idempotent.
 void add_consul_identities(model::Job& job, const ConsulIdentities& identities);
 
-/// A step of add_implied_constraints(). The group's first `written` constraints come from the job file. A group that
-/// uses Connect or a Consul identity requires Consul, so it gets Nomad's exact constraints instead of the soft
-/// preference (core/model/consul_wish.hpp). Returns the number of constraints before the Vault constraints.
+/// Adds the group's Consul constraints; called by add_implied_constraints(). The group's first `written` constraints
+/// come from the job file. A group that uses Connect or a Consul identity requires Consul, so it gets the same
+/// constraints as in Nomad instead of a soft preference for nodes with Consul (see core/model/consul_wish.hpp). Returns
+/// the number of constraints that precede the Vault constraints.
 std::size_t add_consul_constraints(model::TaskGroup& group, std::size_t written);
 
 }  // namespace core::jobspec

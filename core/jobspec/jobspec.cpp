@@ -119,8 +119,8 @@ std::expected<model::Job, hcl::Diagnostics> parse_job(std::string_view text, std
   spread_out(job, *root->budget);
   if (root->budget->spent()) {
     report_error(out, block->header, "Job too large",
-                 fmt::format("The vault and secret blocks are too large to be copied to each task: the limit is {} "
-                             "steps for one file.",
+                 fmt::format("The vault and secret blocks are too large: copying them to each task exceeds the limit "
+                             "of {} evaluation steps per file.",
                              hcl::max_evaluation_steps));
     return std::unexpected(std::move(out));
   }

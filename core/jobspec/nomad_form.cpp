@@ -166,7 +166,7 @@ void to_own_form(model::Task& task, const model::Job& job) {
   for (model::Service& service : task.services) to_own_form(service, task.name);
   for (model::ScalingPolicy& policy : task.scaling_policies) {
     to_own_form(policy);
-    // Nomad's servers fill these in, and ours do so only for groups.
+    // Nomad's servers set these fields on a task's scaling policies. Our servers set them only on a group's policy.
     policy.target.clear();
     policy.namespace_.clear();
     if (policy.min == 0) policy.min.reset();

@@ -69,7 +69,7 @@ std::optional<json::value> list(const Type& type, const hcl::Value& value, Value
   for (const hcl::Value& item : value.as_list()) {
     auto read = item.is_null() ? std::nullopt : to_field_json(type.element(), item, wanted, style);
     if (!read) {
-      wanted = fmt::format("a list, each item {}", wanted.empty() ? "not null" : wanted);
+      wanted = fmt::format("a list in which each item is {}", wanted.empty() ? "not null" : wanted);
       return std::nullopt;
     }
     out.push_back(std::move(*read));

@@ -152,7 +152,7 @@ class IgnoredFinder {
   std::vector<std::string> find(const model::Job& job) {
     static const auto& of_jobs = *new Wanted(ignored_within(describe::type_of<model::Job>()));
     visit(describe::type_of<model::Job>(), &job, of_jobs);
-    // A group row and a task row may share the same warning.
+    // Several ignored fields can share one warning, which is reported once with their locations.
     std::vector<std::string> out;
     for (const auto& [words, places] : found_) {
       std::vector<std::string> shown(places.begin(), places.begin() + std::min(max_shown, std::ssize(places)));

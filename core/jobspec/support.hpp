@@ -23,7 +23,7 @@ struct UsedFields {
 struct IgnoredField {
   std::string_view type;
   std::string_view field;
-  std::string_view warning;  // shown if a job sets the field, followed by the locations
+  std::string_view warning;  // Shown if a job sets the field, followed by the groups and tasks that set it.
 };
 
 std::span<const UsedFields> used_fields();
@@ -32,7 +32,7 @@ std::span<const IgnoredField> ignored_fields();
 /// Returns the reason why the job is unsupported, or "" if it is supported.
 std::string refused_here(const model::Job& job);
 
-/// The warning for a group whose `count` has no effect; "" for any other.
+/// Returns a warning if the group's `count` has no effect, or "" otherwise.
 std::string count_warning(const model::Job& job, const model::TaskGroup& group);
 
 /// Returns a warning for each ignored field that the job sets to a non-default value. The job must be canonicalized.

@@ -159,7 +159,7 @@ void periodic(const model::PeriodicConfig& periodic, const cron::TimeZones* zone
   std::vector<std::string> all = periodic.specs;
   if (!periodic.spec.empty()) all.push_back(periodic.spec);
   if (all.size() > cron::max_specs) {
-    out.push_back(fmt::format("Too many cron specs: {}, and the limit is {}", all.size(), cron::max_specs));
+    out.push_back(fmt::format("Too many cron specs: found {}, but the limit is {}", all.size(), cron::max_specs));
     return;
   }
   for (const std::string& spec : all)

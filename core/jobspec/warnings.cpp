@@ -71,7 +71,8 @@ void warn_of_template_functions(const model::TaskGroup& group, Errors& out) {
                                   one.dest_path, task.name, group.name, fmt::join(names, ", ")));
 }
 
-// Skips the default identity, which is only for Nomad itself.
+// Warns about the settings of named identities. The default identity is skipped, because it is used only with Nomad
+// itself.
 void warn_of_identities(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
     for (const model::WorkloadIdentity& identity : task.identities) {

@@ -1,4 +1,5 @@
-// DER is encoded by hand, because OpenSSL would take the ECDSA nonce from the system's random source.
+// Certificates are DER-encoded and signed here instead of by OpenSSL, which would take the ECDSA nonce from the
+// system's random source and make the output nondeterministic.
 #include "core/template/certificate.hpp"
 
 #include <openssl/bn.h>
@@ -48,7 +49,7 @@ enum Tag : std::uint8_t {
   long_time_tag = 0x18,
   sequence_tag = 0x30,
   set_tag = 0x31,
-  implicit_tag = 0x80,  // plus the number of the field
+  implicit_tag = 0x80,  // add the field's number to get its tag
   explicit_tag = 0xa0,
 };
 
@@ -135,7 +136,7 @@ class Curve {
   bool exists() const { return group_ != nullptr; }
   int size() const { return BN_num_bytes(order()); }
 
-  // Derives eight extra bytes to make the modulo bias negligible.
+  // Derives a number below the curve's order from the secret. Eight extra bytes make the modulo bias negligible.
   Owned<BIGNUM> scalar(std::string_view secret, std::string_view salt) const {
     Owned<BIGNUM> out = number(crypto::derive(secret, salt, "scalar", static_cast<std::size_t>(size()) + 8));
     BN_mod(out.get(), out.get(), order(), scratch_.get());

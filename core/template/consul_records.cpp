@@ -116,7 +116,8 @@ Value instance_of(const Json& entry) {
   out.value("Checks", checks).value("Status", Value(aggregated_status(checks))).number("Port");
   out.value("Weights",
             RecordBuilder(json_member(service, "Weights")).number("Passing").number("Warning").make(weights));
-  // consul-template lacks these two, but jobs that were written for earlier releases may use them.
+  // consul-template does not have Kind and NodeDatacenter, but jobs written for earlier releases of this agent may use
+  // them.
   out.text("Kind").as_method().from(host).text("NodeDatacenter", "Datacenter").as_method();
   return out.make(types::health_service);
 }

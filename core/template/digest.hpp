@@ -1,4 +1,4 @@
-// Digests as hexadecimal text.
+// Computes hashes and HMACs as hexadecimal strings.
 #pragma once
 
 #include <string>

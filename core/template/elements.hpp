@@ -32,7 +32,7 @@ bool each_element(const Value& value, const Turn& turn) {
       return true;
     }
     case Type::Kind::map: {
-      // The body may change the map.
+      // Iterate over a copy, because the loop body may modify the map.
       const auto entries = value.map().entries;
       for (const auto& [key, element] : entries) {
         if (!turn(key, element.boxed(is_any()))) break;

@@ -56,7 +56,7 @@ class Evaluator {
     error_ = {Error::Stage::execute, line, column,
               fmt::format("template: {}:{}:{}: executing {} at <{}>: {}", name, line, column, quote(template_), written,
                           words)};
-    // Functions report errors only as strings. This is the only place that classifies them.
+    // Functions report errors only as strings, so an exceeded budget is detected by its message.
     error_->is_over_budget = words.ends_with(Context::too_much().error());
     return {};
   }
@@ -291,7 +291,8 @@ class Evaluator {
     return fail(operand.word + " overflows int");
   }
 
-  /// Follows the fields of an operand. The last of them may be a method, which takes the arguments.
+  /// Evaluates an operand's chain of field accesses. The last element may be a method, which is called with the
+  /// arguments.
   Value follow(const Operand& operand, const Value& dot, std::span<const Operand> arguments,
                const std::optional<Value>& piped) {
     at_ = &operand;

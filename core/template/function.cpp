@@ -33,8 +33,8 @@ void replace_all(std::string& words, const std::string& what, std::string_view w
 
 namespace {
 
-// A variable item is a record that prints as its value. Very short Vault strings are skipped because they would match
-// everywhere.
+// Collects the strings in a secret value that must be redacted. A variable item is a record that prints as its value.
+// Very short Vault strings are skipped, because they would match unrelated text.
 void add_secret_texts(const Value& value, std::vector<std::string>& out) {
   constexpr std::size_t shortest = 4;
   if (value.is_text()) {

@@ -36,9 +36,9 @@ class Context {
   bool spend(std::uint64_t steps);
   bool spend_bytes(std::size_t bytes) { return bytes <= request.limits.output && spend(bytes / bytes_a_step); }
   std::uint64_t steps_left() const { return steps_; }
-  /// The maximum size of a string that may be built now.
+  /// Returns the maximum string size, in bytes, that the remaining budget allows.
   std::size_t room() const;
-  /// Whether a retry would fail even with the missing dependencies.
+  /// Returns true if rendering would fail again even after the missing dependencies have been fetched.
   bool is_hopeless() const { return hopeless_; }
   static Fault too_much() { return Fault("the template takes too much time or memory"); }
 
@@ -49,8 +49,8 @@ class Context {
   void note_missing(const Dependency& wanted);
   /// Returns pseudorandom bytes derived from Request::secret. They differ for each call and each `purpose`.
   std::string draw(std::size_t size, std::string_view purpose);
-  /// Removes the values of Nomad variables and Vault secrets from `words`, because error messages have a wider audience
-  /// than secrets.
+  /// Removes the values of Nomad variables and Vault secrets from `words`, because users who may not read those secrets
+  /// can still see error messages.
   std::string redacted(std::string words) const;
 
  private:
@@ -69,12 +69,13 @@ struct Function {
   Result (*call)(Arguments arguments, Context& context) = nullptr;
 };
 
-/// All functions but `and`, `or`, `call` and `executeTemplate`, which need the evaluator.
+/// Returns the table of template functions. `and`, `or`, `call` and `executeTemplate` are implemented in the evaluator
+/// instead.
 const Functions& functions();
 /// The functions available to this request.
 const Functions& functions(const Request& request);
 
-// Each file in functions/ defines one of these.
+// Each of these adds the template functions of one file in functions/ to the table.
 void add_go_functions(Functions& out);
 void add_comparisons(Functions& out);
 void add_text_functions(Functions& out);

@@ -99,7 +99,7 @@ std::string fraction(std::string_view format, std::int64_t nanoseconds) {
 std::string_view first_element(std::string_view layout) {
   const auto* found = std::ranges::find_if(elements, [&](std::string_view name) { return layout.starts_with(name); });
   if (found == elements.end() || layout.starts_with("_2006")) return "";
-  // "Jan" and "Mon" within a word are text, as in "Month".
+  // "Jan" and "Mon" are literal text if a lowercase letter follows, as in "Month".
   const bool in_word =
       (*found == "Jan" || *found == "Mon") && layout.size() > 3 && layout[3] >= 'a' && layout[3] <= 'z';
   return in_word ? "" : *found;

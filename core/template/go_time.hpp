@@ -1,4 +1,4 @@
-// Go time layouts, such as "2006-01-02T15:04:05Z07:00".
+// Formats and parses times with Go layouts, such as "2006-01-02T15:04:05Z07:00".
 #pragma once
 
 #include <optional>

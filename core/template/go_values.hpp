@@ -14,13 +14,13 @@ namespace core::templates {
 namespace types {
 /// A map that represents a struct. Accessing a missing field is an error regardless of `MissingKey`.
 inline constexpr Type go_struct{Type::Kind::map, "struct", &any, &text};
-/// Nanoseconds that print as "1m30s".
+/// A duration, stored in nanoseconds and printed in a form such as "1m30s".
 inline constexpr Type go_duration{Type::Kind::integer, "time.Duration"};
 /// A UTC time. It prints like Go's String() and is encoded as RFC 3339 in JSON.
 inline constexpr Type go_time{Type::Kind::record, "time.Time"};
 }  // namespace types
 
-/// A time that is not set is Go's zero time.
+/// Converts a time to a go_time value. An unset time becomes Go's zero time.
 Value go_time_of(WallTime time);
 WallTime wall_time_in(const Value& time);
 /// Formats a go_time value with a Go layout.

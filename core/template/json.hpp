@@ -12,7 +12,7 @@
 
 namespace core::templates {
 
-/// Integers remain integers.
+/// Converts JSON to a template value. Integers are kept as integers instead of becoming floats.
 Value from_json(const boost::json::value& json);
 
 enum class JsonNumbers { float64, as_written };
@@ -31,7 +31,7 @@ inline constexpr JsonStyle pretty_json{"  ", true};
 inline constexpr JsonStyle unescaped_json{"", false};
 inline constexpr JsonStyle pretty_unescaped_json{"  ", false};
 
-/// Stops once there are more than `limit` bytes.
+/// Encodes the value as JSON. Stops once the output exceeds `limit` bytes.
 std::expected<std::string, std::string> write_json(const Value& value, const JsonStyle& style, std::size_t limit);
 
 }  // namespace core::templates

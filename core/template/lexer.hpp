@@ -11,7 +11,7 @@ namespace core::templates {
 enum class TokenKind {
   error,  // `text` is the message; only end_of_file follows
   end_of_file,
-  text,  // outside actions, trimmed
+  text,  // literal text outside actions, after trim markers are applied
   left_delimiter,
   right_delimiter,
   space,
@@ -28,7 +28,7 @@ enum class TokenKind {
   identifier,
   field,     // .Name
   variable,  // $ or $name
-  // Keywords from here on.
+  // The remaining token kinds are keywords.
   dot,
   nil,
   block,
@@ -53,7 +53,8 @@ struct Token {
 /// Formats a token for error messages.
 std::string describe(const Token& token);
 
-/// All tokens up to the end of the text or to the first error. Empty delimiters are `{{` and `}}`.
+/// Returns all tokens up to the end of the text or the first error. If `left` or `right` is empty, it defaults to `{{`
+/// or `}}`.
 std::vector<Token> read_tokens(std::string_view text, std::string_view left, std::string_view right);
 
 }  // namespace core::templates

@@ -46,7 +46,7 @@ std::optional<std::uint32_t> read_digits(std::string_view& text, std::size_t cou
 
 struct Unescaped {
   std::uint32_t code;
-  bool is_byte;  // \x and octal stand for a byte
+  bool is_byte;  // true for \x and octal escapes, which encode a byte instead of a code point
 };
 
 /// Consumes and unescapes one character of a quoted literal.

@@ -11,11 +11,11 @@ namespace core::templates {
 
 /// Quotes like %q: "a\tb". With `ascii`, non-ASCII characters are escaped.
 std::string quote(std::string_view text, bool ascii = false);
-/// A code point in single quotes: 'x'.
+/// Formats a code point as a single-quoted literal, such as 'x'.
 std::string quote_character(std::uint32_t code, bool ascii = false);
 /// Decodes a double-quoted or backquoted literal. Returns nullopt if it is invalid.
 std::optional<std::string> unquote(std::string_view literal);
-/// The code point of a literal in single quotes.
+/// Parses a single-quoted character literal and returns its code point.
 std::expected<std::uint32_t, std::string> unquote_character(std::string_view literal);
 
 /// An untyped numeric constant, with its value in each type that can represent it.
@@ -33,7 +33,7 @@ enum class Unreadable { syntax, range };
 std::expected<std::int64_t, Unreadable> read_integer(std::string_view text, int base);
 std::expected<std::uint64_t, Unreadable> read_natural(std::string_view text, int base);
 std::expected<double, Unreadable> read_real(std::string_view text);
-/// `strconv.ParseInt: parsing "x": invalid syntax`
+/// Formats a parse error as Go does, for example `strconv.ParseInt: parsing "x": invalid syntax`.
 std::string unreadable(std::string_view function, std::string_view text, Unreadable why);
 
 /// The shortest digits that round-trip a float, and the position of the decimal point: 0.DIGITS * 10^point.

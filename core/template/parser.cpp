@@ -243,7 +243,7 @@ class Parser {
     if (kind == TokenKind::block && !failed()) parse_body(out.text, context);
   }
 
-  /// `$x :=`, `$x =`, and in a range `$i, $x :=`.
+  /// Parses the variables at the start of a pipeline: `$x :=`, `$x =`, or `$i, $x :=` in a range.
   void parse_declarations(std::string_view context, Pipeline& out) {
     while (!failed() && peek_word().kind == TokenKind::variable) {
       const auto begin = at_;

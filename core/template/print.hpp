@@ -13,7 +13,8 @@ namespace core::templates {
 /// How a value is written: %v, %+v (fields with names), %#v (as Go source).
 enum class Style { plain, named, source };
 
-/// Appends `value`, stopping once `out` exceeds `limit` bytes. The caller must check for that.
+/// Appends the formatted value to `out`, stopping once `out` exceeds `limit` bytes. The caller must check whether the
+/// limit was exceeded.
 void print(std::string& out, const Value& value, std::size_t limit, Style style = Style::plain);
 
 /// Go's print adds a space between two non-string operands. println always adds spaces, and a final newline.

@@ -19,10 +19,10 @@ namespace core::templates {
 
 /// Returns JSON null if the member does not exist.
 const boost::json::value& json_member(const boost::json::value& object, std::string_view name);
-/// These return an empty result if the value is not a string or an array, respectively.
+/// json_text() returns "" if the value is not a string. json_elements() returns an empty array if it is not an array.
 std::string json_text(const boost::json::value& value);
 const boost::json::array& json_elements(const boost::json::value& value);
-/// The strings of an array.
+/// Returns the elements of a JSON array as strings.
 std::vector<std::string> json_texts(const boost::json::value& value);
 
 class RecordBuilder {
@@ -43,7 +43,8 @@ class RecordBuilder {
   /// A missing field becomes a nil pointer.
   RecordBuilder& optional_time(std::string_view field);
   RecordBuilder& value(std::string_view field, Value held);
-  /// These change how toJSON encodes the last field: omit it if empty, or rename it ("" always omits it).
+  /// These methods change how toJSON encodes the most recently added field. omit_empty() omits the field if it is
+  /// empty. in_json_as() renames it, or always omits it if `name` is "".
   RecordBuilder& omit_empty();
   RecordBuilder& in_json_as(std::string_view name);
   /// Turns the last field into a method: templates can access it, but it is neither printed nor encoded.

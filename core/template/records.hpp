@@ -19,14 +19,15 @@ struct ServiceInstance {
   std::vector<std::string> tags;
   std::string job_id, alloc_id;
 };
-/// For Dependency::Kind::nomad_service: `range nomadService "web"` gives `.Address`, `.Port`, `.Tags` and so on.
+/// Builds the value of a nomad_service dependency: a list of instances with `.Address`, `.Port`, `.Tags` and other
+/// fields, as used in `range nomadService "web"`.
 Value service_instances(std::vector<ServiceInstance> instances);
 
 struct ServiceName {
   std::string name;
   std::vector<std::string> tags;
 };
-/// For nomad_services: `.Name`, `.Tags`.
+/// Builds the value of a nomad_services dependency: a list of services with the fields `.Name` and `.Tags`.
 Value service_names(std::vector<ServiceName> services);
 
 struct VariableMetadata {
@@ -34,10 +35,10 @@ struct VariableMetadata {
   std::uint64_t create_index = 0, modify_index = 0;
   WallTime create_time, modify_time;
 };
-/// For nomad_variables: each prints as its path.
+/// Builds the value of a nomad_variables dependency: a list of variables, each of which prints as its path.
 Value variable_list(const std::vector<VariableMetadata>& variables);
-/// For nomad_variable: its items by name, each printing as its value; `.Keys`, `.Values`, `.Tuples`, `.Metadata`,
-/// `.Parent`.
+/// Builds the value of a nomad_variable dependency: a map from name to item, where each item prints as its value. The
+/// map has the methods `.Keys`, `.Values`, `.Tuples`, `.Metadata` and `.Parent`.
 Value variable_items(const VariableMetadata& metadata, const std::map<std::string, std::string>& items);
 /// The value of a missing variable item. Like any struct, it counts as true.
 Value empty_variable_item();

@@ -196,7 +196,7 @@ std::expected<std::vector<std::string>, std::string> regex_split(std::string_vie
   std::vector<std::string> out;
   if (count == 0) return out;
   std::size_t from = 0;
-  std::size_t last = 0;  // the end of the last match
+  std::size_t last = 0;  // where the last match began
   compiled.each(text, [&](std::size_t begin, std::size_t end, const auto&) {
     if (count > 0 && out.size() + 1 == static_cast<std::size_t>(count)) return false;
     last = begin;

@@ -1,4 +1,4 @@
-// Regular expressions, whose syntax RE2 and Go share.
+// Regular expression functions for templates. They use RE2, which has the same syntax as Go's regexp package.
 #pragma once
 
 #include <cstddef>

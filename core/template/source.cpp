@@ -100,8 +100,8 @@ std::string Dependency::shown() const {
 }
 
 std::expected<std::optional<Value>, std::string> Source::find(const Dependency& wanted) const {
-  return std::unexpected(fmt::format("the function \"{}\" needs {}, which is not set up for this task", wanted.function,
-                                     place_of(wanted)));
+  return std::unexpected(fmt::format("the function \"{}\" needs access to {}, which is not set up for this task",
+                                     wanted.function, place_of(wanted)));
 }
 
 }  // namespace core::templates

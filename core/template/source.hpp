@@ -15,20 +15,20 @@ namespace core::templates {
 /// One piece of external data. Calls that read the same data share a dependency.
 struct Dependency {
   enum class Kind {
-    file,             // `subject` is its path
-    nomad_service,    // the instances of the service `subject`; with `tag`, `region`, `choose`
-    nomad_services,   // the names of all services; with `region`
-    nomad_variable,   // the variable at `subject`; with `name_space`, `region`
-    nomad_variables,  // variables with the path prefix `subject`; with `name_space`, `region`
+    file,             // the file at the path `subject`
+    nomad_service,    // the instances of the service `subject`; also uses `tag`, `region` and `choose`
+    nomad_services,   // the names of all services in `region`
+    nomad_variable,   // the variable at the path `subject`, in `name_space` and `region`
+    nomad_variables,  // the variables with the path prefix `subject`, in `name_space` and `region`
     addresses,        // the host's interface addresses, from interfaces_value()
     consul,           // a Consul query; `arguments` holds the arguments of `function`
-    outside,          // a query to the external `service`, in the same form; treated as secret
+    outside,          // like `consul`, but queries the external `service`; the result is treated as secret
   };
   Kind kind = Kind::file;
   /// The first function that requested this dependency.
   std::string function;
   std::string subject, tag, name_space, region;
-  /// "COUNT|KEY": that many instances, chosen by rendezvous hashing over the key.
+  /// If set to "COUNT|KEY", selects COUNT service instances by rendezvous hashing of KEY.
   std::string choose;
   /// If false, the template waits until the data exists. If true, it renders with an empty value.
   bool may_be_absent = false;

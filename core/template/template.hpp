@@ -37,9 +37,9 @@ struct Limits {
 
 /// The result of looking up a missing map key.
 enum class MissingKey {
-  nothing,  // `<no value>`, also for its fields; the default in Go and the CLI
-  zero,     // the zero value of its elements: consul-template's default
-  error,    // the rendering fails: `error_on_missing_key`
+  nothing,  // the key and any field of it print as `<no value>`; the default in Go and the CLI
+  zero,     // the zero value of the map's element type; the default in consul-template
+  error,    // rendering fails; selected by `error_on_missing_key`
 };
 
 /// The default `function_denylist` of Nomad clients.
@@ -65,7 +65,7 @@ struct Request {
   std::string_view name_space = "default";
   /// If null, the template cannot read external data.
   const Source* source = nullptr;
-  /// The dot; nil in task templates.
+  /// The initial value of dot (`.`). It is nil in task templates.
   Value data = {};
   Limits limits = {};
   /// If set, replaces consul-template's functions (function.hpp).
@@ -95,7 +95,8 @@ struct Error {
   std::size_t column = 0;  // byte offset in the line; 0 for parse errors
   /// Go's message, such as `template: :3: function "x" not defined`. consul-template prefixes "parse: " or "execute: ".
   std::string message;
-  bool is_over_budget = false;  // the step or output limit was exceeded
+  // True if the step budget ran out, or a function's result would have exceeded the size limit.
+  bool is_over_budget = false;
 };
 
 /// Returns up to ten functions, sorted, that `text` calls and that fail on every client: unknown functions, `plugin`
@@ -103,7 +104,8 @@ struct Error {
 std::vector<std::string> lacking_functions(std::string_view text, std::string_view left_delimiter,
                                            std::string_view right_delimiter);
 
-/// Never throws, reads nothing but its argument, and ends within the limits.
+/// Renders the template within `request.limits`. Reads no input other than `request`, and returns errors instead of
+/// throwing.
 std::expected<std::variant<Rendered, Missing>, Error> render(const Request& request);
 
 }  // namespace core::templates

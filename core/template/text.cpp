@@ -87,7 +87,7 @@ bool matches_pattern(std::string_view text, std::string_view pattern) {
   if (star == std::string_view::npos) return pattern == text;
   if (!text.starts_with(pattern.substr(0, star))) return false;
   const auto rest = pattern.substr(star + 1);
-  // Matching the first occurrence is enough for every piece except the last.
+  // For each literal part of the pattern except the last, it is enough to match its first occurrence in the text.
   const auto piece = rest.substr(0, rest.find('*'));
   text.remove_prefix(star);
   if (piece.size() == rest.size()) return text.ends_with(piece);

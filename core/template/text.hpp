@@ -15,7 +15,7 @@ std::string_view trim_any(std::string_view text, std::string_view set, bool left
 /// Splits into at most `limit` pieces (0 means no limit); the last holds the remainder. An empty separator splits after
 /// each character.
 std::vector<std::string> split(std::string_view text, std::string_view separator, std::size_t limit = 0);
-/// Stops once the result has more than `limit` bytes.
+/// Replaces each occurrence of `what` with `with`. Stops once the result exceeds `limit` bytes.
 std::string replace(std::string_view text, std::string_view what, std::string_view with, std::size_t limit);
 
 /// Whether `text` matches `pattern`, in which `*` is a wildcard.

@@ -9,7 +9,7 @@
 
 namespace core::templates {
 
-/// Stops once there are more than `limit` bytes.
+/// Encodes the value as TOML. Stops once the output exceeds `limit` bytes.
 std::expected<std::string, std::string> write_toml(const Value& value, std::size_t limit);
 
 }  // namespace core::templates

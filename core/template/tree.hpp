@@ -14,7 +14,7 @@ namespace core::templates {
 
 struct Pipeline;
 
-/// One word of a command.
+/// One operand of a command, such as a literal, a field or a function name.
 struct Operand {
   enum class Kind {
     dot,
@@ -30,7 +30,7 @@ struct Operand {
   };
   Kind kind = Kind::dot;
   std::size_t place = 0;
-  std::string word;                 // as written: a function's or variable's name, a literal
+  std::string word;                 // source text of the function name, variable name or literal
   std::vector<std::string> fields;  // set for a field, variable or chain
   Value literal;                    // the value of a boolean or string
   Number number;
@@ -46,7 +46,7 @@ struct Command {
 struct Pipeline {
   std::size_t place = 0;
   std::vector<std::string> variables;
-  bool assigns = false;  // with =, not :=
+  bool assigns = false;  // true for assignment (=), false for declaration (:=)
   std::vector<Command> commands;
 };
 

@@ -13,15 +13,15 @@ inline constexpr std::uint32_t replacement_character = 0xfffd;
 
 struct CodePoint {
   std::uint32_t code = replacement_character;
-  std::size_t size = 1;  // in bytes; a broken sequence is one byte long
+  std::size_t size = 1;  // length in bytes; 1 for an invalid UTF-8 sequence
   bool valid = false;
 };
 
-/// The code point at the beginning of `text`, which is not empty.
+/// Decodes the first code point of `text`, which must not be empty.
 CodePoint decode(std::string_view text);
 void append_code_point(std::string& out, std::uint32_t code);
 std::size_t count_code_points(std::string_view text);
-/// The first `count` code points, or all.
+/// Returns the first `count` code points of `text`, or the whole text if it is shorter.
 std::string_view first_code_points(std::string_view text, std::size_t count);
 
 bool is_letter(std::uint32_t code);

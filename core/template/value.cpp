@@ -68,7 +68,7 @@ Value Value::zero(const Type& type) {
       return {type, std::vector<Value>()};
     case Type::Kind::map:
       return {type, Map()};
-    case Type::Kind::record:  // these two are stored in maps by value, not as pointers
+    case Type::Kind::record:  // maps hold service addresses and variable items by value, so their zero is not nil
       if (&type == &types::service_address)
         return {type, Record{{{"Address", Value("")}, {"Port", Value(std::int64_t{0})}}}};
       return &type == &types::variable_item ? empty_variable_item() : Value();
@@ -154,7 +154,7 @@ bool KeyOrder::operator()(std::string_view left, const Value& right) const {
 bool assignable(const Type& from, const Type& to) {
   if (&from == &to || to.kind == Type::Kind::any) return true;
   if (from.kind != to.kind) return false;
-  // Go refuses this, but jobs that were written for earlier releases rely on it.
+  // Go does not accept a json.Number as a string, but jobs written for earlier releases of this agent rely on it.
   if (&from == &types::json_number) return &to == &types::text;
   if (from.kind == Type::Kind::list) return from.element == to.element;
   if (from.kind == Type::Kind::map) return from.element == to.element && from.key == to.key;

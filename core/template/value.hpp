@@ -25,7 +25,8 @@ struct Type {
 
 namespace types {
 inline constexpr Type any{Type::Kind::any, "interface {}"};
-inline constexpr Type reflected{Type::Kind::any, "reflect.Value"};  // parameters of Go's own functions only
+// Used only for the parameters of Go's built-in template functions.
+inline constexpr Type reflected{Type::Kind::any, "reflect.Value"};
 inline constexpr Type boolean{Type::Kind::boolean, "bool"};
 inline constexpr Type integer{Type::Kind::integer, "int"};
 inline constexpr Type int64{Type::Kind::integer, "int64"};
@@ -156,7 +157,7 @@ struct Record {
   /// The printed form. If unset, the fields are printed in braces.
   std::optional<std::string> printed{};
   std::vector<std::pair<std::string, Value>> methods{};
-  /// Fields that have another name in JSON; an empty one leaves the field out.
+  /// Maps field names to different names for JSON encoding. An empty JSON name omits the field.
   std::vector<std::pair<std::string, std::string>> json_names{};
 
   const Value* find(std::string_view field) const;

@@ -1,4 +1,4 @@
-// YAML as consul-template's library reads and writes it: version 1.1, in which `yes` is true and 010 is 8.
+// Reads and writes YAML 1.1, as consul-template does. In that version, `yes` means true and 010 is octal for 8.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,7 @@ std::optional<Value> resolve_yaml(std::string_view scalar);
 /// Whether other parsers would read a plain scalar as a timestamp. This parser keeps it as a string.
 bool is_yaml_time(std::string_view scalar);
 
-/// Stops once there are more than `limit` bytes.
+/// Encodes the value as YAML. Stops once the output exceeds `limit` bytes.
 std::expected<std::string, std::string> write_yaml(const Value& value, std::size_t limit);
 
 }  // namespace core::templates

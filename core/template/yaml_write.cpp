@@ -63,7 +63,7 @@ Shape shape_of(std::string_view text) {
   return out;
 }
 
-/// Other parsers would read 1:30 as a base-60 number.
+/// Returns true for strings such as 1:30, which other YAML parsers would read as a base-60 number.
 bool is_base_60(std::string_view text) {
   if (text.empty() || text.find(':') == std::string_view::npos) return false;
   if (text[0] == '+' || text[0] == '-') text.remove_prefix(1);
@@ -82,7 +82,7 @@ bool key_before(std::string_view left, std::string_view right) {
   if (is_letter(a) && is_letter(b)) return a < b;
   if (is_letter(a) || is_letter(b)) return is_letter(b);
   const auto is_number = [](char c) { return c >= '0' && c <= '9'; };
-  // A difference after a nonzero digit is inside a number, so zeros are significant.
+  // If the keys first differ after a nonzero digit, a zero at that position is part of a number and not a leading zero.
   std::uint64_t left_number = 0, right_number = 0;
   if (left[at] == '0' || right[at] == '0') {
     for (auto i = at; i > 0 && is_number(left[i - 1]); --i) {

@@ -34,7 +34,7 @@ std::string mappings(const Json& value, std::string_view key) {
   return join(out, "; ");
 }
 
-/// The policies of a role.
+/// Returns the names of the role's policies, sorted and separated by commas.
 std::string linked_policies(const Json& role) {
   std::vector<std::string> names;
   for (const Json& link : items(role, "Policies")) names.push_back(text(link, "Name"));

@@ -1,4 +1,4 @@
-// Policies, tokens, roles, auth methods and binding rules as Nomad prints them.
+// Formats ACL policies, tokens, roles, auth methods and binding rules in Nomad's output format.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace agent::cli {
 std::string format_acl_policy(const Json& policy, const Paint& paint);
 std::string format_acl_policies(const Json& policies);
 std::string format_acl_token(const Json& token);
-/// `now`: nanoseconds since 1970.
+/// `now` is the current time in nanoseconds since the Unix epoch.
 std::string format_acl_tokens(const Json& tokens, std::int64_t now);
 std::string format_acl_role(const Json& role);
 std::string format_acl_roles(const Json& roles);

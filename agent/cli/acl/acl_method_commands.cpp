@@ -1,4 +1,4 @@
-// acl auth-method.
+// Implements the `nomad acl auth-method` commands.
 #include <algorithm>
 #include <optional>
 

@@ -1,4 +1,4 @@
-// acl policy.
+// Implements the `nomad acl policy` commands.
 #include <utility>
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// acl role.
+// Implements the `nomad acl role` commands.
 #include <algorithm>
 
 #include <fmt/format.h>

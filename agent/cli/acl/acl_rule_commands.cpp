@@ -1,4 +1,4 @@
-// acl binding-rule.
+// Implements the `nomad acl binding-rule` commands.
 #include <fmt/format.h>
 
 #include "agent/cli/acl/acl_format.hpp"

@@ -1,4 +1,4 @@
-// acl bootstrap, acl token.
+// Implements the `nomad acl bootstrap` and `nomad acl token` commands.
 #include <algorithm>
 #include <set>
 

@@ -1,4 +1,4 @@
-// login.
+// Implements the `nomad login` command.
 #include <random>
 
 #include <fmt/format.h>
@@ -30,7 +30,7 @@ Login log_in_by_token(Call& call, const std::string& method, const std::string& 
   return answered(call.api().put("/v1/acl/login", {}, &body));
 }
 
-/// Sends the user's browser to the identity provider and waits for the callback.
+/// Prints the identity provider's login URL for the user to open, waits for the callback and completes the login.
 Login log_in_by_browser(Call& call, const std::string& method, const std::string& address) {
   const auto listener = RedirectListener::open(address);
   if (!listener) return std::unexpected(listener.error());

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view redirect_path = "/oidc/callback";
 constexpr std::size_t max_request_bytes = 64 << 10;
-/// Browsers open connections that they may never use.
+/// Read timeout for each connection. It is needed because browsers open connections that they may never use.
 constexpr timeval patience_with_silence{.tv_sec = 2, .tv_usec = 0};
 
 std::string listen_error() { return std::strerror(errno); }

@@ -1,4 +1,4 @@
-// `nomad ui`, and links from other commands to the web UI.
+// Implements the `nomad ui` command and the web UI links that other commands print.
 #include "agent/cli/agent/ui.hpp"
 
 #include <spawn.h>

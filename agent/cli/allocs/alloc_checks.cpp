@@ -1,4 +1,4 @@
-// `nomad alloc checks`, and the checks section of `nomad alloc status`.
+// Implements `nomad alloc checks` and the checks section of `nomad alloc status`.
 #include <algorithm>
 #include <tuple>
 

@@ -1,4 +1,4 @@
-// alloc status, alloc stop, alloc logs.
+// Implements the `nomad alloc status`, `alloc stop` and `alloc logs` commands.
 #include <algorithm>
 #include <functional>
 #include <mutex>
@@ -187,8 +187,8 @@ int alloc_logs(Call& call) {
   call.flags.add("job", flags.job, "Treat the argument as a job ID and use one of its allocations.");
   call.flags.add("group", flags.group, "With -job, use an allocation of this group.", "group");
   call.flags.add("f", flags.follow,
-                 "Follow the log as it grows. Without other flags, follows both stdout and stderr, of all tasks unless "
-                 "one is named.");
+                 "Follow the log as it grows. Without other flags, follows stdout and stderr of the named task, or of "
+                 "all tasks if no task is named.");
   call.flags.add("tail", flags.tail, "Show the end of the log only.");
   call.flags.add("stderr", flags.err, "Show the task's stderr log.");
   call.flags.add("stdout", flags.out, "Show the task's stdout log. This is the default.");

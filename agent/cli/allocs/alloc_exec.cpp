@@ -1,4 +1,4 @@
-// `alloc exec`, `action` and `job action`, which run commands inside a task.
+// Implements `nomad alloc exec`, `nomad action` and `nomad job action`, which run commands inside a task.
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 
@@ -12,7 +12,8 @@ struct TaskPlace {
   std::string alloc, task;
 };
 
-/// Returns the allocation and the task named in `flags`, or its only task. Returns the exit code on error.
+/// Returns the allocation ID and the task to use: the task named in `flags`, or else the allocation's only task.
+/// Returns the exit code on error.
 std::expected<TaskPlace, int> place_of(Call& call, const std::string& id, const TaskSessionFlags& flags) {
   const auto alloc = call.api().get("/v1/allocation/" + url_escaped(id));
   if (!alloc) return std::unexpected(call.fail("Error querying allocation: " + alloc.error().text));

@@ -1,4 +1,4 @@
-// alloc fs: the files of an allocation.
+// Implements `nomad alloc fs`, which lists and prints the files of an allocation.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -44,7 +44,7 @@ std::string format_file(const Json& file, const FsFlags& flags) {
                         text(file, "Name") + (truth(file, "IsDir") ? "/" : "")}});
 }
 
-// HashiCorp's agents send this stream as JSON frames only.
+// Prints the file as it grows. The stream is read as JSON frames, the only format that HashiCorp's agents send.
 int follow_file(Call& call, const std::string& alloc, const std::string& path, std::int64_t offset) {
   boost::json::stream_parser frames;
   boost::system::error_code error;

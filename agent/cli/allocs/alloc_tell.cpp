@@ -1,4 +1,4 @@
-// alloc pause, alloc restart, alloc signal.
+// Implements the `nomad alloc pause`, `alloc restart` and `alloc signal` commands.
 #include <boost/json/object.hpp>
 
 #include <fmt/format.h>

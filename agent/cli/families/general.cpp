@@ -17,8 +17,8 @@ constexpr Command general_commands[] = {
     {.name = "login",
      .arguments = options,
      .synopsis = "Log in with an auth method",
-     .help = "Logs in with an auth method and prints the new ACL token. An OIDC method opens a browser. A JWT\n"
-             "method requires -login-token.",
+     .help = "Logs in with an auth method and prints the new ACL token. An OIDC method prints a URL to open in\na "
+             "browser. A JWT method requires -login-token.",
      .run = log_in},
     {.name = "fmt",
      .arguments = "[options] [<path>...]",

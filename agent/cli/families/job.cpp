@@ -43,7 +43,7 @@ constexpr Command job_commands[] = {
     {.name = "job allocs",
      .arguments = "[options] <job>",
      .synopsis = "List the allocations of a job",
-     .help = "Lists the allocations of a job, the newest first.",
+     .help = "Lists the allocations of a job, newest first.",
      .run = job_allocs},
     {.name = "job deployments",
      .arguments = "[options] <job>",
@@ -69,8 +69,9 @@ constexpr Command job_commands[] = {
     {.name = "job hold",
      .arguments = "[options] <job>",
      .synopsis = "Prevent a job from starting",
-     .help = "Holds a job. It is not placed or launched until `job release`, even if it is registered again. The\n"
-             "job must have no running allocations. Child jobs that were already launched continue.",
+     .help =
+         "Puts a job on hold. The job is not placed or launched until you run `job release`, even if it is\nregistered "
+         "again. The job must have no running allocations. Child jobs that were already launched\nkeep running.",
      .run = job_hold},
     {.name = "job init",
      .arguments = "[options] [<filename>]",

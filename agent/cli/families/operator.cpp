@@ -77,9 +77,9 @@ constexpr Command operator_commands[] = {
     {.name = "operator debug",
      .arguments = options,
      .synopsis = "Collect a debug bundle",
-     .help = "Collects cluster state, configuration, metrics, logs and profiles into one archive over several\n"
-             "minutes. It contains names, commands and environment variables of jobs and agents, so review it\n"
-             "before sharing.",
+     .help = "Collects cluster state, configuration, metrics, logs and profiles into one archive over "
+             "several\nminutes. The archive contains names, commands and environment variables of jobs and agents, "
+             "so\nreview it before sharing.",
      .run = operator_debug,
      .aliases = "debug",
      .examples = "nomad operator debug -duration 2m -interval 30s -server-id leader -node-id 4d5caf4b"},
@@ -122,11 +122,11 @@ constexpr Command operator_commands[] = {
     {.name = "operator migrate check",
      .arguments = "[options] <address>|<archive>",
      .synopsis = "Check whether a Nomad cluster can be migrated",
-     .help = "Reads a HashiCorp Nomad cluster from a server address or a snapshot archive, and reports each job\n"
-             "in every namespace as \"runs\", \"differs\" or \"blocked\". Changes nothing. Requires a management\n"
-             "token if ACLs are enabled.\n\n"
-             "Exit codes: 0 everything runs, 1 the check failed or is incomplete, 2 something is blocked, 3\n"
-             "something differs.",
+     .help =
+         "Reads a HashiCorp Nomad cluster from a server address or a snapshot archive, and reports each job\nin every "
+         "namespace as \"runs\", \"differs\" or \"blocked\". Changes nothing. Requires a management\ntoken if ACLs are "
+         "enabled.\n\nExits with 0 if everything can be migrated, 1 if the check failed or is incomplete, 2 if "
+         "something\nblocks the migration, and 3 if something would behave differently after the migration.",
      .run = operator_migrate_check,
      .examples = "nomad operator migrate check http://127.0.0.1:4646\n"
                  "nomad operator migrate check -json backup.snap"},

@@ -1,4 +1,4 @@
-// deployment list, status, promote, fail, pause, resume, unblock; job deployments, job promote.
+// Implements the `nomad deployment` commands, `nomad job deployments` and `nomad job promote`.
 #include <fmt/format.h>
 
 #include "agent/cli/commands.hpp"

@@ -8,7 +8,7 @@
 
 namespace agent::cli {
 
-/// The table of `deployment list`.
+/// Formats the table that `deployment list` prints.
 std::string format_deployments(const Json& deployments, const Style& style);
 /// Formats the progress of a deployment's task groups.
 std::string format_deployed_groups(const Json& groups);

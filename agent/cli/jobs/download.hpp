@@ -9,7 +9,7 @@
 
 namespace agent::cli {
 
-/// Whether an argument has a scheme, and so is not the path of a file.
+/// Returns true if the argument has a URL scheme and is therefore not a file path.
 bool is_url(std::string_view argument);
 
 /// Downloads an HTTP or HTTPS URL, up to max_input_bytes, and follows redirects. `user:password@` is sent only to the

@@ -1,4 +1,4 @@
-// job revert, scale, eval; system gc, reconcile summaries.
+// Implements `nomad job revert`, `job scale`, `job eval`, `system gc` and `system reconcile summaries`.
 #include <algorithm>
 #include <charconv>
 

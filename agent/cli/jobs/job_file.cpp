@@ -32,7 +32,8 @@ std::expected<Json, std::string> read_api_json(const std::string& text, const st
   if (!value) {
     const auto parsed = core::hcl::parse_json(name, text, {.dialect = core::hcl::Dialect::hcl1});
     if (!parsed.ok()) return std::unexpected("Failed to parse JSON job: " + core::hcl::one_line(parsed.diagnostics));
-    // HCL's JSON allows more than the API's, such as a trailing comma.
+    // The HCL JSON parser accepts syntax that the API rejects, such as a trailing comma, so get the error message from
+    // the API's parser.
     const auto job = core::jobspec::parse_api_json(text);
     return std::unexpected(job ? "Failed to parse JSON job: " + value.error() : job.error());
   }
@@ -68,7 +69,8 @@ void null_for_empty_texts(Json& block) {
       if (field.value() == "") field.value() = nullptr;
 }
 
-// HashiCorp's servers apply defaults to null fields, but treat "" as an explicit value.
+// Replaces empty strings with null, because HashiCorp's servers apply defaults to null fields but treat "" as an
+// explicit value.
 void leave_defaults_to_servers(Json& job) {
   for (const char* key : {"Region", "Namespace", "NodePool"})
     if (text(job, key).empty()) job.at(key) = nullptr;
@@ -132,7 +134,8 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
     if (is_api_json(bytes)) why += "\nThe file contains a job in the HTTP API's JSON format: use -json to read it";
     return std::unexpected(std::move(why));
   }
-  if (job->periodic) job->periodic->spec_type = "cron";  // the only type in job files; HashiCorp's servers require it
+  // Job files support only the "cron" spec type, and HashiCorp's servers require the field to be set.
+  if (job->periodic) job->periodic->spec_type = "cron";
   Json out = core::describe::to_json(*job);
   leave_defaults_to_servers(out);
   if (flags.without_inherited) remove_inherited_policies(out, written);

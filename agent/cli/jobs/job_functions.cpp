@@ -75,8 +75,8 @@ class JobFiles {
   fs::path folder_;
 };
 
-// `*` and `?` match within a directory, `**/` matches any number of directories, and `{a,b}` matches either
-// alternative.
+// Converts a glob pattern to a regular expression. `*` and `?` match within a directory, `**/` matches any number of
+// directories, and `{a,b}` matches either alternative.
 std::string glob_expression(std::string_view glob) {
   std::string out;
   int open = 0;
@@ -141,9 +141,9 @@ CallResult JobFiles::list(const std::string& path, const std::string& pattern) c
 CallResult bcrypt(Arguments given) {
   if (given.size() > 2) return call_error("bcrypt() takes no more than two arguments");
   auto cost = given.size() == 2 ? given[1].as_int() : 10;
-  // Each increment doubles the time. A cost of 16 takes several seconds.
+  // Each increment of the cost doubles the hashing time. A cost of 16 takes several seconds.
   if (!cost || *cost > 16) return call_error("the cost must be a whole number, 16 or less", 1);
-  if (*cost < 4) cost = 10;  // as in Go's bcrypt
+  if (*cost < 4) cost = 10;  // Go's bcrypt also uses the default if the cost is below the minimum
   std::array<char, 16> salt{};
   if (getrandom(salt.data(), salt.size(), 0) != static_cast<ssize_t>(salt.size()))
     return call_error("failed to read random bytes");

@@ -1,4 +1,4 @@
-// job hold, job release.
+// Implements the `nomad job hold` and `nomad job release` commands.
 #include <charconv>
 
 #include <fmt/format.h>
@@ -9,7 +9,7 @@
 namespace agent::cli {
 namespace {
 
-/// Parses RFC 3339 or Unix seconds, as found at the end of a periodic child job's ID.
+/// Parses a launch time in RFC 3339 format or in Unix seconds. The ID of a periodic child job ends with Unix seconds.
 std::optional<core::WallTime> launch_time_in(std::string_view typed) {
   std::uint32_t seconds = 0;
   const auto [end, error] = std::from_chars(typed.data(), typed.data() + typed.size(), seconds);

@@ -1,4 +1,4 @@
-// job dispatch, job periodic force.
+// Implements the `nomad job dispatch` and `nomad job periodic force` commands.
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,7 +13,7 @@
 namespace agent::cli {
 namespace {
 
-/// The payload's bytes, from a file or "-".
+/// Reads the dispatch payload from the file argument, or from stdin for "-". Returns "" if there is no such argument.
 std::expected<std::string, std::string> payload_of(Call& call) {
   if (call.args.size() < 2) return "";
   if (call.args[1] == "-") return read_input(call.io(), "-");

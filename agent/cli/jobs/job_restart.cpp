@@ -17,7 +17,7 @@ namespace {
 constexpr std::int64_t restart_poll_interval = 500'000'000;         // nanoseconds
 constexpr std::int64_t progress_message_interval = 60'000'000'000;  // nanoseconds
 constexpr std::string_view indent = "    ";
-constexpr std::size_t heading_bytes = 31;  // "==> 2026-11-22T12:16:28+01:00: "
+constexpr std::size_t heading_bytes = 31;  // length of a prefix such as "==> 2026-11-22T12:16:28+01:00: "
 
 struct RestartFlags {
   bool all_tasks = false, no_shutdown_delay = false, reschedule = false, verbose = false, yes = false;
@@ -181,7 +181,8 @@ class Restart {
   }
   static bool has_task(const Json& alloc, const std::string& task) { return has(at(alloc, "TaskStates"), task); }
 
-  // A deployment and a restart would replace the same allocations.
+  // Returns an error message if the job has an active deployment, because the deployment and the restart would replace
+  // the same allocations.
   std::string deployment_under_way() {
     auto deployments = call_.api().get("/v1/job/" + url_escaped(job_) + "/deployments");
     if (!deployments)

@@ -74,7 +74,7 @@ int job_run(Call& call) {
       .add("detach", flags.detach, "Return immediately instead of monitoring the evaluation.")
       .add("output", flags.output, "Print the job as JSON without registering it.")
       .add("eval-priority", flags.eval_priority, "Priority of the resulting evaluation.")
-      .add("policy-override", flags.policy_override, "Override soft policies.")
+      .add("policy-override", flags.policy_override, "Override soft-mandatory Sentinel policies (Nomad Enterprise).")
       .add("preserve-counts", flags.preserve_counts, "Keep the current counts of the job's groups.")
       .add("preserve-resources", flags.preserve_resources, "Keep the current resources of the job's tasks.")
       .add("verbose", flags.verbose, "Show full IDs.");
@@ -115,7 +115,7 @@ int job_plan(Call& call) {
   std::string words;
   file.add_to(call.flags);
   call.flags.add("diff", diff, "Show how the job differs from the registered one. Default true.")
-      .add("policy-override", policy_override, "Override soft policies.")
+      .add("policy-override", policy_override, "Override soft-mandatory Sentinel policies (Nomad Enterprise).")
       .add("verbose", verbose, "Include unchanged fields in the diff.")
       .add("json-output", json, "Print the plan as JSON. (-json sets the input format.)")
       .add("t", words, "Format the plan with a Go template.", "template");

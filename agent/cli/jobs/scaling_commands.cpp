@@ -1,4 +1,4 @@
-// scaling policy list, scaling policy info; job scaling-events.
+// Implements `nomad scaling policy list`, `scaling policy info` and `job scaling-events`.
 #include "agent/cli/commands.hpp"
 #include "agent/cli/jobs/scaling_format.hpp"
 #include "agent/cli/lookup.hpp"

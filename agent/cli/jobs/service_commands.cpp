@@ -1,4 +1,4 @@
-// service list, service info, service delete.
+// Implements the `nomad service list`, `service info` and `service delete` commands.
 #include <algorithm>
 #include <map>
 

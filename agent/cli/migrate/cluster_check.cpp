@@ -23,7 +23,7 @@ constexpr std::array<std::string_view, 4> importable_releases{"1.9.", "1.10.", "
 constexpr std::array<std::string_view, 7> other_systems{"windows", "darwin",  "freebsd", "openbsd",
                                                         "netbsd",  "solaris", "illumos"};
 
-// Returns null if the value cannot be decoded.
+// Decodes the JSON as a Row and encodes it again. Returns null if the JSON cannot be decoded.
 template <class Row>
 Json round_trip(const Json& given) {
   const auto read = core::describe::from_json<Row>(given);
@@ -74,8 +74,9 @@ void ClusterCheck::add_dropped(const char* what, const Json& given, const Json& 
     return add(Severity::blocked, "unreadable", fmt::format("{} cannot be read by this agent", what),
                text(given, "Name"));
   for (const std::string& path : dropped_fields(given, kept))
-    if (path != "Hash")  // Nomad computes it
-      add(Severity::differs, "dropped", fmt::format("{} set {}, which is not kept", what, path), text(given, "Name"));
+    if (path != "Hash")  // Nomad computes the hash, so it is not a user setting
+      add(Severity::differs, "dropped", fmt::format("{} set the field {}, which this agent does not store", what, path),
+          text(given, "Name"));
 }
 
 void ClusterCheck::add_namespace(const Json& name_space) {
@@ -89,7 +90,8 @@ void ClusterCheck::add_node_pool(const Json& pool) {
   add_dropped("Node pools", pool, round_trip<core::model::NodePool>(pool));
 }
 
-// Each active provider wraps each new key. "aead" keeps its wrapping key in the state.
+// Nomad encrypts each new root key with every active key provider. The "aead" provider stores its encryption key in the
+// cluster state, so those root keys can be imported.
 void ClusterCheck::add_key_providers(const Json& providers) {
   const auto is_local = [](const Json& provider) { return text(provider, "Provider") == "aead"; };
   const bool has_local = std::ranges::any_of(

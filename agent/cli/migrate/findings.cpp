@@ -15,7 +15,7 @@ namespace {
 
 struct SeverityRow {
   const char* finding;
-  const char* verdict;  // used when this is the highest severity found
+  const char* verdict;  // overall result when this is the highest severity found
   int exit_code;
   const char* summary;
 };
@@ -38,7 +38,8 @@ Severity worst_of(const Findings& findings) {
   return worst;
 }
 
-// Error lists contain newlines and tabs, and names are untrusted input.
+// Collapses whitespace and control characters into single spaces. Error lists contain newlines and tabs, and names are
+// untrusted input.
 std::string on_one_line(std::string_view words) {
   std::string out;
   for (const char c : words) {

@@ -9,12 +9,12 @@
 
 namespace agent::cli::migrate {
 
-/// In increasing order of severity. A note does not affect the verdict.
+/// Severities in increasing order. A note does not affect the result of the check.
 enum class Severity { note, differs, blocked };
 
 struct Finding {
   Severity severity = Severity::note;
-  std::string kind;  // one word for scripts: "driver", "keyring"
+  std::string kind;  // one-word category for scripts, such as "driver" or "keyring"
   std::string message;
 };
 
@@ -29,13 +29,14 @@ struct JobFindings {
 struct Findings {
   std::vector<JobFindings> jobs;
   std::vector<Finding> cluster;
-  /// Read errors. If there are any, the check gives no verdict.
+  /// Errors from reading the cluster. If there are any, the check is incomplete and reports no overall result.
   std::vector<std::string> unread;
-  // Finished children of periodic and parameterized jobs. They do not run again and are not checked.
+  // Number of finished child jobs of periodic and parameterized jobs. They do not run again and are not checked.
   std::size_t ended_launches = 0;
 };
 
-/// 0: everything runs. 1: something was not read. 2: something is blocked. 3: something differs.
+/// Returns 0 if everything can be migrated, 1 if part of the cluster could not be read, 2 if a finding blocks the
+/// migration, and 3 if something would behave differently.
 int exit_code_of(const Findings& findings);
 std::string findings_text(const Findings& findings);
 Json findings_json(const Findings& findings);

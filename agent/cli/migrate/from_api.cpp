@@ -44,7 +44,8 @@ class ClusterReader {
             [&](const Json& one) { cluster_.add_node(one); });
     if (cluster_.is_enterprise())
       each_in("/v1/sentinel/policies", {}, "Sentinel policies", [&](const Json& one) {
-        cluster_.add(Severity::differs, "enterprise", "Sentinel policies are not enforced here", text(one, "Name"));
+        cluster_.add(Severity::differs, "enterprise", "This agent does not enforce Sentinel policies",
+                     text(one, "Name"));
       });
     each_in("/v1/jobs", {{"namespace", "*"}}, "Jobs", [&](const Json& stub) { read_job(stub); });
     each_in("/v1/deployments", {{"namespace", "*"}}, "Deployments", [&](const Json& one) { read_deployment(one); });
@@ -58,7 +59,8 @@ class ClusterReader {
   }
 
  private:
-  // Lists silently omit objects that the token cannot read. Only a management token is guaranteed to see everything.
+  // Checks that the token is a management token. With any other token, list endpoints silently omit the objects that
+  // the token cannot read.
   std::expected<void, std::string> read_token() {
     const auto token = api_.get("/v1/acl/token/self");
     if (!token) {
@@ -95,7 +97,8 @@ class ClusterReader {
       found_.unread.push_back(fmt::format("Servers: the agent reports no servers in region \"{}\"", region_));
   }
 
-  // An agent reports only its own configuration.
+  // Checks the server configuration. An agent reports only its own configuration, so the address must be that of a
+  // server in the region.
   void read_settings() {
     const auto self = get("/v1/agent/self", {}, "The servers' keyring settings");
     if (!self) return;
@@ -118,7 +121,7 @@ class ClusterReader {
     }
     const auto whole = api_.get("/v1/job/" + url_escaped(job.id), {{"namespace", job.name_space}});
     if (!whole && whole.error().status == not_found_status && whole.error().body.contains("job not found"))
-      return;  // it was purged after it was listed
+      return;  // the job was purged after it was listed
     // Nomad treats the end of an ID such as "x/summary" as a route and returns a different object.
     if (!whole || text(*whole, "ID") != job.id) {
       found_.unread.push_back(fmt::format("Job \"{}\" in namespace \"{}\": {}", job.id, job.name_space,
@@ -145,7 +148,8 @@ class ClusterReader {
     keep(core::state::DeploymentRecord{std::make_shared<const core::model::Deployment>(std::move(*read))});
   }
 
-  // The list response does not include variable items.
+  // Records the variable if it is locked. Only its metadata is kept, because the list response does not include the
+  // items.
   void read_lock(const Json& stub) {
     core::model::Variable variable;
     variable.namespace_ = text(stub, "Namespace");
@@ -163,7 +167,9 @@ class ClusterReader {
       left_behind_.push_back(fmt::format("ACLPolicy {}: {}", name, rules.error()));
   }
 
-  void keep(const core::state::Record& record) { core::check(rows_.add(record).has_value(), "a row follows the head"); }
+  void keep(const core::state::Record& record) {
+    core::check(rows_.add(record).has_value(), "a row can be added after the snapshot header");
+  }
 
   std::optional<Json> get(std::string_view path, const Query& query, std::string_view what) {
     auto answer = api_.get(path, query);

@@ -1,4 +1,4 @@
-// Reads one region of a running cluster for the check, with GET requests only.
+// Reads one region of a running cluster for the migration check, using only GET requests.
 #pragma once
 
 #include <expected>

@@ -13,7 +13,8 @@ namespace {
 
 constexpr const char* left_by_import = "Cannot be imported: ";
 
-// `entry` is "what: why". A record that only loses a field is still imported.
+// Converts an import message of the form "RECORD: REASON" to a finding. A record that only loses a field is still
+// imported.
 Finding left_behind_finding(const std::string& entry) {
   if (entry.contains(": its field ")) return {Severity::differs, "dropped", entry};
   return {Severity::blocked, entry.starts_with("WrappedRootKeys ") ? "keyring" : "import", left_by_import + entry};

@@ -19,7 +19,8 @@ namespace {
 
 bool has_reference(std::string_view written) { return written.contains("${"); }
 
-// If the source contains references, only its protocol prefix can be checked.
+// Returns the error that a client would report for the artifact, or "". If the source or the options contain `${...}`
+// references, only the protocol prefix can be checked.
 std::string refusal_of_artifact(const core::model::Artifact& artifact) {
   const std::string& source = artifact.getter_source;
   const auto is_open = [](const auto& option) { return has_reference(option.second); };
@@ -45,8 +46,9 @@ Json known_part_of(const Json& config) {
   return out;
 }
 
-// The driver rejects some settings that HashiCorp's plugin accepts. Dry-run a start on rootful Podman with default
-// settings, up to the first request.
+// Returns the error that the Podman driver would report for the task, or "". The driver rejects some settings that
+// HashiCorp's plugin accepts. This simulates a task start on rootful Podman with default settings, up to the first API
+// request.
 std::string refusal_of_podman(const core::model::TaskGroup& group, const core::model::Task& task) {
   namespace podman = core::drivers::podman;
   const auto config = core::drivers::read_config<podman::TaskConfig>(known_part_of(task.config));

@@ -1,4 +1,4 @@
-// namespace.
+// Implements the `nomad namespace` commands.
 #include <algorithm>
 #include <optional>
 

@@ -1,4 +1,4 @@
-// node drain, node eligibility.
+// Implements the `nomad node drain` and `nomad node eligibility` commands.
 #include <algorithm>
 #include <map>
 

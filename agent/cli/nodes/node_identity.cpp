@@ -1,4 +1,4 @@
-// node identity get, node identity renew.
+// Implements the `nomad node identity get` and `nomad node identity renew` commands.
 #include <vector>
 
 #include "agent/cli/commands.hpp"

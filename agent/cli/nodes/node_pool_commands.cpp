@@ -1,4 +1,4 @@
-// node pool.
+// Implements the `nomad node pool` commands.
 #include <algorithm>
 
 #include <fmt/format.h>

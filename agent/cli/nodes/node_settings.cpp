@@ -1,4 +1,4 @@
-// `node config` and `node meta`, which change a running client.
+// Implements `nomad node config` and `nomad node meta`, which show and change the settings of a running client.
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
 

@@ -46,8 +46,8 @@ int autopilot_set_config(Call& call) {
   call.flags.add("max-trailing-logs", trailing,
                  "Maximum number of log entries that a healthy server may lag behind the leader.");
   call.flags.add("min-quorum", quorum, "Minimum number of voters to keep when removing dead servers.");
-  call.flags.add("server-stabilization-time", stabilization, "How long a new server has to be healthy before it votes.",
-                 "duration");
+  call.flags.add("server-stabilization-time", stabilization,
+                 "How long a new server must be healthy before it is promoted to a voter.", "duration");
   call.flags.add("enable-redundancy-zones", zones, "Stored for compatibility; has no effect.");
   call.flags.add("disable-upgrade-migration", no_migration, "Stored for compatibility; has no effect.");
   call.flags.add("enable-custom-upgrades", upgrades, "Stored for compatibility; has no effect.");

@@ -20,7 +20,7 @@ class DebugBundle {
   /// Returns false if the file has reached its size limit.
   bool append(const std::string& file, std::string_view bytes);
   void add_error(const std::string& file, const std::string& error);
-  /// Requests `path`, stores the response or the error, and returns it.
+  /// Requests `path`, stores the response or the error as `file` in the bundle, and also returns it.
   std::expected<Json, ApiError> ask(const std::string& file, const std::string& path, Query query = {});
   /// Like ask(), but does not return the response.
   void collect(const std::string& file, const std::string& path, const Query& query = {}) {
@@ -30,7 +30,8 @@ class DebugBundle {
   std::expected<void, ApiError> download(const std::string& file, const std::string& path, const Query& query,
                                          core::Duration time);
 
-  /// Both functions add an index and leave the bundle empty. The output is readable only by its owner.
+  /// Both functions write the collected files with an index of them, and then clear the bundle. The output is readable
+  /// only by its owner.
   std::expected<void, std::string> write_folder(const std::string& path);
   std::expected<void, std::string> write_archive(const std::string& path, const std::string& top_folder);
 

@@ -83,7 +83,7 @@ int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, Im
   core::raft::SnapshotMeta meta;
   meta.index = {moved.state.index()};
   meta.term = {files.meta.term};
-  // An archive must list a server, but a restore ignores it.
+  // The archive format requires at least one server, so add a placeholder. A restore ignores the server list.
   meta.configuration.servers.push_back({"imported", "nowhere"});
   core::server::SaveArchive save(std::move(moved.state), std::move(meta), now);
   save.run();

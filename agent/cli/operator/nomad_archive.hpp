@@ -20,7 +20,7 @@ int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, Im
 
 struct ExportedArchive {
   std::string bytes;
-  std::string notes;  // for the operator; may be empty
+  std::string notes;  // notes to print for the operator; may be empty
 };
 std::expected<ExportedArchive, std::string> export_nomad_archive(Call& call, const core::server::Archive& archive);
 

@@ -1,4 +1,4 @@
-// `operator api` and `operator metrics`, which print raw HTTP API responses.
+// Implements `nomad operator api` and `nomad operator metrics`, which print raw HTTP API responses.
 #include <algorithm>
 #include <cctype>
 

@@ -17,7 +17,8 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr seconds debug_download_time{60};  // added to the duration of a profile or capture
+// Extra time that a download may take beyond the duration of its profile or capture.
+constexpr seconds debug_download_time{60};
 
 struct DebugFlags {
   core::Duration duration = std::chrono::minutes(5), interval = seconds(30);
@@ -50,9 +51,9 @@ struct DebugFlags {
   }
 
   std::string problem() const {
-    if (interval <= core::Duration{}) return "The -interval must be greater than zero";
-    if (interval > duration) return "The -interval is longer than the -duration";
-    if (event_index < 0) return "The -event-index must not be negative";
+    if (interval <= core::Duration{}) return "-interval must be greater than zero";
+    if (interval > duration) return "-interval must not be longer than -duration";
+    if (event_index < 0) return "-event-index must not be negative";
     if (log_file && lookback != core::Duration{}) return "-log-file-export and -log-lookback cannot be used together";
     return "";
   }
@@ -122,7 +123,7 @@ std::vector<std::string> wanted_servers(const Json& members, const std::string& 
 }
 
 struct DebugTarget {
-  std::string folder;  // "server/one.global/"
+  std::string folder;  // directory in the bundle, such as "server/one.global/"
   Query query;         // parameters that select this agent
 
   Query with(Query more) const {
@@ -221,7 +222,8 @@ class DebugCapture {
         return bundle.download(file, path, query, profile_length() + debug_download_time);
       };
       auto done = take();
-      // An agent that is both server and client is two targets, and records one profile at a time.
+      // Retry if a profile is already running. An agent that is both server and client is profiled twice, but can
+      // record only one profile at a time.
       for (int tries = 0; tries < 3 && !done && done.error().text.contains("already"); ++tries) {
         bundle.io().sleep((profile_length() / 2).count());
         done = take();

@@ -140,7 +140,7 @@ int raft_migrate_backend(Call& call) {
   call.flags.add("yes", yes, "Ignored, because this command changes nothing and never prompts.");
   const auto directory = opened(call);
   if (!directory) return directory.error();
-  call.output(fmt::format("Nothing to migrate: {} has a write-ahead log already, up to index {}.", directory->path,
+  call.output(fmt::format("Nothing to migrate: {} already has a write-ahead log, up to index {}.", directory->path,
                           directory->last().value));
   return 0;
 }

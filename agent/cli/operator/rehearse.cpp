@@ -26,7 +26,8 @@ struct RehearseFlag {
 constexpr std::array rehearse_flags{
     RehearseFlag{"from", "source", "Snapshot archive or agent address to copy the cluster from. Defaults to -address."},
     RehearseFlag{"kill", "nodes",
-                 "Power off these machines: a name, an ID, a datacenter, leader, or KEY=VALUE such as meta.rack=r3."},
+                 "Power off the matching machines. Accepts a name, an ID, a datacenter, \"leader\", or KEY=VALUE such "
+                 "as meta.rack=r3."},
     RehearseFlag{"drain", "nodes", "Drain these nodes."},
     RehearseFlag{"deadline", "duration", "Drain deadline. Default 1h."},
     RehearseFlag{"partition", "sides",

@@ -17,7 +17,8 @@ inline constexpr std::string_view rehearse_help =
     "be too optimistic.";
 
 struct RehearseFlags {
-  std::vector<std::pair<std::string, std::string>> given;  // name and value, in order; a switch is "true" or "false"
+  // The name and value of each flag, in command-line order. The value of a boolean flag is "true" or "false".
+  std::vector<std::pair<std::string, std::string>> given;
 
   void add_to(config::Flags& flags);
 };

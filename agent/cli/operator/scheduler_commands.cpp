@@ -1,4 +1,4 @@
-// operator scheduler get-config, set-config.
+// Implements the `nomad operator scheduler get-config` and `set-config` commands.
 #include <optional>
 #include <string>
 

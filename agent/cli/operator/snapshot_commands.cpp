@@ -1,4 +1,4 @@
-// operator snapshot save, restore, inspect, redact, state.
+// Implements the `nomad operator snapshot` commands: save, restore, inspect, redact and state.
 #include <algorithm>
 #include <chrono>
 #include <limits>
@@ -142,7 +142,8 @@ std::expected<std::vector<Tally>, std::string> tally_nomad_records(const core::s
   return std::move(read->tallies);
 }
 
-/// The filter is applied to all tables, so a row that lacks a filtered field does not match.
+/// Removes the rows that do not match the filter from every table. A row does not match if it lacks a field that the
+/// filter uses.
 void keep_matching_rows(Json& tables, const core::api::Filter& filter) {
   core::base::Budget budget(unlimited);
   for (auto& table : tables.as_object())
@@ -162,7 +163,7 @@ int snapshot_save(Call& call) {
   call.flags.add("redact", redact, "Omit the root keys, as `operator snapshot redact` does.");
   call.flags.add("stale", stale, "Allow a stale snapshot from a follower.");
   if (!call.parse()) return call.exit();
-  if (call.args.size() > 1) return call.usage("This command takes one argument at most: [<file>]");
+  if (call.args.size() > 1) return call.usage("This command takes at most one argument: [<file>]");
   if (format != "own" && format != "nomad")
     return call.usage(fmt::format("Invalid -format value {}: expected own or nomad", agent::cli::quoted(format)));
   if (redact && format == "nomad") return call.usage("-redact cannot be used with -format nomad");

@@ -122,7 +122,8 @@ core::templates::Value template_data(const Json& value) { return field_value(Fie
 
 Json with_all_alloc_fields(Json alloc) {
   Json out = with_omitted_fields<core::model::Allocation>(std::move(alloc));
-  // The model has a list of this name. Go's field is a map that is never filled, and cannot be decoded from a list.
+  // Services is a list in our model. In Nomad's Go struct it is a map that is never filled and cannot be decoded from a
+  // list, so print null.
   if (auto* const fields = out.if_object()) (*fields)["Services"] = nullptr;
   return out;
 }

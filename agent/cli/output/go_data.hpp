@@ -11,7 +11,8 @@ namespace agent::cli {
 /// null lists and maps with empty ones.
 core::templates::Value template_data(const Json& value);
 
-/// These add the empty fields that the API omits to an allocation, an evaluation or a list of evaluations.
+/// These functions restore the empty fields that the API omits from an allocation, an evaluation or a list of
+/// evaluations.
 Json with_all_alloc_fields(Json alloc);
 Json with_all_eval_fields(Json evals);
 

@@ -16,8 +16,9 @@ struct KeyPair {
 };
 
 struct NewAuthority {
-  std::vector<std::pair<const char*, std::string>> subject;  // "O", "OU", ...; common_name is appended
-  std::string common_name;                                   // the serial number is appended to make it unique
+  // Subject fields, such as "O" and "OU", with their values. common_name is added after them.
+  std::vector<std::pair<const char*, std::string>> subject;
+  std::string common_name;  // the serial number is appended to make it unique
   std::int64_t days = 0;
   std::vector<std::string> permitted_domains;  // empty permits all domains
 };

@@ -38,7 +38,7 @@ std::vector<std::string> split_words(std::string_view line) {
   return out;
 }
 
-/// The next words of all commands whose names begin with `family`.
+/// Returns the next word of each command name that begins with `family`.
 std::set<std::string> subcommand_names(std::string_view family) {
   std::set<std::string> out;
   for (const Command& command : commands()) {

@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 /// The completion lines of one shell configuration file.
 struct ShellLines {
   fs::path file;
-  bool is_own = false;  // nothing else is in the file
+  bool is_own = false;  // the file contains only the completion lines
   std::vector<std::string> lines;
 };
 

@@ -5,8 +5,8 @@
 
 namespace agent::cli {
 
-/// These add or remove the completion lines in the bash, zsh and fish configuration files, and return the exit code.
-/// Lines added by HashiCorp's Nomad are recognized too.
+/// These functions add or remove the completion lines in the bash, zsh and fish configuration files, and return the
+/// exit code. They also recognize lines added by HashiCorp's Nomad.
 int install_completion(Streams& io);
 int uninstall_completion(Streams& io);
 

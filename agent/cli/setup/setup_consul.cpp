@@ -61,7 +61,7 @@ std::expected<Json, std::string> ask_consul_acl(const Streams& io, io_real::net:
 }
 
 struct ConsulAclObject {
-  std::string what;  // for messages
+  std::string what;  // description of the object, used in messages
   std::string kind;  // API path for creating the object
   std::string list;  // API path for listing objects of this kind
   boost::json::object body;

@@ -109,7 +109,7 @@ Json role_body() {
 /// A Vault object to create. vault_parts() lists them in dependency order.
 struct VaultPart {
   const char* what;
-  std::string path;  // returns 200 if the object exists
+  std::string path;  // API path that returns status 200 if the object exists
 };
 std::vector<VaultPart> vault_parts() {
   return {{"the JWT auth method \"jwt-nomad\"", fmt::format("auth/{}/config", auth_path)},

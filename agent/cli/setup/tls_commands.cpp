@@ -1,4 +1,4 @@
-// tls ca create, tls ca info, tls cert create, tls cert info.
+// Implements the `nomad tls ca` and `nomad tls cert` commands.
 #include <ctime>
 
 #include <fmt/chrono.h>
@@ -70,7 +70,8 @@ int tls_ca_create(Call& call) {
       .add("common-name", wanted.common_name, "Common name of the CA. Default \"Nomad Agent CA\".", "name")
       .add("country", country, "Country of the CA.", "code")
       .add("days", wanted.days, "Number of days that the CA is valid. Default 1825.")
-      .add("domain", domain, "The cluster's domain, with -name-constraint. Default \"nomad\".", "domain")
+      .add("domain", domain, "Domain of the cluster. A custom domain requires -name-constraint. Default \"nomad\".",
+           "domain")
       .add("locality", locality, "Locality of the CA.", "name")
       .add("name-constraint", constrained,
            "Restrict the CA to names in -domain, -additional-domain, \"nomad\" and \"localhost\".")

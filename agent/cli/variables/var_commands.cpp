@@ -1,4 +1,4 @@
-// var get, init, list, purge.
+// Implements the `nomad var get`, `var init`, `var list` and `var purge` commands.
 #include <algorithm>
 
 #include <fmt/format.h>

@@ -10,7 +10,7 @@ namespace agent::cli {
 
 inline constexpr const char* no_wildcard = R"(The wildcard namespace ("*") is not valid for this command.)";
 
-/// `-out` and `-template` of commands that show a variable.
+/// The -out and -template flags of the commands that print a variable.
 struct VarOutput {
   std::string form;  // table, json, hcl, go-template, none
   std::string text;  // the template

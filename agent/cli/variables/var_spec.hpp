@@ -37,7 +37,8 @@ class VarSpecReader {
 
   /// Consumes the leading arguments: a file, `-`, or a path with an optional file. The caller prints the error.
   std::expected<VarSpec, std::string> take(std::vector<std::string>& args, bool takes_stdin);
-  /// KEY=VALUE, where a value may be @FILE or `-`; an empty one removes the item. `-` and @FILE alone are JSON objects.
+  /// Adds items from KEY=VALUE arguments. A value can be @FILE, or `-` for stdin, and an empty value removes the item.
+  /// An argument that is only `-` or @FILE is read as a JSON object of items.
   std::expected<void, std::string> add_items(const std::vector<std::string>& args, VarSpec& into);
   /// Warnings about item names that templates can access only with `index`.
   const std::vector<std::string>& warnings() const { return warnings_; }

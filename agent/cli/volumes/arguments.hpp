@@ -30,11 +30,11 @@ inline constexpr Kind sticky_claims{"claims", "/v1/volumes/claims", "host", "/v1
 std::expected<std::string, std::string> find_id(Call& call, const Kind& kind, const std::string& prefix,
                                                 std::string_view failing);
 
-/// The flag -secret.
+/// Handles the -secret flag, which passes secrets to a CSI plugin.
 class Secrets {
  public:
   explicit Secrets(Call& call) {
-    call.flags.add("secret", given_, "A secret for the plugin. Can be repeated.", "key=value");
+    call.flags.add("secret", given_, "Secret to pass to the CSI plugin. Can be repeated.", "key=value");
   }
   /// Attaches the secrets to subsequent requests. Prints an error and returns false if they are malformed.
   bool send(Call& call) const;

@@ -1,4 +1,4 @@
-// volume create, register, delete, deregister, detach and init.
+// Implements the `nomad volume` commands create, register, delete, deregister, detach and init.
 #include <fmt/format.h>
 #include "agent/cli/confirm.hpp"
 #include "agent/cli/example_file.hpp"

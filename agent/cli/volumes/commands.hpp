@@ -1,4 +1,4 @@
-// nomad volume and nomad plugin.
+// Declares the `nomad volume` and `nomad plugin` commands.
 #pragma once
 
 #include <span>

@@ -45,7 +45,7 @@ std::string mount_options_of(const Json& options) {
   return join(parts, " ");
 }
 
-/// Lists the capabilities of the first instance. `part` is "ControllerInfo" or "NodeInfo".
+/// Lists the capabilities of the plugin's first instance. `part` is "ControllerInfo" or "NodeInfo".
 std::string features_of(const Json& instances, std::string_view part) {
   static constexpr std::pair<const char*, const char*> features[] = {
       {"ATTACH_READONLY", "SupportsReadOnlyAttach"},

@@ -7,7 +7,7 @@
 
 namespace agent::cli::volumes {
 
-// Lists.
+// These functions format a list as a table.
 std::string format_host_volumes(const Json& volumes, const Style& style);
 std::string format_csi_volumes(const Json& volumes, const Style& style);
 std::string format_external_volumes(const Json& volumes, const Style& style);
@@ -15,7 +15,7 @@ std::string format_claims(const Json& claims, const Style& style);
 std::string format_snapshots(const Json& snapshots, const Style& style);
 std::string format_plugins(const Json& plugins, const Style& style);
 
-// Detail views. `brief` is set by -short.
+// These functions format the details of one object. `brief` is set by the -short flag.
 std::string format_host_volume(const Json& volume, bool brief, const Style& style);
 std::string format_csi_volume(const Json& volume, bool brief, const Style& style);
 std::string format_plugin(const Json& plugin, bool brief, const Style& style);

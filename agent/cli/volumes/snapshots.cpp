@@ -1,4 +1,4 @@
-// volume snapshot.
+// Implements the `nomad volume snapshot` commands.
 #include <fmt/format.h>
 #include "agent/cli/volumes/arguments.hpp"
 #include "agent/cli/volumes/commands.hpp"
@@ -24,7 +24,7 @@ int volume_snapshot_create(Call& call) {
   Secrets secrets(call);
   std::vector<std::string> parameters;
   bool verbose = false;
-  call.flags.add("parameter", parameters, "A parameter for the plugin. Can be repeated.", "key=value");
+  call.flags.add("parameter", parameters, "Parameter to pass to the CSI plugin. Can be repeated.", "key=value");
   call.flags.add("verbose", verbose, "Show longer IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 2) return call.usage("This command takes two arguments: <vol id> <snapshot name>");

@@ -1,4 +1,4 @@
-// Volume specifications, in HCL or JSON.
+// Parses volume specifications written in HCL or JSON.
 #pragma once
 
 #include <expected>
@@ -13,7 +13,7 @@ struct Spec {
   Json volume;           // in the API's format
 };
 
-/// An error is a complete message with the source position.
+/// Parses a volume specification. On failure, returns a complete error message that includes the source position.
 std::expected<Spec, std::string> read_spec(std::string bytes, const std::string& path);
 
 std::string_view example_spec(bool is_host, bool json);

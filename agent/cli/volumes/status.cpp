@@ -1,4 +1,4 @@
-// volume status, plugin status and volume claim.
+// Implements the `nomad volume status`, `plugin status` and `volume claim` commands.
 #include <fmt/format.h>
 #include <utility>
 #include "agent/cli/confirm.hpp"

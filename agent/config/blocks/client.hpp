@@ -1,4 +1,4 @@
-// The `client` block.
+// Defines the `client` block of the agent configuration.
 #pragma once
 
 #include <cstdint>
@@ -69,7 +69,7 @@ struct DrainOnShutdown {
 };
 BOOST_DESCRIBE_STRUCT(DrainOnShutdown, (), (deadline, force, ignore_system_jobs))
 
-/// Zero means unset.
+/// Minimum and maximum time to wait before rendering a template again. A zero duration means that the value is not set.
 struct TemplateWait {
   Duration min{};
   Duration max{};
@@ -84,7 +84,7 @@ struct TemplateRetry {
 BOOST_DESCRIBE_STRUCT(TemplateRetry, (), (attempts, backoff, max_backoff))
 
 struct TemplateConfig {
-  std::optional<std::vector<std::string>> function_denylist;  // an empty list allows all
+  std::optional<std::vector<std::string>> function_denylist;  // an empty list allows all functions
   std::optional<std::vector<std::string>> function_blacklist;
   bool disable_file_sandbox = false;
   TemplateWait wait{5s, 4min};

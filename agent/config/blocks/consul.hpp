@@ -1,4 +1,4 @@
-// The `consul` block.
+// Defines the `consul` block of the agent configuration.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The `server` block.
+// Defines the `server` block of the agent configuration.
 #pragma once
 
 #include <cstdint>
@@ -53,10 +53,11 @@ struct ServerConfig {
   std::string encrypt;   // base64 of 16, 24 or 32 bytes
   std::int32_t raft_protocol = 3;
   std::int32_t raft_multiplier = 1;
-  std::optional<std::int64_t> raft_snapshot_threshold;  // default 8192; zero is invalid here and in the next two
-  std::optional<Duration> raft_snapshot_interval;       // default 120s
-  std::optional<std::int64_t> raft_trailing_logs;       // default 10240
-  std::optional<std::int32_t> num_schedulers;           // defaults to one per core
+  // Default 8192. Zero is invalid for this field, raft_snapshot_interval and raft_trailing_logs.
+  std::optional<std::int64_t> raft_snapshot_threshold;
+  std::optional<Duration> raft_snapshot_interval;  // default 120s
+  std::optional<std::int64_t> raft_trailing_logs;  // default 10240
+  std::optional<std::int32_t> num_schedulers;      // defaults to one per core
   std::vector<std::string> enabled_schedulers;
   Duration node_gc_threshold = 24h;
   Duration job_gc_interval = 5min;
@@ -76,7 +77,8 @@ struct ServerConfig {
   Duration min_heartbeat_ttl = 10s;
   Duration failover_heartbeat_ttl = 5min;
   double max_heartbeats_per_second = 50.0;
-  std::vector<std::string> start_join;  // this and the next three are legacy forms of server_join
+  // start_join, retry_join, retry_max and retry_interval are legacy forms of the settings in server_join.
+  std::vector<std::string> start_join;
   std::vector<std::string> retry_join;
   std::int32_t retry_max = 0;
   Duration retry_interval{};

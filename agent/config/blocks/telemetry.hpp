@@ -1,4 +1,4 @@
-// The `telemetry` block.
+// Defines the `telemetry` block of the agent configuration.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// The `ui` block.
+// Defines the `ui` block of the agent configuration.
 #pragma once
 
 #include <array>
@@ -11,7 +11,7 @@
 
 namespace agent::config {
 
-/// The sources of each directive of the Content-Security-Policy header. An empty list stands for the default.
+/// The allowed sources for each directive of the Content-Security-Policy header. An empty list selects the default.
 struct ContentSecurityPolicy {
   std::vector<std::string> connect_src;
   std::vector<std::string> default_src;

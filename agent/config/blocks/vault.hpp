@@ -1,4 +1,4 @@
-// The `vault` blocks.
+// Defines the `vault` blocks of the agent configuration.
 #pragma once
 
 #include <array>
@@ -28,7 +28,7 @@ struct VaultIdentity {
 };
 BOOST_DESCRIBE_STRUCT(VaultIdentity, (), (aud, env, file, filepath, ttl, extra_claims))
 
-/// One cluster of Vault servers. A file may have several such blocks, each with a name of its own.
+/// Settings for one Vault cluster. A file can have several `vault` blocks, each with a unique name.
 struct VaultConfig {
   std::string name = "default";
   std::optional<bool> enabled;

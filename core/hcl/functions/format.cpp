@@ -209,7 +209,7 @@ class Formatter {
     const auto verb = flags();
     if (!verb) return call_error("unterminated format verb", 0);
     if (verb->width > max_format_width || verb->precision > max_format_width)
-      return call_error(fmt::format("a width or precision is more than {}", max_format_width), 0);
+      return call_error(fmt::format("width and precision must not exceed {}", max_format_width), 0);
     if (next_ >= arguments_.size())
       return call_error(fmt::format("not enough arguments for \"%{}\": need index {} but have {} total", verb->letter,
                                     next_, arguments_.size()));

@@ -14,7 +14,7 @@
 namespace core::hcl {
 namespace {
 
-constexpr std::uint64_t steps_a_decryption = 1 << 16;  // about a millisecond
+constexpr std::uint64_t steps_a_decryption = 1 << 16;  // one decryption takes about a millisecond
 
 // Prevents OpenSSL from prompting for a key password on the terminal.
 int no_password(char*, int, int, void*) { return 0; }
@@ -33,8 +33,9 @@ CallResult rsa_decrypt(Arguments arguments, Budget& budget) {
                                                                             &EVP_PKEY_CTX_free);
   const auto* bytes = reinterpret_cast<const unsigned char*>(cipher->data());
   std::size_t length = 0;
-  // With implicit rejection, OpenSSL 3.2 returns random bytes for bad padding; older versions ignore the setting. It
-  // guards against padding oracles, which do not matter here because the job file has both key and ciphertext.
+  // Disable implicit rejection, which makes OpenSSL 3.2 return random bytes instead of an error for bad padding. Older
+  // versions ignore the setting. Implicit rejection guards against padding oracle attacks, which do not matter here
+  // because the job file has both the key and the ciphertext.
   unsigned implicit_rejection = 0;
   const std::array settings{OSSL_PARAM_construct_uint("implicit-rejection", &implicit_rejection),
                             OSSL_PARAM_construct_end()};

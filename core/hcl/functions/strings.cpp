@@ -38,7 +38,8 @@ CallResult chomp(Arguments arguments, Budget&) {
 
 CallResult indent(Arguments arguments, Budget& budget) {
   const auto width = arguments[0].as_int();
-  if (!width || *width < 0 || *width > max_format_width) return call_error("a small whole number is required", 0);
+  if (!width || *width < 0 || *width > max_format_width)
+    return call_error(fmt::format("a whole number from 0 to {} is required", max_format_width), 0);
   const std::string& text = arguments[1].as_string();
   const auto lines = static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
   const auto added = lines * static_cast<std::uint64_t>(*width);

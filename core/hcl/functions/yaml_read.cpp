@@ -115,8 +115,8 @@ class YamlReader {
   }
 
   CallResult document() {
-    // The parser would treat these bytes as the end of the input.
-    if (!is_text_) return call_error("the YAML has a zero byte, or is not valid UTF-8", 0);
+    // The parser would treat a zero byte or invalid UTF-8 as the end of the input.
+    if (!is_text_) return call_error("the YAML contains a zero byte or is not valid UTF-8", 0);
     if (!parser_) return call_error("failed to allocate the YAML parser");
     if (next().type != FYET_STREAM_START) return failed("missing start of document");
     if (next().type != FYET_DOCUMENT_START) return failed("missing start of document");

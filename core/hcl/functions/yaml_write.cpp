@@ -1,5 +1,5 @@
-// The YAML encoder. Quoting, folding at column 80 and `|` hints follow libyaml, of which Nomad uses a port. Different
-// output would change a template's text and so create a new job version.
+// The YAML encoder. Quoting, folding at column 80 and `|` hints match libyaml, because Nomad uses a Go port of libyaml.
+// Different output would change a template's text and therefore create a new job version.
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -139,7 +139,7 @@ class YamlWriter {
       out_ += rest.substr(0, end);
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
-    column_ = yaml_width;  // unused until the next line
+    column_ = yaml_width;  // the column is not used again until the next line starts
   }
 
   void quoted(const std::string& value, std::size_t indent, bool may_fold) {

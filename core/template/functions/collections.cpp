@@ -63,7 +63,7 @@ std::string text_of(const Value& record, std::string_view field) {
   return found && found->is_text() ? found->text() : "";
 }
 
-/// Groups by the keys that `keys_of` gives for each element.
+/// Groups the elements by key. `keys_of` returns the keys of an element.
 template <typename KeysOf>
 Result grouped(const Value& elements, const Type& type, const KeysOf& keys_of) {
   std::map<Value, std::vector<Value>, KeyOrder> groups;
@@ -162,7 +162,7 @@ constexpr std::size_t max_parts = 200;  // limit on the segments of a key that i
 /// Stores `value` in nested maps, at the path given by a slash-separated key.
 std::optional<std::string> place(const Value& root, const std::string& key, const Value& value) {
   const auto parts = split(key, "/");
-  if (parts.size() > max_parts) return "a key has too many parts";
+  if (parts.size() > max_parts) return "a key has too many path segments";
   Value here = root;
   for (std::size_t i = 0; i + 1 < parts.size(); ++i) {
     const auto* found = here.map().find(parts[i]);

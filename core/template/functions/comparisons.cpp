@@ -1,4 +1,5 @@
-// eq, ne, lt, le, gt and ge. Operands must be of the same kind, but integers of any width can be mixed.
+// Implements the template functions eq, ne, lt, le, gt and ge. Operands must be of the same kind, but integers of any
+// width can be mixed.
 #include <compare>
 
 #include <fmt/format.h>
@@ -99,7 +100,7 @@ Result ordered(Arguments arguments, Context&) {
 
 bool less(std::partial_ordering order) { return order < 0; }
 bool at_most(std::partial_ordering order) { return order <= 0; }
-// Defined by negation, as in Go. This matters for NaN.
+// As in Go, gt and ge are the negations of le and lt, so they are true if an operand is NaN.
 bool greater(std::partial_ordering order) { return !at_most(order); }
 bool at_least(std::partial_ordering order) { return !less(order); }
 

@@ -19,7 +19,7 @@ Result file(Arguments arguments, Context& context) {
   return context.read({.kind = Dependency::Kind::file, .function = "file", .subject = std::string(path)}, Value(""));
 }
 
-/// `TAG.NAME@REGION`
+/// Parses a service query of the form `[TAG.]NAME[@REGION]`.
 std::expected<Dependency, std::string> service_of(const std::string& text) {
   Dependency out{.kind = Dependency::Kind::nomad_service, .function = "nomadService"};
   static const re2::RE2 form(R"((?:([\w=:.\-]+)\.)?([\w\-]+)(?:@([\w.\-]+))?)");
@@ -56,7 +56,7 @@ Result nomad_services(Arguments arguments, Context& context) {
   return context.read(wanted, Value::zero(types::service_names));
 }
 
-/// `PATH@NAMESPACE.REGION`
+/// Parses a variable query of the form `PATH@NAMESPACE.REGION`. The namespace and the region are optional.
 std::expected<Dependency, std::string> variable_of(const std::string& text, Dependency::Kind kind, Context& context) {
   Dependency out{.kind = kind};
   const bool lists = kind == Dependency::Kind::nomad_variables;
@@ -78,7 +78,7 @@ Result nomad_variable(Arguments arguments, Context& context) {
   wanted->function = "nomadVar";
   auto found = context.find(*wanted);
   if (!found) return Fault(found.error());
-  // Without the variable there is nothing to render: the template waits for it.
+  // If the variable does not exist, mark it as missing, so that rendering waits until it is created.
   if (*found && (*found)->is_nil()) context.note_missing(*wanted);
   return *found && !(*found)->is_nil() ? **found : nothing;
 }

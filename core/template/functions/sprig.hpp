@@ -8,7 +8,7 @@
 
 namespace core::templates::sprig {
 
-// The types of most arguments.
+// Short names for the most common parameter types.
 inline constexpr const Type* any = &types::any;
 inline constexpr const Type* text = &types::text;
 inline constexpr const Type* integer = &types::integer;
@@ -16,7 +16,7 @@ inline constexpr const Type* map = &types::map;
 
 /// Returns a string unchanged and formats any other value with %v.
 std::string text_of(const Value& value, const Context& context);
-/// Returns 0 for non-numeric values. Strings may have a base prefix.
+/// Converts a value to an integer. Returns 0 for non-numeric values. Strings may have a base prefix such as 0x.
 std::int64_t integer_of(const Value& value);
 double real_of(const Value& value);
 
@@ -26,7 +26,7 @@ Result changed(Arguments arguments, Context&) {
   return Value(change(arguments[0].text()));
 }
 
-/// Adds a function under sprig's prefix.
+/// Adds a function to the table, with "sprig_" prepended to its name.
 inline void add(Functions& out, std::string_view name, Function function) {
   out["sprig_" + std::string(name)] = std::move(function);
 }

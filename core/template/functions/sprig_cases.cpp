@@ -68,7 +68,7 @@ std::string joined_words(std::string_view from) {
   return out;
 }
 
-/// Converts `http_server` to `HttpServer`, removing one connector between words.
+/// Converts `http_server` to `HttpServer`, removing one separator character between words.
 std::string camel_case(std::string_view from) {
   std::string out;
   const auto all = code_points(from);
@@ -108,7 +108,7 @@ std::string without_spaces(std::string_view from) {
   return out;
 }
 
-/// Lines of at most `width` bytes, broken at spaces; longer words are cut only with `cuts`.
+/// Wraps the text at spaces into lines of at most `width` bytes. A longer word is split only if `cuts` is true.
 Result wrap(std::string_view from, std::int64_t width, std::string_view line_end, bool cuts, Context& context) {
   const auto size = static_cast<std::size_t>(std::max<std::int64_t>(width, 1));
   if (line_end.empty()) line_end = "\n";

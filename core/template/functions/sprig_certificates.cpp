@@ -1,4 +1,4 @@
-// sprig's keys and certificates.
+// Implements sprig's functions for generating private keys and certificates.
 #include <algorithm>
 
 #include <fmt/format.h>

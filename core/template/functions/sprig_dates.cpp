@@ -1,4 +1,4 @@
-// sprig's durations and dates. Times are in UTC.
+// Implements sprig's duration and date functions. Times are in UTC.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -21,7 +21,7 @@ Duration whole_seconds(std::int64_t seconds) {
   return Duration(std::clamp(seconds, -max_seconds, max_seconds) * ns_a_second);
 }
 
-// The time since Go's zero time does not fit in a Duration.
+// Returns the time elapsed since `time`. For Go's zero time the result would overflow, so it is capped.
 Duration time_since(const Value& time, const Context& context) {
   const WallTime then = wall_time_in(time);
   if (!then.is_set()) return whole_seconds(max_seconds);

@@ -69,7 +69,7 @@ Result abbreviate_both(Arguments arguments, Context&) {
   return Value("..." + (offset + width - 3 < size ? part(offset, width - 6) + "..." : part(offset, width - 3)));
 }
 
-// RFC 1950, section 8.2.
+// Computes the Adler-32 checksum (RFC 1950, section 8.2).
 Result adler32(Arguments arguments, Context& context) {
   constexpr std::uint32_t modulus = 65521;
   if (!context.spend_bytes(arguments[0].text().size())) return Context::too_much();

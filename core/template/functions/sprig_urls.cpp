@@ -105,7 +105,8 @@ Result url_join(Arguments arguments, Context&) {
     if (!part["host"].empty() || !user->empty() || (!out.empty() && !path.empty()))
       out += "//" + (user->empty() ? "" : *user + '@') + percent_encoded(part["host"], plain_in_host);
     if (!path.empty() && !path.starts_with('/') && !part["host"].empty()) out += '/';
-    if (out.empty() && path.substr(0, path.find('/')).contains(':')) out += "./";  // avoids parsing as a scheme
+    // Prevent a first path segment that contains a colon from being parsed as a scheme.
+    if (out.empty() && path.substr(0, path.find('/')).contains(':')) out += "./";
     out += path;
   }
   out += part["opaque"];

@@ -139,7 +139,8 @@ Version version_in(const Value& value) { return *read_version(*value.record().pr
 
 std::strong_ordering order_of_two(Arguments in) { return version_order(version_in(in[0]), version_in(in[1])); }
 
-// The next patch of a prerelease is its release.
+// Increments the major, minor or patch number. Incrementing the patch of a prerelease only removes the prerelease
+// suffix, so 1.2.3-rc1 becomes 1.2.3.
 template <std::size_t place>
 Result increased(Arguments arguments, Context&) {
   const Version before = version_in(arguments[0]);

@@ -1,4 +1,5 @@
-// Templates that choose addresses, with the functions of go-sockaddr: `{{ GetInterfaceIP "eth1" }}`.
+// Renders address templates, which select host addresses with go-sockaddr's functions, such as `{{ GetInterfaceIP
+// "eth1" }}`.
 #pragma once
 
 #include <expected>
@@ -18,8 +19,8 @@ std::expected<std::string, std::string> render_address_template(std::string_view
 /// Returns an error if the template is invalid regardless of the host, or "" if it is valid.
 std::string check_address_template(std::string_view text);
 
-/// Support for `sockaddr` in task templates: convert `host` to a value, and evaluate an expression (without braces) on
-/// it.
+/// These functions implement `sockaddr` in task templates. interfaces_value() converts the host's interfaces to a
+/// template value, and evaluate_addresses() evaluates an expression (without braces) on that value.
 Value interfaces_value(const Interfaces& host);
 Result evaluate_addresses(std::string_view expression, const Value& host, Context& outer);
 

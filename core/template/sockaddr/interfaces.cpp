@@ -132,7 +132,7 @@ std::optional<std::pair<int, std::string>> sort_key(const InterfaceAddress& one,
   return std::nullopt;
 }
 
-// Wraps around at both ends.
+// Adds `distance` to the IP address, wrapping around on overflow and underflow.
 Address moved_by(Address address, std::int64_t distance) {
   int carry = 0;
   for (std::size_t i = address.ip.size(); i-- > 0; distance >>= 8, carry >>= 8) {
@@ -157,7 +157,7 @@ std::expected<Interfaces, std::string> select_interfaces(const Interfaces& all, 
 
 std::expected<Interfaces, std::string> sort_interfaces(Interfaces all, std::string_view keys) {
   std::vector<std::string> clauses = split(lower(keys), ",");
-  std::ranges::reverse(clauses);  // stable sorts, the least important first
+  std::ranges::reverse(clauses);  // apply a stable sort for each key, starting with the least significant key
   for (const std::string& clause : clauses) {
     const std::string_view key = trim_any(clause, " +-", true, true);
     const bool descending = clause.contains('-');
@@ -200,7 +200,7 @@ std::expected<InterfaceAddress, std::string> interface_math(InterfaceAddress one
   if (read.ec != std::errc{} || read.ptr != end) return std::unexpected(fmt::format("\"{}\" is not a number", value));
   if (operation == "address") {
     one.address = moved_by(one.address, number);
-  } else if (operation == "network") {  // counts from the network's first address, and stays within it
+  } else if (operation == "network") {  // the offset is from the network's first address and wraps within the network
     const Address mask = one.subnet().mask();
     const Address moved = moved_by(one.subnet().first(), number);
     for (std::size_t i = 0; i < mask.ip.size(); ++i)

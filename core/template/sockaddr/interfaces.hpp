@@ -11,7 +11,7 @@
 
 namespace core::templates {
 
-/// One address of an interface of the host; its port is 0.
+/// One IP address of a host network interface. The port of `address` is 0.
 struct InterfaceAddress {
   std::string interface;
   Address address;
