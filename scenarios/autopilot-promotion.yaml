@@ -14,7 +14,8 @@ timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}
   - {every: 300ms..1s, from: 9s, to: 60s, run: jobs/fleet.nomad, id: "w*", count: 0..1}
   - {at: 20s, join: spares}
-  - {at: 23s, operator: operator raft transfer-leadership -peer-address=10.0.0.4:4647, exit: 1}   # a spare, which does not vote
+  # The target is a spare, which is not a voter.
+  - {at: 23s, operator: operator raft transfer-leadership -peer-address=10.0.0.4:4647, exit: 1}
   - {at: 25s, operator: operator raft transfer-leadership -peer-address=10.0.0.2:4647}
   - {at: 26s, operator: operator raft transfer-leadership -peer-address=10.0.0.3:4647}
   - {at: 28s, chance: 50%, crash: 1 random server, for: 1s..4s}

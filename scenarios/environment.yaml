@@ -1,4 +1,4 @@
-# Tasks get the environment in their job file with every driver and network mode, even after restarts and reboots.
+# With every driver and network mode, tasks get the environment that their job file defines, even after restarts.
 name: environment
 about: >
   nomad#12780, #8900, #1800, #26702, #26699: a `dns` block was not interpolated for containers, /etc/hosts lacked

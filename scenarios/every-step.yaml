@@ -1,4 +1,4 @@
-# The agent, the container engine and the machine restart at any step of a Docker task's start: one healthy task remains.
+# The agent, engine or machine restarts at any step of starting a Docker task. Exactly one healthy task must remain.
 name: every-step
 about: >
   A task with a network, templates, a service and two volumes takes about forty steps to start. Each seed picks the
@@ -24,5 +24,5 @@ until: 231s
 settle: 12m
 expect:
   - {job: storefront, running: 1}
-  - {at_the_end: tasks running = 2}   # including the CSI plugin
+  - {at_the_end: tasks running = 2}   # The count includes the CSI plugin task.
 require: [a container started, a restarted client looked for its tasks]

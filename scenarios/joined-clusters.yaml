@@ -8,9 +8,9 @@ cluster:
   clients: 3
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 6}
-  # lengthens its log
+  # These jobs make the Raft log of the stray server longer.
   - {every: 300ms, from: 6s, to: 18s, run: jobs/fleet.nomad, id: "payroll*", count: 0, region: stray}
-  - {every: 2s, from: 10s, to: 18s, crash: server-4, for: 100ms}                                        # raises its term
+  - {every: 2s, from: 10s, to: 18s, crash: server-4, for: 100ms}                                        # Each crash raises the term.
   - {at: 22s, operator: server join 10.0.0.4, "on": server-1}
   - {every: 5s..9s, from: 24s, to: 50s, crash: leader, for: 1s..3s}
   - {at: 35s, power_loss: server-4, for: 2s}

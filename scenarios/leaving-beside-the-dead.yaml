@@ -1,4 +1,4 @@
-# One of three servers is dead and forced to leave, and the leader leaves right away. The last two must keep a quorum.
+# A dead server is forced to leave, then the leader leaves immediately. The third server must be able to commit.
 name: leaving-beside-the-dead
 about: >
   The dead server used to remain a voter when the leader left, so the third server led three voters and could not commit

@@ -1,4 +1,4 @@
-# Searches for liveness bugs. After a short burst of faults, only a core of the cluster is healed.
+# Searches for liveness bugs. After a burst of faults, only a majority of the servers and some clients are healed.
 name: mutants-core
 about: >
   Healing every fault at the end hides endless split votes (hashicorp/raft cda1ee8), unelectable servers that block

@@ -34,6 +34,6 @@ timeline:
 swarm:
   draw:
     hosts.compute: [100us..5ms, 5ms..500ms, 50ms..2s]
-    cluster.machine.memory_mb: [500..1100, 500..1100, 6000]  # scarce, or enough for every job
+    cluster.machine.memory_mb: [500..1100, 500..1100, 6000]  # Memory is either scarce or enough for every job.
 until: 60s
 settle: 3m

@@ -8,7 +8,7 @@ timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 2}
   - {at: 12s, backup: server-2, for: 10s}
   - {at: 13s, crash: server-3}
-  - {at: 18s, run: jobs/fleet.nomad, id: later, count: 2}   # stored on server-1 and server-2
+  - {at: 18s, run: jobs/fleet.nomad, id: later, count: 2}   # Only server-1 and server-2 store this job.
   - {at: 25s, disk_slow: server-1, by: 15s, for: 14s}
   - {at: 26s, start: server-2}
   - {at: 33s, start: server-3}

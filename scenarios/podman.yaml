@@ -1,4 +1,4 @@
-# Podman restarts and hangs under rootful and rootless tasks. Pulls are slow, agents are killed and machines reboot.
+# Podman restarts and hangs while rootful and rootless tasks run. Pulls are slow, agents crash and machines reboot.
 name: podman
 about: >
   Podman containers outlive the Podman service, share namespaces between tasks, and may share an engine with the docker

@@ -13,13 +13,14 @@ network: {latency: 200us..1ms, loopback: {latency: 10us}, between_regions: {late
 timeline:
   - {at: 10s, run: jobs/fleet.nomad, count: 8}
   - {at: 10s, run: jobs/fleet.nomad, id: overseas, count: 5, region: us}
-  - {at: 25s, operator: job status -region us overseas, "on": server-1, exit: 0}      # forwarded
+  # The request is forwarded to the servers of region us.
+  - {at: 25s, operator: job status -region us overseas, "on": server-1, exit: 0}
   - {at: 30s, partition: servers in eu + clients in eu | rest, for: 90s}
   - {at: 45s, operator: server members, "on": server-2, exit: 1}                      # leader of region us is unknown
   - {at: 50s, operator: job status -region us overseas, "on": server-1, exit: 1}      # the region is unreachable
   - {at: 55s, crash: leader in us, for: 8s}
   - {at: 60s, crash: 1 random client in us, for: 25s}
-  - {at: 70s, crash: leader, for: 8s}                                               # in eu, the first region
+  - {at: 70s, crash: leader, for: 8s}                                               # This is the leader of region eu.
   - {at: 150s, operator: job status -region eu fleet, "on": servers in us, exit: 0}
 until: 170s
 settle: 6m

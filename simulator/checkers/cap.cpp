@@ -53,7 +53,7 @@ std::optional<std::string> over_capacity(const core::state::State& state, const 
   const auto exhausted = core::scheduler::fits(*node, live);
   if (!exhausted) return std::nullopt;
   if (exhausted->empty()) return std::nullopt;
-  return fmt::format("{} holds {} live allocations, too many for its {}", node->name, live.size(), *exhausted);
+  return fmt::format("{} has {} live allocations, which exceed its capacity ({})", node->name, live.size(), *exhausted);
 }
 
 std::optional<std::string> Cap::committed(const Commit& commit) {

@@ -24,7 +24,7 @@ std::optional<std::string> Changes::saw(const Sight& sight) {
   for (core::raft::Index at = std::max(commit.next(), log.first_index()); at <= log.last_index(); ++at)
     open += log.at(at).kind == core::raft::EntryKind::configuration ? 1 : 0;
   if (open <= 1) return std::nullopt;
-  return fmt::format("{} has {} configuration changes in progress at once", sight.name, open);
+  return fmt::format("{} has {} Raft configuration changes in progress at the same time", sight.name, open);
 }
 
 }  // namespace simulator::checkers

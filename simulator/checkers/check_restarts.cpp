@@ -54,7 +54,7 @@ std::optional<std::string> objection_to(const AllocSight& sight, const core::mod
     out = one.owner.empty() && prepares ? "it is a prestart task" : objection_to(sight, one);
     if (!out) return std::nullopt;
   }
-  return out.value_or("it has no such check");
+  return out.value_or("the task has no such check");
 }
 
 }  // namespace

@@ -12,7 +12,7 @@
 
 namespace simulator::checkers {
 
-/// Checks one allocation. Each function returns the violation, if any.
+/// Checks the CHECKS rule for one allocation. Each method returns a description of the violation, or nullopt.
 class CheckRestarts {
  public:
   std::optional<std::string> look(const AllocSight& sight, coverage::Coverage& coverage);

@@ -104,7 +104,7 @@ std::optional<std::string> CheckVerdicts::look(const AllocSight& sight) {
     if (!should_be_healthy(sight, *terms, running_since_)) return std::nullopt;
     return fmt::format("{} is not healthy, although its checks have passed for min_healthy_time", sight.alloc.name);
   }
-  if (status->timestamp != sight.wall) return std::nullopt;  // this client did not set the status
+  if (status->timestamp != sight.wall) return std::nullopt;  // this client did not just set the status
   const auto why = why_not_healthy(sight, *terms);
   if (!why) return std::nullopt;
   return fmt::format("{} is healthy, although {}", sight.alloc.name, *why);

@@ -10,14 +10,14 @@
 
 namespace simulator::checkers {
 
-/// Checks one allocation.
+/// Checks the HEALTHY rule for one allocation.
 class CheckVerdicts {
  public:
   /// Returns the violation, if any.
   std::optional<std::string> look(const AllocSight& sight);
 
  private:
-  bool was_undecided_ = false;                                  // as of the last call to look()
+  bool was_undecided_ = false;                                  // health was not set at the last look()
   io_sim::TrueTime running_since_ = io_sim::TrueTime::never();  // when this version's tasks began to run
   std::uint64_t modify_index_ = 0;
 };

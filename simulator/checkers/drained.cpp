@@ -34,8 +34,8 @@ bool is_alone(const core::state::State& state, const model::Node& node, const mo
   return alone;
 }
 
-// An allocation that fits nowhere else keeps running until the drain deadline. Canaries are in addition to the count
-// and are recreated.
+// Reports a drain that stops an allocation before the deadline without placing a replacement. Canaries are exempt,
+// because they are not part of the group's count and are recreated.
 std::optional<std::string> stops_without_replacement(const Commit& commit, const core::state::ApplyPlanResult& plan) {
   for (const model::AllocStop& stop : plan.stops) {
     if (stop.desired_description != core::scheduler::being_migrated) continue;

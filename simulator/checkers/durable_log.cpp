@@ -86,7 +86,8 @@ void DurableLog::replaced() {
   newest_snapshot_.clear();
 }
 
-// Each write is one frame, and the first also includes the segment header. A copied disk reports whole files.
+// Decodes the log frames in a synced write. A write normally holds one frame, and the first write to a segment also
+// holds the segment header. For a copied disk, each write is a whole file.
 void DurableLog::take(const core::world::WriteAt& write) {
   const std::uint64_t segment = segment_of(write.path).value();
   std::string_view bytes = write.bytes;
@@ -127,7 +128,7 @@ void DurableLog::look_for_snapshot() {
   now_.snapshot = {};
   if (newest.empty()) return;
   const io_sim::FileContent& file = disk_.platter(snapshot_folder() + "/" + newest);
-  // Each read of the file unpacks whole blocks, and chunks may be much smaller.
+  // Read ahead, because each file read unpacks whole blocks and a snapshot chunk may be much smaller than a block.
   constexpr std::size_t read_ahead_bytes = 1 << 20;
   std::string buffer;
   std::uint64_t buffer_at = 0;
@@ -138,7 +139,8 @@ void DurableLog::look_for_snapshot() {
     }
     return buffer.substr(offset - buffer_at, length);
   };
-  // If the disk has falsely reported a sync, trust it, as a server has to.
+  // If the disk has falsely reported a sync, treat the snapshot as complete, because the server cannot detect that
+  // fault.
   if (storage::is_whole_snapshot(file.size(), read) || disk_.lies_told() > 0)
     std::from_chars(newest.data(), newest.data() + newest.find('-'), now_.snapshot.value);
 }

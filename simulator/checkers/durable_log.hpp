@@ -56,7 +56,7 @@ class DurableLog final : public io_sim::PlatterWatcher {
   Held now_;
   std::optional<Held> before_;                  // contents of the removed disk
   std::vector<core::world::WriteAt> nameless_;  // synced writes to files whose names are not yet durable
-  std::string named_;                           // the last segment written, whose name is durable
+  std::string named_;                           // the last written segment whose file name is durable
   std::string newest_snapshot_;
   std::uint64_t replacements_ = 0;
 };

@@ -181,8 +181,9 @@ class Ending {
     const bool enough = blocked ? running + done <= wanted : running + done == wanted;
     const bool more = !job.stop && names.size() + done > wanted;
     if (!enough || more || (job.stop && !names.empty()))
-      say("COUNT", fmt::format("job {} wants {} of {}: {} are live, {} of them running{}{}", job.id, wanted, group.name,
-                               names.size(), running, done > 0 ? fmt::format(", {} complete", done) : "", stuck));
+      say("COUNT", fmt::format("job {} needs {} allocations of group {}, but {} are live, of which {} are running{}{}",
+                               job.id, wanted, group.name, names.size(), running,
+                               done > 0 ? fmt::format(", {} complete", done) : "", stuck));
   }
 
   // What runs on the hosts against what the servers believe.
@@ -272,8 +273,9 @@ class Ending {
       const io_sim::Host& host = cluster_.world().host(node);
       for (const auto& [id, network] : host.networks())
         if (const auto alloc = now.alloc(id); !alloc || alloc->client_terminal())
-          say("NETWORK", fmt::format("{} has {} of the network of {}, which has ended", cluster_.name(node),
-                                     network.has_namespace ? "the namespace" : "parts", id.substr(0, 8)));
+          say("NETWORK",
+              fmt::format("{} still has {} of the network of allocation {}, which has ended", cluster_.name(node),
+                          network.has_namespace ? "the namespace" : "parts", id.substr(0, 8)));
       for (const auto& [key, task] : host.tasks()) {
         const auto alloc = task.ended ? nullptr : now.alloc(key.alloc_id);
         const model::TaskGroup* const group = alloc && alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
@@ -299,12 +301,14 @@ class Ending {
         const std::string alloc_id(std::string_view(id).substr(consul_prefix.size(), alloc_id_length));
         const std::string name(entry.as_object().at("Service").as_string());
         if (!offers.take(alloc_id, name))
-          say("CATALOG", fmt::format("Consul on {} lists {} of {}, which is not running there", cluster_.name(node),
-                                     name, alloc_id));
+          say("CATALOG",
+              fmt::format("Consul on {} lists service {} of allocation {}, which is not running on that node",
+                          cluster_.name(node), name, alloc_id));
       }
       for (const auto& [alloc_id, name] : offers.must)
-        say("CATALOG", fmt::format("Consul on {} does not list {} of {}, which is running there", cluster_.name(node),
-                                   name, alloc_id));
+        say("CATALOG",
+            fmt::format("Consul on {} does not list service {} of allocation {}, which is running on that node",
+                        cluster_.name(node), name, alloc_id));
     }
   }
 

@@ -40,9 +40,9 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
   commit.before->allocs_of_job(plan->job->namespace_, plan->job->id, [&](const state::Ref<model::Allocation>& alloc) {
     const bool canary = alloc->deployment_status && alloc->deployment_status->canary;
     if (alloc->terminal() || canary || alloc->desired_transition.migrate.value_or(false)) return true;
-    if (alloc->modify_time > known) return true;       // the plan may be based on its earlier state
-    if (surplus.contains(alloc->id)) return true;      // surplus after a scale-down, so not missing
-    if (!alloc->next_allocation.empty()) return true;  // the allocation is unknown and was replaced
+    if (alloc->modify_time > known) return true;       // the scheduler may not have seen this change yet
+    if (surplus.contains(alloc->id)) return true;      // no longer needed after a scale-down
+    if (!alloc->next_allocation.empty()) return true;  // its status is "unknown" and it was replaced
     // A system job needs no allocation on a node that is not ready.
     if (plan->job->type == "system" && !promises::is_on_ready_node(*commit.before, *alloc)) return true;
     // A system job does not wait for a node that cannot fit the new version or was not ready when the plan was made.
@@ -60,8 +60,8 @@ std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
     if (wanted == nullptr || !wanted->update || wanted->update->max_parallel <= 0) continue;
     if (group.taken_away > 0 && group.unhealthy + group.taken_away > wanted->update->max_parallel)
       return fmt::format(
-          "an update stops {} healthy allocations of group {} of job {} while {} are not healthy; its update block "
-          "allows {} to be missing",
+          "an update stops {} healthy allocations of group {} of job {} while {} others are not healthy, but "
+          "max_parallel is {}",
           group.taken_away, name, plan->job->id, group.unhealthy, wanted->update->max_parallel);
   }
   return std::nullopt;

@@ -40,9 +40,10 @@ std::optional<std::string> History::saw(const Sight& sight) {
       const bool has_same_bytes = kept.entry.payload == entry.payload || kept.entry.bytes() == entry.bytes();
       if (!has_same_bytes || kept.entry.term != entry.term || kept.entry.index != entry.index ||
           kept.entry.kind != entry.kind)
-        return fmt::format("at index {} {} has committed a {} of term {}, where {} had committed a {} of term {}",
-                           index, sight.name, core::describe::text_of(entry.kind), entry.term.value, kept.server,
-                           core::describe::text_of(kept.entry.kind), kept.entry.term.value);
+        return fmt::format(
+            "at index {}, {} committed a {} entry of term {}, but {} had committed a {} entry of term {}", index,
+            sight.name, core::describe::text_of(entry.kind), entry.term.value, kept.server,
+            core::describe::text_of(kept.entry.kind), kept.entry.term.value);
       continue;
     }
     if (in_order_ && core::raft::Index{index} > decided_)

@@ -60,7 +60,7 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
     return true;
   });
   if (is_any_starting) return out;
-  if (host.staged_artifacts() > 0) say("a download that no task waits for");
+  if (host.staged_artifacts() > 0) say("a downloaded artifact that no task is waiting for");
   if (!is_any_published && !host.volume_mounts().empty())
     say(fmt::format("a volume staged at {}, which no allocation uses", *host.volume_mounts().begin()));
   return out;

@@ -1,8 +1,8 @@
 // LEVEL: an entry that needs a newer release is written only after all servers in the region run that release. An older
 // server would stop at the entry or ignore its unknown parts.
 //
-// Only the first entry of each level is checked. Downgrading a server or adding an old one after that is an operator
-// error.
+// Only the first entry that needs each release level is checked. Downgrading a server or adding a server of an older
+// release after that entry is an operator error.
 #pragma once
 
 #include "simulator/checkers/checker.hpp"

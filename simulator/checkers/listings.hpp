@@ -10,14 +10,14 @@
 
 namespace simulator::checkers {
 
-/// Checks one allocation.
+/// Checks the LISTED rule for one allocation.
 class Listings {
  public:
   /// Returns the violation, if any.
   std::optional<std::string> look(const AllocSight& sight);
 
  private:
-  std::map<std::string, io_sim::TrueTime> faults_;  // mismatches at the last check, and when each began
+  std::map<std::string, io_sim::TrueTime> faults_;  // maps each current mismatch to the time it was first seen
 };
 
 }  // namespace simulator::checkers

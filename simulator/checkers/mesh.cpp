@@ -145,12 +145,13 @@ std::optional<std::string> Mesh::look_at_tokens(const Cluster& cluster, NodeId n
     if (!token.was_shown || alloc == nullptr || alloc->client_terminal() || token.node_id != client.node().id) continue;
     const core::model::TaskGroup& group = *alloc->job->find_group(alloc->task_group);
     const auto services = std::ranges::count(group.services, token.service, &core::model::Service::name);
-    if (token.task.empty() && services != 1) continue;  // removed by an update, or the name is ambiguous
+    // an update removed the service, or several services have this name
+    if (token.task.empty() && services != 1) continue;
     if (token.is_logged_out)
       return fmt::format("the token of {}{} in {} was logged out before the allocation ended", token.service,
                          token.task, alloc->name);
     if (!in_use.emplace(token.alloc_id, token.service, token.task).second)
-      return fmt::format("{}{} in {} has used two tokens", token.service, token.task, alloc->name);
+      return fmt::format("{}{} in {} has used two different Consul tokens", token.service, token.task, alloc->name);
   }
   return std::nullopt;
 }

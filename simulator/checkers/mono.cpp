@@ -23,8 +23,8 @@ std::optional<std::string> Mono::within_a_life(const Seen& seen, const Sight& si
 std::optional<std::string> Mono::over_lives(const Seen& seen, const Sight& sight) {
   const core::raft::Raft& raft = sight.raft;
   if (raft.term() < seen.durable.term)
-    return fmt::format("{} is in term {}, though its disk had term {}", sight.name, raft.term().value,
-                       seen.durable.term.value);
+    return fmt::format("{} is in term {}, although it had already stored term {} on disk", sight.name,
+                       raft.term().value, seen.durable.term.value);
   if (raft.term() == seen.durable.term && seen.durable.vote && raft.vote() != seen.durable.vote)
     return fmt::format("{} changed its vote in term {} from {} to {}", sight.name, raft.term().value,
                        *seen.durable.vote, raft.vote().value_or("nobody"));

@@ -1,5 +1,5 @@
-// IDENTITY: a client that is connected to its servers has a valid identity. If the identity expires soon or its root
-// key no longer signs, the next heartbeats renew it.
+// IDENTITY: a client that is connected to its servers has a valid node identity. If the identity expires soon, or the
+// root key that signed it is no longer active, one of the next heartbeats renews it.
 #pragma once
 
 #include <optional>

@@ -16,10 +16,10 @@ struct Unplaced {
   enum class Excuse {
     none,
     expected,       // the scenario expects it to stay unplaced
-    others_placed,  // another job of its family (unplaced.hpp) was placed
+    others_placed,  // another job from the same parent or ID pattern was placed
   };
   std::string key;   // identifies the group across runs of the scenario
-  std::string text;  // "job web was never placed: Constraint ..."
+  std::string text;  // for example "job web was never placed: Constraint ..."
   Excuse excuse = Excuse::none;
 };
 
@@ -49,7 +49,7 @@ struct PlacementTally {
       if (one.excuse == Unplaced::Excuse::none) note(one.key, {one.text, round, seed});
   }
 
-  /// Adds the tally of other runs, whose round 0 is `first_round` here.
+  /// Merges another tally into this one. `first_round` is added to the round numbers in `other`.
   void add(const PlacementTally& other, std::uint64_t first_round) {
     placed.insert(other.placed.begin(), other.placed.end());
     for (const auto& [key, one] : other.missing) note(key, {one.text, first_round + one.round, one.seed});

@@ -11,7 +11,7 @@ std::optional<std::string> Prefix::saw(const Sight& sight) {
   const std::uint64_t commit = raft.commit_index().value;
   const std::uint64_t last = raft.last_index().value;
   if (base <= commit && applied <= commit && commit <= last) return std::nullopt;
-  return fmt::format("{} has a snapshot up to index {}, applied up to {}, committed up to {}, and a log up to {}",
+  return fmt::format("the indexes of {} are inconsistent: snapshot {}, applied {}, committed {}, last log entry {}",
                      sight.name, base, applied, commit, last);
 }
 

@@ -13,7 +13,8 @@
 
 namespace simulator::checkers {
 
-/// Passes commits, requests and process events to the promises, and runs their checks every few seconds.
+/// Passes commits, requests and process events to the rule checkers in promises/, and runs their periodic checks every
+/// few seconds.
 class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
  public:
   PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults);
@@ -39,7 +40,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   Cluster& cluster_;
   const FaultTimes& faults_;
   promises::Promises promises_;
-  std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // as of the last check
+  std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // the leader and its term at the last check
 };
 
 }  // namespace simulator::checkers

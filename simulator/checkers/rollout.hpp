@@ -1,5 +1,5 @@
-// ROLLOUT: a job never updates more allocations at once than its update block allows. This counts the allocations that
-// a plan replaces and the new allocations that are not yet healthy.
+// ROLLOUT: a job never updates more allocations at the same time than its update block allows. The count includes the
+// allocations that a plan replaces and the new allocations that are not yet healthy.
 #pragma once
 
 #include "simulator/checkers/checker.hpp"

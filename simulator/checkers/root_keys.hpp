@@ -31,8 +31,9 @@ class RootKeys final : public Checker {
   core::Duration rotation_{};
   core::Duration collection_{};
   Keys keys_;
-  std::uint64_t index_ = 0;                               // index of the state that `keys_` was read from
-  std::optional<std::pair<std::string, TrueTime>> late_;  // the overdue step, and since when under this leader
+  std::uint64_t index_ = 0;  // index of the state that `keys_` was read from
+  // The key operation that is overdue, and the time when it was first seen as overdue under the current leader.
+  std::optional<std::pair<std::string, TrueTime>> late_;
   std::optional<std::pair<NodeId, core::raft::Term>> leader_;
 };
 

@@ -6,7 +6,7 @@
 namespace simulator::checkers {
 namespace {
 
-// The last event of this type since the task was started.
+// Returns the last event of this type since the task was started, or null if there is none.
 const core::model::TaskEvent* event_of_run(const core::model::Allocation& alloc, const std::string& task,
                                            std::string_view type) {
   const auto state = alloc.task_states.find(task);

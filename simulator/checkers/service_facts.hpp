@@ -1,4 +1,4 @@
-// Inputs of the service checkers: job files, task events and host processes.
+// Provides the data that the service checkers use: job files, task events and host processes.
 #pragma once
 
 #include <optional>
@@ -57,7 +57,7 @@ struct CheckTruth {
 /// Returns nullopt if no process is listening or the check's target is ambiguous.
 std::optional<CheckTruth> truth_of(const AllocSight& sight, const JobCheck& one);
 
-/// Lower and upper bounds of a duration measured by a drifting simulated clock.
+/// Return the lower and upper bound of `span` as measured by a simulated clock that drifts by up to 10%.
 inline core::Duration at_least(core::Duration span) { return span - span / 10; }
 inline core::Duration at_most(core::Duration span) { return span + span / 10; }
 

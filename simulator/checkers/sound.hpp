@@ -6,7 +6,7 @@
 
 namespace simulator::checkers {
 
-/// With worse faults, acknowledgements may never arrive in time.
+/// Returns false if the disk has faults that could keep a server from acknowledging writes in time.
 inline bool is_sound(const io_sim::DiskFaults& faults) {
   return !faults.write && !faults.sync && faults.hang == 0 && faults.capacity_bytes == io_sim::DiskFaults::no_end &&
          faults.write_error == 0 && faults.sync_error == 0 && faults.lies() == 0;

@@ -11,7 +11,7 @@
 namespace simulator::checkers {
 namespace {
 
-// Covers one call that times out plus the longest retry delay.
+// Time allowed to resync with Consul after a fault: one call that times out plus the longest retry delay.
 constexpr core::Duration consul_recovery{25'000'000'000};
 
 }  // namespace

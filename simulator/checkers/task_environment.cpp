@@ -225,7 +225,8 @@ std::string StartedTask::mounted_file(const std::string& target) const {
   return file == host_.files().end() ? "" : file->second;
 }
 
-// Empty unless all items are strings.
+// Returns the list under `key` in the task's driver config. The result is empty if the list is missing or has an item
+// that is not a string.
 std::vector<std::string> StartedTask::config_list(const char* key) const {
   const boost::json::value* const list =
       task_.config.is_object() ? task_.config.get_object().if_contains(key) : nullptr;
@@ -258,13 +259,13 @@ StartedTask::Fault StartedTask::wrong_program() const {
   const auto had = alloc_.allocated_resources.tasks.find(task_.name);
   if (had != alloc_.allocated_resources.tasks.end() && has_root() && !is_container() &&
       launch_.limits.memory_mb != had->second.memory.memory_mb)
-    return fmt::format("has a memory limit of {} MB instead of {}", launch_.limits.memory_mb,
+    return fmt::format("has a memory limit of {} MB instead of {} MB", launch_.limits.memory_mb,
                        had->second.memory.memory_mb);
   if (task_.driver == "qemu") return std::nullopt;  // task arguments are mixed with the driver's own
   const std::vector<std::string> written = config_list("args");
   std::vector<std::string> got = launch_.args;
   got.insert(got.begin(), launch_.command);
-  if (got.size() < written.size()) return "lacks arguments";
+  if (got.size() < written.size()) return "has fewer arguments than its job specifies";
   for (std::size_t i = 0; i < written.size(); ++i) {
     const std::string& argument = got[got.size() - written.size() + i];
     if (const Value value = filled(written[i], wanted_); value && *value != argument)

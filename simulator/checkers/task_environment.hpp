@@ -1,7 +1,7 @@
 // ENV: a process or container starts with the environment that its job and allocation specify.
 //
-// It has the variables listed in docs/jobs/environment.md, no other Nomad variables, and no token that the job did not
-// request. Its arguments are interpolated. Its user, memory limit, network, ports, host name, /etc/hosts and
+// The task has the variables listed in docs/jobs/environment.md, no other Nomad variables, and no token that the job
+// did not request. Its arguments are interpolated. Its user, memory limit, network, ports, host name, /etc/hosts and
 // /etc/resolv.conf are correct.
 //
 // The rules are implemented independently of core/client. Values that may have changed since the task was prepared

@@ -11,7 +11,8 @@ namespace simulator::checkers {
 namespace {
 
 constexpr std::size_t clients_with_sockets_a_round = 32;
-constexpr core::Duration patience_with_sockets{15'000'000'000};  // a restarted client first queries its host
+// A restarted client needs time to query its host before it recreates the sockets.
+constexpr core::Duration patience_with_sockets{15'000'000'000};
 
 }  // namespace
 

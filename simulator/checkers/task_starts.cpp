@@ -93,7 +93,7 @@ void TaskStarts::saw(NodeId id, const world::Event& event, const world::Effects&
   for (const world::Effect& effect : effects) note(node, life, effect);
 }
 
-// Agent events report when processes start and exit. For containers, only the engine's responses do.
+// Container starts are recorded here, because agents receive start and exit events only for plain processes.
 std::optional<Violation> TaskStarts::launching(NodeId id, TrueTime at, const model::Allocation* alloc,
                                                const io_sim::Launch& launch) {
   if (!launch.image.empty()) nodes_[id].started.insert(launch.key);
@@ -128,7 +128,8 @@ std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const model::
   const std::size_t ready = there == node.there.end() ? 0 : there->second.size();
   const std::size_t wanted = task->artifacts.size() + task->templates.size();
   if (ready < wanted)
-    return wrong("STEPS", fmt::format("{} starts with {} of {} artifacts and templates", task->name, ready, wanted));
+    return wrong("STEPS", fmt::format("{} starts when only {} of its {} artifacts and templates are ready", task->name,
+                                      ready, wanted));
   const io_sim::Host& host = cluster_.world().host(id);
   if (there != node.there.end())
     for (const std::string& one : there->second)

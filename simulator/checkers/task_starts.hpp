@@ -33,9 +33,11 @@ class TaskStarts {
   using Asked =
       std::map<std::pair<std::uint64_t, core::world::WorkToken>, std::pair<core::world::TaskKey, std::string>>;
   struct Node {
-    Asked asked;                                                  // keyed by agent life and request number
+    // Pending downloads and writes, keyed by the agent's process number, which changes on restart, and the request
+    // token.
+    Asked asked;
     std::map<core::world::TaskKey, std::set<std::string>> there;  // files in each task's directories, by destination
-    // Kept across power losses, unlike the host's own state.
+    // These sets survive a power loss, unlike the simulated host's own record of its tasks.
     std::set<core::world::TaskKey> started;
     std::set<core::world::TaskKey> ended_well;
   };

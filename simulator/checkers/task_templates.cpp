@@ -11,7 +11,7 @@
 namespace simulator::checkers {
 namespace {
 
-// Allows for responses, retries, writes and the default template wait.
+// Extra time allowed for Consul responses, retries, file writes and the default template wait.
 constexpr core::Duration template_slack = std::chrono::seconds(30);
 constexpr core::Duration longest_kill_timeout = std::chrono::seconds(30);
 
@@ -92,8 +92,8 @@ std::optional<std::string> TaskTemplates::note_action(NodeId node, const core::w
       followed != alloc->job->find_group(alloc->task_group)->find_task(key.task)->templates.size())
     return std::nullopt;
   return fmt::format(
-      "{} of {} got the event \"{}\", but no template with that change mode has changed since the last one", key.task,
-      alloc->name, message);
+      "{} of {} got the event \"{}\", but no template with that change mode has changed since the previous such event",
+      key.task, alloc->name, message);
 }
 
 void TaskTemplates::look_at_host(NodeId node, TrueTime at, const FileKey& key, File& file) {
@@ -103,7 +103,8 @@ void TaskTemplates::look_at_host(NodeId node, TrueTime at, const FileKey& key, F
   const bool is_new_run = std::exchange(file.run, run) != run;
   const bool is_new_life = std::exchange(file.life, cluster_.world().life(node)) != cluster_.world().life(node);
   if (is_new_run) file.untold_since.reset();
-  if (is_new_run || is_new_life) file.key_changes.reset();  // deleted keys may be forgotten
+  // after a restart, the client may no longer know the values of deleted keys
+  if (is_new_run || is_new_life) file.key_changes.reset();
   if (is_new_life) file.allows_action = file.has_changed;
   if (is_new_life && file.untold_since) coverage_.reached("an agent restarted before it acted on a template's change");
   const auto found = host.files().find({key.first.alloc_id, key.second});

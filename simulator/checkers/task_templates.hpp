@@ -33,16 +33,18 @@ class TaskTemplates {
     std::string sent{};                 // contents of the agent's last write
     std::optional<std::string> text{};  // contents on the host
     std::uint64_t run = 0;              // the task's run number; 0 if none
-    std::uint64_t life = 0;             // the agent's life number
+    std::uint64_t life = 0;             // identifies the agent process; changes on restart
     std::uint64_t written_in_life = 0;
-    std::optional<TrueTime> untold_since{};  // time of a change in this run that awaits its change mode
-    bool has_changed = false;                // whether the file has ever changed
+    // When the file changed, if the running task has not yet been restarted or signalled for that change.
+    std::optional<TrueTime> untold_since{};
+    bool has_changed = false;  // whether the file has ever changed
     bool allows_action = false;
 
-    std::optional<std::uint64_t> key_changes{};  // key change count when `expected` was rendered
-    std::optional<std::string> expected{};       // nullopt if unknown
-    Keys keys{};                                 // the keys that `expected` was rendered from
-    bool was_right = false;                      // whether the file has matched `expected`
+    // The number of Consul key changes at the time `expected` was rendered.
+    std::optional<std::uint64_t> key_changes{};
+    std::optional<std::string> expected{};  // the correct contents, or nullopt if unknown
+    Keys keys{};                            // the keys that `expected` was rendered from
+    bool was_right = false;                 // whether the file has matched `expected`
     bool uses_deleted_key = false;
     TrueTime expected_since{};
   };

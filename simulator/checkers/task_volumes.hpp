@@ -32,7 +32,8 @@ class TaskVolumes {
   const Cluster& cluster_;
   coverage::Coverage& coverage_;
   std::map<NodeId, Folders> folders_;
-  std::map<NodeId, std::map<std::string, std::string>> moves_;  // moves in progress: target to source allocation
+  // For each node, the data moves in progress, as a map from target allocation ID to source allocation ID.
+  std::map<NodeId, std::map<std::string, std::string>> moves_;
 };
 
 }  // namespace simulator::checkers

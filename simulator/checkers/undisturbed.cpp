@@ -20,7 +20,7 @@ bool Undisturbed::is_constant(const core::model::Template& spec, const Task& tas
     return false;
   if (text.contains("key") && cluster_.world().consul_key_changes != 0) return false;
   if (text.contains("database/") && task.vault_tokens.size() != 1) return false;
-  // These are the only two other responses of the simulated Vault that never change.
+  // Of the simulated Vault's secrets, only those with "database/" or "/lasting" in their path stay constant.
   const bool reads_vault = text.contains("secret") || text.contains("pkiCert");
   return !reads_vault || text.contains("database/") || text.contains("/lasting");
 }

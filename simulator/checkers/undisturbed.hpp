@@ -29,7 +29,8 @@ class Undisturbed {
  private:
   struct Task {
     std::set<std::string> vault_tokens;
-    std::uint64_t life = 0;  // the agent's life number at the last write while the task was not running
+    // Identifies the agent process that last wrote a file while the task was not running. Changes on restart.
+    std::uint64_t life = 0;
     bool has_failed_write = false;
   };
 

@@ -50,9 +50,9 @@ std::string failure_as_service(state::State scratch, const std::string& namespac
   return failed.empty() ? "" : report::placement_failure_text(failed.begin()->second);
 }
 
-// One task group over all jobs of a family.
+// Placement counts for one task group, summed over all jobs of a family.
 struct FamilyGroup {
-  std::string subject;  // "job web"
+  std::string subject;  // the name used in messages, such as "job web"
   std::uint64_t placed = 0;
   std::uint64_t unplaced = 0;
   std::uint64_t expected = 0;  // unplaced jobs that were expected to stay unplaced

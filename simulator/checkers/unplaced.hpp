@@ -4,8 +4,8 @@
 // scheduler tried and failed, or the job still wants it at the end. So these do not count: a count of 0, periodic and
 // parameterized parents, and a job that was stopped, scaled to 0 or lost to a restore before any evaluation failed.
 //
-// Jobs created in bulk form a family, which is proven if any member is placed. The jobs of an `id: "w*"` are a family,
-// and so are the children of a periodic or parameterized job.
+// Jobs created in bulk form a family, which counts as placed if any member is placed. The jobs that match an ID pattern
+// such as `id: "w*"` are a family, and so are the children of a periodic or parameterized job.
 #pragma once
 
 #include <compare>
@@ -53,7 +53,7 @@ class UnplacedJobs {
   struct Job {
     std::string family;                   // the job's own ID if it is not in a family
     std::map<std::string, Group> groups;  // groups that ever needed an allocation
-    std::string last_evaluation;          // its outcome; empty if no evaluation has finished
+    std::string last_evaluation;          // outcome of the last finished evaluation; empty if there is none
     /// For a system job, the state at its last evaluation. System evaluations record no failure for nodes that
     /// constraints exclude.
     std::optional<core::state::State> evaluated_on;

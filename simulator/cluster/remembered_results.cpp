@@ -7,10 +7,11 @@
 namespace simulator {
 namespace {
 
-// A result keeps rows alive that the servers have replaced. Its weight is the entry's size plus this allowance for tree
-// nodes.
+// A cached result keeps state rows in memory that the servers have since replaced. Its cost is estimated as the size of
+// the log entry plus this many bytes for tree nodes.
 constexpr std::size_t weight_of_a_result = 2 << 10;
-// The lower limit serves servers that restart and replay their log. The upper limit serves servers that lag.
+// Cache size limits in bytes. Results up to the lower limit are kept for servers that restart and replay their log.
+// Results that a lagging server has not used yet are kept up to the upper limit.
 constexpr std::size_t weight_always_kept = 1 << 20;
 constexpr std::size_t max_weight_kept = 16 << 20;
 

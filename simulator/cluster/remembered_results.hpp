@@ -46,12 +46,12 @@ class RememberedResults final : public core::server::PureResults {
     core::server::Origin after;
     std::unique_ptr<Result> result;  // null if evicted
   };
-  // The payload as decoded by servers of one level.
+  // The payload as decoded by servers of one release level.
   struct Reading {
     core::raft::EntryKind kind{};
     std::uint32_t known = 0;
     std::size_t weight = 0;
-    core::server::DecodedCommand decoded{};  // has no command if evicted
+    core::server::DecodedCommand decoded{};  // the command is null after eviction
     std::vector<Step> steps{};
     std::size_t uses = 0;
   };

@@ -34,7 +34,7 @@ Terminal::Shared Terminal::open(core::world::ApiRequested request) {
                                     ": connect: connection refused");
     return exchange;
   }
-  // The terminal may be gone when these are called.
+  // The callbacks below may run after the terminal is destroyed, so they do not capture `this`.
   const auto tell = [exchange, &world = world_, go_on = go_on_] {
     if (std::exchange(exchange->is_awaited, false)) world.at(world.now(), go_on);
   };

@@ -20,7 +20,7 @@ class Terminal {
   Terminal(io_sim::World& world, io_sim::NodeId node, core::Duration patience, std::function<void()> go_on)
       : world_(world), node_(node), timeout_(patience), go_on_(std::move(go_on)) {}
 
-  // Called on the command's stack; they return when the simulated world has answered.
+  // These methods run on the command's fiber and block it until the simulation delivers the result.
   void sleep(Fiber& fiber, core::Duration time);
   std::expected<io_real::net::http::HttpAnswer, std::string> http(Fiber& fiber,
                                                                   const io_real::net::http::HttpCall& call);
@@ -30,7 +30,7 @@ class Terminal {
  private:
   struct Exchange {
     core::world::RequestId request;
-    std::uint64_t life = 0;  // the agent's life number
+    std::uint64_t life = 0;  // identifies the agent process that received the request; changes on restart
     std::uint16_t status = 0;
     std::deque<std::string> parts;
     std::optional<std::expected<core::world::ApiAnswered, std::string>> end;

@@ -26,21 +26,23 @@ void add_cluster_options(Options& options, shards::ClusterSettings& settings) {
   options.custom("--on", "ADDRESS", "run the campaign on the Nomad cluster at these comma-separated agent addresses",
                  [&](const std::string& text) { return parse_addresses(text, settings.addresses); });
   options.text("--worker", settings.worker, "PATH",
-               "path of nomad-sim on the workers, or a URL to download it from (the path of this program)");
-  options.custom("--driver", "NAME", "the task driver of the shards: raw_exec or exec (raw_exec)",
+               "path of nomad-sim on the workers, or a URL to download it from (default: this program's path)");
+  options.custom("--driver", "NAME", "the task driver of the shards: raw_exec or exec (default: raw_exec)",
                  [&](const std::string& text) {
                    settings.driver = text;
                    const bool known = text == "raw_exec" || text == "exec";
                    return known ? "" : fmt::format("expects raw_exec or exec, found \"{}\"", text);
                  });
-  options.text("--node-pool", settings.node_pool, "NAME", "the node pool of the shards (the namespace's default)");
-  options.number("--parallel", settings.parallel, "N", "maximum number of shards on the cluster at once (32)", 1,
-                 max_parallel);
-  options.number("--shard-memory", settings.memory_mb, "MB", "memory for each thread of a shard (512)", min_memory_mb,
-                 max_memory_mb);
-  options.duration("--patience", settings.patience, "T",
-                   "timeout for a cluster or shard that makes no progress; must exceed one run (2m)",
-                   std::chrono::seconds(1));
+  options.text("--node-pool", settings.node_pool, "NAME",
+               "node pool for the shards (default: the namespace's default pool)");
+  options.number("--parallel", settings.parallel, "N",
+                 "maximum number of shards that run at the same time (default: 32)", 1, max_parallel);
+  options.number("--shard-memory", settings.memory_mb, "MB", "memory for each thread of a shard (default: 512)",
+                 min_memory_mb, max_memory_mb);
+  options.duration(
+      "--patience", settings.patience, "T",
+      "give up on a cluster or shard after this long without progress; must be longer than one run (default: 2m)",
+      std::chrono::seconds(1));
 }
 
 std::string check_cluster_options(const Options& options) {

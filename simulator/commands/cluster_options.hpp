@@ -1,4 +1,4 @@
-// The options of `nomad-sim run` for running a campaign on a Nomad cluster.
+// Defines the options of `nomad-sim run` that run a campaign on a Nomad cluster.
 #pragma once
 
 #include <string>

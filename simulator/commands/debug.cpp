@@ -94,7 +94,7 @@ int debug(const Invocation& invocation) {
                   "Debug the run of a replay file, or of a scenario (.yaml) and a seed. Step forward or backward to "
                   "any\nevent, inspect each node's state, trace an event's causes and fork the run. Commands are read "
                   "from the\nterminal, standard input or --command; `help` lists them.");
-  options.number("--seed", seed, "N", "seed for a scenario (1)");
+  options.number("--seed", seed, "N", "seed for a scenario (default: 1)");
   options.custom("--command", "TEXT", "run this command instead of reading input; can be repeated",
                  [&](const std::string& text) {
                    commands.push_back(text);

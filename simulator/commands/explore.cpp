@@ -27,18 +27,19 @@ struct Asked {
 };
 
 void declare(Options& options, Asked& asked) {
-  options.number("--servers", asked.servers, "N", "number of servers (3)", 1, explore::max_servers);
-  options.number("--depth", asked.depth, "N", "maximum choices per path (5)", 0, 100);
-  options.number("--kills", asked.kills, "N", "maximum process kills per path; connections close (1)", 0, 100);
-  options.number("--power-losses", asked.power_losses, "N", "maximum power losses per path; peers are not notified (1)",
+  options.number("--servers", asked.servers, "N", "number of servers (default: 3)", 1, explore::max_servers);
+  options.number("--depth", asked.depth, "N", "maximum choices per path (default: 5)", 0, 100);
+  options.number("--kills", asked.kills, "N", "maximum process kills per path; a kill closes connections (default: 1)",
                  0, 100);
-  options.number("--proposals", asked.proposals, "N", "maximum commands proposed per path (1)", 0, 100);
-  options.number("--losses", asked.losses, "N", "maximum lost messages per path (1)", 0, 100);
-  options.number("--duplicates", asked.duplicates, "N", "maximum duplicated messages per path (0)", 0, 100);
-  options.number("--delays", asked.delays, "N", "maximum delayed messages, slow disks and early timers per path (1)", 0,
-                 100);
-  options.number("--batch", asked.batch, "N", "log entries per message (1)", 1, 64);
-  options.number("--states", asked.states, "N", "stop after this many distinct states (50000000)", 1);
+  options.number("--power-losses", asked.power_losses, "N",
+                 "maximum power losses per path; peers are not notified (default: 1)", 0, 100);
+  options.number("--proposals", asked.proposals, "N", "maximum commands proposed per path (default: 1)", 0, 100);
+  options.number("--losses", asked.losses, "N", "maximum lost messages per path (default: 1)", 0, 100);
+  options.number("--duplicates", asked.duplicates, "N", "maximum duplicated messages per path (default: 0)", 0, 100);
+  options.number("--delays", asked.delays, "N",
+                 "maximum delayed messages, slow disks and early timers per path (default: 1)", 0, 100);
+  options.number("--batch", asked.batch, "N", "log entries per message (default: 1)", 1, 64);
+  options.number("--states", asked.states, "N", "stop after this many distinct states (default: 50000000)", 1);
   options.duration("--time", asked.time, "T", "time limit");
   add_mutant_option(options, asked.mutant);
 }

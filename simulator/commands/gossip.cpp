@@ -28,11 +28,11 @@ struct HuntSettings {
 };
 
 void declare(Options& options, HuntSettings& settings) {
-  options.number("--seed", settings.first, "N", "the first seed (1)");
-  options.number("--seeds", settings.seeds, "N", "number of histories (200)", 1);
-  options.number("--operations", settings.operations, "N", "maximum operations per history (12)", 1, 1000);
+  options.number("--seed", settings.first, "N", "the first seed (default: 1)");
+  options.number("--seeds", settings.seeds, "N", "number of histories (default: 200)", 1);
+  options.number("--operations", settings.operations, "N", "maximum operations per history (default: 12)", 1, 1000);
   options.duration("--shrink-time", settings.shrink_time, "T",
-                   "time limit for minimising a failure; 0 disables it (20s)");
+                   "time limit for minimising a failure; 0 disables it (default: 20s)");
   options.text("--history", settings.history, "FILE",
                "run only the history in this file, as printed by an earlier run");
   add_mutant_option(options, settings.mutant);

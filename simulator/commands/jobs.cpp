@@ -24,9 +24,9 @@ struct JobHunt {
 };
 
 void declare(Options& options, JobHunt& hunt) {
-  options.number("--seed", hunt.first, "N", "the first seed (1)");
-  options.number("--seeds", hunt.seeds, "N", "number of histories (1000)", 1);
-  options.number("--steps", hunt.steps, "N", "maximum steps per history (16)", 1, 1000);
+  options.number("--seed", hunt.first, "N", "the first seed (default: 1)");
+  options.number("--seeds", hunt.seeds, "N", "number of histories (default: 1000)", 1);
+  options.number("--steps", hunt.steps, "N", "maximum steps per history (default: 16)", 1, 1000);
   options.flag("--keep-going", hunt.keep_going, "print a line for each failing history and continue");
   options.flag("--no-shrink", hunt.whole, "print a failing history without minimising it");
   options.flag("--verbose", hunt.verbose, "also print the servers' actions; with --seeds 1, even if nothing fails");
@@ -38,7 +38,7 @@ void tell_history(const JobHunt& hunt, std::uint64_t seed, const quick::History&
   const quick::Played played =
       quick::play(small, {}, hunt.verbose ? quick::Telling::everything : quick::Telling::steps);
   if (fails) fmt::print("jobs: {} failed with seed {}: {}\n\n", played.broken->invariant, seed, played.broken->what);
-  fmt::print("{} of its {} steps:\n{}\n", small.steps.size(), history.steps.size(), played.story);
+  fmt::print("showing {} of the history's {} steps:\n{}\n", small.steps.size(), history.steps.size(), played.story);
   if (fails) fmt::print("To reproduce: nomad-sim jobs --seed {} --seeds 1 --steps {} --verbose\n", seed, hunt.steps);
 }
 

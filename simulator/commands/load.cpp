@@ -17,20 +17,22 @@ constexpr std::uint64_t max_load_clients = 100'000;
 void declare(Options& options, load::LoadSettings& settings) {
   const core::Duration shortest = std::chrono::milliseconds(1);
   options.number("--clients", settings.clients, "N", "number of clients", 1, max_load_clients);
-  options.custom("--server", "ADDRESS", "HOST[:PORT] of a server's RPC port (4647); may be repeated",
+  options.custom("--server", "ADDRESS", "RPC address of a server as HOST[:PORT] (default port: 4647); may be repeated",
                  [&settings](const std::string& text) {
                    settings.servers.push_back(text);
                    return std::string(text.empty() ? "expects an address" : "");
                  });
-  options.duration("--time", settings.time, "T", "duration of the load test (1m)", shortest);
-  options.number("--rate", settings.starts_per_second, "N", "clients to start per second (500)", 1, max_load_clients);
-  options.text("--node-pool", settings.node_pool, "NAME", "node pool of the clients (load)");
-  options.text("--region", settings.region, "NAME", "the servers' region (global)");
-  options.text("--datacenter", settings.datacenter, "NAME", "datacenter of the clients (dc1)");
-  options.text("--name", settings.name, "NAME", "node name prefix: NAME-1, NAME-2, ... (load)");
-  options.number("--cpu", settings.cpu_mhz, "MHZ", "CPU per node (4000)", 4, 1'000'000);
-  options.number("--memory", settings.memory_mb, "MB", "memory per node (8192)", 1, 100'000'000);
-  options.duration("--every", settings.report_interval, "T", "print progress at this interval (10s)", shortest);
+  options.duration("--time", settings.time, "T", "duration of the load test (default: 1m)", shortest);
+  options.number("--rate", settings.starts_per_second, "N", "clients to start per second (default: 500)", 1,
+                 max_load_clients);
+  options.text("--node-pool", settings.node_pool, "NAME", "node pool of the clients (default: load)");
+  options.text("--region", settings.region, "NAME", "the servers' region (default: global)");
+  options.text("--datacenter", settings.datacenter, "NAME", "datacenter of the clients (default: dc1)");
+  options.text("--name", settings.name, "NAME", "node name prefix: NAME-1, NAME-2, ... (default: load)");
+  options.number("--cpu", settings.cpu_mhz, "MHZ", "CPU per node (default: 4000)", 4, 1'000'000);
+  options.number("--memory", settings.memory_mb, "MB", "memory per node (default: 8192)", 1, 100'000'000);
+  options.duration("--every", settings.report_interval, "T", "print progress at this interval (default: 10s)",
+                   shortest);
   options.flag("--json", settings.json, "print one JSON object per line; the last is the summary");
 }
 

@@ -55,12 +55,13 @@ struct BenchSettings {
 
 void declare(Options& options, BenchSettings& settings) {
   options.text("--only", settings.only, "K01,K05", "test only these mutants");
-  options.duration("--budget", settings.budget, "T", "processor time for each mutant and base seed (60s)");
-  options.number("--base-seeds", settings.base_seeds, "N", "search from N base seeds (5)", 1, 1000);
-  options.number("--jobs", settings.jobs, "N", "number of base seeds to search in parallel (1)", 1, 64);
+  options.duration("--budget", settings.budget, "T", "processor time for each mutant and base seed (default: 60s)");
+  options.number("--base-seeds", settings.base_seeds, "N", "search from N base seeds (default: 5)", 1, 1000);
+  options.number("--jobs", settings.jobs, "N", "number of base seeds to search in parallel (default: 1)", 1, 64);
   options.duration("--shrink-time", settings.shrink_time, "T",
                    "time limit for minimising each mutant's first failure; 0 disables it");
-  options.number("--lost-allowed", settings.lost_allowed, "N", "exit with 0 even if up to N mutants are not found (0)");
+  options.number("--lost-allowed", settings.lost_allowed, "N",
+                 "exit with 0 even if up to N mutants are not found (default: 0)");
   options.flag("--no-control", settings.no_control, "skip the control search, which runs without a mutant");
   options.flag("--list", settings.list, "list the mutants and exit");
 }
@@ -98,7 +99,8 @@ int bench(const BenchSettings& settings, const std::vector<Scenario>& scenarios,
                    one.scenario.empty() ? "gossip --seeds 1" : "run " + one.scenario, one.seed);
   }
   const std::size_t missed = which.size() - found - lucky;
-  fmt::print("{} of {} found from every base seed, {} from some, {} missed{}\n", found, which.size(), lucky, missed,
+  fmt::print("{} of {} found from every base seed, {} from only some seeds, {} missed{}\n", found, which.size(), lucky,
+             missed,
              settings.no_control ? ""
              : clean             ? "; the control is clean"
                                  : "; THE CONTROL FAILED: these results are not valid");

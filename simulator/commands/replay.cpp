@@ -51,8 +51,8 @@ int judge(const std::string& path, const search::ReplayFile& file, const RunResu
     return exit_not_deterministic;
   }
   if (same_end || file.held) {
-    fmt::print(told, "  saved by build {}, run by {}: a different trace with {} result\n", file.build,
-               search::build_id(), same_end ? "the same" : "a different");
+    fmt::print(told, "  the file was saved by build {} and replayed by build {}: a different trace with {} result\n",
+               file.build, search::build_id(), same_end ? "the same" : "a different");
     return verdict;
   }
   return refuse_file(
@@ -107,10 +107,10 @@ int replay(const Invocation& invocation) {
                   "FILE`.\nFor recordings, check that each agent behaves as recorded and that Raft's invariants "
                   "hold\nacross all recorded servers.");
   core::Duration until{};
-  options.duration("--until", until, "T", "stop at this virtual time (replay files)");
+  options.duration("--until", until, "T", "stop at this virtual time (replay files only)");
   options.optional_text("--trace", settings.trace_file, "FILE", screen,
-                        "write every event and effect as JSON lines to FILE or standard output (replay files)");
-  options.text("--html", settings.page, "FILE", "write an HTML report of the run (replay files)");
+                        "write every event and effect as JSON lines to FILE or standard output (replay files only)");
+  options.text("--html", settings.page, "FILE", "write an HTML report of the run (replay files only)");
   options.flag("--quiet", settings.quiet, "print only the verdict");
   const auto files = options.parse(invocation.arguments);
   if (!files) return refuse("replay", files.error());

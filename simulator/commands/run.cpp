@@ -125,10 +125,10 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
 void declare(Options& options, RunSettings& settings) {
   constexpr std::uint64_t max_seeds = 100'000'000;
   constexpr std::uint64_t max_jobs = 1024;
-  options.custom("--seed", "N", "the first seed (1)",
+  options.custom("--seed", "N", "the first seed (default: 1)",
                  [&](const std::string& text) { return parse_lineage(text, settings.seed); });
   options.number("--seeds", settings.seeds, "N", "run a campaign of N seeds per scenario", 1, max_seeds);
-  options.number("--jobs", settings.jobs, "N", "number of threads (1)", 1, max_jobs);
+  options.number("--jobs", settings.jobs, "N", "number of threads (default: 1)", 1, max_jobs);
   options.duration("--time", settings.time, "T", "real-time limit for a campaign; without --seeds, run until the limit",
                    core::Duration{1});
   options.flag("--keep-going", settings.keep_going,
@@ -138,14 +138,14 @@ void declare(Options& options, RunSettings& settings) {
   options.flag("--points", settings.points, "list every coverage point of a campaign, and how often it was reached");
   options.flag("--check-determinism", settings.check_determinism, "run each seed twice and compare the traces");
   options.duration("--shrink-time", settings.shrink_time, "T",
-                   "time limit for minimising a failure; 0 disables it (20s)");
-  options.text("--save", settings.folder, "DIR", "directory for replay files (.)");
-  options.optional_text(
-      "--trace", settings.trace_file, "FILE", screen,
-      "write every event and effect as JSON lines to FILE or standard output (one seed, one scenario)");
+                   "time limit for minimising a failure; 0 disables it (default: 20s)");
+  options.text("--save", settings.folder, "DIR", "directory for replay files (default: the current directory)");
+  options.optional_text("--trace", settings.trace_file, "FILE", screen,
+                        "write every event and effect as JSON lines to FILE or standard output (single runs only)");
   options.flag("--quiet", settings.quiet, "print only the verdict");
   options.number("--shard-seeds", settings.shard_seeds, "N",
-                 "seeds per shard; coverage guidance is per shard (250 with --on, otherwise all)", 1, max_seeds);
+                 "seeds per shard; each shard tracks its own coverage (default: 250 with --on, otherwise all)", 1,
+                 max_seeds);
   add_report_options(options, settings.reports);
   add_mutant_option(options, settings.mutant);
 }

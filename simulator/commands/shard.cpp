@@ -1,4 +1,4 @@
-// nomad-sim shard: the worker side of `nomad-sim run --on`.
+// Implements `nomad-sim shard`, which runs on the workers of `nomad-sim run --on`.
 #include <fmt/format.h>
 
 #include "simulator/commands/commands.hpp"

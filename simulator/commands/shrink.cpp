@@ -15,7 +15,7 @@ int shrink(const Invocation& invocation) {
   std::string out;
   Options options("shrink FILE [options]",
                   "Minimise a replay file: remove operations, nodes and choices as long as the same invariant fails.");
-  options.duration("--time", time, "T", "stop after this long (60s)", core::Duration{1});
+  options.duration("--time", time, "T", "stop after this long (default: 60s)", core::Duration{1});
   options.text("--out", out, "FILE", "write the result to FILE instead of overwriting the input");
   const auto files = options.parse(invocation.arguments);
   if (!files) return refuse("shrink", files.error());

@@ -71,7 +71,7 @@ json::value tables_in_brief(const core::state::State& state) {
   out["jobs"] = std::move(jobs);
   json::object evals;
   state.evals("", [&](const core::state::Ref<model::Evaluation>& eval) {
-    evals[eval->id] = fmt::format("{} {} by {}", eval->job_id, core::describe::text_of(eval->status),
+    evals[eval->id] = fmt::format("{} {}, triggered by {}", eval->job_id, core::describe::text_of(eval->status),
                                   core::describe::text_of(eval->triggered_by));
     return true;
   });

@@ -297,7 +297,7 @@ Session::Outcome Session::fork(const Words& words) {
   if (!count || !seed || *count == 0 || *count > most_futures)
     return wrong(
         fmt::format("expected a number of branches (at most {}) and a seed, such as: fork 20 1", most_futures));
-  if (at_.over) return wrong("the run is over: go back first");
+  if (at_.over) return wrong("the run has ended; use `back` or `goto` first");
   std::map<std::string, std::vector<std::uint64_t>> fallen;  // by the invariant that fell first, the seeds
   std::uint64_t held = 0;
   for (std::uint64_t i = 0; i < *count; ++i) {
@@ -321,7 +321,7 @@ Session::Outcome Session::fork(const Words& words) {
 Session::Outcome Session::branch(const Words& words) {
   const auto seed = words.size() > 1 ? number(words[1]) : std::nullopt;
   if (!seed) return wrong("expected a seed, such as: branch 7");
-  if (at_.over) return wrong("the run is over: go back first");
+  if (at_.over) return wrong("the run has ended; use `back` or `goto` first");
   ask(here_, fmt::format("branch {}", *seed));
   // What was kept of the other future is no more; this instant, with the new choices before it, takes its place.
   std::erase_if(moments_, [&](const Moment& one) { return one.event >= at_.event && one.event > 0; });

@@ -186,7 +186,8 @@ std::optional<std::string> Expectations::wrong_at_the_end(const Expectation& exp
                                              std::tuple{Quantity::Kind::job_complete, job->complete, "complete"}}) {
       const auto value = measure({kind, job->job, job->region, {}}, cluster_);
       if (wanted && value != *wanted)
-        return fmt::format("{}: job {} has {} {}, expected {}", line, job->job, value.value_or(0), word, *wanted);
+        return fmt::format("{}: job {} has {} {} allocations, expected {}", line, job->job, value.value_or(0), word,
+                           *wanted);
     }
   }
   return std::nullopt;

@@ -33,7 +33,7 @@ std::vector<ServerId> ids(std::size_t servers) {
 }  // namespace
 
 Model::Model(const ModelOptions& options) : options_(options) {
-  core::check(options.servers >= 1 && options.servers <= max_servers, "one to five servers are explored");
+  core::check(options.servers >= 1 && options.servers <= max_servers, "the number of servers must be from 1 to 5");
 }
 
 std::string Model::name(std::size_t server) { return fmt::format("n{}", server + 1); }

@@ -58,8 +58,8 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
     if (exit < command.exit->low || exit > command.exit->high)
       expectations_.fall(fmt::format("{}: {}; expected {}", scenario_.line_of(command.place), text, command.exit->low));
   } else if (exit != 0 && !command.may_fail && !failed_command_ && !faults_excuse(typed, ended.exit)) {
-    failed_command_ = fmt::format("{}: {}, started at {}; no fault explains the failure",
-                                  scenario_.line_of(command.place), text, cluster_.name(typed.at));
+    failed_command_ = fmt::format("{}: {}, run on {}; no fault explains the failure", scenario_.line_of(command.place),
+                                  text, cluster_.name(typed.at));
   }
 }
 
@@ -70,7 +70,8 @@ bool Director::hindered(NodeId asked, NodeId leader) const {
                               !checkers::is_sound(world.network().link(leader, asked), CommandLine::patience)));
 }
 
-// Considers every region, because commands are forwarded and some query all regions.
+// Returns whether a fault can explain the command's failure. It checks every region, because commands can be forwarded
+// and some commands query all regions.
 bool Director::faults_excuse(const Typed& typed, int exit) const {
   if (typed.hindered || (exit == exit_not_placed && faults_.felt(typed.when))) return true;
   const TrueTime since = std::max(typed.when, TrueTime{} + command_calm) - command_calm;
@@ -78,7 +79,7 @@ bool Director::faults_excuse(const Typed& typed, int exit) const {
   for (std::size_t region = 0; region < typed.leaders.size(); ++region) {
     const NodeId leader = typed.leaders[region].value();
     checkers::ServerSet members = 0;
-    int there = 0;  // counted now, because the last sample may be stale
+    int there = 0;  // servers connected to the leader; counted now, because the last sample may be stale
     for (NodeId node = 0; node < cluster_.servers(); ++node) {
       if (cluster_.region_of(node) != region || cluster_.has_left(node)) continue;
       members |= checkers::ServerSet{1} << node;
@@ -99,7 +100,8 @@ bool Director::meet_now(NodeId a, NodeId b) const {
   return runs(a) && runs(b) && world.network().reaches(a, b) && world.network().reaches(b, a);
 }
 
-// Waits only as long as a user would for one response, because some commands never exit.
+// Returns whether the run should keep waiting for an operator command or request. The wait for a command is limited,
+// because some commands never exit.
 bool Director::awaits_command() const {
   if (answers_due_ > 0) return true;
   return std::any_of(typed_.begin(), typed_.end(),

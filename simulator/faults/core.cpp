@@ -44,7 +44,7 @@ void Director::heal_core(const std::vector<NodeId>& core) {
   mend_all();
   for (const NodeId node : beyond) befall(node, core);
   cluster_.set_core(core);
-  tell(fmt::format("faults end for a core of the cluster: {}", names(core)));
+  tell(fmt::format("faults end only for these nodes (the core): {}", names(core)));
   heal_nodes(core);
 }
 
@@ -83,7 +83,7 @@ void Director::befall(NodeId node, const std::vector<NodeId>& core) {
       return tell(fmt::format("{} is slowed down permanently", name));
     case none:
     case fates:
-      return tell(fmt::format("{} stays as it is", name));
+      return tell(fmt::format("{} is left in its current state", name));
   }
 }
 

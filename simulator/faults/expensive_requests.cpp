@@ -1,5 +1,5 @@
-// Requests that cost a server millions of steps. The simulator executes them, so they are designed to take many steps
-// but little real time. The scenario's `hosts.step` sets their simulated duration.
+// Sends API requests that take a server millions of evaluation steps. The simulator really executes them, so they are
+// designed to take little real time. The scenario's `hosts.step` sets the simulated duration of one step.
 #include <chrono>
 #include <memory>
 #include <string>
@@ -13,8 +13,8 @@
 namespace simulator {
 namespace {
 
-// Matches a long pattern against the names of a group's members, once for each member. The page bounds the work in a
-// cluster with many jobs, and "stale" keeps the request on the server that was asked.
+// Builds a job list request whose filter matches a long regular expression in nested loops over a task group's fields.
+// `per_page=1` limits the work in a cluster with many jobs, and `stale` prevents forwarding to the leader.
 core::world::ApiRequested list_with_nested_filter(std::uint64_t size) {
   std::string pattern;
   for (std::uint64_t i = 0; i < size; ++i) pattern += "z{1000}";
@@ -25,7 +25,7 @@ core::world::ApiRequested list_with_nested_filter(std::uint64_t size) {
   return {{}, "GET", std::move(target), {}, ""};
 }
 
-// Each local copies the long string of the one before it.
+// Builds a request to parse a job file in which each local value copies the long string of the previous local value.
 core::world::ApiRequested parse_with_chained_locals(std::uint64_t size) {
   const std::uint64_t last = 50 * size;
   std::string text = fmt::format("locals {{\n  l0 = \"{}\"\n", std::string(16000, 'x'));
@@ -48,8 +48,9 @@ void Director::send_expensive(NodeId server, std::optional<core::Duration> answe
   core::world::ApiRequested request = is_list ? list_with_nested_filter(size) : parse_with_chained_locals(size);
   if (std::string token = cluster_.operator_token(); !token.empty())
     request.headers["x-nomad-token"] = std::move(token);
-  const std::string what = fmt::format(
-      "{} at {}", is_list ? "a list with a nested filter" : "a job file with chained locals", cluster_.name(server));
+  const std::string what =
+      fmt::format("{} at {}", is_list ? "a job list with a nested filter" : "a job file with chained locals",
+                  cluster_.name(server));
   tell("a user sends an expensive request: " + what);
 
   // The request is settled by the response or the deadline, whichever comes first.

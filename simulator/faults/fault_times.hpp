@@ -23,8 +23,8 @@ class FaultTimes {
   /// Whether a fault is active or its effects may still be visible.
   bool felt(TrueTime at) const { return lasting_ > 0 || (ended_ != TrueTime::never() && at <= ended_ + aftermath); }
 
-  /// How long effects may last after a fault. For example, a partitioned leader learns of its successor only after the
-  /// heal.
+  /// How long the effects of a fault may last after it ends. For example, a partitioned leader learns about the new
+  /// leader only after the partition heals.
   static constexpr core::Duration aftermath{10'000'000'000};
 
  private:

@@ -1,4 +1,5 @@
-// Faults of hosts and their dependencies: reboots, container engines, out-of-memory kills and external services.
+// Injects faults into hosts and their dependencies: reboots, container engine failures, out-of-memory kills and
+// failures of external services.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -72,7 +73,7 @@ void Director::act(const Doing& doing, const EngineRestart& restart) {
   for (const NodeId node : who) {
     const bool live = restart.live_restore.value_or(world.engine(node)->traits().live_restore);
     tell(fmt::format("the container engine of {} stops{}", cluster_.name(node),
-                     live ? "; its containers keep running" : ", with its containers"));
+                     live ? "; its containers keep running" : ", and its containers stop too"));
     world.host(node).engine().stop(live ? Ending::live_restore : Ending::shut_down);
     engines_down_.insert(node);
   }
@@ -91,7 +92,7 @@ void Director::act(const Doing& doing, const EngineHang& hang) {
   tell(fmt::format("the container engine of {} hangs", names(who)));
   for (const NodeId node : who) cluster_.world().host(node).engine().freeze();
   undo(doing, [this, who] {
-    tell(fmt::format("the container engine of {} answers again", names(who)));
+    tell(fmt::format("the container engine of {} responds again", names(who)));
     for (const NodeId node : who) cluster_.world().host(node).engine().thaw();
   });
 }

@@ -52,7 +52,7 @@ void Director::act(const Doing&, const RunJob& run) {
   operator_.request(
       "POST", "/v1/jobs/parse", json::serialize(body),
       [this, &run, id, count, memory](const Operator::Answer& answer) {
-        if (answer.status == 0) return tell(fmt::format("no server accepts {}", run.file));
+        if (answer.status == 0) return tell(fmt::format("no server responded to the request to run {}", run.file));
         if (answer.status != 200) {
           refuse(run, answer.body);
           return;
@@ -70,7 +70,7 @@ void Director::refuse(const RunJob& run, const std::string& why) {
 
 void Director::register_job(const RunJob& run, const std::string& body) {
   const auto done = [this, &run](const Operator::Answer& answer) {
-    if (answer.status == 0) return tell(fmt::format("no server accepts {}", run.file));
+    if (answer.status == 0) return tell(fmt::format("no server responded to the request to run {}", run.file));
     if (answer.status != 200) return refuse(run, answer.body);
     submitted_.at(run.file).clear();
   };

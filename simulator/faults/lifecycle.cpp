@@ -125,7 +125,7 @@ void Director::act(const Doing& doing, const VaultTrouble& trouble) {
   tell(fmt::format("Vault is {}", trouble.what));
   undo(doing, [this, vault] {
     vault->set(Trouble::none);
-    tell("Vault answers again");
+    tell("Vault is available again");
   });
 }
 
@@ -198,7 +198,7 @@ void Director::act(const Doing&, const Upgrade& upgrade) {
       if (!cluster_.world().is_up(node)) return;
       const std::string release = !upgrade.level        ? "new settings"
                                   : *upgrade.level == 0 ? "the current release"
-                                                        : fmt::format("a release of level {}", *upgrade.level);
+                                                        : fmt::format("release level {}", *upgrade.level);
       tell(fmt::format("{} is restarted with {}", cluster_.name(node), release));
       cluster_.world().kill(node);
       cluster_.world().start(node);

@@ -25,7 +25,7 @@ class Dice {
   T one_of(std::initializer_list<T> values) {
     return std::data(values)[below(values.size())];
   }
-  /// `values` is not empty.
+  /// Returns a random element of `values`, which must not be empty.
   template <class Values>
   const auto& pick(const Values& values) {
     return values[below(std::size(values))];

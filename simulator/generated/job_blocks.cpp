@@ -46,7 +46,8 @@ json::object task_of(const Drawing& drawing, const char* name, std::int64_t memo
           {"Env", std::move(env)}};
 }
 
-// Uses the task's build number instead of a draw, so the jobs are otherwise the same with and without the provider.
+// Adds a secret to some tasks. The choice depends on the task's BUILD variable, not on a random number, so a seed
+// generates otherwise identical jobs with and without a secret provider.
 void add_secret(const Drawing& drawing, json::object& task) {
   json::object& env = task.at("Env").as_object();
   const bool has_provider = drawing.nodes.front()->attributes.contains("plugins.secrets.sim.version");
@@ -56,7 +57,7 @@ void add_secret(const Drawing& drawing, json::object& task) {
   task["Secrets"] = json::array{json::object{{"Name", "db"}, {"Provider", "sim"}, {"Path", "db"}}};
 }
 
-// Adds templates whose output differs on every render. Like secrets, they consume no random numbers.
+// Adds templates whose output differs on every render. Like add_secret(), this consumes no random numbers.
 void add_templates(const Drawing& drawing, json::object& task) {
   const auto& attributes = drawing.nodes.front()->attributes;
   const bool has_vault = attributes.contains("vault.version");

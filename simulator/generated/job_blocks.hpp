@@ -30,7 +30,7 @@ struct Block {
   bool is_for(std::string_view type) const;
 };
 
-/// The first row generates a group's tasks.
+/// Returns the table of all blocks. Its first row generates the tasks of a group.
 std::span<const Block> job_blocks();
 
 }  // namespace simulator::generated

@@ -25,8 +25,8 @@ constexpr std::array job_kinds{
     JobKind{"parameterized", "batch", 5}, JobKind{"parameterized", "sysbatch", 2},
 };
 
-// The sidecar uses one of the group's drivers, which the nodes are known to have. For containers, the servers choose
-// the driver.
+// Adds a Connect sidecar to the group. The sidecar uses the driver of the group's first task, which the nodes are known
+// to have. If that task is a container, the servers choose the sidecar's driver.
 void join_mesh(json::object& group) {
   const json::string& driver = group.at("Tasks").at(0).at("Driver").as_string();
   json::object task{{"Resources", json::object{{"CPU", 20}, {"MemoryMB", 10}}}};
@@ -108,7 +108,7 @@ std::string change_once(const Drawing& drawing, json::object& job) {
   if (dice.chance(4)) {
     if (groups.size() == 1) return "new group " + text_of(groups.emplace_back(draw_group(drawing, "b")));
     groups.pop_back();
-    return "without group b";
+    return "remove group b";
   }
   if (dice.chance(12)) {
     json::object& group = groups[dice.below(groups.size())].as_object();
@@ -121,7 +121,7 @@ std::string change_once(const Drawing& drawing, json::object& job) {
   constexpr std::size_t always = 100;
   if (block.percent < always && owner.contains(block.key) && dice.chance(30)) {
     owner.erase(block.key);
-    return fmt::format("without {}{}", where, block.key);
+    return fmt::format("remove {}{}", where, block.key);
   }
   const json::value& value = owner[block.key] = block.draw(drawing);
   return where + text_of(block.key, value);

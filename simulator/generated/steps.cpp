@@ -30,7 +30,7 @@ struct Scene {
   std::string id;       // ID of the step's job
   Ref<model::Job> job;  // null if the job is not registered
 };
-/// nullopt if the step has no possible target.
+/// A generated step, or nullopt if the cluster has nothing that this kind of step could act on.
 using Drawn = std::optional<Step>;
 
 Step put(std::string text, std::string target, const json::object& body = {}) {
@@ -110,7 +110,7 @@ Drawn dispatch(Scene& scene) {
   const std::string query = token == 0 ? "" : fmt::format("?idempotency_token=t{}", token);
   const Request request{"PUT", "/v1/job/" + scene.id + "/dispatch" + query, "{}"};
   return Step{fmt::format("dispatch {}{}{}", scene.id, token == 0 ? "" : fmt::format(" with token t{}", token),
-                          times == 1 ? "" : fmt::format(", {} times at once", times)),
+                          times == 1 ? "" : fmt::format(", {} times concurrently", times)),
               Requests(times, request)};
 }
 
@@ -194,10 +194,10 @@ Drawn drain(Scene& scene) {
   const std::int64_t deadline = scene.dice.one_of({3600, 3600, 30, 8, -1, 0});
   const bool spares_system = scene.dice.chance(20);
   const std::string limit = deadline > 0   ? fmt::format("within {}s", deadline)
-                            : deadline < 0 ? "at once"
+                            : deadline < 0 ? "immediately"
                                            : "without a deadline";
   const json::object spec{{"Deadline", deadline * 1'000'000'000}, {"IgnoreSystemJobs", spares_system}};
-  return put(fmt::format("drain {} {}{}", node.name, limit, spares_system ? ", without system jobs" : ""),
+  return put(fmt::format("drain {} {}{}", node.name, limit, spares_system ? ", ignoring system jobs" : ""),
              "/v1/node/" + node.id + "/drain", {{"DrainSpec", spec}});
 }
 
@@ -224,7 +224,8 @@ Drawn send_away(Scene& scene, NodeEvent::Kind kind, const char* what) {
   scene.desk.away.insert(node->name);
   return Step{fmt::format("{} {}", node->name, what), NodeEvent{kind, node->name}};
 }
-// Alternates instead of drawing, because an extra draw would change all later steps of the recorded seeds.
+// Alternates between a power loss and a clean shutdown. A random choice would consume an extra random number and change
+// all later steps of the recorded seeds.
 Drawn power_loss(Scene& scene) {
   if (scene.desk.power_offs++ % 2 == 1) return send_away(scene, NodeEvent::Kind::shut_down, "shuts down");
   return send_away(scene, NodeEvent::Kind::power_loss, "loses power");
@@ -267,7 +268,7 @@ Drawn preemption(Scene& scene) {
                             {"BatchSchedulerEnabled", all}};
   const char* const algorithm = scene.dice.one_of({"binpack", "spread"});
   const bool oversubscribes = scene.dice.chance(40);
-  return put(fmt::format("turn preemption {}, and place by {}{}", all ? "on" : "off", algorithm,
+  return put(fmt::format("turn preemption {} and use the {} algorithm{}", all ? "on" : "off", algorithm,
                          oversubscribes ? " with memory oversubscription" : ""),
              "/v1/operator/scheduler/configuration",
              {{"PreemptionConfig", config},

@@ -1,4 +1,4 @@
-# nomad-sim load: simulated clients against real servers.
+# Builds `nomad-sim load`, which runs simulated clients against real servers.
 add_library(simulator_load STATIC)
 target_sources(simulator_load
   PRIVATE limit_watch.cpp load.cpp networked_client.cpp sockets.cpp tally.cpp

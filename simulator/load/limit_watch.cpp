@@ -23,8 +23,8 @@ std::string LimitWatch::verdict(core::WallTime now) const {
   for (const auto& [address, server] : servers_)
     if (server.answered > 0 && server.turned_away.is_set() && now - server.turned_away > limit_window)
       return fmt::format(
-          "the server {} serves {} connections from this machine and closes further ones. Set "
-          "limits {{ rpc_max_conns_per_client = 0 }} on all servers, or see their logs for another cause",
+          "server {} accepts {} connections from this machine and closes additional ones. Set limits {{ "
+          "rpc_max_conns_per_client = 0 }} on all servers, or check their logs for another cause",
           address.text(), server.answered);
   return {};
 }

@@ -1,5 +1,6 @@
-// Detects that a server has reached its connection limit for this address. Such a server closes each new connection
-// immediately, without a reason, but keeps serving the existing ones. A server that shuts down closes those too.
+// Detects that a server has reached its limit of connections from this machine. Such a server closes each new
+// connection immediately but keeps serving the existing ones. A server that is shutting down differs in that it also
+// closes the existing connections.
 #pragma once
 
 #include <cstdint>

@@ -18,7 +18,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A client that switches servers keeps its old connection open. Only a few clients do this.
+// Reserve one extra file descriptor for every four clients, because a client that switches servers keeps its old
+// connection open.
 constexpr std::uint64_t clients_per_spare_file = 4;
 constexpr std::uint64_t files_of_the_process = 32;
 constexpr int steps_between_polls = 1024;
@@ -125,7 +126,8 @@ class Load final : io_sim::Watcher {
     return out;
   }
 
-  /// Returns false if it stopped before reaching the current time, so that the sockets can be polled.
+  /// Advances the simulation to the current real time. Returns false if it stopped early so that the sockets can be
+  /// polled.
   bool advance_world() {
     io_sim::World& world = around_.world;
     const io_sim::TrueTime until = now();

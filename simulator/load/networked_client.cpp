@@ -54,7 +54,7 @@ void NetworkedClient::open(const world::OpenStream& open) {
 
 void NetworkedClient::note_sent(Connection& connection, std::string_view bytes) {
   std::vector<rpc::Envelope> calls;
-  core::check(connection.sent.read(bytes, calls).has_value(), "a client's frames can be read");
+  core::check(connection.sent.read(bytes, calls).has_value(), "the RPC frames that a client sends must be valid");
   for (const rpc::Envelope& call : calls) {
     if (std::holds_alternative<rpc::NodeRegister>(call.body)) connection.registration = call.call;
     if (std::holds_alternative<rpc::NodeAllocsWanted>(call.body)) set_watch(connection, call.call);
@@ -103,7 +103,7 @@ NetworkedClient::Connections::iterator NetworkedClient::find(world::StreamId str
 
 void NetworkedClient::tell(world::Event event) {
   arrived_.push_back(std::move(event));
-  if (arrived_.size() == 1) around_.world.clock_changed(node_);  // the world asks for deadline() again
+  if (arrived_.size() == 1) around_.world.clock_changed(node_);  // makes the simulation call deadline() again
 }
 
 void NetworkedClient::connected(Sockets::Socket socket) {

@@ -69,7 +69,7 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
   core::agent::Agent agent_;
   Connections connections_;
   std::vector<core::world::Event> arrived_;  // delivered when the world next wakes this machine
-  std::uint32_t watches_ = 0;                // connections with an open watch
+  std::uint32_t watches_ = 0;                // connections with an open blocking query for allocations
   bool is_registered_ = false;
 };
 

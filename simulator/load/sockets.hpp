@@ -1,4 +1,4 @@
-// Non-blocking outgoing TCP connections on a single thread.
+// Manages non-blocking outgoing TCP connections on a single thread.
 #pragma once
 
 #include <cstdint>

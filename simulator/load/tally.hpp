@@ -21,7 +21,7 @@ struct Tally {
   std::uint64_t heartbeats_failed = 0;
   std::uint64_t connections_lost = 0;
   core::Duration longest_lag{};                   // how far the simulated hosts lagged behind real time
-  std::map<std::string, std::uint64_t> problems;  // the clients' warnings and errors
+  std::map<std::string, std::uint64_t> problems;  // how often the clients logged each warning or error
 
   void note(const core::world::Logged& line);
   /// The problem that was logged most often; empty when there was none.

@@ -158,7 +158,7 @@ std::string line_of(const Row& row) {
   }
   std::string by;
   for (const std::string& invariant : invariants) by += (by.empty() ? "" : ", ") + invariant;
-  if (!row.as_named()) by += " (not as named)";
+  if (!row.as_named()) by += " (not the expected invariant)";
   if (row.mutant != nullptr && row.found() == 0) by += row.reached > 0 ? "nobody" : "nobody (never reached)";
   const auto searches = static_cast<double>(row.searches.size());
   return fmt::format("| {} | {} {}/{} | {} | {:.0f} | {:.1f} (most {:.1f}) | {} |\n",

@@ -1,5 +1,5 @@
-// Which test must find which known bug: the "Hunted in:" lines of the patches. The tests take their parameters from
-// here, so that no test keeps a list of bugs.
+// Lists which tests must find each known bug, based on the "Hunted in:" lines of the patches. The tests read their
+// parameters from this table, so no test has its own list of bugs.
 #pragma once
 
 #include <cstdint>
@@ -9,22 +9,22 @@
 
 namespace simulator::mutants {
 
-/// The tests that hunt known bugs. README.md says what each of them runs.
+/// The test suites that search for known bugs. README.md describes what each suite runs.
 enum class Suite { scenario, gossip_histories, job_histories, short_bench, rule_bench, cluster_bench, explore_bench };
 
 struct Hunt {
-  std::string_view bug;  // its id: "K04"
+  std::string_view bug;  // the bug's ID, such as "K04"
   Suite suite;
-  // Only for Suite::scenario.
+  // The remaining fields are used only for Suite::scenario.
   std::string_view scenario;  // the name of a file in scenarios/, without ".yaml"
   std::uint64_t first_seed;
   std::uint64_t seeds;
 };
 
-/// The hunts of one suite, ordered by the id of the bug.
+/// Returns the entries for one suite, ordered by bug ID.
 std::vector<Hunt> hunts_in(Suite suite);
 
-/// The ids of the bugs that one suite hunts, in the same order.
+/// Returns the IDs of the bugs that one suite must find, in ascending order.
 std::vector<std::string> bugs_hunted_in(Suite suite);
 
 }  // namespace simulator::mutants

@@ -9,7 +9,7 @@
 namespace simulator::mutants {
 
 struct KnownBug {
-  std::string_view id;        // K..: a bug known from other systems; M..: our own
+  std::string_view id;        // starts with K for a bug known from other systems, or M for one of our own
   std::string_view breaks;    // description of the bug
   std::string_view seen_in;   // programs that had it, or papers that warn of it
   std::string_view found_by;  // space-separated invariants that are expected to detect it

@@ -1,4 +1,5 @@
-// The switches of mechanical mutants. Only the copies of the sources that scripts/mutate writes use them.
+// Defines the run-time switches for automatically generated mutants. They are used only by the source copies that
+// scripts/mutate writes.
 //
 //   NOMAD_MUTANT=ID      enables one mutant for the whole process
 //   NOMAD_MUTANT=count   enables none, and at exit prints "mutant ID REACHED DIFFERED" to stderr for each mutant that

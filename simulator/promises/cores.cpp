@@ -81,8 +81,9 @@ class Cores final : public Promise {
       return taken.size() + node.reserved_resources.cpu.reserved_cpu_cores.size() < count
                  ? "may run on a core that another task has reserved"
                  : nullptr;
-    return allowed.size() < count && !has_reserved_cores(state, node) ? "cannot use cores that are not reserved"
-                                                                      : nullptr;
+    return allowed.size() < count && !has_reserved_cores(state, node)
+               ? "is restricted to some cores although no core is reserved"
+               : nullptr;
   }
 };
 

@@ -121,7 +121,8 @@ class Deployments final : public Promise {
     if (before == nullptr || after == nullptr) return std::nullopt;
     const bool is_reverted = before->version != after->version;
     if (is_superseded(change.before, deployment))
-      return is_reverted ? Wrong("rolls its job back, though an operator has changed or stopped it since") : Wrong();
+      return is_reverted ? Wrong("rolls back the job although an operator has since changed or stopped the job")
+                         : Wrong();
     const auto reverts = [](const auto& entry) { return entry.second.auto_revert; };
     if (is_reverted && std::ranges::none_of(deployment.task_groups, reverts)) return "rolls back without auto_revert";
     Ref<model::Job> stable;

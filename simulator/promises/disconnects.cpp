@@ -38,7 +38,8 @@ class Disconnects final : public Promise {
               fmt::format("{} is reported as live although {} is unresponsive", title_of(*alloc), node->name));
         return true;
       });
-      // A version that is registered meanwhile may wait longer, so the longest wait ever seen counts.
+      // Use the longest `lost_after` ever seen for this node, because a job version registered during the disconnect
+      // may have a longer one.
       Duration& wait = longest_waits_[node->id];
       wait = std::max(wait, longest);
       const auto since = past_.silent_since(node->id);

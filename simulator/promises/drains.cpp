@@ -88,7 +88,8 @@ class Drains final : public Promise {
     });
     const std::int64_t at_once = group.spec->migrate ? group.spec->migrate->max_parallel : 1;
     if (staying >= group.count() - at_once || !judged(then)) return std::nullopt;
-    return fmt::format("and leaves {} of {} healthy; migrate.max_parallel is {}", staying, group.count(), at_once);
+    return fmt::format("and leaves only {} of {} allocations healthy, but migrate.max_parallel is {}", staying,
+                       group.count(), at_once);
   }
 
   Wrong judge_node(const Change& change, const model::Node& before, const model::Node& after) const {

@@ -24,14 +24,14 @@ class Garbage final : public Promise {
       if (!change.was_right(has_ended))
         return fmt::format("{} is garbage collected before it has ended", title_of(*before));
       if (is_early(change.now, end_of(*before), std::min(terms_.eval_threshold, terms_.job_threshold)))
-        return fmt::format("{} is garbage collected before its threshold", title_of(*before));
+        return fmt::format("{} is garbage collected before its GC threshold has elapsed", title_of(*before));
     }
     for (const auto& [before, after] : change.jobs) {
       if (after != nullptr || past_.was_asked("/v1/job/" + before->id + "?purge=true")) continue;
       if (before->status != model::JobStatus::dead || !(before->stop || is_batch(*before)))
         return fmt::format("job {} is garbage collected before it has ended", before->id);
       if (is_early(change.now, WallTime{before->submit_time}, terms_.job_threshold))
-        return fmt::format("job {} is garbage collected before its threshold", before->id);
+        return fmt::format("job {} is garbage collected before the job GC threshold has elapsed", before->id);
     }
     for (const auto& [before, after] : change.deployments)
       if (after == nullptr && before->active() && change.after.job(before->namespace_, before->job_id) != nullptr)
@@ -41,7 +41,7 @@ class Garbage final : public Promise {
       if (before->status != model::NodeStatus::down)
         return fmt::format("{} is garbage collected but is not down", before->name);
       if (is_early(change.now, down_since(*before), terms_.node_threshold))
-        return fmt::format("{} is garbage collected before its threshold", before->name);
+        return fmt::format("{} is garbage collected before the node GC threshold has elapsed", before->name);
     }
     return std::nullopt;
   }
@@ -58,12 +58,13 @@ class Garbage final : public Promise {
         return !is_needed;
       });
       if (!is_needed)
-        debts.push_back(fmt::format("{} has been down past its threshold but is not garbage collected", node->name));
+        debts.push_back(fmt::format(
+            "{} has been down longer than the node GC threshold but has not been garbage collected", node->name));
     }
     for (const Group& group : moment.groups)
       if (group.spec != nullptr && group.spec == &group.job->task_groups.front() && is_forgotten(moment, *group.job))
-        debts.push_back(
-            fmt::format("job {} has been dead past its threshold but is not garbage collected", group.job->id));
+        debts.push_back(fmt::format(
+            "job {} has been dead longer than the job GC threshold but has not been garbage collected", group.job->id));
   }
 
  private:

@@ -29,8 +29,8 @@ class Handover final : public Promise {
       if (owner->node_id == alloc->node_id) memory += memory_of_task(*owner, other.task);
     }
     if (memory <= capacity_of(*node).memory_mb) return std::nullopt;
-    return fmt::format("{} starts on {}, whose running tasks then have {} MB of {}", title_of(*alloc), node->name,
-                       memory, capacity_of(*node).memory_mb);
+    return fmt::format("{} starts on {}, where running tasks now reserve {} MB of memory, but the capacity is {} MB",
+                       title_of(*alloc), node->name, memory, capacity_of(*node).memory_mb);
   }
 
  private:

@@ -16,7 +16,8 @@ class HealthVerdicts final : public Promise {
 
   Wrong starting(const Moment& moment, const Process& process) override {
     plays_processes_ = true;
-    ended(moment, process, false);  // a machine that goes down reports no task exits
+    // End the previous run here, because no task exit is reported when a machine goes down.
+    ended(moment, process, false);
     runs_[{process.alloc_id, process.task}].since = moment.now;
     return std::nullopt;
   }

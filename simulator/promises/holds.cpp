@@ -1,5 +1,5 @@
-// HELD: a held job launches no child jobs and gets no new allocations. An import holds jobs, so this rule is also
-// checked after a restore.
+// HELD: a job that is on hold launches no child jobs and gets no new allocations. Importing a snapshot puts jobs on
+// hold, so this rule is also checked after a restore.
 #include <fmt/format.h>
 
 #include "simulator/promises/list.hpp"

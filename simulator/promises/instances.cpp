@@ -39,7 +39,7 @@ class Instances final : public Promise {
         if (!names.insert(alloc->name).second)
           debts.push_back(fmt::format("allocation name {} is used twice", alloc->name));
         if (alloc->index() >= group.count() && has_version(*alloc, *group.job) && !past_.is_held(moment.state, group))
-          debts.push_back(fmt::format("{} has an index beyond its count", title_of(*alloc)));
+          debts.push_back(fmt::format("{} has an index that is too high for its group's count", title_of(*alloc)));
       }
       if (settled > group.count()) debts.push_back(group.title() + " has more live allocations than its count");
       if (settled >= group.count()) continue;
@@ -50,7 +50,8 @@ class Instances final : public Promise {
   }
 
  private:
-  // Counts the allocations in `state`, plus those that the change places, minus those that it stops.
+  // Returns whether the group stays within its count, or its canary count if `placed` is a canary. It counts the live
+  // allocations in `state`, plus those that the change places, minus those that the change stops.
   static bool is_within_count(const Change& change, const State& state, const model::Allocation& placed) {
     const Group group = group_in(state, placed);
     if (group.spec == nullptr) return false;

@@ -81,7 +81,7 @@ class Lifecycle final : public Promise {
     std::uint64_t agent_life = 0;
     std::set<std::string> started{};
     std::set<std::string> signalled{};
-    std::optional<WallTime> stopped_at{};  // when the servers stopped the running allocation
+    std::optional<WallTime> stopped_at{};  // when the servers marked the running allocation to stop
   };
 
   static bool has_hook(const model::Task& task, std::string_view hook) {

@@ -19,7 +19,8 @@ class Locks final : public Promise {
       const std::string holder = before == nullptr ? "" : before->lock.id;
       const std::string next = after == nullptr ? "" : after->lock.id;
       if (holder == next) continue;
-      if (!holder.empty() && !next.empty()) return fmt::format("the lock of {} is taken from its holder", before->path);
+      if (!holder.empty() && !next.empty())
+        return fmt::format("the lock on {} is given to a new holder while it is still held", before->path);
       if (holder.empty()) {
         held_since_[after->path] = after->modify_time;
         continue;

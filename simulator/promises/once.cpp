@@ -26,7 +26,7 @@ class Once final : public Promise {
     }
     for (const auto& [before, after] : change.allocs)
       if (before == nullptr && is_drained_again(change, *after))
-        return fmt::format("{} repeats batch work that a drain has stopped", title_of(*after));
+        return fmt::format("{} reruns a batch allocation that a drain has stopped", title_of(*after));
     return std::nullopt;
   }
 

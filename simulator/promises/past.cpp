@@ -12,7 +12,8 @@ std::optional<WallTime> time_in(const std::map<std::string, WallTime>& times, co
   return found == times.end() ? std::nullopt : std::optional(found->second);
 }
 
-// A system job's canary replaces the allocation on its node.
+// Returns whether the allocation is a canary that runs in addition to the old allocation. This is false for system
+// jobs, whose canary replaces the allocation on its node.
 bool runs_beside(const model::Allocation& alloc) { return is_canary(alloc) && !is_per_node(*alloc.job); }
 
 }  // namespace

@@ -34,7 +34,7 @@ class Past {
  public:
   /// Records a write request. It may be applied at any later time, or never.
   void asked(WallTime now, std::string_view target);
-  /// The request that was sent at `sent` was answered with 200.
+  /// Records that the request sent at time `sent` succeeded with status 200.
   void granted(WallTime sent, std::string_view target);
   /// Records that the node's agent was asked to leave.
   void leaving(const std::string& node_id) { asked_[leave_of(node_id)] = WallTime{0}; }

@@ -61,9 +61,10 @@ class Placement final : public Promise {
       if (!other->terminal()) needed += needs_of(spec_of(*other), *node);
     const Amount maximum = capacity_of(*node);
     if (needed.is_within(maximum)) return std::nullopt;
-    return fmt::format("whose allocations then need {} MHz, {} MB of memory and {} MB of disk, of {}, {} and {}",
-                       needed.cpu_mhz, needed.memory_mb, needed.disk_mb, maximum.cpu_mhz, maximum.memory_mb,
-                       maximum.disk_mb);
+    return fmt::format(
+        "where allocations now need {} MHz of CPU, {} MB of memory and {} MB of disk, but the capacity is {} MHz, {} "
+        "MB and {} MB",
+        needed.cpu_mhz, needed.memory_mb, needed.disk_mb, maximum.cpu_mhz, maximum.memory_mb, maximum.disk_mb);
   }
 };
 

@@ -26,7 +26,7 @@ struct Terms {
   Duration job_threshold = 4h;
   Duration eval_threshold = 1h;  // the shorter of the service and batch GC thresholds
   Duration node_threshold = 24h;
-  bool has_older_servers = false;  // at any time during the run
+  bool has_older_servers = false;  // whether a server runs an older release at any time during the run
 };
 
 template <class Row>
@@ -54,8 +54,9 @@ struct Change {
   std::vector<Edit<model::Variable>> variables{};
   std::vector<Edit<model::Evaluation>> evals{};
 
-  /// A leader decides on a state that may be old when its decision is committed. So a decision is wrong only if it was
-  /// wrong in every state that the leader can have seen.
+  /// Returns whether `is_right` holds in any state that the leader may have seen. A leader may base a decision on a
+  /// state that is outdated by the time of the commit, so a decision counts as wrong only if it is wrong in all of
+  /// those states.
   bool was_right(core::base::FunctionRef<bool(const State&)> is_right) const;
   /// Whether no allocation, node or scheduler setting has changed after `index`. If so, any later decision saw
   /// `before`.
@@ -78,7 +79,7 @@ struct Process {
 class Hosts {
  public:
   virtual ~Hosts() = default;
-  /// The node's client runs and can reach the servers.
+  /// Returns whether the node's client is running and can reach the servers.
   virtual bool works(const model::Node& node) const = 0;
   /// Returns nullopt if processes are not simulated.
   virtual std::optional<std::vector<Process>> processes() const = 0;

@@ -127,7 +127,8 @@ void Promises::applied(WallTime now, const state::Command& command, const state:
   earlier_.push_back({std::exchange(state_, std::move(state)), now});
 }
 
-// A plan's state includes its evaluation and the job's previous plan.
+// Returns the oldest state index that the command can be based on, or 0 if unknown. The state that a plan was computed
+// from always includes the plan's evaluation and the job's previous plan.
 std::uint64_t Promises::oldest_index_for(const state::Command& command) {
   const auto* const plan = std::get_if<state::ApplyPlanResult>(&command);
   const auto eval = plan == nullptr ? nullptr : state_.eval(plan->eval_id);
@@ -171,8 +172,8 @@ void Promises::look(WallTime now, bool is_calm) {
       const auto known = before.find(key);
       const WallTime since = is_calm && schedules && known != before.end() ? known->second : now;
       if (now - since >= terms_.patience && !broken_)
-        broken_ = Broken{std::string(listed[i].invariant),
-                         fmt::format("{} (for {})", key.second, core::describe::duration_text(terms_.patience))};
+        broken_ = Broken{std::string(listed[i].invariant), fmt::format("{} (unresolved for {})", key.second,
+                                                                       core::describe::duration_text(terms_.patience))};
       owed_since_.emplace(std::move(key), since);
     }
   }

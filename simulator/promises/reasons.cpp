@@ -96,13 +96,13 @@ class Reasons final : public Promise {
     if (Wrong wrong = judge_sums(metric)) return wrong;
     const auto queued = eval.queued_allocations.find(group.spec == nullptr ? "" : group.spec->name);
     if (queued == eval.queued_allocations.end() || queued->second != metric.coalesced_failures + 1)
-      return "it does not count the failures as queued";
+      return "its queued allocation count does not match the number of failed placements";
     // The evaluation may have tried to place an older version.
     if (!std::ranges::all_of(group.allocs, [&](const Alloc& alloc) { return has_version(*alloc, *group.job); }) ||
         group.job->version > 0)
       return std::nullopt;
     const Census census = census_of(state, group);
-    if (!census.with_room.empty()) return census.with_room + " has room";
+    if (!census.with_room.empty()) return census.with_room + " has enough capacity";
     if (metric.nodes_in_pool != census.in_pool || metric.nodes_available != census.available ||
         metric.nodes_evaluated != sum_of(census.available))
       return "it miscounts the nodes of its pool and datacenters";
@@ -110,7 +110,7 @@ class Reasons final : public Promise {
       return fmt::format("it reports {} filtered nodes when {} are infeasible", metric.nodes_filtered, census.unfit);
     auto classes = metric.class_filtered;
     for (const auto& [name, count] : metric.class_exhausted) classes[name] += count;
-    return classes == census.classes ? Wrong() : Wrong("it miscounts the classes of the nodes");
+    return classes == census.classes ? Wrong() : Wrong("its node counts per class are wrong");
   }
 };
 

@@ -120,7 +120,7 @@ class Restarts final : public Promise {
     for (Alloc previous = moment.state.alloc(alloc.previous_allocation); previous != nullptr;
          previous = moment.state.alloc(previous->previous_allocation))
       if (previous->server_terminal() && !previous->client_terminal()) return true;
-    const auto awaits_driver = [](const auto& task) {  // the driver has reported an image pull
+    const auto awaits_driver = [](const auto& task) {  // for example, the driver is pulling an image
       return !task.second.events.empty() && task.second.events.back().type == "Driver";
     };
     if (std::ranges::any_of(alloc.task_states, awaits_driver)) return true;

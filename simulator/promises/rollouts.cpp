@@ -96,7 +96,8 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
       if (!is_settled(state, *alloc) || !state.node(alloc->node_id)->ready()) return false;
       if (proven.contains(Past::place_of(*alloc))) return false;
       if (is_per_node(*job) && may_run_on(*job, *group.spec, *state.node(alloc->node_id)) == false) return false;
-      // A node without room for the new version of a system job keeps the old one. Another group may take the room.
+      // A node without capacity for the new version of a system job keeps the old version. If the job has several
+      // groups, another group may use the free capacity.
       if (is_per_node(*job) && !has_version(*alloc, *job))
         return job->task_groups.size() == 1 && has_room(state, *job, *group.spec, *state.node(alloc->node_id));
       return !has_version(*alloc, *job) || (alloc->deployment_id == deployment.id && health_of(*alloc) != true);

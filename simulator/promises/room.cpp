@@ -12,7 +12,7 @@
 namespace simulator::promises {
 namespace {
 
-// Returns the tasks' peak need of one resource.
+// Returns the largest amount of one resource that the group's tasks need at the same time.
 template <class Need>
 std::int64_t peak_of(const model::TaskGroup& group, const Need& need) {
   std::map<std::string_view, std::int64_t> phases;
@@ -35,7 +35,7 @@ bool has_plain_needs(const model::TaskGroup& group) {
          std::ranges::all_of(group.networks, is_of_host);
 }
 
-// `list` is like "22,80-90".
+// Returns whether `port` is in `list`, which has the form "22,80-90".
 bool lists_port(const std::string& list, std::int32_t port) {
   static const re2::RE2 range(R"((\d+)(?:-(\d+))?)");
   re2::StringPiece rest(list);
@@ -210,7 +210,7 @@ void owe_placement(const Moment& moment, const Group& group, const model::Job* o
   };
   const auto node = takes(*group.job);
   if (node == moment.nodes.end() || (older != nullptr && takes(*older) == moment.nodes.end())) return;
-  debts.push_back(fmt::format("{}, though {} has room", what, (*node)->name));
+  debts.push_back(fmt::format("{}, although {} has enough capacity", what, (*node)->name));
 }
 
 }  // namespace simulator::promises

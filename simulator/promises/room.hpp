@@ -1,5 +1,5 @@
-// Computes a group's resource needs and whether a node can fit them. A fit is reported only if it is certain, so never
-// for groups that request devices, claimed volumes or task networks.
+// Computes a group's resource needs and whether they fit on a node. A fit is reported only if it is certain. Groups
+// that request devices, claimed volumes or task networks are therefore never reported to fit.
 #pragma once
 
 #include <cstdint>
@@ -60,8 +60,8 @@ bool may_preempt(const State& state, const model::Job& job);
 /// The minimum priority difference for preemption.
 inline constexpr std::int32_t least_priority_difference = 10;
 
-/// Records a pending placement, unless an evaluation is blocked and there may be no capacity. The scheduler may place
-/// the `older` job version instead of the group's.
+/// Adds a pending placement to `debts`, unless an evaluation is blocked and the cluster may lack capacity. If `older`
+/// is not null, it is an earlier job version that the scheduler may place instead, so it must fit too.
 void owe_placement(const Moment& moment, const Group& group, const model::Job* older, const std::string& what,
                    Debts& debts);
 

@@ -31,7 +31,7 @@ bool has_blocked_evaluation(const State& state, const model::Job& job) {
   return found;
 }
 
-// The group without the settings that change in place.
+// Returns a copy of the group without the settings that can be updated in place.
 model::TaskGroup without_in_place_settings(model::TaskGroup group) {
   group.count.reset();
   group.update.reset();

@@ -59,7 +59,7 @@ bool has_version(const model::Deployment& deployment, const model::Job& job);
 /// Whether the allocation's node is ready, regardless of eligibility.
 bool is_on_ready_node(const State& state, const model::Allocation& alloc);
 bool is_on_draining_node(const State& state, const model::Allocation& alloc);
-/// Some main task ended without being killed.
+/// Whether any main task exited without being killed.
 bool ended_by_itself(const model::Allocation& alloc);
 /// Whether the allocation is live on a ready node and is not marked for migration.
 bool is_settled(const State& state, const model::Allocation& alloc);
@@ -82,7 +82,7 @@ bool may_be_rescheduled(const model::TaskGroup& group);
 enum class Update {
   in_place,     // only settings that need no restart differ, according to the job reference
   destructive,  // a task's driver, configuration, environment, resources or files differ, or the group's ports or disks
-  either,       // something else differs
+  either,       // other settings differ, so both kinds of update are accepted
 };
 Update update_between(const model::Job& before, const model::Job& after, std::string_view group);
 

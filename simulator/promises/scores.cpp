@@ -43,8 +43,8 @@ class Choice {
            {std::pair{"binpack", fullness(*node)}, std::pair{"job-anti-affinity", crowding(*node)},
             std::pair{"allocation-spread", spreading(*node)}})
         if (right && std::abs(*right - score_part(score, name)) > score_rounding)
-          return fmt::format("its {} score of {} is {:.3f}, not {:.3f}", name, node->name, score_part(score, name),
-                             *right);
+          return fmt::format("its {} score for node {} is {:.3f}, expected {:.3f}", name, node->name,
+                             score_part(score, name), *right);
     }
     return judge_search();
   }
@@ -97,8 +97,8 @@ class Choice {
     return least == most ? -1 : (most - least) / least;
   }
 
-  // Returns the fraction of its spread target that the value still lacks after this placement. Unlisted values share
-  // one target.
+  // Returns the spread score of an attribute value: the weighted fraction of its target count that is still unfilled
+  // after this placement. Values that the spread does not list share one target.
   std::optional<double> lack(const model::Spread& spread, const std::map<std::string, double>& used,
                              const std::optional<std::string>& value, double weights) const {
     if (!value) return -1;
@@ -129,7 +129,8 @@ class Choice {
     });
     if (is_sticky && previous != nullptr && previous->node_id == alloc_.node_id) return std::nullopt;
     // An allocation that only waits for an earlier one with the same name is not its replacement.
-    if (can_keep_disk && !previous->server_terminal()) return "its sticky disk is on another node, which has room";
+    if (can_keep_disk && !previous->server_terminal())
+      return "its sticky disk is on another node, which has enough capacity";
     const std::size_t wanted = std::min({with_room, nodes_to_compare(), scores_shown});
     const std::size_t scored = alloc_.metrics->score_meta_data.size();
     if (scored >= wanted) return std::nullopt;
@@ -167,8 +168,8 @@ class Scores final : public Promise {
       if (before != nullptr) {
         if (after != nullptr && !before->terminal() && after->server_terminal() && !is_replaced(change, *after))
           outlook.removed.push_back(before);
-        // A migrating allocation is stopped either before all placements or just before its replacement. The rows do
-        // not show which.
+        // A migrating allocation is stopped either before all placements or just before its replacement. The state does
+        // not record which order was used.
         moves = moves || (after != nullptr && is_migrating(*after));
         if (after != nullptr && is_migrating(*after) && !is_replaced(change, *after)) return std::nullopt;
         // An update in place may move an allocation in or out of a spread.

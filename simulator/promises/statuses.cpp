@@ -71,8 +71,8 @@ class Statuses final : public Promise {
         return alloc->client_status == wanted && alloc->job->create_index == group.job->create_index;
       };
       if (const auto real = std::ranges::count_if(group.allocs, has_status); real != number)
-        debts.push_back(fmt::format("the summary of {} reports {} {}, but there are {}", group.title(), number,
-                                    core::describe::text_of(status), real));
+        debts.push_back(fmt::format("the summary of {} reports {} {} allocations, but there are {}", group.title(),
+                                    number, core::describe::text_of(status), real));
     }
     if (told.queued > 0 && !group.is_blocked)
       debts.push_back(

@@ -20,7 +20,7 @@ class Stops final : public Promise {
     for (const auto& [before, after] : change.allocs) {
       if (before == nullptr || after == nullptr) continue;
       if (before->server_terminal() && !after->server_terminal())
-        return fmt::format("{} was stopped, but its desired status is run again", title_of(*after));
+        return fmt::format("{} was stopped, but its desired status changed back to \"run\"", title_of(*after));
       if (before->client_terminal() && before->client_status != model::ClientStatus::lost && !after->client_terminal())
         return fmt::format("{} had ended but is now {}", title_of(*after),
                            core::describe::text_of(after->client_status));
@@ -43,7 +43,7 @@ class Stops final : public Promise {
         if (!group.is_wanted())
           debts.push_back(fmt::format("{} is not stopped although its job no longer needs it", title_of(*alloc)));
         else if (group.job->type == "service" && is_abandoned_canary(moment.state, group, *alloc))
-          debts.push_back(fmt::format("canary {} is not stopped, though its deployment is over", title_of(*alloc)));
+          debts.push_back(fmt::format("canary {} is not stopped although its deployment has ended", title_of(*alloc)));
       }
   }
 

@@ -49,7 +49,8 @@ class SystemJobs final : public Promise {
         if (there == group.allocs.end()) {
           const bool is_wanted = is_open || (is_new && node->modify_index < group.job->job_modify_index);
           if (is_wanted && !has_ended_on(group, *node) && has_room(moment.state, *group.job, *group.spec, *node))
-            debts.push_back(fmt::format("{} does not run on {}, which has room", group.title(), node->name));
+            debts.push_back(fmt::format("{} does not run on {}, although that node has enough capacity", group.title(),
+                                        node->name));
         } else if (node->ready() && !past_.is_held(moment.state, group) &&
                    (group.count() == 0 ||
                     (!may_finish(group, **there) && may_run_on(*group.job, *group.spec, *node) == false))) {

@@ -80,7 +80,7 @@ class TaskEvents final : public Promise {
 
   static Wrong judge_order(const model::TaskState& state) {
     if (!is_whole(state) || state.events.empty()) return std::nullopt;
-    if (state.events.front().type != "Received") return "does not begin with the event Received";
+    if (state.events.front().type != "Received") return "does not have Received as its first event";
     bool runs = false;
     bool may_start = true;
     bool is_being_killed = false;

@@ -60,7 +60,7 @@ class Updates final : public Promise {
  private:
   bool is_first_without_deployment(const Change& change, const model::Allocation& alloc) const {
     const model::Job& job = *alloc.job;
-    // Servers of the first release make no deployments.
+    // Servers of the project's first release do not create deployments.
     if (terms_.has_older_servers) return false;
     return alloc.deployment_id.empty() && job.version == 0 && rolls(job, spec_of(alloc)) &&
            past_.deployment_of(change.before, job) == nullptr && group_in(change.before, alloc).allocs.empty();
@@ -73,7 +73,7 @@ class Updates final : public Promise {
     if (!rolls(*group.job, *group.spec)) return false;
     return std::ranges::any_of(group.allocs, [&](const Alloc& alloc) {
       const bool is_well = health_of(*alloc) == true && alloc->client_status == model::ClientStatus::running;
-      if (!alloc->terminal() && !is_live(*alloc)) return true;  // it may be missing, and counts as not healthy
+      if (!alloc->terminal() && !is_live(*alloc)) return true;  // a disconnected allocation counts as not healthy
       return has_version(*alloc, *group.job) && !alloc->server_terminal() && !is_well;
     });
   }

@@ -13,7 +13,7 @@
 namespace simulator::promises {
 namespace {
 
-// Numbers come before words, and are ordered by their value.
+// Sort key of one prerelease identifier. Numeric identifiers sort before alphanumeric ones and are ordered by value.
 using Identifier = std::tuple<bool, std::size_t, std::string>;
 
 struct Release {

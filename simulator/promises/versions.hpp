@@ -1,4 +1,4 @@
-// The operators `version` and `semver`, for versions of up to three numbers.
+// Evaluates the `version` and `semver` constraint operators, for versions with up to three numeric parts.
 #pragma once
 
 #include <optional>

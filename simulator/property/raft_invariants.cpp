@@ -116,7 +116,8 @@ void RaftInvariants::check_commit(std::size_t server, const Raft& raft, const co
                                   std::span<const RaftDisk* const> disks) {
   Index& applied = seen_[server].applied;
   if (range.first != applied.next())
-    fell("PREFIX", fmt::format("{} applies {} after {}", servers_[server], range.first.value, applied.value));
+    fell("PREFIX", fmt::format("{} applies index {} directly after index {}", servers_[server], range.first.value,
+                               applied.value));
   applied = range.last;
   for (const Entry& entry : raft.log().slice(range.first, range.last)) {
     if (committed_.size() < entry.index.value) {
@@ -139,8 +140,8 @@ void RaftInvariants::check_commit(std::size_t server, const Raft& raft, const co
   for (std::size_t i = 0; i < servers_.size(); ++i)
     if (raft.configuration().is_voter(servers_[i]) && disks[i]->has(range.last, term)) ++copies;
   if (2 * copies <= raft.configuration().voters())
-    fell("QUORUM", fmt::format("{} commits {}, which {} of {} voters have on disk", servers_[server], range.last.value,
-                               copies, raft.configuration().voters()));
+    fell("QUORUM", fmt::format("{} commits index {}, which only {} of {} voters have on disk", servers_[server],
+                               range.last.value, copies, raft.configuration().voters()));
 }
 
 // SMSAFE and QUORUM: a snapshot stands for what was committed, and carries the configuration of its own index.
@@ -177,7 +178,8 @@ std::string RaftInvariants::chunk_text(Index snapshot, std::size_t number, std::
 void RaftInvariants::check_received(std::size_t server, const Snapshot& snapshot) {
   for (std::size_t n = 0; n < snapshot.chunks.size(); ++n)
     if (*snapshot.chunks[n] != chunk_text(snapshot.meta.index, n, snapshot.chunks.size()))
-      fell("PREFIX", fmt::format("{} has {} as chunk {}", servers_[server], *snapshot.chunks[n], n));
+      fell("PREFIX", fmt::format("{} has the wrong contents \"{}\" in snapshot chunk {}", servers_[server],
+                                 *snapshot.chunks[n], n));
 }
 
 void RaftInvariants::check_disk(std::size_t server, const RaftDisk& disk) {

@@ -30,7 +30,7 @@ struct RaftText {
            fmt::format(fmt::runtime(what[static_cast<std::size_t>(change.change) % 4]), name(change.server));
   }
   std::string operator()(const TakeSnapshot& take) const { return name(take.server) + " takes a snapshot"; }
-  std::string operator()(const Read& read) const { return name(read.server) + " is asked for a read"; }
+  std::string operator()(const Read& read) const { return name(read.server) + " receives a read request"; }
 };
 
 }  // namespace

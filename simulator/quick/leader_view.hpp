@@ -1,4 +1,4 @@
-// The server view for API routes, for a server that is always the leader.
+// Gives the API routes their view of a server that is always the leader.
 #pragma once
 
 #include "core/api/api.hpp"

@@ -107,7 +107,8 @@ void LoneLeader::request(core::api::Request request, std::function<void(const co
       core::api::route(LeaderView(state_), request, agenda_.now(), agenda_.instant(), false, rng_);
   if (const auto* const answer = std::get_if<core::api::Answer>(&outcome)) return answered(*answer);
   auto* const write = std::get_if<core::api::Write>(&outcome);
-  core::check(write != nullptr && write->next == nullptr, "a generated request is answered or writes one command");
+  core::check(write != nullptr && write->next == nullptr,
+              "a generated request must either be answered directly or write exactly one command");
   auto applied = [this, request = std::move(request), answered = std::move(answered), answer = std::move(write->answer),
                   always = write->then_again, when_refused = write->again_when_refused](const state::Applied& result) {
     if (always || (when_refused && !result.error.empty())) return this->request(request, answered);
@@ -135,7 +136,7 @@ void LoneLeader::propose(core::Now, state::Command command, server::Proposal pro
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is that of Leader
 void LoneLeader::ask_region(std::string, rpc::ApiForward, RegionAnswer, server::Effects&) {
-  core::check(false, "these duties never call another region");
+  core::check(false, "the simulated leader must not call another region");
 }
 
 void LoneLeader::append(Entry entry) {
@@ -143,7 +144,7 @@ void LoneLeader::append(Entry entry) {
   commit_soon();
 }
 
-// Each entry has a timer, and each timer commits the oldest entry.
+// Schedules one commit after a random delay. Each timer commits the oldest pending entry, which keeps the log in order.
 void LoneLeader::commit_soon() {
   agenda_.after(rng_.between(core::Duration{1}, slowness_), [this, term = term_] {
     if (term == term_) commit();

@@ -31,7 +31,7 @@ class LoneLeader final : private core::server::Leader {
   const core::state::State& state() const override { return state_; }
   /// Sends an operator request. A request that is in flight during a leader change gets no response.
   void request(core::api::Request request, std::function<void(const core::api::Answer&)> answered);
-  /// A client's call, which is always answered.
+  /// Sends a client RPC. Unlike request(), it gets a response even if the leader changes.
   void call(const Body& body, std::function<void(const Body&)> answered);
   /// Simulates a leader change: stops the duties, commits some pending proposals, drops the rest and starts new duties.
   void change_leader();

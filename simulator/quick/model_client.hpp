@@ -23,7 +23,7 @@ class ModelClient {
   void lose_power();
   void cut_off();
   void leave();
-  /// Recovers from any of the three events above.
+  /// Recovers from lose_power(), cut_off() or leave().
   void come_back();
   /// Restarts the client with an empty disk.
   void become_new_node();
@@ -37,7 +37,7 @@ class ModelClient {
  private:
   using Body = LoneLeader::Body;
 
-  /// `what` is dropped if the agent stops or is partitioned in the meantime.
+  /// Runs `what` after `delay`, unless the agent stops or is partitioned in the meantime.
   template <class What>
   void after(core::Duration delay, What what);
   template <class Answered>

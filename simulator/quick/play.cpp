@@ -95,7 +95,7 @@ class Play final : private promises::Hosts {
   }
 
   Played run() && {
-    tell(fmt::format("{} clients of 1000 MB{}", setup_.nodes,
+    tell(fmt::format("{} clients with 1000 MB of memory each{}", setup_.nodes,
                      setup_.collects_soon ? "; garbage is collected early" : ""));
     try {
       look();

@@ -119,8 +119,9 @@ void Checks::saw(std::size_t server, core::Now now, const core::wire::Observed& 
   core::wire::Observed& before = latest_[server];
   if (observed.term < before.term || observed.commit_index < before.commit_index || observed.applied < before.applied)
     fell("MONO", now,
-         fmt::format("{} was seen in term {} with {} committed and {} applied, after term {} with {} and {}", name,
-                     observed.term, observed.commit_index, observed.applied, before.term, before.commit_index,
+         fmt::format("{} went back to term {}, commit index {} and applied index {} from term {}, commit index {} and "
+                     "applied index {}",
+                     name, observed.term, observed.commit_index, observed.applied, before.term, before.commit_index,
                      before.applied));
   before = observed;
 }

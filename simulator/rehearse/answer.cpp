@@ -17,7 +17,7 @@ using agent::cli::Row;
 
 constexpr std::size_t max_rows = 20;
 
-// The first row has the headings.
+// Formats the rows as a table. The first row holds the column headings.
 std::string table_text(std::vector<Row> rows, bool verbose) {
   if (rows.size() == 1) return "";
   const std::size_t left_out = verbose || rows.size() <= max_rows + 1 ? 0 : rows.size() - max_rows - 1;
@@ -68,7 +68,8 @@ std::string story_text(const Outcome& outcome, bool verbose) {
     return out + fmt::format("No leader remains{}. Tasks keep running, but nothing is replaced.\n",
                              odds_text(outcome.runs_without_leader, outcome.runs));
   if (outcome.leaderless_for == Duration{}) return out + "A leader remains.\n";
-  return out + fmt::format("A leader remains, after {} without one.\n", span_text(outcome.leaderless_for));
+  return out +
+         fmt::format("A leader remains, but the cluster had no leader for {}.\n", span_text(outcome.leaderless_for));
 }
 
 std::string consequences_text(const Outcome& outcome) {

@@ -1,4 +1,4 @@
-// nomad-sim rehearse: captures the cluster, builds the plot, runs it and prints the result.
+// Implements `nomad-sim rehearse`: captures the cluster, plans the events, simulates them and prints the result.
 #include <algorithm>
 #include <fstream>
 
@@ -182,7 +182,7 @@ std::expected<Answer, std::string> answer_to(Call& call, const Request& request)
   const std::string error = request.survey ? play_survey(request, replica, *plot, capture->notes, answer)
                                            : play_seeds(request, replica, *plot, answer);
   if (!error.empty()) return std::unexpected(error);
-  // A command of the scenario may have failed.
+  // Also list failures that do not come from -expect, such as a failed operator command in the scenario.
   for (const FailedExpectation& failed : answer.outcome.failed) add_new(answer.expectations, {failed.expectation});
   add_new(answer.outcome.assumptions, capture->notes.assumptions);
   add_new(answer.outcome.doubts, capture->notes.doubts);

@@ -20,11 +20,11 @@ std::string fault_of(const Expected& expected, const GroupOutcome& group) {
   using enum Expected::Kind;
   if (expected.kind == room && group.no_room > 0) return "cannot be placed";
   if (expected.kind == counts && group.runs_below_count > 0)
-    return fmt::format("falls to {} of {}", group.lowest, group.count);
+    return fmt::format("drops to {} of {} instances", group.lowest, group.count);
   if (expected.kind == at_least && is_named(group, expected.name) && group.lowest < expected.least)
-    return fmt::format("falls to {}", group.lowest);
+    return fmt::format("drops to an instance count of {}", group.lowest);
   if (expected.kind != recovered || group.type != "service") return "";
-  if (group.after < group.count) return fmt::format("ends with {} of {}", group.after, group.count);
+  if (group.after < group.count) return fmt::format("ends with {} of {} instances", group.after, group.count);
   if (expected.within && group.below_count_for > *expected.within)
     return fmt::format("is below its count for {}", span_text(group.below_count_for));
   return "";

@@ -134,8 +134,8 @@ class ApiReader {
     const Json& server = cli::at(self, {"config", "Server"});
     if (!cli::truth(server, "Enabled") || cli::text(cli::at(self, {"config", "Region"})) != out_.region) {
       out_.notes.assumptions.emplace_back(
-          "Heartbeats use the default settings. To use the real ones, connect to a server in the region with a token "
-          "that has agent:read.");
+          "Heartbeats use the default settings. To use the cluster's actual settings, connect to a server in the "
+          "region with a token that has agent:read.");
       return;
     }
     for (const char* const key :

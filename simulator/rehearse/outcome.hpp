@@ -29,8 +29,9 @@ struct GroupOutcome {
   std::int32_t before = 0;  // instances up at the start
   std::int32_t lowest = 0;
   std::int32_t after = 0;
-  std::int32_t lost = 0;             // initial instances that are neither up nor complete at the end
-  core::Duration below_count_for{};  // time that a service spent below both its count and its earlier peak
+  std::int32_t lost = 0;  // initial instances that are neither up nor complete at the end
+  // How long a service had fewer instances up than both its count and the highest number it had reached before.
+  core::Duration below_count_for{};
   bool ends_below_count = false;
   std::int32_t no_room = 0;   // peak number of unplaceable allocations, excluding those at the start
   std::int32_t unplaced = 0;  // how many of those are still unplaced at the end
@@ -73,8 +74,8 @@ struct FailedExpectation {
 };
 BOOST_DESCRIBE_STRUCT(FailedExpectation, (), (expectation, why, runs))
 
-/// The outcome of one run, or of several merged runs. A merged outcome has the worst value of each figure, and the
-/// story and moves of the run with `seed`.
+/// The outcome of one run, or of several merged runs. A merged outcome has the worst value of each statistic. Its
+/// `story` and `moves` come from the run whose seed is `seed`.
 struct Outcome {
   std::uint64_t seed = 0;
   std::uint32_t runs = 1;

@@ -13,11 +13,11 @@ namespace simulator::rehearse {
 
 struct Registration {
   Duration at{};
-  JobRef job;  // the job's stand-in (stand_ins.hpp)
+  JobRef job;  // the simplified copy of the job (stand_ins.hpp)
 };
 
 struct Plot {
-  Scenario scenario;  // timeline, nemeses, expectations; `until` is the length of the story
+  Scenario scenario;  // timeline, nemeses and expectations; `until` is the duration of the rehearsal
   std::vector<Registration> registrations;
   std::vector<std::string> added;  // IDs of nodes that become eligible at the beginning
   std::vector<Expected> expectations;

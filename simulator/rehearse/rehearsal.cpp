@@ -49,8 +49,8 @@ std::expected<core::state::State, std::string> state_of(const Replica& replica, 
   return std::move(restore).finish();
 }
 
-// A new leader applies the long failover TTL until a client's first heartbeat. The real leader is already past that
-// stage.
+// Returns the longest heartbeat interval of a client. The warm-up must last this long, because a new leader uses the
+// long failover TTL for each client until its first heartbeat, while the real leader already uses the normal TTL.
 Duration longest_heartbeat(const Cluster& cluster) {
   const auto& server = cluster.plan(0).config->server;
   const Duration by_rate{
@@ -58,7 +58,8 @@ Duration longest_heartbeat(const Cluster& cluster) {
   return 2 * std::max(server.min_heartbeat_ttl, by_rate);
 }
 
-// The first deployment since `index` is that of the registered version. A later one may be its rollback.
+// Fills in `rollout` from the job's first deployment after `index`. That deployment belongs to the submitted version; a
+// later one may be a rollback.
 void describe_rollout(Rollout& rollout, const model::Job& job, const core::state::State& now, std::uint64_t index) {
   core::state::Ref<model::Deployment> first;
   now.deployments_of_job(job.namespace_, job.id, [&](const core::state::Ref<model::Deployment>& one) {
@@ -155,7 +156,7 @@ std::string Rehearsal::start_agents() {
   };
   while (!is_complete())
     if (!run_for(1s) || world_.now() > TrueTime{} + setup_timeout) return "not all clients have registered";
-  // A later registration would overwrite the restored node.
+  // Let pending registrations finish, because a registration after the restore would overwrite the restored node.
   run_for(2s);
   for (NodeId node = 0; node < cluster_.servers(); ++node) {
     if (!replica_.members[node].leads || cluster_.leads(node)) continue;

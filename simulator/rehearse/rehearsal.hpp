@@ -1,4 +1,4 @@
-// One simulated copy of a real region, from one seed, with all checkers on.
+// Runs a simulated copy of a real region from one seed, with all checkers enabled.
 //
 // Call warm_up(), then call play() once. The process may fork in between to run several plots from the same state.
 #pragma once

@@ -146,7 +146,7 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
   std::set<std::string> with_agent;
   for (const Member& member : out.members)
     if (member.node) with_agent.insert(member.node->id);
-  std::map<JobRef, std::uint64_t> numbers;  // never iterated
+  std::map<JobRef, std::uint64_t> numbers;  // keyed by pointer, so iterating would be nondeterministic
   for (const model::Allocation& real : capture.allocs) {
     const auto summary = summaries.find(state::job_key(real.namespace_, real.job_id));
     if (summary == summaries.end()) continue;

@@ -38,7 +38,8 @@ struct Replica {
   std::size_t live_allocs = 0;
 };
 
-/// A new node with the hardware, attributes and metadata of `like`. It is ineligible until the story begins.
+/// Returns a new node with the hardware, attributes and metadata of `like`. The node is ineligible until the warm-up
+/// ends.
 model::Node node_like(const model::Node& like, std::size_t number);
 
 inline bool is_batch(std::string_view job_type) { return job_type == "batch" || job_type == "sysbatch"; }

@@ -59,7 +59,7 @@ std::expected<Selection, std::string> select_by_value(const std::vector<Member>&
     return std::unexpected(fmt::format("no running node has {}={}{}", key, value, hint(value, known)));
   if (key != "datacenter")
     notes.assumptions.emplace_back(
-        "Servers have no metadata, so a server is affected only if a client with the same name is.");
+        "Servers have no metadata, so a server is selected only if a client with the same name is selected.");
   return members_that(members, [&](const Member& member) { return value_of(member, key) == value; });
 }
 
@@ -94,7 +94,7 @@ std::expected<Selection, std::string> select(const std::vector<Member>& members,
     if (!some) return some;
     out.insert(some->begin(), some->end());
   }
-  // Two clients with the same name are separate machines.
+  // Also select the server or client on the same machine. Two clients with the same name count as separate machines.
   for (const std::size_t number : Selection(out)) {
     const Member& chosen = members[number];
     out.merge(members_that(members, [&](const Member& other) {
@@ -115,7 +115,8 @@ std::expected<std::vector<Selection>, std::string> select_sides(const std::vecto
     if (!side) return std::unexpected(side.error());
     if (side->empty()) return std::unexpected("no agents are left for \"rest\"");
     for (const std::size_t number : *side)
-      if (rest.erase(number) == 0) return std::unexpected(fmt::format("{} is on two sides", members[number].name));
+      if (rest.erase(number) == 0)
+        return std::unexpected(fmt::format("{} is on more than one side of the partition", members[number].name));
     out.push_back(*side);
   }
   if (!rest.empty())

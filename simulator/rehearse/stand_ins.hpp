@@ -18,12 +18,13 @@ namespace simulator::rehearse {
 /// A task with this variable in its environment exits with an error soon after each start.
 inline constexpr const char* failing_variable = "REHEARSAL_FAILS";
 
-/// Namespace, job, group.
+/// Identifies a task group by namespace, job ID and group name.
 using GroupKey = std::tuple<std::string, std::string, std::string>;
 
 class JobStandIns {
  public:
-  /// An update between two stand-ins is destructive if and only if the real update is, or one of them has `fails` set.
+  /// Returns the stand-in for a job. With `fails`, its tasks exit with an error. An update between two stand-ins is
+  /// destructive if and only if the real update is destructive or one of the stand-ins has `fails` set.
   JobRef of(const JobRef& real, bool fails = false);
   /// Maps each group that uses a feature which stand-ins ignore to that feature's name, such as "CSI volumes".
   const std::map<GroupKey, std::string>& incomplete() const { return incomplete_; }
@@ -31,7 +32,7 @@ class JobStandIns {
  private:
   std::size_t revision_of(const JobRef& real, const model::TaskGroup& group);
 
-  std::map<JobRef, JobRef> made_;                      // never iterated
+  std::map<JobRef, JobRef> made_;  // Cached stand-ins. The keys are pointers, so iterating would be nondeterministic.
   std::map<GroupKey, std::vector<JobRef>> revisions_;  // one real job for each set of tasks that the group has had
   std::map<GroupKey, std::string> incomplete_;
 };

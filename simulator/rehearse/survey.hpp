@@ -12,8 +12,8 @@ namespace simulator::rehearse {
 
 struct SurveyedLoss {
   std::string what;  // "node n7", "rack r3", "datacenter dc1", "server s1.global"
-  std::string kill;  // the value of -kill that rehearses it
-  Outcome outcome;   // without story and moves
+  std::string kill;  // the -kill value that reproduces this loss
+  Outcome outcome;   // `story` and `moves` are empty
 };
 BOOST_DESCRIBE_STRUCT(SurveyedLoss, (), (what, kill, outcome))
 

@@ -11,10 +11,12 @@ namespace {
 
 constexpr Duration unknown_time = std::chrono::seconds(1);
 constexpr Duration failing_life = std::chrono::milliseconds(1);  // too short for any min_healthy_time
-// Instances are counted at this interval. A faster replacement would hide that its predecessor was gone.
+// Tasks take at least this long to start, because instances are counted at this interval. A faster replacement would
+// hide the outage.
 constexpr Duration shortest_start = std::chrono::milliseconds(100);
 
-// Stand-ins have no checks. A task that would fail them ends instead, and one that is slow to pass them starts slowly.
+// Emulates service checks, which stand-in jobs do not have. A task that would fail its checks exits instead, and a task
+// that would be slow to pass them starts slowly.
 void replace_checks(io_sim::TaskLife& life) {
   life.starts_in += std::exchange(life.healthy_after, {});
   if (const auto healthy_for = std::exchange(life.healthy_for, std::nullopt)) {

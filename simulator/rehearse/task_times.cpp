@@ -14,7 +14,8 @@ std::optional<Duration> time_between(const model::TaskState& task, std::string_v
   return Duration{to->time - from->time};
 }
 
-// An allocation is healthy `min_healthy_time` after its checks began to pass.
+// Estimates how long the allocation's checks took to pass after its tasks started. It subtracts `min_healthy_time` from
+// the time that the allocation took to become healthy.
 Duration time_to_pass_checks(const model::Allocation& alloc, const model::TaskGroup& group) {
   const auto has_checks = [](const auto& owner) {
     return std::ranges::any_of(owner.services, [](const model::Service& service) { return !service.checks.empty(); });

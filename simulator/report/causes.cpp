@@ -23,7 +23,7 @@ std::uint64_t number_of(const world::TaskKey& key) {
 
 // What an event is, without its message: for the steps of a chain.
 std::string plain_words(std::uint8_t kind) {
-  static constexpr const char* words[] = {"wakes at its deadline",
+  static constexpr const char* words[] = {"handles a timer",
                                           "receives a datagram",
                                           "accepts a connection",
                                           "is connected",

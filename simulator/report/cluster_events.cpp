@@ -51,7 +51,7 @@ std::optional<bool> health_verdict(const model::Allocation& alloc) {
 
 }  // namespace
 
-// The events of one command.
+// Collects the events that one command produces.
 class ClusterEventReader::Reading {
  public:
   using Kind = ClusterEvent::Kind;
@@ -101,9 +101,10 @@ class ClusterEventReader::Reading {
 
   void operator()(const state::RegisterJob& command) {
     const auto job = after_.job(command.job.namespace_, command.job.id);
-    // Skip register jobs: they are written hundreds of times, and the workload's checker reports on them.
+    // Skip the jobs that the linearizability test uses as registers. They are written hundreds of times, and that test
+    // reports on them itself.
     if (!job || (job->id.starts_with(register_prefix) && allocations_wanted(*job) == 0)) return;
-    if (job->id == heal_job) return;  // the run's own probe
+    if (job->id == heal_job) return;  // the simulator submits this job to test that writes succeed
     const auto was = before_.job(job->namespace_, job->id);
     std::string version;
     if (was) version = was->version == job->version ? " (unchanged)" : fmt::format(" (version {})", job->version);

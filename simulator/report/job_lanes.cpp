@@ -48,7 +48,7 @@ const char* mark_name(ClusterEvent::Kind kind) {
     case Kind::drain_cancelled:
       return "drained";
     default:
-      return nullptr;  // the curves show placements
+      return nullptr;  // placements need no mark, because the allocation count curves show them
   }
 }
 
@@ -74,7 +74,7 @@ void add_counts(JobCounts& sum, const state::State& now, const model::Job& job) 
     for (const model::TaskGroup& group : job.task_groups) sum.wanted += group.count.value_or(1);
 }
 
-// The sum of step functions.
+// Adds up several time series of allocation counts into one series.
 std::vector<JobCounts> summed(const std::vector<const std::vector<JobCounts>*>& rows) {
   std::map<TrueTime, JobCounts> changes;
   for (const std::vector<JobCounts>* row : rows) {

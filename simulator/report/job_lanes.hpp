@@ -21,11 +21,13 @@ class JobLanes {
   void add(TrueTime at, std::size_t region, const std::vector<ClusterEvent>& events, const core::state::State& state);
   /// Recounts allocations if any have changed. This scans all allocations, so call it only at intervals.
   void sample(TrueTime at);
-  /// Fills `jobs`, and adds to `left_out`.
+  /// Fills `out.jobs`, and adds notes about omitted data to `out.left_out`.
   void finish(Timeline& out);
 
-  static constexpr std::size_t most_lanes = 24;   // the busiest jobs get one each, and the others share the last
-  static constexpr std::size_t most_marks = 500;  // per lane; restarts, health and drains may use up to 4/5
+  // If there are more jobs than lanes, the least busy jobs share the last lane.
+  static constexpr std::size_t most_lanes = 24;
+  // Maximum marks per lane. Restart, health and drain marks may use at most 80% of them.
+  static constexpr std::size_t most_marks = 500;
   static constexpr core::Duration merge_within{1'000'000'000};
 
  private:

@@ -32,7 +32,7 @@ class EventDigest {
 
   static constexpr core::Duration shortest_wait{10'000'000'000};
   static constexpr core::Duration longest_wait{60'000'000'000};
-  static constexpr std::size_t most_reasons = 3;  // per line
+  static constexpr std::size_t most_reasons = 3;  // maximum number of reasons shown on one line
 
  private:
   // Events with the same topic share a line. All placement kinds use the topic Kind::placed.

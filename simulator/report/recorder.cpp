@@ -208,9 +208,9 @@ void TimelineRecorder::tell_changes(const Server& server, const Look& now, std::
     tell(fmt::format("moves on to term {}", now.term));
   }
   if (now.vote && (now.vote != was.vote || new_term)) tell(fmt::format("votes for {}", name_of(*now.vote)));
-  if (now.last > was.last) tell(fmt::format("has entries up to {}", now.last));
+  if (now.last > was.last) tell(fmt::format("has log entries up to index {}", now.last));
   if (now.last < was.last) tell(fmt::format("truncates its log from index {} to {}", was.last, now.last));
-  if (now.commit != was.commit) tell(fmt::format("has committed up to {}", now.commit));
+  if (now.commit != was.commit) tell(fmt::format("has committed up to index {}", now.commit));
 }
 
 std::string TimelineRecorder::name_of(const core::raft::ServerId& id) const {
@@ -378,7 +378,7 @@ CauseChain TimelineRecorder::story_of(const std::vector<Deeds::Done>& deeds,
     out.steps.push_back({done.event,
                          done.at,
                          done.node,
-                         fmt::format("sees committed: {}", done.deed.what),
+                         fmt::format("observes the commit: {}", done.deed.what),
                          "",
                          CauseStep::Edge::earlier,
                          {},

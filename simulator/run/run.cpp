@@ -196,14 +196,15 @@ class Run {
       if (why.empty())
         judged.placements.placed.insert(key);
       else
-        judged.placements.unplaced.push_back({key, fmt::format("the job of {} was never registered: {}", file, why)});
+        judged.placements.unplaced.push_back({key, fmt::format("the job in {} was never registered: {}", file, why)});
     }
     if (generated_ && scenario_.workload->steps.high > 0) {
       if (promise_watch_->has_seen_a_placement())
         judged.placements.placed.insert("workload");
       else
-        judged.placements.unplaced.push_back(
-            {"workload", "the workload placed nothing: it needs steps between `from` and `until`, and a ready client"});
+        judged.placements.unplaced.push_back({"workload",
+                                              "the workload placed no allocations; it needs a ready client and at "
+                                              "least one step between `from` and `until`"});
     }
     if (result.violations.empty()) result.placements = std::move(judged.placements);
   }

@@ -11,7 +11,8 @@
 namespace simulator {
 namespace {
 
-// Returns the plan with the longest matching pattern. Patterns start with `prefix`, which is not part of the name.
+// Returns the plan whose glob pattern is the longest match for `name`, or null. Only keys that start with `prefix` are
+// considered, and the prefix is removed before matching.
 template <class Plan>
 const Plan* best_match(const std::map<std::string, Plan>& plans, const std::string& name,
                        std::string_view prefix = "") {

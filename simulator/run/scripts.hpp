@@ -14,7 +14,8 @@ namespace simulator {
 
 class Scripts {
  public:
-  /// Installs the world's scripts. This object must outlive the run.
+  /// Installs the callbacks through which the simulated world reads this configuration. This object must outlive the
+  /// run.
   Scripts(Cluster& cluster, const Scenario& scenario, io_sim::Choices& choices);
   Scripts(const Scripts&) = delete;
   Scripts& operator=(const Scripts&) = delete;

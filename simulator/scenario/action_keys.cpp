@@ -6,7 +6,7 @@
 namespace simulator {
 
 void describe(Keys<RunJob>& keys) {
-  keys.named("the action run")
+  keys.named("the \"run\" action")
       .key("run", &RunJob::file, "registers the job in this file")
       .required()
       .key("count", &RunJob::count, "overrides the count of every group")
@@ -16,7 +16,7 @@ void describe(Keys<RunJob>& keys) {
       .check(check_run);
 }
 void describe(Keys<StopJob>& keys) {
-  keys.named("the action stop")
+  keys.named("the \"stop\" action")
       .key("stop", &StopJob::id, "stops the job with this ID")
       .required()
       .key("purge", &StopJob::purge, "also purges the job")
@@ -24,80 +24,82 @@ void describe(Keys<StopJob>& keys) {
       .place(&StopJob::place);
 }
 void describe(Keys<OperatorCommand>& keys) {
-  keys.named("the action operator")
+  keys.named("the \"operator\" action")
       .key("operator", &OperatorCommand::words, "runs a nomad CLI command, such as \"job stop -purge web\"")
       .required()
       .key("on", &OperatorCommand::on,
            "the agent to send the command to (default: any running server in the first region)")
       .key("exit", &OperatorCommand::exit, "expected exit code (default: 0, unless a fault interferes)")
       .key("may_fail", &OperatorCommand::may_fail, "accepts any exit code")
-      .key("says", &OperatorCommand::says, "text that the command must print, unless its failure is allowed")
-      .key("show", &OperatorCommand::show, "includes the command's output in the story")
+      .key("says", &OperatorCommand::says, "text that the output must contain; not checked after an allowed failure")
+      .key("show", &OperatorCommand::show, "prints the command's output in the event log of the run")
       .check(check_operator);
 }
 void describe(Keys<Drain>& keys) {
-  keys.named("the action drain")
+  keys.named("the \"drain\" action")
       .key("drain", &Drain::who, "drains these clients; they become eligible again after \"for\"")
       .required()
       .key("deadline", &Drain::deadline, "drain deadline, after which the remaining allocations are stopped");
 }
 void describe(Keys<Crash>& keys) {
-  keys.named("the action crash").key("crash", &Crash::who, "kills these agents; unsynced writes are kept").required();
+  keys.named("the \"crash\" action")
+      .key("crash", &Crash::who, "kills these agents; unsynced writes are kept")
+      .required();
 }
 void describe(Keys<PowerLoss>& keys) {
-  keys.named("the action power_loss")
+  keys.named("the \"power_loss\" action")
       .key("power_loss", &PowerLoss::who, "cuts the power to these machines; unsynced writes and all tasks are lost")
       .required();
 }
 void describe(Keys<Start>& keys) {
-  keys.named("the action start").key("start", &Start::who, "starts these agents if they are down").required();
+  keys.named("the \"start\" action").key("start", &Start::who, "starts these agents if they are down").required();
 }
 void describe(Keys<Restart>& keys) {
-  keys.named("the action restart")
+  keys.named("the \"restart\" action")
       .key("restart", &Restart::who, "kills these agents and restarts them, immediately or after \"for\"")
       .required();
 }
 void describe(Keys<Reformat>& keys) {
-  keys.named("the action reformat")
+  keys.named("the \"reformat\" action")
       .key("reformat", &Reformat::who, "restarts these machines with an empty disk, immediately or after \"for\"")
       .required();
 }
 void describe(Keys<RemoveData>& keys) {
-  keys.named("the action remove_data")
+  keys.named("the \"remove_data\" action")
       .key("remove_data", &RemoveData::who,
            "deletes the data directories of these agents and restarts them, immediately or after \"for\"; their tasks "
            "keep running")
       .required();
 }
 void describe(Keys<Backup>& keys) {
-  keys.named("the action backup")
+  keys.named("the \"backup\" action")
       .key("backup", &Backup::who,
            "copies the disks of these machines; after \"for\", powers them off and restores the copies; use \"start\" "
            "to start them again")
       .required();
 }
 void describe(Keys<ConsulAway>& keys) {
-  keys.named("the action consul_away")
+  keys.named("the \"consul_away\" action")
       .key("consul_away", &ConsulAway::who,
-           "stops Consul on these machines until \"for\" has elapsed; half of the time, it loses its state")
+           "stops Consul on these machines until \"for\" has elapsed; Consul loses its state with a probability of 50%")
       .required();
 }
 void describe(Keys<ConsulKey>& keys) {
-  keys.named("the action consul_key")
+  keys.named("the \"consul_key\" action")
       .key("consul_key", &ConsulKey::key, "sets or deletes this Consul KV key")
       .required()
       .key("value", &ConsulKey::value, "the new value (default: a value that the key has not had before)")
       .key("deleted", &ConsulKey::deleted, "deletes the key");
 }
 void describe(Keys<VaultTrouble>& keys) {
-  keys.named("the action vault")
+  keys.named("the \"vault\" action")
       .key("vault", &VaultTrouble::what,
            "disrupts Vault: \"away\" (unreachable), \"sealed\" (rejects all requests) or \"slow\" (takes up to 20s)")
       .required()
       .check(check_vault);
 }
 void describe(Keys<Clone>& keys) {
-  keys.named("the action clone")
+  keys.named("the \"clone\" action")
       .key("clone", &Clone::who,
            "copies this machine's disk to another machine, as when both are created from one image")
       .required()
@@ -105,25 +107,25 @@ void describe(Keys<Clone>& keys) {
       .required();
 }
 void describe(Keys<Replace>& keys) {
-  keys.named("the action replace")
+  keys.named("the \"replace\" action")
       .key("replace", &Replace::who, "removes these machines permanently and joins the same number of spares")
       .required();
 }
 void describe(Keys<Pause>& keys) {
-  keys.named("the action pause").key("pause", &Pause::who, "pauses these agents (SIGSTOP)").required();
+  keys.named("the \"pause\" action").key("pause", &Pause::who, "pauses these agents (SIGSTOP)").required();
 }
 void describe(Keys<Resume>& keys) {
-  keys.named("the action resume").key("resume", &Resume::who, "resumes these paused agents").required();
+  keys.named("the \"resume\" action").key("resume", &Resume::who, "resumes these paused agents").required();
 }
 void describe(Keys<Slow>& keys) {
-  keys.named("the action slow")
+  keys.named("the \"slow\" action")
       .key("slow", &Slow::who, "slows down these machines")
       .required()
       .key("by", &Slow::by, "delay added to every operation")
       .required();
 }
 void describe(Keys<Upgrade>& keys) {
-  keys.named("the action upgrade")
+  keys.named("the \"upgrade\" action")
       .key("upgrade", &Upgrade::who, "restarts these agents one at a time with new settings or another release")
       .required()
       .key("config", &Upgrade::config, "the settings that change")
@@ -132,37 +134,39 @@ void describe(Keys<Upgrade>& keys) {
       .check(check_upgrade);
 }
 void describe(Keys<Leave>& keys) {
-  keys.named("the action leave")
+  keys.named("the \"leave\" action")
       .key("leave", &Leave::who, "interrupts these agents so that they leave gracefully")
       .required();
 }
 void describe(Keys<ForceLeave>& keys) {
-  keys.named("the action force_leave")
-      .key("force_leave", &ForceLeave::who, "forces these servers into the left state")
+  keys.named("the \"force_leave\" action")
+      .key("force_leave", &ForceLeave::who, "marks these servers as left, as \"nomad server force-leave\" does")
       .required();
 }
 void describe(Keys<Join>& keys) {
-  keys.named("the action join").key("join", &Join::who, "starts these spares, or servers that have left").required();
+  keys.named("the \"join\" action")
+      .key("join", &Join::who, "starts these spares, or servers that have left")
+      .required();
 }
 void describe(Keys<Partition>& keys) {
-  keys.named("the action partition")
+  keys.named("the \"partition\" action")
       .key("partition", &Partition::sides,
            "partitions the network: \"a | b\", \"a -> b\", \"ring of servers\", \"bridge of servers\", \"star of "
            "servers\", \"30% of links of servers\"")
       .required();
 }
 void describe(Keys<Heal>& keys) {
-  keys.named("the action heal")
+  keys.named("the \"heal\" action")
       .key("heal", &Heal::what, "\"network\" heals all partitions and flaky links")
       .required()
       .check(check_heal);
 }
 void describe(Keys<Loss>& keys) {
-  keys.named("the action loss").key("loss", &Loss::share, "sets the packet loss rate of all links").required();
+  keys.named("the \"loss\" action").key("loss", &Loss::share, "sets the packet loss rate of all links").required();
 }
 void describe(Keys<Flaky>& keys) {
-  keys.named("the action flaky")
-      .key("flaky", &Flaky::sides, "degrades the links between these sides")
+  keys.named("the \"flaky\" action")
+      .key("flaky", &Flaky::sides, "degrades the links between these groups of nodes, written as in \"partition\"")
       .required()
       .key("drop", &Flaky::loss, "packet loss rate")
       .key("latency", &Flaky::latency, "link latency")
@@ -173,7 +177,7 @@ void describe(Keys<Flaky>& keys) {
       .check(check_flaky);
 }
 void describe(Keys<ClockChange>& keys) {
-  keys.named("the action clock")
+  keys.named("the \"clock\" action")
       .key("clock", &ClockChange::who, "changes the clocks of these machines")
       .required()
       .key("step", &ClockChange::step, "moves the wall clock by this amount")
@@ -182,35 +186,35 @@ void describe(Keys<ClockChange>& keys) {
       .check(check_clock);
 }
 void describe(Keys<DiskFull>& keys) {
-  keys.named("the action disk_full")
+  keys.named("the \"disk_full\" action")
       .key("disk_full", &DiskFull::who, "fills the disks of these machines so that writes fail")
       .required();
 }
 void describe(Keys<DiskSlow>& keys) {
-  keys.named("the action disk_slow")
+  keys.named("the \"disk_slow\" action")
       .key("disk_slow", &DiskSlow::who, "slows down the disks of these machines")
       .required()
       .key("by", &DiskSlow::by, "delay added to disk operations")
       .required();
 }
 void describe(Keys<DiskCorrupt>& keys) {
-  keys.named("the action disk_corrupt")
+  keys.named("the \"disk_corrupt\" action")
       .key("disk_corrupt", &DiskCorrupt::who, "flips bits on the disks of these machines")
       .required()
       .key("sectors", &DiskCorrupt::sectors, "number of sectors to corrupt");
 }
 void describe(Keys<DiskTorn>& keys) {
-  keys.named("the action disk_torn")
+  keys.named("the \"disk_torn\" action")
       .key("disk_torn", &DiskTorn::who, "cuts the power to these machines in the middle of a write")
       .required();
 }
 void describe(Keys<SyncError>& keys) {
-  keys.named("the action sync_error")
+  keys.named("the \"sync_error\" action")
       .key("sync_error", &SyncError::who, "makes every sync and write fail on these machines")
       .required();
 }
 void describe(Keys<ReadError>& keys) {
-  keys.named("the action read_error")
+  keys.named("the \"read_error\" action")
       .key("read_error", &ReadError::who,
            "makes directory reads fail on these machines (list, stat or read); agents read directories at startup")
       .required()
@@ -219,17 +223,17 @@ void describe(Keys<ReadError>& keys) {
 }
 
 void describe(Keys<ExpensiveRequest>& keys) {
-  keys.named("the action expensive")
+  keys.named("the \"expensive\" action")
       .key("expensive", &ExpensiveRequest::who,
-           "sends each of these servers a request that takes millions of steps (see hosts.step): a list with a nested "
-           "filter, or a job file with chained locals")
+           "sends each of these servers a request that takes millions of computation steps (see hosts.step): a job "
+           "list with a nested filter, or a job file with chained locals")
       .required()
       .key("answered_within", &ExpensiveRequest::answered_within,
            "requires a 200 response within this time (default: no response is required)");
 }
 
 void describe(Keys<Intrude>& keys) {
-  keys.named("the action intrude")
+  keys.named("the \"intrude\" action")
       .key("intrude", &Intrude::who,
            "sends jobs and Raft messages to these servers without TLS or with an unauthorized certificate; all must be "
            "rejected, so the cluster's config needs \"tls\"")

@@ -74,7 +74,8 @@ class Contradictions {
         if (is_new || at->second == side) continue;
         Place place = selector.place;
         place.column += static_cast<int>(selector.offset);
-        return reading_.fail(place, fmt::format("{} on both sides", selector.name), "each node on one side");
+        return reading_.fail(place, fmt::format("{} on both sides", selector.name),
+                             "each node on only one side of the partition");
       }
   }
 
@@ -124,12 +125,13 @@ class Contradictions {
     };
     for (const Entry& entry : scenario_.timeline) {
       if (std::holds_alternative<Start>(entry.action) && scenario_.cluster.spares.high == 0 && !any(takes_down))
-        reading_.fail(entry.place, "start without an action that stops an agent",
+        reading_.fail(entry.place, "a \"start\" action without an action that stops an agent",
                       "a crash, a power loss or a leave before it");
       if (std::holds_alternative<Resume>(entry.action) && !any(is_one_of<Pause>))
-        reading_.fail(entry.place, "resume without a pause", "a pause before it");
+        reading_.fail(entry.place, "a \"resume\" action without a \"pause\" action", "a pause before it");
       if (std::holds_alternative<Heal>(entry.action) && !any(is_one_of<Partition, Flaky, Loss>))
-        reading_.fail(entry.place, "heal without a network fault", "a partition, flaky or loss before it");
+        reading_.fail(entry.place, "a \"heal\" action without a network fault",
+                      "an earlier \"partition\", \"flaky\" or \"loss\" action");
     }
   }
 
@@ -150,7 +152,7 @@ class Contradictions {
     for (const Nemesis& nemesis : scenario_.nemeses)
       if (!fits(nemesis.action)) return refuse(nemesis.place, nemesis.action);
     if (scenario_.cluster.spares.high > 0)
-      reading_.fail(scenario_.liveness->place, "liveness with spares", "no spares");
+      reading_.fail(scenario_.liveness->place, "\"liveness\" in a cluster with spare servers", "no spares");
   }
 
   void check_expectations() {

@@ -39,12 +39,13 @@ void check_trouble(ServiceTrouble& trouble, const yaml::Value& value, Reading& r
   }
   if (!trouble.is_trouble())
     reading.fail(place_of(value, "trouble"), "a \"trouble\" action with no effect",
-                 "takes, fails, loses_answer or hangs");
+                 "at least one of takes, fails, loses_answer or hangs");
 }
 
 template <class T>
 void call_keys(Keys<T>& keys) {
-  keys.key("takes", &CallPlan::takes, "extra latency of a call, which takes effect at a random point in that time")
+  keys.key("takes", &CallPlan::takes,
+           "extra latency of each call; the call takes effect at a random point during this delay")
       .key("fails", &CallPlan::fails, "fraction of calls that fail without taking effect")
       .key("loses_answer", &CallPlan::loses_answer, "fraction of calls that take effect but return an error")
       .key("hangs", &CallPlan::hangs, "fraction of calls that hang until the fault ends");
@@ -135,7 +136,7 @@ void describe(Keys<SitePlan>& keys) {
 }
 
 void describe(Keys<Reboot>& keys) {
-  keys.named("the action reboot")
+  keys.named("the \"reboot\" action")
       .key("reboot", &Reboot::who,
            "shuts these machines down cleanly and restarts them, immediately or after \"for\"; tasks stop, but no "
            "writes are lost")
@@ -143,7 +144,7 @@ void describe(Keys<Reboot>& keys) {
 }
 
 void describe(Keys<EngineRestart>& keys) {
-  keys.named("the action engine_restart")
+  keys.named("the \"engine_restart\" action")
       .key("engine_restart", &EngineRestart::who,
            "restarts the container engine on these machines, immediately or after \"for\"; containers stop unless live "
            "restore is on")
@@ -152,20 +153,20 @@ void describe(Keys<EngineRestart>& keys) {
 }
 
 void describe(Keys<EngineHang>& keys) {
-  keys.named("the action engine_hang")
+  keys.named("the \"engine_hang\" action")
       .key("engine_hang", &EngineHang::who,
            "makes the container engine on these machines stop responding; containers keep running")
       .required();
 }
 
 void describe(Keys<OutOfMemory>& keys) {
-  keys.named("the action out_of_memory")
+  keys.named("the \"out_of_memory\" action")
       .key("out_of_memory", &OutOfMemory::who, "OOM-kills one task on each of these machines")
       .required();
 }
 
 void describe(Keys<ServiceTrouble>& keys) {
-  keys.named("the action trouble")
+  keys.named("the \"trouble\" action")
       .key("trouble", &ServiceTrouble::service,
            "disrupts calls to this service; the service names are the keys of \"outside\"")
       .required()

@@ -38,7 +38,7 @@ std::string json_schema() {
   Definitions definitions;
   const json::object root = language().schema(definitions);
   json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
-                   {"title", "A scenario of nomad-sim"},
+                   {"title", "nomad-sim scenario"},
                    {"$ref", root.at("$ref")}};
   json::object defs;
   for (auto& [name, definition] : definitions) defs[name] = std::move(definition);

@@ -34,8 +34,8 @@ void describe(Keys<NodeGroup>& keys) {
           "region", &NodeGroup::region,
           "overrides the cluster's region; each region has its own leader and scheduler, and all share one gossip pool")
       .key("region_name", &NodeGroup::region_name,
-           "the region name that these agents use, if not \"region\"; another region's name creates a separate cluster "
-           "with that name, which does not join automatically")
+           "the region name in these agents' configuration (default: \"region\"); reusing another region's name "
+           "creates a separate cluster that does not join that region automatically")
       .key("datacenter", &NodeGroup::datacenter, "overrides the cluster's datacenter")
       .key("rack", &NodeGroup::rack, "rack of these nodes (default: spread across the cluster's racks)")
       .key("class", &NodeGroup::node_class, "node_class of these clients")
@@ -155,7 +155,7 @@ void describe(Keys<DiskPlan>& keys) {
       .key("sync", &DiskPlan::sync, "additional time that a sync takes")
       .key("slow", &DiskPlan::slow, "fraction of syncs that are slow")
       .key("slow_by", &DiskPlan::slow_by, "maximum duration of a slow sync")
-      .key("hang", &DiskPlan::hang, "fraction of batches before which the disk hangs")
+      .key("hang", &DiskPlan::hang, "probability that the disk hangs before a batch of writes")
       .key("hang_for", &DiskPlan::hang_for, "duration of a disk hang")
       .key("capacity", &DiskPlan::capacity, "size of each disk")
       .key("write_errors", &DiskPlan::write_errors, "fraction of writes that fail")
@@ -191,7 +191,8 @@ void describe(Keys<Entry>& keys) {
       .key("to", &Entry::to, "end of the period in which \"every\" or \"after\" applies")
       .key("delay", &Entry::delay, "delay between the \"after\" event and the action")
       .key("skip", &Entry::skip, "number of \"after\" events to ignore first; a range gives a random number")
-      .key("times", &Entry::times, "number of times to run the action; with \"at\", each time is chosen at random")
+      .key("times", &Entry::times,
+           "number of times to run the action; with an \"at\" range, each one happens at a random time in the range")
       .key("chance", &Entry::chance, "probability that a run includes this entry")
       .key("for", &Entry::lasts, "time until the action is undone by a restart, resume or heal")
       .place(&Entry::place)
@@ -239,11 +240,13 @@ void describe(Keys<WorkloadPlan>& keys) {
   keys.named("the workload")
       .key("jobs", &WorkloadPlan::jobs, "number of jobs to generate, named gen-1 and so on")
       .key("steps", &WorkloadPlan::steps,
-           "maximum number of steps before `until`; 0 only checks the scenario's own jobs")
+           "maximum number of generated steps before `until`; with 0, nothing is generated and only the scenario's own "
+           "jobs are checked")
       .key("pause", &WorkloadPlan::pause, "the time between two steps")
       .key("from", &WorkloadPlan::from, "when the first step is taken")
       .key("rest", &WorkloadPlan::rest, "minimum time to keep checking the job rules after `until`")
-      .key("within", &WorkloadPlan::within, "deadline for pending work while no fault is in effect")
+      .key("within", &WorkloadPlan::within,
+           "time limit for the cluster to finish pending work, such as a placement, while no fault is active")
       .key("types", &WorkloadPlan::types,
            "job types to generate: service, batch, system, sysbatch, periodic or parameterized (default: all)")
       .key("drivers", &WorkloadPlan::drivers,
@@ -270,26 +273,26 @@ void describe(Keys<Swarm>& keys) {
 
 // --- what is expected ---
 void describe(Keys<AtTheEnd>& keys) {
-  keys.named("the expectation at_the_end")
+  keys.named("the \"at_the_end\" expectation")
       .key("at_the_end", &AtTheEnd::condition, "a condition that must hold once the cluster has settled")
       .required();
 }
 void describe(Keys<Always>& keys) {
-  keys.named("the expectation always")
+  keys.named("the \"always\" expectation")
       .key("always", &Always::condition, "a condition that must hold after each change that a leader applies")
       .required()
       .key("from", &Always::from, "when checking starts")
       .key("to", &Always::to, "when checking stops");
 }
 void describe(Keys<Never>& keys) {
-  keys.named("the expectation never")
+  keys.named("the \"never\" expectation")
       .key("never", &Never::condition, "a condition that must never hold")
       .required()
       .key("from", &Never::from, "when checking starts")
       .key("to", &Never::to, "when checking stops");
 }
 void describe(Keys<Eventually>& keys) {
-  keys.named("the expectation eventually")
+  keys.named("the \"eventually\" expectation")
       .key("eventually", &Eventually::condition, "a condition that must become true")
       .required()
       .key("within", &Eventually::within, "time limit for the condition")
@@ -298,7 +301,7 @@ void describe(Keys<Eventually>& keys) {
       .key("after", &Eventually::after, "starts the time limit each time this event occurs");
 }
 void describe(Keys<CountOf>& keys) {
-  keys.named("the expectation count_of")
+  keys.named("the \"count_of\" expectation")
       .key("count_of", &CountOf::happening, "the event to count")
       .required()
       .key("is", &CountOf::is, "expected count, as a number or a range")
@@ -307,7 +310,7 @@ void describe(Keys<CountOf>& keys) {
       .key("to", &CountOf::to, "when counting stops");
 }
 void describe(Keys<JobAtTheEnd>& keys) {
-  keys.named("the expectation of a job")
+  keys.named("the \"job\" expectation")
       .key("job", &JobAtTheEnd::job, "the job to check once the cluster has settled")
       .required()
       .key("region", &JobAtTheEnd::region, "the job's region (default: the first server's region)")
@@ -318,12 +321,12 @@ void describe(Keys<JobAtTheEnd>& keys) {
       .check(check_job_at_the_end);
 }
 void describe(Keys<Logs>& keys) {
-  keys.named("the expectation logs")
+  keys.named("the \"logs\" expectation")
       .key("logs", &Logs::text, "text that some agent must log; lines have the form \"module: message key=value\"")
       .required();
 }
 void describe(Keys<NoWarning>& keys) {
-  keys.named("the expectation no_warning_except")
+  keys.named("the \"no_warning_except\" expectation")
       .key("no_warning_except", &NoWarning::except,
            "forbids warnings and errors in agent logs, except lines that contain one of these strings")
       .required()
@@ -366,10 +369,11 @@ void describe(Keys<Scenario>& keys) {
       .key("settle", &Scenario::settle, "time allowed for the cluster to recover after `until`")
       .key("liveness", &Scenario::liveness,
            "heals only a randomly chosen part of the cluster at the end; the other faults are permanent")
-      .key("converges", &Scenario::converges, "if false, the end of a run requires only a leader and the expectations")
+      .key("converges", &Scenario::converges,
+           "if false, the final check requires only that there is a leader and that the expectations are met")
       .key("expect", &Scenario::expect, "expectations that the run must meet")
       .key("require", &Scenario::require,
-           "coverage points that a campaign must reach before `until`, or it is unproven")
+           "coverage points that some run must reach before `until`; otherwise the campaign is reported as unproven")
       .rule("anyOf", json::array{requires_keys({"cluster", "until"}), requires_keys({"include"})})
       .check(check_scenario);
 }

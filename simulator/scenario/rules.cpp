@@ -68,7 +68,7 @@ void check_mtu(const std::optional<std::uint32_t>& mtu, const yaml::Value& value
   constexpr std::uint32_t least_mtu = 68;  // what each link carries of an IPv4 packet (RFC 791)
   if (mtu && *mtu < least_mtu)
     reading.fail(place_of(value, "mtu"), fmt::format("packets of {} bytes", *mtu),
-                 fmt::format("{} or more", least_mtu));
+                 fmt::format("at least {} bytes", least_mtu));
 }
 
 void check_ends(const Scenario& scenario, const yaml::Value& root, Reading& reading) {
@@ -148,7 +148,7 @@ void check_network(NetworkPlan& network, const yaml::Value& value, Reading& read
 
 void check_disks(DiskPlan& disks, const yaml::Value& value, Reading& reading) {
   if (disks.capacity && disks.capacity->bytes == 0)
-    reading.fail(place_of(value, "capacity"), "a disk capacity of 0", "a size of 1 or more");
+    reading.fail(place_of(value, "capacity"), "a disk capacity of 0", "at least 1 byte");
 }
 
 void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& reading) {
@@ -210,7 +210,7 @@ void check_heal(Heal& heal, const yaml::Value& value, Reading& reading) {
 void check_flaky(Flaky& flaky, const yaml::Value& value, Reading& reading) {
   if (!flaky.loss && !flaky.duplication && !flaky.reordering && !flaky.latency && !flaky.bandwidth && !flaky.mtu)
     reading.fail(value.place, "a \"flaky\" action with no effect",
-                 "drop, latency, duplication, reordering, bandwidth or mtu");
+                 "at least one of drop, latency, duplication, reordering, bandwidth or mtu");
   check_mtu(flaky.mtu, value, reading);
 }
 
@@ -222,7 +222,7 @@ void check_clock(ClockChange& clock, const yaml::Value& value, Reading& reading)
 void check_entry(Entry& entry, const yaml::Value& value, Reading& reading) {
   const int whens = (entry.at ? 1 : 0) + (entry.every ? 1 : 0) + (entry.after ? 1 : 0);
   if (whens == 0)
-    reading.fail(entry.place, "no time",
+    reading.fail(entry.place, "a timeline entry without a time",
                  "\"at: 30s\", \"at: 10s..60s\" (random), \"every: 5s\" or \"after: leader elected\"");
   if (whens > 1 || (entry.at && (entry.to || value_of(value, "from") != nullptr)))
     reading.fail(value_of(value, "at") != nullptr ? place_of(value, "at") : entry.place,

@@ -101,7 +101,7 @@ std::string pack(std::string_view bytes) {
   std::string deflated(size, '\0');
   core::check(compress2(reinterpret_cast<Bytef*>(deflated.data()), &size, reinterpret_cast<const Bytef*>(bytes.data()),
                         bytes.size(), Z_BEST_COMPRESSION) == Z_OK,
-              "bytes in memory can be deflated into a buffer of compressBound()");
+              "compressing into a buffer of compressBound() bytes must succeed");
   deflated.resize(size);
   return base64(deflated);
 }

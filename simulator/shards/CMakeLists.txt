@@ -1,5 +1,5 @@
-# Runs campaigns as batch jobs on a Nomad cluster. This library and `simulator` link each other, because the commands
-# call it and it calls the search.
+# Runs campaigns as batch jobs on a Nomad cluster. This library and `simulator` link to each other: the commands in
+# `simulator` call this library, which calls the search code in `simulator`.
 add_library(simulator_shards STATIC)
 target_sources(simulator_shards
   PRIVATE attempt.cpp job.cpp jobs_api.cpp ledger.cpp messages.cpp shards.cpp worker.cpp

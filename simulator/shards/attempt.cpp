@@ -13,7 +13,8 @@ namespace {
 namespace cli = agent::cli;
 
 constexpr std::chrono::seconds look_every{3};
-// The end of a task's output may reach its log after the task has ended, and a worker may be briefly out of reach.
+// How long to wait for a task's last output to reach its log after the task exits, and how long to tolerate an
+// unreachable worker.
 constexpr std::chrono::seconds output_delay{2};
 constexpr std::chrono::seconds unreachable_limit{15};
 constexpr std::size_t max_quoted_bytes = 400;

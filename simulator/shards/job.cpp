@@ -11,7 +11,7 @@ namespace json = boost::json;
 
 constexpr std::uint64_t mhz_per_thread = 1000;
 constexpr int shard_priority = 20;  // below the default, so that other work is scheduled first
-constexpr int disk_mb = 100;        // the logs, and the program if it is downloaded
+constexpr int disk_mb = 100;        // space for the logs and for a downloaded nomad-sim binary
 
 json::array list_of(json::value only) {
   json::array out;

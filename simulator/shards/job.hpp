@@ -1,4 +1,4 @@
-// The batch job that runs one shard once.
+// Builds the batch job for one attempt to run a shard.
 #pragma once
 
 #include <map>

@@ -13,7 +13,7 @@ namespace simulator::shards {
 
 struct CallError {
   std::uint16_t status = 0;  // 0 if there was no response
-  std::string text;          // "cannot list jobs: ..."
+  std::string text;          // the error message, such as "cannot list jobs: ..."
 
   /// Whether the same call may succeed later.
   bool is_temporary() const { return status == 0 || status == 408 || status == 429 || status >= 500; }
@@ -28,7 +28,8 @@ struct Prospect {
   bool may_come = true;   // false if no node would fit even after capacity is freed
 };
 
-/// Each call has a time limit. If an agent does not answer, the next address is tried, and stays in use.
+/// Each call has a timeout. If an agent does not respond, the client switches to the next address and keeps using it
+/// for later calls.
 class JobsApi {
  public:
   explicit JobsApi(std::vector<std::string> addresses);

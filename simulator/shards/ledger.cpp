@@ -13,7 +13,8 @@ Ledger::Ledger(const std::vector<std::string>& scenario_names, const search::Hun
       block_(options.block),
       keep_going_(options.keep_going),
       found_(std::move(found)) {
-  core::check(scenarios_ > 0 && seeds_ > 0 && block_ > 0, "a sharded campaign has scenarios, seeds and a block size");
+  core::check(scenarios_ > 0 && seeds_ > 0 && block_ > 0,
+              "a sharded campaign requires scenarios, seeds and a block size");
   for (const std::string& name : scenario_names) merged_.tallies.push_back({.scenario = name});
   so_far_ = merged_;
 }
@@ -50,7 +51,7 @@ bool Ledger::is_plausible(const Shard& shard, const search::Hunted& result) cons
 }
 
 void Ledger::take(const Shard& shard, search::Hunted result) {
-  core::check(is_plausible(shard, result), "only plausible results are merged");
+  core::check(is_plausible(shard, result), "a shard's result must be validated before it is merged");
   const Place place{shard.first_round, shard.scenario};
   for (search::Group& group : result.groups) {
     group.first.scenario = shard.scenario;

@@ -1,7 +1,8 @@
 // Tracks the shards that a campaign still needs and merges their results. It does not depend on Nomad.
 //
-// A shard is one block of rounds of one scenario. Whatever order results come in, and however often a shard ran, the
-// merged result is that of search::hunt() with the same options on one thread.
+// A shard is a range of consecutive runs (rounds) of one scenario. The merged result equals the result of a
+// single-threaded search::hunt() with the same options, regardless of the order in which results arrive or how often a
+// shard was retried.
 //
 // A single thread runs the scenarios in turn, round by round, and stops at the first failure unless `keep_going` is
 // set. To match that, the ledger truncates every shard at the earliest known failure and reruns shards that went past
@@ -52,7 +53,8 @@ class Ledger {
   /// Returns the campaign's result, or the merged results so far if it is incomplete. Call only once.
   search::Hunted finish();
 
-  /// Shards are given out at most this far ahead of the first unmerged block, which bounds the results held.
+  /// Limits how far beyond the first unmerged block shards are assigned. This bounds the number of results kept in
+  /// memory.
   static constexpr std::uint64_t max_ahead = 4096;
 
  private:

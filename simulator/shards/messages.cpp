@@ -18,7 +18,7 @@ constexpr std::string_view build_word = "build ";
 constexpr std::string_view runs_word = "runs ";
 constexpr std::string_view result_word = "result ";
 
-// Writes or reads, so that one list of a type's fields serves both directions.
+// Either encodes or decodes values, so each type needs only one list of its fields for both operations.
 class Codec {
  public:
   Codec() = default;

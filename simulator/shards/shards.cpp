@@ -23,7 +23,7 @@ std::vector<std::string> names_of(const std::vector<Scenario>& scenarios) {
   return out;
 }
 
-// Campaigns that share a cluster must not purge each other's jobs.
+// Returns a random job ID prefix, so that campaigns on the same cluster do not purge each other's jobs.
 std::string new_job_prefix() {
   std::random_device random;
   return fmt::format("nomad-sim-{:08x}{:04x}-", random(), random() & 0xffffU);
@@ -45,7 +45,7 @@ class Coordinator {
         ledger_(names_of(scenarios), options, listeners.found) {}
 
   search::Hunted run() {
-    // If the cluster never responds, fail immediately. There is nothing to clean up.
+    // If this first request fails, give up immediately. No job has been submitted yet, so there is nothing to clean up.
     Answer<void> outcome = check_nodes();
     if (outcome) {
       listeners_.note(fmt::format("shards of {} seeds run as the jobs {}*", options_.block, prefix_));
@@ -95,7 +95,8 @@ class Coordinator {
     const auto jobs = api_.list(prefix_);
     if (!jobs) return std::unexpected(jobs.error());
     if (auto done = watch(*jobs); !done) return done;
-    // This includes jobs whose submission returned an error but succeeded.
+    // Purge the jobs that belong to no current attempt, including jobs that were registered although their submission
+    // returned an error.
     for (const auto& [id, summary] : *jobs)
       if (!attempts_.contains(id))
         if (auto done = api_.purge(id); !done) return done;
@@ -219,7 +220,7 @@ class Coordinator {
     listeners_.progress(so_far, fmt::format("shards: {} running, {} queued", placed, attempts_.size() - placed));
   }
 
-  // True once the cluster has no job of this campaign.
+  // Purges the campaign's jobs. Returns true if there were none left to purge.
   Answer<bool> purge_all() {
     const auto jobs = api_.list(prefix_);
     if (!jobs) return std::unexpected(jobs.error());

@@ -1,4 +1,4 @@
-// A campaign on a Nomad cluster: search::hunt(), with each shard as a batch job.
+// Runs a campaign on a Nomad cluster. It works like search::hunt(), but runs each shard as a batch job.
 #pragma once
 
 #include <functional>
@@ -23,8 +23,8 @@ struct Listeners {
 /// Returns the same result as a single-threaded search::hunt(). `options` must set `seeds` and `block` (the shard
 /// size). `jobs` is the number of threads per shard.
 ///
-/// Always returns. If the cluster cannot finish the campaign, the result's `error` has the reason. The campaign's jobs
-/// are purged first, and a failure to purge them is reported through `note`.
+/// If the cluster cannot finish the campaign, this gives up and sets the result's `error` to the reason. It purges the
+/// campaign's jobs before it returns, and reports a failure to purge them through `note`.
 search::Hunted hunt(const std::vector<Scenario>& scenarios, const search::HuntOptions& options,
                     const std::string& mutant, ClusterSettings settings, const Listeners& listeners);
 

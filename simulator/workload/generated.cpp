@@ -49,7 +49,7 @@ void GeneratedSteps::take_step(Operation operation) {
   std::visit([this](const auto& action) { carry_out(action); }, step.action);
 }
 
-// A request is sent once. If it were repeated until it is answered, it could arrive after any later step.
+// Sends each request only once, because a retried request could arrive after any later step.
 void GeneratedSteps::carry_out(const generated::Requests& requests) {
   for (const generated::Request& request : requests)
     api_.request_once(request.method, request.target, request.body,

@@ -25,7 +25,7 @@ class GeneratedSteps {
   GeneratedSteps(Cluster& cluster, const Scenario& scenario, Operator& api, Story& story, checkers::PromiseWatch& watch,
                  FaultTimes& faults, io_sim::Choices& choices, const Operations* only);
 
-  /// Puts the steps into the world's queue.
+  /// Schedules the steps in the simulation's event queue.
   void begin();
   /// Stops running steps and restarts the clients that have left.
   void end();
