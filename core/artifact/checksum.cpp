@@ -79,8 +79,8 @@ std::expected<Checksum, std::string> parse_checksum(std::string_view text) {
                                         : "invalid checksum: unsupported checksum type: " + name);
   if (!is_hex(hex)) return std::unexpected("invalid checksum: " + hex + " is not hexadecimal");
   if (hex.size() != type->digits)
-    return std::unexpected("invalid checksum: " + std::string(type->name) + " has " + std::to_string(type->digits) +
-                           " digits, not " + std::to_string(hex.size()));
+    return std::unexpected("invalid checksum: " + std::string(type->name) + " requires " +
+                           std::to_string(type->digits) + " hex digits, but got " + std::to_string(hex.size()));
   return Checksum{std::string(type->name), std::move(hex)};
 }
 

@@ -71,7 +71,7 @@ bool detect_scp(RawSource& written) {
   const auto at = written.place.find('@');
   const auto colon = written.place.find(':');
   if (colon == std::string::npos || colon + 1 == written.place.size()) return false;
-  if (written.place[colon + 1] == ':') return false;  // "ext::program": git would run it
+  if (written.place[colon + 1] == ':') return false;  // reject "ext::program", because git would run that program
   const bool has_user = at != std::string::npos && at < colon;
   if (written.forced != "git" && (!has_user || written.place.substr(0, at) != "git")) return false;
   std::string path = written.place.substr(colon + 1);

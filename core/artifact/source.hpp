@@ -21,7 +21,7 @@ struct Source {
   };
   Kind kind = Kind::http;
   Result result = Result::directory;
-  Url url;               // without the options below
+  Url url;               // the URL without the query options that are parsed into the fields below
   std::string subdir;    // the subdirectory to keep; may contain "*" and "?"
   std::string archive;   // archive format ("tar.gz"); empty to skip unpacking
   std::string checksum;  // unparsed; "file:URL" refers to a checksum file
@@ -34,7 +34,7 @@ struct Source {
   std::string ssh_key;      // in base64
 };
 
-/// `mode` is any, file or dir.
+/// Parses an artifact source and its options. `mode` must be "any", "file" or "dir".
 std::expected<Source, std::string> parse_source(std::string_view source,
                                                 const std::map<std::string, std::string>& options,
                                                 std::string_view mode);

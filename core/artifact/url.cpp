@@ -22,8 +22,8 @@ void escape(std::string& out, char c) {
   out += {'%', digits[byte >> 4], digits[byte & 15]};
 }
 
-// Query parameters to redact: the git and S3 credentials that go-getter hides, and the signatures of cloud providers'
-// signed URLs, which also grant access.
+// Query parameters to redact: the git and S3 credentials that go-getter hides, and the signatures in signed cloud
+// storage URLs, because a signature also grants access.
 constexpr std::array secret_names{
     "sshkey", "aws_access_key_id", "aws_access_key_secret", "aws_access_token", "access_token", "private_token",
     "token",  "x-amz-signature",   "x-amz-security-token",  "x-goog-signature", "sig",          "signature"};

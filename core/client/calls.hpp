@@ -23,7 +23,7 @@ namespace core::client {
 
 using Calls = parts::Calls<Turn>;
 
-/// Wraps a response type that cannot represent a timeout.
+/// Wraps a response type that has no `error` field and therefore cannot report a timeout.
 template <class Answer>
 struct Awaited {
   Answer answer;
@@ -34,7 +34,7 @@ struct EngineAnswer {
   world::EngineAnswered answer;
 };
 
-/// A server's reply. It is valid while the continuation runs.
+/// A server's reply to an RPC. `body` is valid only while the callback runs.
 struct ServerAnswer {
   const wire::rpc::Body* body = nullptr;  // null after a timeout
   std::string timeout_message{};
@@ -71,7 +71,7 @@ struct CallKind<client::ServerAnswer> {
 
 namespace core::client {
 
-/// Extra time after an effect's timeout for the host to report that timeout.
+/// How long to wait, after an effect's own timeout has expired, for the host to report the timeout.
 inline constexpr Duration timeout_margin = 30s;
 /// Delay before the first log warning about a call that has no timeout.
 inline constexpr Duration first_wait_warning = 1min;
@@ -121,8 +121,8 @@ bool deliver(Turn& turn, Calls& calls, const Answer& answer) {
     return calls.deliver(turn, {answer.token.value}, Awaited<Answer>{answer});
 }
 
-/// A wait for an event that is identified by an allocation or task instead of a ticket. The wait is listed for the
-/// lifetime of this object and logged if it takes long. It never times out.
+/// Registers a wait for a host event that is identified by an allocation or task instead of a ticket. While this object
+/// exists, the wait appears among the pending calls and is logged if it takes too long. It never times out.
 class PendingEvent {
  public:
   PendingEvent(Turn& turn, Calls& calls, std::string what, Duration warn_after = first_wait_warning) : calls_(calls) {

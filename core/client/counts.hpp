@@ -1,4 +1,4 @@
-// Counters for client metrics, since the agent started.
+// Defines the counters for client metrics. They count from the start of the agent.
 #pragma once
 
 #include <cstdint>

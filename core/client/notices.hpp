@@ -46,7 +46,7 @@ struct Registered {
   std::uint64_t index = 0;
 };
 struct HeartbeatAnswered {
-  bool was_late = false;  // so late that the servers may have marked the node down
+  bool was_late = false;  // the heartbeat was so late that the servers may have marked the node down
 };
 /// The allocations received from the servers have been applied.
 struct AllocsPulled {};

@@ -12,7 +12,7 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-// Most options also have a legacy name in Nomad.
+// Parses a comma-separated option. `older` is the option's legacy name, which is used if `name` is not set.
 std::optional<Words> option_list(const Options& options, const std::string& name, const std::string& older = "") {
   auto found = options.find(name);
   if (found == options.end() && !older.empty()) found = options.find(older);
@@ -60,16 +60,16 @@ bool may_set_for_provider(const Options& options, std::string_view name) {
   if (const auto allowed = option_list(options, "secrets.env.allowlist"))
     return std::ranges::any_of(*allowed, [&](const std::string& pattern) { return base::matches_glob(pattern, name); });
   static constexpr std::array denied{
-      // the dynamic linker, the C library, and shells
+      // Variables that affect the dynamic linker, the C library and shells.
       "LD_*", "GCONV_PATH", "GLIBC_*", "MALLOC_*", "LOCPATH", "NLSPATH", "HOSTALIASES", "RES_OPTIONS", "LOCALDOMAIN",
       "TZDIR", "TERMINFO*", "PATH", "CDPATH", "FPATH", "HOME", "TMPDIR", "XDG_*", "SHELL", "SHELLOPTS", "BASH*", "ENV",
       "IFS", "PS4", "PROMPT_COMMAND", "GLOBIGNORE", "ZDOTDIR", "EDITOR", "VISUAL", "BROWSER", "*PAGER", "LESS*",
       "*_ASKPASS",
-      // other interpreters
+      // Variables that affect language runtimes.
       "PYTHON*", "PERL*", "RUBY*", "GEM_*", "BUNDLE_*", "NODE_OPTIONS", "NODE_PATH", "NODE_EXTRA_CA_CERTS",
       "NODE_TLS_*", "*JAVA_OPTIONS", "JAVA_*", "CLASSPATH", "LUA_*", "PHPRC", "PHP_*", "TCL*", "AWKPATH", "AWKLIBPATH",
       "DOTNET_*", "GODEBUG",
-      // configuration files that can specify commands, and settings for the connection to the secret store
+      // Variables that select configuration files (which can specify commands), certificates or proxies.
       "GIT_*", "GNUPGHOME", "KUBECONFIG", "*_CONFIG", "*_CONFIG_FILE", "*_CONFIG_DIR", "*_CONFIG_PATH",
       "*_CREDENTIALS_FILE", "OPENSSL_*", "SSL*", "CURL_*", "WGETRC", "*_CA_BUNDLE", "*_PROXY"};
   std::string upper(name);

@@ -14,9 +14,9 @@ using Options = std::map<std::string, std::string>;
 /// Returns `env.denylist`, or nullopt if it is unset. It replaces the default list of agent environment variables that
 /// are hidden from tasks.
 std::optional<std::vector<std::string>> denied_variables(const Options& options);
-/// Checks `driver.allowlist` and `driver.denylist`.
+/// Returns true if `driver.allowlist` and `driver.denylist` permit the driver.
 bool may_use_driver(const Options& options, std::string_view driver);
-/// Checks `user.denylist` for the drivers in `user.checked_drivers`.
+/// Returns false if `driver` is in `user.checked_drivers` and `user` is in `user.denylist`.
 bool may_run_as(const Options& options, std::string_view driver, std::string_view user);
 /// Returns `driver.raw_exec.private_folders`, which denies other users access to an allocation directory even if a task
 /// runs as root.

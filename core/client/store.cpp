@@ -92,7 +92,7 @@ void Store::replace(std::vector<world::DiskOp>& ops, const std::string& name, st
 }
 
 void Store::write(Turn& turn, Calls::Owner& owner, StoreChange change, Then then) const {
-  check(keeps(), "only a store with a folder writes");
+  check(keeps(), "a write requires a state directory");
   change.ops.emplace_back(world::SyncDirectory{directory_});
   send<world::DiskBatchDone>(
       turn, owner, world::DiskBatch{{}, std::move(change.ops)}, "the disk to store " + change.what,

@@ -24,7 +24,7 @@ struct Turn {
            std::string module = "client");
 };
 
-/// The deadline of a part that has work left from this turn.
+/// A deadline in the past. A part returns it to be woken immediately when it still has work to do.
 inline constexpr Instant at_once{};
 
 }  // namespace core::client

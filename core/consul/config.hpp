@@ -12,7 +12,7 @@ namespace core::consul {
 
 struct Config {
   std::string url = "http://127.0.0.1:8500";
-  std::string unix_socket;  // if set, this socket path is dialed instead of the URL's host
+  std::string unix_socket;  // if set, connect to this socket instead of the URL's host
   std::string token;
   std::string auth;        // "user:password" for HTTP basic authentication
   std::string name_space;  // Consul Enterprise namespace

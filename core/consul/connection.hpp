@@ -28,7 +28,7 @@ class Connection {
                        const std::string& secret = {}) {
     return send("PUT", path, std::move(body), config_.timeout, effects, secret);
   }
-  /// Returns a token for other work by the same sender.
+  /// Returns a new work token that carries this sender's bit.
   world::WorkToken next_token() { return {static_cast<std::uint64_t>(asker_) | ++last_}; }
   bool owns(world::WorkToken token) const { return (token.value & static_cast<std::uint64_t>(asker_)) != 0; }
   const Config& config() const { return config_; }

@@ -7,11 +7,11 @@
 namespace core::consul {
 namespace {
 
-constexpr Duration round_period = 15s;   // full sync interval, in case Consul has lost its state
-constexpr Duration idle_period = 5min;   // used when there are no services to register
-constexpr Duration watched_period = 1s;  // used when health or a restart depends on checks
-constexpr Duration first_retry = 1s;     // grows with each failure
-constexpr Duration longest_retry = 15s;  // used when Consul is needed or explicitly configured
+constexpr Duration round_period = 15s;   // interval between full syncs, which repair state that Consul lost
+constexpr Duration idle_period = 5min;   // sync interval when there are no services to register
+constexpr Duration watched_period = 1s;  // poll interval while health or a restart depends on checks
+constexpr Duration first_retry = 1s;     // initial retry delay; grows with each failure
+constexpr Duration longest_retry = 15s;  // maximum retry delay if Consul is needed or explicitly configured
 constexpr Duration longest_quiet_retry = 60s;
 
 }  // namespace
@@ -94,7 +94,8 @@ void Consul::found(Now now, const world::HttpAnswered& answer, News& news, world
 void Consul::lost(Now now, const std::string& why, world::Effects& effects) {
   is_there_ = false;
   ++failures_;
-  // Every agent tries to register itself, so only task services show that Consul is really needed.
+  // Only workload services indicate that Consul is needed. Every agent tries to register its own services, whether or
+  // not Consul is installed.
   const bool offers = connection_.asker() == Asker::client && registry_.wants_any();
   const bool matters = connection_.config().expected || offers || !attributes_.empty();
   const Duration longest = matters ? longest_retry : longest_quiet_retry;

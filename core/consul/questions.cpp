@@ -20,7 +20,8 @@ constexpr char secret_separator = ' ';  // cannot occur in a path
 
 std::string path_of(const std::string& question) { return question.substr(0, question.find(secret_separator)); }
 
-// Parses a response, or returns nullopt on failure. Consul returns 404 only for keys; any other 404 comes from a proxy.
+// Parses a response, or returns nullopt on failure. A 404 means a missing key for KV queries; for other queries it is a
+// failure, usually from a proxy.
 std::optional<json::value> value_of(const std::string& question, const world::HttpAnswered& answer) {
   if (answer.error.empty() && answer.status == status_not_found && question.starts_with("/v1/kv/"))
     return json::value(nullptr);

@@ -17,7 +17,8 @@ class Questions : public HeldQuestions<world::WorkToken> {
   /// Returns the query for reading `path` with the ACL token `secret`, or with the agent's token if it is empty.
   /// Results are not shared between tokens.
   static std::string with_token(const std::string& path, const std::string& secret);
-  /// Consul limits connections per address, so put_due() cancels the request of a query that has no subscribers left.
+  /// Unsubscribes `who`. If the query has no subscribers left, the next put_due() cancels its request, because Consul
+  /// limits the number of connections per address.
   void forget(const std::string& question, const world::TaskKey& who);
   void put_due(Now now, Connection& connection, world::Effects& effects);
   /// Returns the tasks whose results changed, or nullopt if the response is not for one of these queries.

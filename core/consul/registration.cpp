@@ -119,7 +119,7 @@ bool is_same(const Registration& wanted, const json::object& there, bool tags_co
   const json::object& addresses = object_in(there, "TaggedAddresses");
   for (const auto& entry : addresses) {
     const std::string name(entry.key());
-    // Consul adds these itself.
+    // Ignore the tagged addresses that Consul adds automatically.
     const bool is_consuls = name.starts_with("lan_ipv") || name.starts_with("wan_ipv") || name.starts_with("consul-");
     if (!is_consuls && !wanted.tagged_addresses.contains(name)) return false;
   }

@@ -108,15 +108,16 @@ Registry::Answer Registry::answered(const world::HttpAnswered& answer, Connectio
   return go_on(connection, effects);
 }
 
-// Either half of the mark may match: deleting the data directory changes the node ID, and moving the machine changes
-// the address.
+// Returns true if the service's `nomad-node` meta value has this agent's node ID or its address. Either is enough,
+// because deleting the data directory changes the node ID, and moving the machine changes the address.
 bool Registry::is_marked(const std::string& id, const json::object& service) const {
   if (node_id_.empty() || !id.starts_with(own_prefix)) return false;
   const std::string mark = text_in(object_in(service, "Meta"), mark_key);
   return mark.starts_with(node_id_ + "@") || mark.ends_with("@" + address_);
 }
 
-// Consul deregisters a sidecar along with its service, except for sidecars that it restored from disk after a restart.
+// Returns true if the service must be deregistered. This includes sidecars: Consul normally removes a sidecar along
+// with its service, but not if it restored the sidecar from disk after a restart.
 bool Registry::is_to_go(const std::string& id, const json::object& service) const {
   if (wanted_.contains(id)) return false;
   const std::string parent = parent_of(id);

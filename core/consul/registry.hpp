@@ -3,8 +3,8 @@
 // A round reads the Consul agent's services, registers missing or changed ones together with their checks, and
 // deregisters obsolete ones. It does not rely on earlier rounds, so it repairs lost state on either side.
 //
-// Invariant: only this agent's own entries are deregistered, meaning those that this process requested earlier and
-// those that carry its mark.
+// Invariant: only this agent's own services are deregistered: services that this process registered earlier, and
+// services whose `nomad-node` meta value has this agent's node ID or address.
 #pragma once
 
 #include <map>
@@ -26,7 +26,8 @@ struct CheckResult {
 
 class Registry {
  public:
-  /// Entries marked with this node ID or this address belong to this agent, even if they predate a restart.
+  /// Sets the node ID and address that identify this agent's services in Consul, including services registered before a
+  /// restart.
   void set_mark(std::string node_id, std::string address) {
     node_id_ = std::move(node_id);
     address_ = std::move(address);
@@ -47,7 +48,7 @@ class Registry {
     failed,  // Consul did not respond
   };
   Answer answered(const world::HttpAnswered& answer, Connection& connection, world::Effects& effects);
-  /// Why the last round failed.
+  /// Returns the error of the last failed sync round.
   const std::string& error() const { return error_; }
   /// True if there are known changes that have not been synced.
   bool needs_round() const { return changed_; }

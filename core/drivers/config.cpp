@@ -36,7 +36,7 @@ json::value boolean_of(const json::value& value) {
 }
 
 json::value number_of(const json::value& value) {
-  // HCL has one kind of number: 3.0 is 3.
+  // HCL does not distinguish integers from floats, so accept 3.0 as the integer 3.
   if (const auto* real = value.if_double(); real != nullptr && std::trunc(*real) == *real && std::abs(*real) < 1e15)
     return static_cast<std::int64_t>(*real);
   const auto* text = value.if_string();
@@ -59,7 +59,7 @@ std::string wanted(const Type& type) {
     case Kind::enumeration:
       return "a string is required";
     case Kind::duration:
-      return "a duration is required (\"5m\")";
+      return "a duration is required, such as \"5m\"";
     case Kind::list:
       return type.element().kind == Kind::text ? "list of string required" : "a list is required";
     case Kind::map:
@@ -69,7 +69,7 @@ std::string wanted(const Type& type) {
   }
 }
 
-// If `at` is null, the reader only validates.
+// Decodes JSON into the value at `at`. If `at` is null, the input is only validated.
 class Reader {
  public:
   std::expected<void, std::string> read_struct(const Type& type, const json::object& object, void* at,
@@ -128,7 +128,7 @@ class Reader {
     } else if (type.kind == Kind::integer || type.kind == Kind::natural) {
       fitting = number_of(value);
     }
-    std::uint64_t unused = 0;  // large enough for the remaining kinds
+    std::uint64_t unused = 0;  // scratch space for the decoded value when only validating
     if (at == nullptr &&
         (type.size > sizeof unused || (value.is_string() && std::string_view(value.get_string()).contains("${"))))
       return {};
@@ -204,7 +204,7 @@ std::optional<bool> parse_bool(std::string_view text) {
   return std::nullopt;
 }
 
-// Each part between two stars matches at its first occurrence, so the time is linear in the number of stars.
+// Each literal part between two stars is matched at its first occurrence, so no backtracking is needed.
 bool matches_glob(std::string_view pattern, std::string_view text) {
   std::size_t star = pattern.find('*');
   if (star == std::string_view::npos) return pattern == text;

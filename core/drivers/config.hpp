@@ -1,4 +1,4 @@
-// Decodes a driver's task and plugin configuration into its described types.
+// Decodes a driver's task and plugin configuration from JSON into structs annotated with Boost.Describe.
 //
 // Conversions follow Nomad: a number is accepted as a string, "true" as a bool, and a one-element list (as the API
 // sends it) as a block.
@@ -32,7 +32,7 @@ std::expected<T, std::string> read_config(const boost::json::value& config) {
 /// Parses "true", "1", "T" and the other forms that Go accepts.
 std::optional<bool> parse_bool(std::string_view text);
 
-/// '*' in `pattern` stands for any text.
+/// Returns true if `text` matches `pattern`, in which '*' matches any sequence of characters.
 bool matches_glob(std::string_view pattern, std::string_view text);
 
 /// Returns the error message for a missing required `key`.

@@ -37,15 +37,15 @@ enum class Files {
 struct Abilities {
   Files files = Files::host;
   bool mounts = false;  // volumes can be mounted into a task
-  /// Its tasks can join only a container's network. The driver therefore holds the group's namespace, and creates
-  /// `bridge` networks itself if the host has no CNI plugins.
+  /// True if the driver's tasks can join only a container's network. The driver then owns the group's network
+  /// namespace, and creates `bridge` networks itself if the host has no CNI plugins.
   bool group_networks = false;
   /// Without `kill_signal`, the driver chooses the stop signal, and signal() receives an empty name.
   bool own_stop_signal = false;
   /// The user for tasks without `user`. If empty, the agent's user or the image's default applies.
   std::string_view default_user{};
   bool limits_memory = true;
-  /// Its tasks are arbitrary host programs, so a root task may switch to another user.
+  /// True if the driver runs arbitrary host programs, so a task that starts as root may switch to another user.
   bool changes_user = false;
 };
 
@@ -85,7 +85,7 @@ struct TaskOrder {
   std::map<std::string, std::string> env;
   std::string alloc_dir;  // the allocation directory on the host
   std::vector<world::TaskMount> mounts;
-  std::map<std::string, std::string> selinux_labels{};  // "z" or "Z", by the target of one of `mounts`
+  std::map<std::string, std::string> selinux_labels{};  // "z" or "Z", keyed by mount target
   world::TaskLimits limits;
   LogLimits logs;
   std::string network_namespace;  // namespace path; empty for host networking
@@ -194,8 +194,8 @@ class Driver {
   virtual void hold_network(Now /*now*/, const NetworkOrder& /*order*/, Out& /*out*/) {}
   virtual void release_network(Now /*now*/, const std::string& /*alloc_id*/, Out& /*out*/) {}
 
-  /// Responses to the driver's own requests, with the IDs that it assigned. The client keeps each driver's IDs
-  /// separate.
+  /// These handle responses to the driver's own requests. Each response carries the ID that the driver assigned; IDs
+  /// need only be unique within one driver.
   virtual void handle(Now /*now*/, const world::EngineAnswered& /*event*/, Out& /*out*/) {}
   virtual void handle(Now /*now*/, const world::ProgramRan& /*event*/, Out& /*out*/) {}
   virtual void wake(Now /*now*/, Out& /*out*/) {}
@@ -218,7 +218,7 @@ struct Row {
 /// Returns all drivers, sorted by name.
 std::span<const Row> rows();
 const Row* find_row(std::string_view driver);
-/// The driver that `plugin "LABEL"` configures.
+/// Returns the driver that `plugin "LABEL"` configures, or null if there is none.
 const Row* find_row_of_plugin(std::string_view label);
 
 }  // namespace core::drivers

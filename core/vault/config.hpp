@@ -11,7 +11,7 @@ namespace core::vault {
 
 struct Config {
   std::string url = "https://vault.service.consul:8200";
-  std::string unix_socket;  // if set, this socket path is dialed instead of the URL's host
+  std::string unix_socket;  // if set, connect to this socket instead of the URL's host
   std::string name_space;   // Vault Enterprise namespace; a job may override it
   std::string auth_path = "jwt-nomad";
   std::string role;  // default role for jobs; if empty, the auth method's default applies

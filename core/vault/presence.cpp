@@ -8,7 +8,7 @@
 namespace core::vault {
 namespace {
 
-constexpr Duration first_retry_of_presence = 1s;  // Vault and the agent may have been started together
+constexpr Duration first_retry_of_presence = 1s;  // short, because Vault may still be starting
 constexpr Duration longest_retry_of_presence = 15s;
 
 }  // namespace

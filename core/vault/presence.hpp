@@ -15,7 +15,7 @@ namespace core::vault {
 
 class Presence {
  public:
-  /// The name of the cluster in the agent's configuration.
+  /// `name` is the name of the Vault cluster in the agent's configuration.
   explicit Presence(std::string name) : name_(std::move(name)) {}
 
   /// Returns the request that is due, without a work token, or nullopt. No further request is due before answered().

@@ -104,7 +104,7 @@ std::optional<Failure> failure_of(const world::HttpAnswered& answer) {
     for (const json::value& one : errors->get_array())
       if (one.is_string()) reasons += (reasons.empty() ? "" : "; ") + std::string(one.get_string());
   constexpr std::uint16_t too_many = 429;
-  constexpr std::uint16_t behind = 412;  // a standby that does not have the token's state yet
+  constexpr std::uint16_t behind = 412;  // a Vault standby has not replicated the token yet
   const bool is_refusal =
       answer.status >= 400 && answer.status < 500 && answer.status != too_many && answer.status != behind;
   return Failure{fmt::format("Code: {}. Errors: {}", answer.status, in_one_line(reasons.empty() ? "none" : reasons)),

@@ -225,13 +225,15 @@ std::optional<Secrets::Heard> Secrets::answered(Now now, const world::HttpAnswer
   Heard heard{.is_new = false, .question = question, .failure = {}};
   auto failure = failure_of(answer);
   if (one.step == Step::mount && (!failure || failure->is_refusal)) {
-    // The lookup is rejected if the token has no access under this path or Vault is old. Assume KV version 1 then.
+    // Vault rejects the mount lookup if the token has no access under this path, or if the Vault version does not
+    // support the lookup. In both cases, assume KV version 1.
     found_mount(question, one, failure ? json::object{} : object_of(answer));
     one.due = now.instant;
     return heard;
   }
   if (failure && failure->status == status_not_found && one.step == Step::read) {
-    // A missing list is an empty list. A missing secret may be created later.
+    // Treat a 404 for a list as an empty list. For a secret it is a failure that is retried, because the secret may be
+    // created later.
     if (question.kind == Question::Kind::list) {
       failure.reset();
     } else {

@@ -69,7 +69,7 @@ Session::News Session::answered(Now now, const world::HttpAnswered& answer, Rng&
     const Duration left = seconds_of(number_in(data, "ttl"));
     if (left == Duration{} && number_in(data, "creation_ttl") > 0) return ends_now(now);
     take_lease(left, truth_in(data, "renewable"), rng);
-    // Renewals are compared with the token's initial TTL.
+    // Remember the token's initial TTL. A renewal that grants much less means that the token is near its maximum TTL.
     lease_ = std::max(left, seconds_of(number_in(data, "creation_ttl")));
     return {};
   }
@@ -128,7 +128,8 @@ Session::News Session::failed(Now now, Call call, Failure failure, Rng& rng) {
     set_due(now, {});
     return {.failure = std::move(failure)};
   }
-  // Vault fetches the signing keys from the Nomad cluster, which may be temporarily unavailable.
+  // A failure to fetch keys is retried, because Vault gets the signing keys from the Nomad cluster, which may be
+  // temporarily unavailable.
   if (failure.text.contains("fetching keys")) failure.is_refusal = false;
   retry(now, rng);
   const bool is_hopeless = failure.is_refusal && !is_valid(now);

@@ -58,7 +58,8 @@ void DataMigration::ask(Turn& turn, const Migration::Get& get) {
                        .headers = {{"X-Nomad-Token", {model::secret_of_node(node.id, node.secret_id)}}},
                        .tls = config.api_tls,
                        .timeout = migration_request_timeout};
-  // Verify only the CA, because the agent's certificate need not include its local address.
+  // Verify the certificate against the CA but skip the host name check, because the agent's certificate may not include
+  // its local address.
   call.tls.server_name = "*";
   send<world::HttpAnswered>(turn, calls_, std::move(call), get.waits_for,
                             [this](Turn& next, const world::HttpAnswered& answer) { answered(next, answer); });

@@ -1,5 +1,5 @@
-// Migrates ephemeral disk data between nodes (`migrate`). migration.hpp decides each step, and this class makes the
-// calls.
+// Migrates ephemeral disk data between nodes (`ephemeral_disk.migrate`). Migration (migration.hpp) decides each step,
+// and this class sends the HTTP requests and file writes.
 #pragma once
 
 #include <functional>
@@ -38,7 +38,7 @@ class DataMigration {
   const Facilities& facilities_;
   Calls::Owner calls_;
   Then then_;
-  std::shared_ptr<Migration> migration_;  // a running computation has exclusive access
+  std::shared_ptr<Migration> migration_;  // must not be accessed here while a background computation uses it
   std::optional<Paused> paused_;
 };
 

@@ -69,7 +69,8 @@ bool AllocFolder::is_inherited() const {
 
 void AllocFolder::make(Turn& turn, const Predecessor& predecessor) {
   check(is_absent(), "an allocation directory is created only once");
-  // Data of a local previous allocation is moved by the host. Data on another node is copied afterwards.
+  // If the previous allocation is on this node, the host moves its data while creating the directory. If it is on
+  // another node, the data is copied after the directory is created.
   const bool moves = is_inherited() && predecessor.is_here;
   const bool copies = is_inherited() && !moves && placement_.group->ephemeral_disk->migrate;
   world::MakeAllocDir effect = order();
@@ -95,7 +96,7 @@ void AllocFolder::made(Turn& turn, const world::AllocDirMade& answer) {
 
 // As in Nomad, tasks start even if the migration fails, because the previous node may never return.
 void AllocFolder::migrate(Turn& turn, const std::string& from) {
-  tasks_.note(turn, task_event::of_source("Migrating Data", "Waiting for the data of " + from));
+  tasks_.note(turn, task_event::of_source("Migrating Data", "Waiting for data from previous allocation " + from));
   const auto ended = [this](Turn& next, const std::optional<std::string>& error) {
     check(is_migrating(), "a migration completes only in the migrating state");
     if (error) tasks_.note(next, task_event::of_source("Migrating Data", "Failed to migrate data: " + *error));

@@ -31,7 +31,8 @@ class AllocFolder {
   AllocFolder(Turn& turn, const Facilities& facilities, const Placement& placement, AllocTasks& tasks,
               const StoredTasks* stored);
 
-  /// Requires is_absent() and a persisted allocation. Otherwise the directory could leak after an agent restart.
+  /// Creates the directory. Requires is_absent(). The allocation must already be persisted, or a restarted agent would
+  /// not know about the directory and would never remove it.
   void make(Turn& turn, const Predecessor& predecessor);
   /// Handles the host's response to make().
   void made(Turn& turn, const world::AllocDirMade& answer);
@@ -50,17 +51,17 @@ class AllocFolder {
   /// See StoredTasks::boot_id.
   const std::string& boot_id() const { return boot_id_; }
   bool was_made() const { return is_present() || std::holds_alternative<Removed>(state_); }
-  /// True if a replacement inherits the data, because the ephemeral disk has `sticky` or `migrate` set.
+  /// True if a replacement allocation inherits the data, because the ephemeral disk has `sticky` or `migrate` set.
   bool is_inherited() const;
 
  private:
   struct Absent {};
   struct Making {
     PendingEvent answer;
-    std::string migrate_from;  // ID of an allocation on another node, or empty
+    std::string migrate_from;  // ID of the remote allocation to copy data from, or empty
   };
   struct Present {};
-  struct Failed {};  // also used after cancellation
+  struct Failed {};  // setup failed or was cancelled
   struct Removed {};
 
   struct Restoring {

@@ -22,9 +22,9 @@ class AllocRecord {
   void alloc_changed() { is_outdated_ = has_old_alloc_ = true; }
   /// True if there are unsaved changes and a write can start now.
   bool wants_write() const { return is_outdated_ && std::holds_alternative<Idle>(state_); }
-  /// Requires wants_write(). Emits AllocProgressed when the write completes.
+  /// Starts writing the state to disk. Requires wants_write(). Emits AllocProgressed when the write completes.
   void write(Turn& turn, const model::Allocation& alloc, const StoredTasks& tasks);
-  /// Replaces write() if the store is not persistent. The result is available immediately.
+  /// Call instead of write() if the store is not persistent. take_result() then returns success immediately.
   void skip_write();
   /// Returns and clears the result of the last write: the disk error, or "" on success.
   std::optional<std::string> take_result() { return std::exchange(result_, std::nullopt); }
@@ -49,7 +49,7 @@ class AllocRecord {
   std::variant<Idle, Writing, Failed> state_;
   bool exists_;
   bool is_outdated_ = false;  // something has changed since the last write began
-  bool has_old_alloc_;        // the next write includes the file with the job
+  bool has_old_alloc_;        // the allocation file (which contains the job) must also be rewritten
   std::optional<std::string> result_;
 };
 

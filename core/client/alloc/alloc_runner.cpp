@@ -11,7 +11,7 @@
 namespace core::client {
 namespace {
 
-// The result has no group if there is nothing to run.
+// Pairs the allocation with its task group. The group is null if the allocation has no tasks to run.
 Placement placement_of(model::Allocation alloc, bool is_new) {
   Placement out{std::move(alloc)};
   if (out.alloc.job == nullptr || (is_new && out.alloc.client_terminal())) return out;
@@ -27,7 +27,8 @@ bool has_all_tasks(const model::TaskGroup* group, const model::TaskGroup& old) {
          });
 }
 
-// The servers' health status takes precedence, except over a local result that they have not received yet.
+// Copies the locally determined deployment health into `newer`, unless the servers have already set a health status or
+// the deployment has changed.
 void keep_health(const model::Allocation& mine, model::Allocation& newer) {
   if (!mine.deployment_status || !mine.deployment_status->healthy || newer.deployment_id != mine.deployment_id) return;
   if (!newer.deployment_status) newer.deployment_status.emplace();
@@ -102,7 +103,8 @@ void AllocRunner::stop_for_disconnect(Turn& turn) {
   if (alloc().job->type != "batch" || is_told_to_stop() || is<Stopping>()) return destroy(turn);
   const TaskRunner::FailRequested fail{
       task_event::killing_failed("No response from the servers within stop_on_client_after")};
-  // A task without a process ends at once. One with a process is killed first, which skips its shutdown delay.
+  // A task without a process fails immediately. A running task is killed before it is marked as failed, so that its
+  // shutdown delay is skipped.
   for (auto& [name, task] : tasks_.all())
     if (!task.is_running() && !is_poststop(task.spec())) task.feed(turn, fail);
   destroy(turn);
@@ -142,7 +144,8 @@ void AllocRunner::task_data_changed(Turn& turn, const std::string& task) {
   advance(turn);
 }
 
-// A CSI plugin's allocation may be waiting for other allocations' volumes to be unmounted.
+// An allocation that runs a CSI plugin also reacts to other allocations' volumes, because it may be waiting for them to
+// be unmounted.
 void AllocRunner::volumes_changed(Turn& turn, bool are_its_own) {
   if (tasks_.have_ended()) return;
   const model::TaskGroup& group = *placement_.group;
@@ -233,7 +236,8 @@ void AllocRunner::advance(Turn& turn) {
   turn.tell(AllocChanged{alloc().id});
 }
 
-// A task or network that changed during the write is notified after a later write instead.
+// Passes the result of the last state write to the tasks and the network. A task or network that changed during the
+// write is not reported as persisted until a later write completes.
 bool AllocRunner::hear_record(Turn& turn) {
   const std::optional<std::string> error = record_.take_result();
   if (!error) return false;
@@ -283,7 +287,7 @@ bool AllocRunner::skips_shutdown_delay() const {
   return is_destroyed_ || alloc().desired_transition.no_shutdown_delay.value_or(false);
 }
 
-// The shutdown delay gives callers time to stop sending traffic to the group.
+// The group's `shutdown_delay` gives other services time to stop sending traffic before the tasks are killed.
 bool AllocRunner::may_stop_now(const Turn& turn) {
   auto* const running = std::get_if<Running>(&life_);
   if (running == nullptr) return is_told_to_stop();
@@ -329,7 +333,8 @@ bool AllocRunner::start_tasks(Turn& turn) {
   return moved || (has_network() && tasks_.start_next(turn, is<Stopping>()));
 }
 
-// The last step of advance(). Returns true if the store is not persistent, so there is no write to wait for.
+// Persists any unsaved state, as the last step of advance(). Returns true if the write was skipped because the store is
+// not persistent, so that advance() handles the result immediately.
 bool AllocRunner::write(Turn& turn) {
   if (!is<Refused>()) sum_up();
   if (tasks_.have_changes() || network_.has_changes()) record_.tasks_changed();

@@ -38,8 +38,8 @@ class AllocRunner {
   void update(Turn& turn, model::Allocation newer);
   /// Kills all tasks without delay, including poststop tasks.
   void destroy(Turn& turn);
-  /// Like destroy(), for `stop_on_client_after`. Batch allocations fail, because `complete` would count as finished
-  /// work.
+  /// Kills all tasks, like destroy(), when `stop_on_client_after` expires. A batch allocation is marked as failed,
+  /// because the scheduler would treat `complete` as finished work.
   void stop_for_disconnect(Turn& turn);
   void servers_contacted(Turn& turn);
   void folder_made(Turn& turn, const world::AllocDirMade& answer);
@@ -49,21 +49,22 @@ class AllocRunner {
   void task_data_changed(Turn& turn, const std::string& task);
   /// Call when volumes on the node change. `are_its_own` is true if they belong to this allocation.
   void volumes_changed(Turn& turn, bool are_its_own);
-  /// An operator's request to restart or signal tasks.
+  /// Handles an operator's request to restart or signal tasks.
   void tell_tasks(Turn& turn, const TasksTold& request);
   /// Restarts `task` under its restart policy after a check has failed too often. For a group check, `task` is empty
   /// and all running tasks restart, except unfinished prestart tasks.
   void check_failed(Turn& turn, const std::string& task, const std::string& check);
-  /// `reasons` maps each unhealthy task to an explanation.
+  /// Records the allocation's deployment health. `reasons` maps the name of each unhealthy task to an explanation.
   void set_health(Turn& turn, bool is_healthy, const std::map<std::string, std::string>& reasons);
   /// Advances the state machine based on the current record, network, tasks and directory.
   void advance(Turn& turn);
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// True if the terminal state is persisted and no replacement can need the data.
+  /// True if the terminal state is persisted and the directory exists, but no replacement allocation will inherit its
+  /// data.
   bool may_remove_folder() const { return ended() && durable() && folder_.is_present() && !folder_.is_inherited(); }
-  /// Requires may_remove_folder(). Does not advance the state machine.
+  /// Removes the allocation directory. Requires may_remove_folder(). Does not advance the state machine.
   void remove_folder(Turn& turn);
 
   const model::Allocation& alloc() const { return placement_.alloc; }

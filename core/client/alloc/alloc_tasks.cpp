@@ -77,7 +77,7 @@ bool AllocTasks::may_start(const Task& task, bool is_stopping) const {
   if (is_stopping) return false;
   if (has_hook(task.spec(), "prestart"))
     return each([](const Task& other) { return !other.runner().restarts_with_group(); });
-  // Without a main task, a poststart task starts when a main task would.
+  // If the group has no main task, poststart tasks wait only for the prestart tasks.
   if (has_hook(task.spec(), "poststart") && !each([](const Task& other) { return other.spec().lifecycle.has_value(); }))
     return each([](const Task& other) { return other.spec().lifecycle || other.runner().has_started(); });
   return each([](const Task& other) {
@@ -108,7 +108,7 @@ bool AllocTasks::note_reason_to_stop(Turn& turn) {
       any_lives = true;
       only_sidecars = only_sidecars && is_sidecar(task.spec());
     } else if (task.runner().state().failed) {
-      // If both reasons apply, report the dead leader.
+      // If a task has failed and the leader task has also ended, the leader is reported as the reason.
       if (!why) why = task_event::sibling_failed(name);
     } else if (task.spec().leader) {
       why = task_event::leader_dead();

@@ -157,8 +157,8 @@ void Allocations::forget_removed(Turn& turn) {
   });
 }
 
-// Returns the chain of previous allocations; the last one has the data. The chain continues past allocations that were
-// stopped before they started, because they have no data.
+// Returns the IDs of the previous allocations, newest first. The last entry is the allocation to inherit data from. The
+// search continues past allocations that never had a directory, because they have no data.
 std::vector<std::string> Allocations::predecessors_of(const model::Allocation& alloc) const {
   std::vector<std::string> out;
   for (std::string id = alloc.previous_allocation; !id.empty() && out.size() <= runners_.size();) {
@@ -170,7 +170,8 @@ std::vector<std::string> Allocations::predecessors_of(const model::Allocation& a
   return out;
 }
 
-// If no allocation is stopping, waiting would not help: the node has less capacity than the servers assumed.
+// Returns true if `alloc` must wait for stopping allocations to free their resources. Returns false if none is
+// stopping, because waiting would not free anything.
 bool Allocations::lacks_room(const model::Allocation& alloc) const {
   const auto holds_room = [](const AllocRunner& runner) { return !runner.ended() && !runner.is_waiting(); };
   const auto is_ending = [&](const auto& entry) {
@@ -180,12 +181,13 @@ bool Allocations::lacks_room(const model::Allocation& alloc) const {
   model::Capacity used = model::used_by(alloc.allocated_resources);
   for (const auto& [id, other] : runners_)
     if (holds_room(*other)) used += model::used_by(other->alloc().allocated_resources);
-  // Waiting frees no disk space: an allocation that has ended keeps its folder.
+  // Ignore disk usage. A terminal allocation keeps its directory, so waiting would not free any disk space.
   used.disk_mb = 0;
   return model::exhausted_dimension(model::capacity_of(facilities_.node.get()), used) != nullptr;
 }
 
-// The servers assign a core or an unshared port to one allocation at a time, so any current holder is stopping.
+// Starts a waiting allocation unless another allocation blocks it. The servers assign a core or an unshared port to one
+// allocation at a time, so an allocation that still holds it is about to stop.
 void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
   if (!runner.is_waiting() || !admitted_.contains(runner.alloc().id)) return;
   const model::Allocation& alloc = runner.alloc();

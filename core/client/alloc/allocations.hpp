@@ -64,11 +64,11 @@ class Allocations {
   void wake(Turn& turn);
   Instant deadline() const;
 
-  /// Keyed by allocation ID.
+  /// Returns all allocation runners, keyed by allocation ID.
   const std::map<std::string, std::unique_ptr<AllocRunner>>& all() const { return runners_; }
   /// Returns null if the allocation is not on this client.
   AllocRunner* find(const std::string& id) const;
-  /// Returns "" if the task does not exist.
+  /// Returns the name of the task's driver, or "" if the task does not exist.
   std::string driver_of(const world::TaskKey& key) const;
   bool is_being_removed(const std::string& id) const { return to_remove_.contains(id); }
   /// True if all allocations have ended and their terminal state is persisted.
@@ -91,8 +91,8 @@ class Allocations {
   Calls::Owner calls_;
   std::map<std::string, std::unique_ptr<AllocRunner>> runners_;
   std::set<std::string> to_remove_;
-  std::set<std::string> admitted_;   // waiting allocations that the last list allows to start
-  std::set<std::string> held_back_;  // allocations that the last list blocks on a remote previous allocation
+  std::set<std::string> admitted_;   // waiting allocations that may start, according to the servers
+  std::set<std::string> held_back_;  // allocations that must wait for a previous allocation on another node
   bool is_closed_ = false;
 };
 

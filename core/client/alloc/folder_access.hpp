@@ -7,6 +7,7 @@
 
 namespace core::client {
 
+/// Returns the access rules for the group's allocation directory:
 /// - The user of a task without filesystem isolation needs access. A root task may switch to any user, as web servers
 ///   do, so its directory is open to all users unless the operator has configured private directories.
 /// - Setuid bits are disabled unless all tasks run on the host with the same driver and user. Such tasks could place a

@@ -81,8 +81,9 @@ Migration::Action Migration::on_refusal(const world::HttpAnswered& answer) {
   std::string error = fmt::format(
       "{}: {}", asked_.target,
       answered ? fmt::format("{} {}", answer.status, printable(answer.body.substr(0, longest_body))) : answer.error);
-  // A reload may switch the API to HTTPS or back at any time. An HTTPS server answers plain HTTP with 400, and a plain
-  // server fails the handshake. So the other protocol is tried at once, and kept if it works.
+  // A configuration reload may switch the API between HTTP and HTTPS at any time. An HTTPS server answers plain HTTP
+  // with status 400, and an HTTP server fails the TLS handshake. In both cases, retry immediately with the other
+  // protocol, and keep using it if it works.
   const bool may_be_protocol =
       asked_.https ? !answered && answer.code == world::ErrorCode::unspecified : answered && answer.status == 400;
   if (may_be_protocol) {

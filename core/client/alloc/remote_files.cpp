@@ -24,7 +24,8 @@ std::string remote_text(const boost::json::value& value, std::string_view name) 
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
-// A path that is not valid UTF-8 is also sent in base64.
+// Reads a path field. If the path is not valid UTF-8, the response also has it in base64, in the field `name` +
+// "Bytes".
 std::string remote_path(const boost::json::value& value, const std::string& name) {
   const auto bytes = base::from_base64(remote_text(value, name + "Bytes"));
   return bytes && !bytes->empty() ? *bytes : remote_text(value, name);

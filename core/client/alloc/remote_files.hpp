@@ -14,7 +14,7 @@ struct RemoteFile {
   enum class Kind { file, folder, link, special };  // special: a pipe, a socket or a device
   Kind kind = Kind::file;
   std::string name;        // one component of a path
-  std::uint32_t mode = 0;  // never setuid, and setgid only on a folder
+  std::uint32_t mode = 0;  // setuid is cleared; setgid is kept only on directories
   std::uint64_t size = 0;
   std::uint32_t uid = 0;
   std::uint32_t gid = 0;

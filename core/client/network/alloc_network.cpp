@@ -9,7 +9,7 @@
 namespace core::client {
 namespace {
 
-constexpr int max_tries = 3;  // as in Nomad, because concurrent plugin runs can conflict
+constexpr int max_tries = 3;  // retry as Nomad does, because concurrent plugin runs can conflict
 constexpr Duration try_again = 1s;
 constexpr Duration poll_interval = 100ms;  // poll interval while another network is being created
 constexpr Duration rules_timeout = 30s;
@@ -33,8 +33,9 @@ allow iptables "$3"
           .output_limit = rules_output};
 }
 
-// Bind-mounts the driver's namespace in place of our empty one, so that tasks of other drivers can find it. If the
-// holder has exited, the path is removed, because plugins refuse to clean up if it is not a namespace.
+// Bind-mounts the network namespace of process `pid` in place of the empty namespace at `path`, so that tasks of other
+// drivers can join it. If the process has exited, `path` is removed, because CNI plugins refuse to clean up when the
+// path exists but is not a namespace.
 world::RunProgram take_over(std::int64_t pid, const std::string& path) {
   constexpr const char* script = R"(umount "$2" || exit
 mount --bind "/proc/$1/ns/net" "$2" || { rm -f "$2"; exit 1; })";

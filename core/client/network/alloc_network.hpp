@@ -43,7 +43,7 @@ class AllocNetwork {
   void make(Turn& turn, const Plan& plan);
   /// Starts tearing the network down.
   void remove(Turn& turn);
-  /// Call when the state that was marked as saved has been persisted.
+  /// Call when the state as of the last mark_saved() has been written to disk.
   void persisted(Turn& turn);
   void wake(Turn& turn);
   /// Return and clear a pending request for a driver to hold or release the namespace.
@@ -55,7 +55,7 @@ class AllocNetwork {
   Instant deadline() const { return retry_at_; }
 
   bool is_up() const { return phase_ == Phase::up; }
-  /// True for a restored network until held() confirms that its holder still exists.
+  /// True for a restored network until held() confirms that the driver process that owns the namespace still exists.
   bool awaits_holder() const { return awaits_holder_; }
   bool is_gone() const { return phase_ == Phase::none; }
   /// True if stored() has changed and must be persisted.
@@ -73,12 +73,12 @@ class AllocNetwork {
     none,
     recording,  // persisting the intent to create the network
     making,     // creating the namespace
-    holding,    // a driver is creating a namespace, which then replaces ours
+    holding,    // a driver is creating a namespace to replace the client's empty one
     joining,
     allowing,  // adding rules that allow traffic to the bridge
     adding,    // running CNI ADD for each plugin
     up,
-    closing,   // persisting that the network is no longer complete
+    closing,   // persisting the intent to remove the network
     left,      // left in an unknown state by a previous agent process
     listing,   // listing iptables rules after a failure
     purging,   // deleting leftover iptables rules
@@ -116,7 +116,7 @@ class AllocNetwork {
   CniNetwork network_;  // the parsed form of config_
   CniAttachment attachment_;
   std::size_t plugin_ = 0;  // index of the next plugin to call; while deleting, of the last one called
-  bool is_clean_ = true;    // every call completed, so the plugins can clean up by themselves
+  bool is_clean_ = true;    // no call failed or was interrupted, so CNI DEL is enough to clean up
   int removals_ = 0;        // consecutive teardown attempts
   std::string removal_error_;
   int tries_ = 0;  // setup attempts

@@ -83,8 +83,8 @@ std::string input(CniCommand command, const CniNetwork& network, std::size_t plu
   const json::value* const maps_ports =
       abilities != nullptr && abilities->is_object() ? abilities->get_object().if_contains("portMappings") : nullptr;
   json::array ports = attachment.port_mappings;
-  // On DEL the plugin removes all of the allocation's mappings, but only if the list is not empty, so pass a dummy
-  // port.
+  // On DEL, the portmap plugin removes all of the allocation's port mappings, but does nothing if the list is empty.
+  // Pass a dummy port to make it clean up.
   if (ports.empty() && command == CniCommand::del)
     ports.push_back({{"hostPort", 1}, {"containerPort", 1}, {"protocol", "tcp"}});
   if (maps_ports != nullptr && maps_ports->is_bool() && maps_ports->get_bool() && !ports.empty())
@@ -171,8 +171,8 @@ std::expected<CniNetwork, std::string> parse_cni_network(std::string_view text) 
 }
 
 std::string bridge_network(const BridgeSettings& bridge) {
-  // A reboot discards the assigned addresses along with the namespaces.
-  // Avoid brace-initializing from an array: compilers disagree on whether that copies or nests it.
+  // Address assignments are stored under /var/run, so a reboot discards them along with the namespaces.
+  // Do not brace-initialize a JSON array from another array: compilers disagree on whether that copies or nests it.
   json::array ranges;
   ranges.emplace_back(json::array{json::object{{"subnet", bridge.subnet}}});
   json::array routes;

@@ -1,5 +1,5 @@
-// The Container Network Interface (www.cni.dev/docs/spec): network configurations and the plugin protocol. Plugins are
-// called in order, each with the result of the previous one. Teardown calls them in reverse order.
+// Implements the Container Network Interface (www.cni.dev/docs/spec): network configurations and the plugin protocol.
+// Plugins are called in order, each with the result of the previous one. Teardown calls them in reverse order.
 #pragma once
 
 #include <cstddef>
@@ -34,7 +34,7 @@ std::string bridge_network(const BridgeSettings& bridge);
 /// The iptables chain for operator rules, which are evaluated before the plugins' rules.
 inline constexpr const char* admin_chain = "NOMAD-ADMIN";
 
-/// Whether `version` ("v1.3.0", "0.4.0") is `least` or later.
+/// Returns true if `version` (such as "v1.3.0" or "0.4.0") is equal to or newer than `least`.
 bool is_version_from(std::string_view version, std::string_view least);
 
 /// The allocation-specific arguments of a CNI call.

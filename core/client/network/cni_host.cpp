@@ -80,7 +80,7 @@ world::Probe CniHost::plugin_probe() const {
   return probe;
 }
 
-// The plugins get a separate fingerprint because they respond faster than the driver probes.
+// Probe the CNI plugins in a separate request, so that the result does not wait for the slower driver probes.
 void CniHost::on(Turn& turn, const ClientStarted&) {
   send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {plugin_probe()}, {}},
                                  "the CNI plugins to print their versions",

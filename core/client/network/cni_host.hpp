@@ -34,21 +34,22 @@ class CniHost {
   std::string search_path() const;
   /// The PATH for programs that run on this host.
   const std::string& program_path() const { return program_path_; }
-  /// Returns the CNI configuration for a network mode ("bridge", "cni/lan"), "" for an empty network, or nullopt if
-  /// there is no such network.
+  /// Returns the CNI configuration for a network mode such as "bridge" or "cni/lan". Returns "" for a loopback-only
+  /// network, and nullopt if the network does not exist.
   std::optional<std::string> network(std::string_view mode) const;
   /// True if the plugins for `mode` are installed.
   bool offers(std::string_view mode) const {
     return network(mode) && (mode == "bridge" ? can_bridge() : mode != "none");
   }
-  /// Before version 1.3.0, CHECK in the reference plugins reports errors for healthy networks.
+  /// True if CNI CHECK can be trusted. Before version 1.3.0, the reference plugins report errors for healthy networks.
   bool can_check() const;
   const BridgeSettings& bridge() const { return bridge_; }
   /// True if port mappings bind to a specific host address, as they do when `host_network` blocks are configured.
   bool maps_by_address() const { return maps_by_address_; }
 
-  /// The first network creates shared resources such as the bridge, so it is created alone. Returns false while another
-  /// allocation is creating it. A caller that gets true must later report whether the network was `made`.
+  /// Returns true if the allocation may create its network now. Setting up the first network also creates shared
+  /// resources such as the bridge, so other allocations must wait for it. A caller that gets true must report the
+  /// outcome with made().
   bool may_make(const std::string& alloc_id);
   void made(const std::string& alloc_id, bool is_whole);
 

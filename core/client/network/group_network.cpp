@@ -29,7 +29,8 @@ boost::json::array port_mappings(const model::AllocatedResources& had, bool by_a
   return out;
 }
 
-// CNI_ARGS has no escaping, so workload names that contain a separator are omitted.
+// Builds the CNI arguments. CNI_ARGS has no escaping, so a NOMAD_* variable is omitted if its value contains a
+// separator.
 Variables plugin_arguments(const model::NetworkResource& network, const TaskEnv& env) {
   Variables out;
   if (network.cni)
@@ -138,7 +139,7 @@ void GroupNetwork::release_driver(Turn& turn) {
 }
 
 void GroupNetwork::tell_holder(Turn& turn, bool holds, bool releases) {
-  const model::Task* holder = nullptr;  // the first by name
+  const model::Task* holder = nullptr;  // the first task, by name, whose driver can own the namespace
   for (const model::Task& task : placement_.group->tasks)
     if (has_holding_driver(task) && (holder == nullptr || task.name < holder->name)) holder = &task;
   if (holder == nullptr || (!holds && !releases)) return;

@@ -1,5 +1,5 @@
 // Decides whether an allocation needs its own network, how to configure it, and when to create and remove it.
-// alloc_network.hpp does the work.
+// AllocNetwork (alloc_network.hpp) performs the setup and teardown.
 #pragma once
 
 #include <memory>
@@ -35,7 +35,7 @@ class GroupNetwork {
   bool has_changes() const { return network_ && network_->has_changes(); }
   std::optional<StoredNetwork> stored() const { return network_ ? network_->stored() : std::nullopt; }
   void mark_saved();
-  /// Call when the state that was marked as saved has been persisted.
+  /// Call when the state as of the last mark_saved() has been written to disk.
   void persisted(Turn& turn);
 
   /// True if the network is up or the host does not need to create one.

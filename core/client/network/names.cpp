@@ -25,7 +25,7 @@ std::vector<std::string> words_of_line(std::string_view line) {
   return out;
 }
 
-// These files have no escaping, so line terminators are replaced with spaces.
+// /etc/hosts and resolv.conf have no escaping, so line terminators in `text` are replaced with spaces.
 std::string one_line(std::string text) {
   std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\0'; }, ' ');
   return text + '\n';
@@ -88,7 +88,8 @@ std::expected<std::optional<std::string>, std::string> hosts_file(const TaskPlac
                                                                   const drivers::NetworkOptions& options) {
   const model::NetworkResource* const network = own_network(place.group);
   const auto& status = place.alloc.network_status;
-  // On the engine's bridge, only the engine knows the address before the task starts.
+  // On the container engine's own bridge, the client does not know the task's address before it starts, so the engine
+  // writes the file.
   if (network == nullptr || options.leaves_group_network || (!status && network->mode != "none")) return std::nullopt;
   std::string name = hostname_of(place);
   if (const auto host = place.node.attributes.find("unique.hostname");
@@ -105,7 +106,8 @@ std::expected<std::optional<std::string>, std::string> hosts_file(const TaskPlac
     if (!is_ip_address(address)) return std::unexpected(fmt::format("invalid IP address \"{}\"", entry));
     out += one_line(fmt::format("{} {}", address, entry.substr(0, colon)));
   }
-  // Within the group's network, a loopback address would mean the group itself.
+  // Add aliases for the host only if it has a non-loopback address. Inside the group's network, a loopback address
+  // refers to the group itself.
   const auto host = place.node.attributes.find("unique.network.ip-address");
   if (network->mode == "none" || host == place.node.attributes.end() || host->second.starts_with("127.") ||
       host->second == "::1")

@@ -27,7 +27,7 @@ std::expected<std::optional<std::string>, std::string> hosts_file(const TaskPlac
 std::optional<model::DnsConfig> dns_of(const TaskPlace& place, const TaskEnv& env,
                                        const drivers::NetworkOptions& options);
 model::DnsConfig parse_resolv_conf(std::string_view text);
-/// Lists that are empty in `wanted` default to the host's values.
+/// Returns the contents of resolv.conf. Lists that are empty in `wanted` default to the host's values.
 std::string resolv_conf(model::DnsConfig wanted, const model::DnsConfig& of_host);
 
 }  // namespace core::client

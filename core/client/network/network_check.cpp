@@ -8,8 +8,8 @@
 namespace core::client {
 namespace {
 
-// The CNI specification reserves codes below 100. Except for "unknown container", they indicate a failed call, not a
-// broken network.
+// Returns true if the plugin reported a broken network. Error codes below 100 are reserved by the CNI specification
+// and, except for "unknown container", mean only that the call failed.
 bool reports_fault(const world::ProgramRan& ran) {
   constexpr std::int64_t unknown_container = 3;
   constexpr std::int64_t first_of_plugins = 100;

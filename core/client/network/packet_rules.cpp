@@ -103,7 +103,8 @@ std::string removal_of_rules(std::string_view listed) {
   return out;
 }
 
-// List the rules first, because a network gets its namespace and address before its rules.
+// The rules are listed first. A new network gets its namespace and address before its rules, so in this order a network
+// that is being created never looks stale.
 world::RunProgram list_rules_and_users() {
   constexpr const char* script =
       "iptables-save -t nat && printf %s \"$1\" && { ls /run/netns; "

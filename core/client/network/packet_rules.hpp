@@ -12,15 +12,16 @@
 
 namespace core::client {
 
-/// Returns a command that prints the digest and all rules.
+/// Returns a command that prints the SHA-512 digest used in the allocation's chain names, followed by all iptables
+/// rules.
 world::RunProgram list_rules(const std::string& network, const std::string& alloc_id);
 /// Returns the input for `iptables-restore --noflush` that removes the allocation's rules, or "" if there are none.
 std::string removal_of_rules(std::string_view listed);
 
 /// Returns a command that prints the rules, followed by the namespaces and addresses in use.
 world::RunProgram list_rules_and_users();
-/// Returns the allocations that have bridge rules but no namespace and no address. An allocation of another client on
-/// this machine has at least an address.
+/// Returns the IDs of allocations that have bridge rules but neither a namespace nor an assigned address. This excludes
+/// allocations of other clients on this machine, because they have an address.
 std::set<std::string> allocs_with_stale_rules(std::string_view listed);
 
 }  // namespace core::client

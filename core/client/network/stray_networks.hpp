@@ -26,7 +26,7 @@ class StrayNetworks {
   Calls& calls_;
   CniHost& cni_;
   Calls::Owner listing_;
-  std::set<std::string> recorded_;  // allocations that manage their own networks; kept until the rules are listed
+  std::set<std::string> recorded_;                // IDs of stored allocations, which clean up their own networks
   std::map<std::string, AllocNetwork> networks_;  // by allocation ID
 };
 

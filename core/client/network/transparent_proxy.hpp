@@ -15,8 +15,8 @@ inline constexpr const char* consul_cni_argument = "CONSUL_IPTABLES_CONFIG";
 
 /// True if the group uses Consul DNS and Consul has not reported its DNS address yet.
 bool waits_for_consul_dns(const model::TaskGroup& group, const model::Node& node);
-/// Does nothing unless the group has a transparent proxy. In bridge mode the plugin is appended automatically; a custom
-/// CNI network must list it.
+/// Adds the transparent proxy settings to `plan`, if the group has such a proxy. In bridge mode the `consul-cni` plugin
+/// is appended automatically; a custom CNI network must list the plugin itself.
 void add_transparent_proxy(const TaskPlace& place, AllocNetwork::Plan& plan);
 
 }  // namespace core::client

@@ -123,7 +123,8 @@ void Drivers::pass_on(Turn& turn, Entry& entry, world::Effect effect) {
     if (const auto open = entry.engine_calls.extract(end->call)) calls_.cancel(open.mapped());
     return;
   } else if (auto* const program = std::get_if<world::RunProgram>(&effect); program != nullptr && !program->inside) {
-    // Only the driver's own programs need a ticket. A program that runs inside a task already has its caller's.
+    // Only programs that the driver itself runs need a new ticket. For a program that runs inside a task, the caller
+    // has already assigned one.
     return run_program(turn, entry, std::move(*program));
   }
   turn.out.push_back(std::move(effect));

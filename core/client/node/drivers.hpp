@@ -1,7 +1,7 @@
-// The drivers of this node (core/drivers), by name.
+// Owns this node's task drivers (core/drivers) and looks them up by name.
 //
-// Driver news is forwarded as notices. Each driver assigns its own IDs to engine calls and program runs; this class
-// maps them to tickets and back.
+// Driver events (drivers::News) are forwarded to the other client parts as notices. Each driver assigns its own IDs to
+// engine calls and program runs; this class translates between those IDs and the client's call tickets.
 #pragma once
 
 #include <map>
@@ -33,7 +33,8 @@ class Drivers {
   bool is_away(const model::Task& task) const;
 
   using Use = base::FunctionRef<void(drivers::Driver&, drivers::Out&)>;
-  /// Calls the driver and forwards its effects and news. Returns false if the driver does not exist.
+  /// Calls `what` with the named driver, then forwards the driver's effects and events. Returns false if the driver
+  /// does not exist.
   bool use(Turn& turn, const std::string& name, Use what);
 
  private:

@@ -39,7 +39,7 @@ void FolderGc::on(Turn& turn, const AllocChanged&) {
   count_at_ = std::min(count_at_, turn.now.instant + min_count_interval);
 }
 
-// As in Nomad, the count includes running allocations.
+// Enforces `gc_max_allocs`. As in Nomad, running allocations count toward the limit.
 void FolderGc::count(Turn& turn) {
   count_at_ = Instant::never();
   std::ptrdiff_t too_many = -std::max<std::ptrdiff_t>(config_.gc_max_allocs, 0);

@@ -22,7 +22,7 @@ class FolderGc {
   Instant deadline() const { return std::min(measure_at_, count_at_); }
 
  private:
-  /// Sorted oldest first.
+  /// Returns the allocations whose directories can be collected, oldest first.
   std::vector<AllocRunner*> candidates() const;
   void count(Turn& turn);
   void disk_measured(Turn& turn, const world::DiskUse& disk);

@@ -10,7 +10,7 @@ namespace core::client {
 
 class LocalNode {
  public:
-  /// The node ID is empty until HostKnown.
+  /// Returns the node. Its ID is empty until HostKnown is emitted.
   const model::Node& get() const { return node_; }
   void set(model::Node node) { node_ = std::move(node); }
   /// Applies `edit`, recomputes the node class, and emits NodeChanged if the servers need the update.

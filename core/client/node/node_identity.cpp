@@ -24,7 +24,7 @@ void NodeIdentity::on(Turn& turn, const IdentityRenewalWanted&) {
 void NodeIdentity::on(Turn& turn, const ClientStarted& started) {
   const auto parsed = crypto::parse_token(started.stored->identity);
   if (!parsed) return;
-  // A copied data directory contains another node's identity.
+  // Ignore an identity that was issued to another node, as happens when a data directory is copied.
   const auto* const node = parsed->claims.if_contains("nomad_node_id");
   if (node == nullptr || *node != boost::json::value(node_.get().id)) return;
   const auto begins = claimed_number(parsed->claims, "iat");
@@ -50,7 +50,7 @@ void NodeIdentity::take(Now now, std::string token, Duration age) {
   if (ends && begins) renew_at_ = now.instant + (Duration{(*ends - *begins) * second} * 2 / 3 - age);
 }
 
-// Older servers reject the identity as an invalid node secret.
+// Servers that do not support node identities reject the token with `wrong_secret`.
 bool NodeIdentity::note_refusal(wire::rpc::FailureCode code) {
   using enum wire::rpc::FailureCode;
   const bool is_refused = code == invalid_identity || (is_accepted_ && code == wrong_secret);

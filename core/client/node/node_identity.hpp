@@ -17,7 +17,7 @@ class NodeIdentity {
   void on(Turn& turn, const IdentityRenewalWanted&);
   void on(Turn& turn, const NodeIdsInUse&) { take(turn.now, "", {}); }
 
-  /// Takes the token from a server response. `token` is "" if the response had none.
+  /// Stores the identity token from a server response. `token` is "" if the response had none.
   void signed_by_server(Turn& turn, const std::string& token);
   /// Returns true if `code` means that the identity was rejected. The secret is then used until a new identity is
   /// signed.

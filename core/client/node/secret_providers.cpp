@@ -14,7 +14,8 @@ namespace {
 constexpr Duration longest_wait_for_providers = 10s;
 constexpr std::size_t max_secret_providers = 64;
 
-// The built-in providers cannot be replaced.
+// Parses a NUL-separated list of provider names. Skips "nomad" and "vault", because plugins cannot replace the built-in
+// providers.
 std::set<std::string> provider_names_in(std::string_view listing) {
   std::set<std::string> names;
   while (!listing.empty()) {
@@ -29,7 +30,8 @@ std::set<std::string> provider_names_in(std::string_view listing) {
 
 void SecretProviders::on(Turn& turn, const HostKnown& known) {
   if (folder_.empty()) return;
-  // Servers stop the system tasks of a node that registers without their provider.
+  // Delay the startup of an existing node until its providers are detected. If it registered without a provider, the
+  // servers would stop the system tasks that need that provider.
   if (known.had_ids) {
     startup_.hold();
     holds_start_until_ = turn.now.instant + longest_wait_for_providers;

@@ -27,7 +27,7 @@ class SecretProviders {
   void list(Turn& turn);
   void listed(Turn& turn, const world::ProgramRan& ran);
   void fingerprinted(Turn& turn, const std::string& name, const world::ProgramRan& ran);
-  /// An empty version removes the attribute.
+  /// Sets the provider's version attribute on the node, or removes it if `version` is empty.
   void set_version(Turn& turn, const std::string& name, const std::string& version);
   void release_start();
 

@@ -29,19 +29,19 @@ void Startup::begin(Turn& turn) {
     std::get<Reading>(state_).stored = std::make_shared<const StoredState>();
   }
   turn.log(world::LogLevel::info, "using alloc directory", {{"alloc_dir", config_.alloc_dir}});
-  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {}, cni_.folders()}, "the host fingerprint",
-                                 [this](Turn& next, const world::HostFingerprinted& host) {
-                                   check(std::holds_alternative<Reading>(state_), "the host is fingerprinted first");
-                                   std::get<Reading>(state_).host =
-                                       std::make_shared<const world::HostFingerprinted>(host);
-                                   make_node_when_ready(next);
-                                 });
+  send<world::HostFingerprinted>(
+      turn, calls_, world::FingerprintHost{{}, {}, cni_.folders()}, "the host fingerprint",
+      [this](Turn& next, const world::HostFingerprinted& host) {
+        check(std::holds_alternative<Reading>(state_), "the first host fingerprint arrives only in state Reading");
+        std::get<Reading>(state_).host = std::make_shared<const world::HostFingerprinted>(host);
+        make_node_when_ready(next);
+      });
 }
 
 void Startup::state_read(Turn& turn, const world::DirectoryRead& read) {
-  check(std::holds_alternative<Reading>(state_), "the state is read first");
+  check(std::holds_alternative<Reading>(state_), "the stored client state arrives only in state Reading");
   if (!read.error.empty()) {
-    // Do not replace unreadable IDs. New IDs would register a different node and orphan the running tasks.
+    // Abort startup instead of generating new IDs, which would register a different node and orphan the running tasks.
     turn.effects.broken = read.error;
     return;
   }
@@ -86,7 +86,7 @@ void Startup::store_ids(Turn& turn, StoreChange change) {
 
 void Startup::ids_stored(Turn& turn, const std::string& error) {
   auto* const storing = std::get_if<StoringIds>(&state_);
-  check(storing != nullptr, "the IDs are stored once");
+  check(storing != nullptr, "the node ID write completes only in state StoringIds");
   if (!error.empty()) {
     turn.log(world::LogLevel::error, "failed to write the node IDs, retrying", {{"error", error}});
     storing->retry_at = turn.now.instant + ids_write_retry;

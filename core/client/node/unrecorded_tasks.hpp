@@ -1,10 +1,11 @@
 // Before any allocation starts, kills running tasks that have no record in the state directory.
 //
-// Such tasks exist after an older copy of the directory is restored. The servers are about to resend the missing
-// allocations, whose tasks would then run twice.
+// Such tasks exist after the state directory is restored from a backup. The servers would resend the missing
+// allocations, and their tasks would then run twice.
 //
-// This applies only if the directory has a node ID. An empty directory creates a new node, which receives none of those
-// allocations: their tasks are left to exit by themselves and are replaced.
+// Tasks are killed only if the state directory contains a node ID. With an empty directory the client registers as a
+// new node and does not receive the old allocations; their tasks keep running until they exit, and the servers schedule
+// replacements.
 #pragma once
 
 #include <vector>

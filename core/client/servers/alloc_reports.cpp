@@ -66,7 +66,8 @@ void AllocReports::on(Turn&, const NodeIdsInUse&) {
 void AllocReports::wake(Turn& turn) {
   if (report_at_ > turn.now.instant) return;
   report_at_ = Instant::never();
-  // This function runs again when one of these conditions changes: on Registered, AllocChanged or the response.
+  // No timer is needed here. The report is scheduled again on Registered, on AllocChanged, or when the pending call
+  // completes.
   if (!registration_.is_registered() || !watch_.has_listed() || call_.is_open()) return;
   wire::rpc::AllocsUpdate update{link_.node_id(), link_.credential(), {}, registration_index_, last_number_ + 1};
   Hashes sent;

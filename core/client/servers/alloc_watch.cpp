@@ -32,8 +32,8 @@ void AllocWatch::on(Turn& turn, const NodeIdsInUse&) {
   has_listed_ = false;
 }
 
-// If the servers marked this node down, they may have garbage collected its allocations without waking the blocking
-// query.
+// Requests the full allocation list again. If the servers marked this node down, they may have garbage collected its
+// allocations without waking the blocking query.
 void AllocWatch::start_over(Turn& turn) {
   list_call_.cancel();
   pull_call_.cancel();
@@ -116,7 +116,7 @@ void AllocWatch::pull(Turn& turn) {
 }
 
 void AllocWatch::pulled(Turn& turn, const wire::rpc::Allocs& allocs) {
-  check(pulling_.has_value(), "allocations are pulled for a list");
+  check(pulling_.has_value(), "fetched allocations arrive only while an allocation list is being processed");
   for (const model::Allocation& alloc : allocs.allocs)
     if (pulling_->asked.erase(alloc.id) > 0 && alloc.node_id == link_.node_id()) allocs_.put(turn, alloc);
   for (const std::string& id : std::exchange(pulling_->asked, {})) {

@@ -1,8 +1,8 @@
 // Watches the servers for this node's allocations: lists them with a blocking query, then fetches the changed ones in
 // batches.
 //
-// A lagging server may omit an allocation that a newer server listed. An allocation is therefore considered removed
-// only if it is missing from a state at least as new as the allocation.
+// A lagging server may omit an allocation that a more up-to-date server listed. An allocation therefore counts as
+// removed only if it is missing from a server state that is at least as recent as the allocation.
 #pragma once
 
 #include <cstdint>
@@ -56,8 +56,8 @@ class AllocWatch {
   Instant watch_at_ = Instant::never();
   std::uint64_t watch_index_ = 0;  // index of the last fully processed list
   std::uint64_t watch_size_ = 0;   // size of that list
-  std::uint64_t seen_index_ = 0;   // index of the newest state that a local allocation came from
-  std::size_t batch_ = max_batch;  // reduced while responses are too large
+  std::uint64_t seen_index_ = 0;   // highest server index seen for any local allocation
+  std::size_t batch_ = max_batch;  // batch size; reduced when a response is too large
   bool has_listed_ = false;
   bool has_waiting_ = false;  // the last list had allocations that wait for another node
 };

@@ -129,8 +129,8 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
   const bool is_one = value.is_object() && owner != asked_as_.end();
   if ((!is_list && !is_one && !is_nothing) || error) {
     const bool is_denied = reply != nullptr && reply->status == 403;
-    // The token may be invalid because the servers' state was replaced, so renew it. The task may also just lack
-    // permission, so limit renewals to avoid notifying the task of new tokens repeatedly.
+    // The token may be invalid because the servers' state was replaced, so renew it. Rate-limit these renewals: if the
+    // task simply lacks permission, it would otherwise receive new tokens continuously.
     if (is_denied && owner != asked_as_.end() && !is_tokens)
       if (const auto tokens = questions_.find(identities_question(owner->second)); tokens != questions_.end())
         tokens->second.due = std::min(tokens->second.due, signed_at_[tokens->first] + min_token_interval);

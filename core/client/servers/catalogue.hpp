@@ -24,7 +24,7 @@ class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
 
   /// Returns the task's tokens by identity name: {"Tokens": {"default": "..."}}. Tokens are renewed before they expire.
   Answer identities(const world::TaskKey& who);
-  /// Requires an earlier identities() call for the task.
+  /// Schedules a renewal of the task's tokens no later than `when`. Requires an earlier identities() call for the task.
   void renew_identities_by(const world::TaskKey& who, Instant when);
   /// Like ask(), but with the task's permissions. The result is JSON null if the path does not exist.
   Answer ask_as(const std::string& question, const world::TaskKey& who);

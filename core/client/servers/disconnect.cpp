@@ -26,7 +26,8 @@ void Disconnect::heard(Turn& turn) {
 Instant Disconnect::stop_at(const AllocRunner& runner) const {
   const std::optional<Duration> longest = runner.longest_disconnect();
   if (!longest) return Instant::never();
-  // Never stop within a normal heartbeat interval, and give a newly started agent time for one call.
+  // Wait at least one heartbeat TTL plus the call timeout, so that allocations are not stopped between two regular
+  // heartbeats or before a restarted agent can reach a server.
   return last_contact_at_ + std::max(*longest - overdue_at_start_, ttl_ + Heartbeat::timeout);
 }
 
@@ -41,7 +42,8 @@ void Disconnect::wake(Turn& turn) {
     runner->stop_for_disconnect(turn);
   }
   if (!has_limits || !due_to_persist_.is_set() || !store_.keeps() || calls_.has_open()) return;
-  // If the write fails, the older time remains. That can only stop tasks earlier after a restart, never later.
+  // A failed write leaves the previous due time on disk. This is safe, because a restarted agent would then stop the
+  // tasks earlier, not later.
   store_.write(turn, calls_, store_.put_heartbeat_due(std::exchange(due_to_persist_, {})),
                [](Turn&, const std::string&) {});
 }

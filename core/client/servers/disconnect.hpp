@@ -31,7 +31,7 @@ class Disconnect {
   const Heartbeat& heartbeat_;
   Calls::Owner calls_;
   Instant last_contact_at_;      // time of the last server contact; initially the agent's start time
-  Duration ttl_{};               // heartbeat TTL from that contact
+  Duration ttl_{};               // heartbeat TTL received at the last contact
   Duration overdue_at_start_{};  // how long the heartbeat was overdue at startup; zero after contact
   WallTime due_to_persist_;      // due time to persist; unset if the disk is up to date
 };

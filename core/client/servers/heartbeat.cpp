@@ -67,7 +67,7 @@ void Heartbeat::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
   last_answer_ = now;
   send_at_ = now + ttl_;
   identity_.signed_by_server(turn, heard.identity);
-  // An identity may expire within a few heartbeats.
+  // Send the next heartbeat early if the node identity is due for renewal before then.
   if (identity_.renew_at() > now) send_at_ = std::min(send_at_, identity_.renew_at());
   turn.tell(HeartbeatAnswered{.was_late = since_last > old_ttl + min_grace});
 }

@@ -14,8 +14,8 @@ class Heartbeat {
   Heartbeat(const Config& config, Calls& calls, NodeIdentity& identity, ServerLink& link, Registration& registration)
       : config_(config), identity_(identity), link_(link), registration_(registration), call_(calls, link) {}
 
-  /// Short enough to try three servers within the grace period after the TTL. In nomad#17974, every client lost its
-  /// allocations when the leader was unreachable for 30 seconds.
+  /// The heartbeat RPC timeout. It is short enough to try three servers within the grace period after the TTL. In
+  /// nomad#17974, every client lost its allocations when the leader was unreachable for 30 seconds.
   static constexpr Duration timeout = 3s;
 
   void on(Turn& turn, const Registered& registered);
@@ -45,7 +45,7 @@ class Heartbeat {
   Instant send_at_ = Instant::never();
   std::optional<Instant> last_answer_;
   Duration ttl_{};
-  std::uint64_t stamp_ = 0;  // from the last response
+  std::uint64_t stamp_ = 0;  // received in the last response and sent back in the next heartbeat
   bool is_eligible_ = true;
   bool is_stopped_ = false;
 };

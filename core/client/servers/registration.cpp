@@ -74,7 +74,8 @@ Instant Registration::held_until() const {
         return entry.second->waits_for_drivers() || (lacks_attributes && runs_per_node(*entry.second));
       }))
     return started_at_ + longest_wait_for_drivers;
-  // Each late fingerprint would write the whole node to the Raft log again. A dev agent does not wait.
+  // Wait briefly for the remaining fingerprints, because each one that arrives after registration causes another Raft
+  // write of the whole node. A dev agent does not wait.
   const bool is_complete = has_cni_answered_ && drivers_.are_all_detected();
   return is_complete || config_.dev ? started_at_ : started_at_ + longest_wait_for_attributes;
 }

@@ -44,13 +44,13 @@ class Registration {
   void lost(Instant when);
   bool is_registered() const { return state_ == State::registered; }
   bool has_ever_registered() const { return has_ever_registered_; }
-  /// Distinguishes this agent process from earlier runs and from copies of the node.
+  /// Returns an ID for this agent process. It changes on restart and differs between agents that share a node ID.
   std::uint64_t life() const { return life_; }
 
  private:
   enum class State { without_stored_ids, unregistered, registered };
 
-  /// How long the first registration waits for pending fingerprints. The time may be in the past.
+  /// Returns the time until which the first registration waits for pending fingerprints. The time may be in the past.
   Instant held_until() const;
   void answered(Turn& turn, const wire::rpc::NodeHeard& heard);
   void failed(Turn& turn, const CallFailure& failure);
@@ -68,7 +68,7 @@ class Registration {
   bool has_ever_registered_ = false;
   bool is_outdated_ = false;  // the node has changed since the pending call was sent
   bool has_cni_answered_ = false;
-  bool is_held_ = false;  // register_at_ is held_until()
+  bool is_held_ = false;  // registration is delayed until held_until()
   Instant started_at_;
   Instant register_at_ = Instant::never();
   std::uint64_t life_ = 0;

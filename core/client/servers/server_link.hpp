@@ -48,7 +48,7 @@ class ServerLink {
     std::uint32_t list_version = 0;
   };
   Address current() const { return servers_.empty() ? Address{} : servers_.first(); }
-  /// Switches to the next server if the failure is specific to `asked`.
+  /// Handles a failed call to the server `asked`, and switches to the next server if a different one may succeed.
   CallFailure failed(Turn& turn, const Address& asked, const wire::rpc::Failure& failure, Tries& tries);
 
  private:
@@ -59,7 +59,8 @@ class ServerLink {
   std::uint32_t list_version_ = 0;  // incremented on each ServersSet
 };
 
-/// One kind of server RPC, with at most one call in flight. After a failure, the next call goes to the next server.
+/// Sends one kind of RPC to the servers, with at most one call in flight. Fails over to the next server if a different
+/// one may succeed.
 class ServerCall {
  public:
   ServerCall(Calls& calls, ServerLink& link) : link_(link), calls_(calls) {}

@@ -95,7 +95,7 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
     for (const model::ServiceCheck& check : service.checks) {
       const auto reached = check_address(place, service, check);
       std::string address = reached ? reached->text() : "";
-      if (address.starts_with(':')) address.insert(0, "127.0.0.1");  // a port that was given as a number
+      if (address.starts_with(':')) address.insert(0, "127.0.0.1");  // a numeric port has no host address
       Check one{.stub = {.id = id_of(place.alloc, check, check.task_name.empty() ? task : check.task_name),
                          .mode = check.on_update == "ignore" ? "readiness" : "healthiness",
                          .status = "pending",
@@ -142,7 +142,7 @@ Finding judge(const world::ConnectTcp& /*question*/, const world::TcpConnected& 
 }
 
 std::optional<world::CallHttp> redirected(const world::CallHttp& question, const world::HttpAnswered& answer) {
-  const bool keeps_method = answer.status == 307 || answer.status == 308;  // these keep the method and body
+  const bool keeps_method = answer.status == 307 || answer.status == 308;  // 307 and 308 keep the method and body
   const auto to = answer.headers.find("location");
   if (!answer.error.empty() || to == answer.headers.end() || to->second.empty() ||
       !(keeps_method || (answer.status >= 301 && answer.status <= 303)))

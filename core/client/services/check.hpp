@@ -42,7 +42,7 @@ struct Check {
   std::string no_address;  // if set, the address could not be resolved and every run fails with this error
   Duration interval{};
   Duration timeout{};
-  WatchedCheck watched;  // its ID is unset; use the ID in `stub`
+  WatchedCheck watched;  // `watched.id` is unset; use `stub.id`
 };
 
 /// Appends the checks of all `services` with provider "nomad" to `out`. `task` is empty for group services.

@@ -59,7 +59,8 @@ void Checks::add(Turn& turn, const std::string& alloc_id, Check check) {
   put_due(turn.now.instant + quarter + turn.rng.between(Duration{}, 2 * quarter), number);
 }
 
-// A check's ID does not cover its address, headers or body, which an in-place update can change.
+// Updates an existing check. An in-place update can change the address, headers or body without changing the check's
+// ID.
 void Checks::replace(Turn& turn, Number number, Check check) {
   One& one = all_.at(number);
   if (asks_the_same(one.check, check)) {

@@ -46,7 +46,7 @@ class Checks {
   Instant deadline() const;
 
   bool has(const std::string& alloc_id) const { return allocs_.contains(alloc_id); }
-  /// Sorted by check ID.
+  /// Returns the allocation's check results, sorted by check ID.
   std::vector<const CheckResult*> results(const std::string& alloc_id) const;
 
  private:

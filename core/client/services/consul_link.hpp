@@ -1,7 +1,7 @@
 // The client's connection to the local Consul agent (core/consul). Sets the node's Consul attributes, and emits
 // TaskDataChanged for templates and ConsulChecksRead for checks.
 //
-// core/consul assigns its own request IDs. This class maps them to tickets and back.
+// core/consul assigns its own request IDs. This class translates between those IDs and the client's call tickets.
 #pragma once
 
 #include <map>

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t max_open_logins = 8;  // includes logouts; Consul limits connections per address
 constexpr Duration signing_timeout = 15s;
 constexpr Duration longest_login_retry = 20s;
-constexpr std::uint32_t max_login_errors = 5;  // Consul returns 500 both for no leader and for a bad identity
+constexpr std::uint32_t max_login_errors = 5;  // Consul returns 500 for both temporary and permanent errors
 constexpr Duration token_replication_time = 10s;
 constexpr Duration token_replication_retry = 500ms;
 constexpr Duration token_file_retry = 5s;
@@ -28,7 +28,7 @@ boost::json::object json_object_in(std::string_view text) {
   return !error && value.is_object() ? std::move(value.get_object()) : boost::json::object{};
 }
 
-// The secret is written to headers and files without escaping.
+// Accepts only printable ASCII without spaces, because the token is written to headers and files without escaping.
 bool is_consul_secret(std::string_view text) {
   return !text.empty() && text.size() <= 1024 && std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
@@ -39,7 +39,7 @@ bool is_refusal(const world::HttpAnswered& answer) {
 
 }  // namespace
 
-// The file is {"Tokens": {"ALLOC": {"KEY": "SECRET"}}, "Logouts": ["SECRET"]}.
+// Restores the token file, whose format is {"Tokens": {"ALLOC": {"KEY": "SECRET"}}, "Logouts": ["SECRET"]}.
 void ConsulLogins::on(Turn& turn, const ClientStarted& started) {
   const boost::json::object file = json_object_in(started.stored->consul_tokens);
   if (file.empty() && !started.stored->consul_tokens.empty())
@@ -107,13 +107,14 @@ void ConsulLogins::follow(const std::string& alloc_id) {
     each->second.is_wanted = wanted.contains(each->first) || !is_final;
 }
 
-// Waits for pending calls, because a response may contain a token that must be logged out.
+// Queues a logout for each token that is no longer needed. Skips logins with a pending call, because the response may
+// contain a token that must also be logged out.
 void ConsulLogins::retire_unwanted(Turn& turn) {
   std::erase_if(logins_, [&](const auto& entry) {
     const Login& login = entry.second;
     if (login.is_wanted || login.is_open) return false;
     if (!login.secret.empty()) logouts_[login.secret] = {.version = ++version_};
-    // An update of the job may have removed the service whose token the tasks wait for.
+    // Wake the tasks, because they may be waiting for the token of a service that a job update has removed.
     if (link_.tokens().get(entry.first).secret.empty()) tell_tasks(turn, entry.first.first);
     link_.tokens().erase(entry.first);
     return true;
@@ -184,20 +185,20 @@ void ConsulLogins::sign(Turn& turn, const ConsulLoginKey& key) {
     request.headers["x-nomad-task"] = login.task;
   else
     request.headers.insert({{"x-nomad-service-identity", login.identity}, {"x-nomad-service", service}});
-  servers_.send(turn, calls_, std::move(request), {"a server to sign " + login.identity, signing_timeout},
-                [this, key, service](Turn& next, const wire::rpc::Body& body) {
-                  const Login& known = end_call(key);
-                  const auto* const reply = std::get_if<wire::rpc::ApiReply>(&body);
-                  const auto signed_now =
-                      json_object_in(reply != nullptr && reply->status == 200 ? reply->body.data : "");
-                  const std::string jwt = consul::text_in(consul::object_in(signed_now, "Tokens"), known.identity);
-                  if (jwt.empty())
-                    return failed(next, key, "waiting for the servers to sign the identity " + known.identity, false);
-                  if (known.is_wanted)
-                    log_in(next, key, jwt, service);
-                  else
-                    logins_.at(key).due = at_once;
-                });
+  servers_.send(
+      turn, calls_, std::move(request), {"a server to sign the workload identity " + login.identity, signing_timeout},
+      [this, key, service](Turn& next, const wire::rpc::Body& body) {
+        const Login& known = end_call(key);
+        const auto* const reply = std::get_if<wire::rpc::ApiReply>(&body);
+        const auto signed_now = json_object_in(reply != nullptr && reply->status == 200 ? reply->body.data : "");
+        const std::string jwt = consul::text_in(consul::object_in(signed_now, "Tokens"), known.identity);
+        if (jwt.empty())
+          return failed(next, key, "waiting for the servers to sign the identity " + known.identity, false);
+        if (known.is_wanted)
+          log_in(next, key, jwt, service);
+        else
+          logins_.at(key).due = at_once;
+      });
 }
 
 void ConsulLogins::log_in(Turn& turn, const ConsulLoginKey& key, const std::string& jwt, const std::string& service) {
@@ -211,7 +212,7 @@ void ConsulLogins::log_in(Turn& turn, const ConsulLoginKey& key, const std::stri
                            {"requested_by", is_task ? "nomad_task_" + login.task : "nomad_service_" + service}}}};
   send<world::HttpAnswered>(
       turn, calls_, consul::request(*config_.consul, "POST", "/v1/acl/login", boost::json::serialize(body)),
-      "Consul to log in " + login.identity,
+      "Consul to respond to the login for identity " + login.identity,
       [this, key](Turn& next, const world::HttpAnswered& answer) { logged_in(next, key, answer); });
 }
 
@@ -231,20 +232,22 @@ void ConsulLogins::logged_in(Turn& turn, const ConsulLoginKey& key, const world:
   login.due = at_once;
 }
 
-// A new token may not have replicated yet to the Consul server that handles the next request.
+// Verifies that Consul accepts a new token. The token may not have replicated to all Consul servers yet.
 void ConsulLogins::confirm(Turn& turn, const ConsulLoginKey& key) {
   Login& login = begin_call(key);
   login.confirm_until = std::min(login.confirm_until, turn.now.instant + token_replication_time);
-  send<world::HttpAnswered>(
-      turn, calls_, consul::request(*config_.consul, "GET", "/v1/acl/token/self?stale=", "", login.secret),
-      "Consul to confirm the token of " + login.identity, [this, key](Turn& next, const world::HttpAnswered& answer) {
-        Login& known = end_call(key);
-        // After the deadline, publish the token anyway. All of its users retry on errors.
-        if (consul::failure_of(answer).empty() || known.confirm_until <= next.now.instant)
-          publish(next, key, {known.secret});
-        else
-          known.due = next.now.instant + token_replication_retry;
-      });
+  send<world::HttpAnswered>(turn, calls_,
+                            consul::request(*config_.consul, "GET", "/v1/acl/token/self?stale=", "", login.secret),
+                            "Consul to verify the token for identity " + login.identity,
+                            [this, key](Turn& next, const world::HttpAnswered& answer) {
+                              Login& known = end_call(key);
+                              // After the deadline, publish the token even if it is unverified. Requests that use the
+                              // token are retried if they fail.
+                              if (consul::failure_of(answer).empty() || known.confirm_until <= next.now.instant)
+                                publish(next, key, {known.secret});
+                              else
+                                known.due = next.now.instant + token_replication_retry;
+                            });
 }
 
 void ConsulLogins::log_out(Turn& turn, const std::string& secret) {

@@ -35,7 +35,7 @@ class ConsulLogins {
   struct Attempt {
     Instant due{};  // never() while a call is pending or if no work is left
     std::uint32_t failures = 0;
-    std::uint64_t version = 0;  // the file version that must be persisted first
+    std::uint64_t version = 0;  // the call waits until this version of the token file is persisted
   };
   struct Login : Attempt {
     std::string identity{};  // the identity's name
@@ -71,7 +71,7 @@ class ConsulLogins {
   const Allocations& allocs_;
   Calls::Owner calls_;
   std::map<ConsulLoginKey, Login> logins_;
-  std::map<std::string, Attempt> logouts_;  // by secret
+  std::map<std::string, Attempt> logouts_;  // pending logouts, by token secret
   std::set<std::string> changed_;           // IDs of changed allocations
   std::size_t open_calls_ = 0;
   std::uint64_t version_ = 0;  // version of the latest file contents

@@ -16,8 +16,8 @@
 namespace core::client {
 namespace {
 
-// Consul merges its central defaults into a proxy's configuration, so changes are detected by a digest under this meta
-// key.
+// The service meta key that stores a digest of the proxy configuration. Changes are detected by this digest, because
+// Consul merges its central defaults into the configuration that it returns.
 constexpr const char* proxy_digest_key = "nomad-proxy";
 constexpr Duration sidecar_check_interval = 10s;
 
@@ -32,7 +32,8 @@ FoundPort proxy_port(const model::Allocation& alloc, const std::string& label) {
   return out;
 }
 
-// Older Consul releases reject unknown keys, even with empty values.
+// Removes the empty members of a JSON object. Older Consul releases reject keys that they do not know, even if the
+// value is empty.
 boost::json::object without_empty_members(const boost::json::value& object) {
   boost::json::object out;
   for (const auto& [key, value] : object.as_object()) {

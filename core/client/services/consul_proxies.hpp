@@ -10,8 +10,8 @@
 
 namespace core::client {
 
-/// `made` is the otherwise complete registration, and `written` is the uninterpolated service. Returns the sidecar's
-/// listener check, if any. Adds no proxy if the job has none for the service.
+/// Adds the service's sidecar or gateway, if it has one, to the registration `made`. `written` is the service as
+/// written in the job, before interpolation. Returns the sidecar's listener check, if any.
 std::expected<std::optional<consul::Check>, std::string> add_connect(const TaskPlace& place, const TaskEnv& env,
                                                                      const model::Service& written,
                                                                      consul::Registration& made);

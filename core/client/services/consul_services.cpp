@@ -87,7 +87,7 @@ void leave_out(const Offering& at, const model::ServiceCheck& check) {
   at.out.checks.push_back({watched_of(at, check, fmt::format("{} {}", at.registration.id, check.name))});
 }
 
-// A gRPC check is reduced to a TCP connection check.
+// Converts a Consul check to a check that the client runs itself. A gRPC check becomes a TCP connection check.
 Check direct_check(const consul::Check& check) {
   const auto with_host = [](std::string text, std::size_t at) {
     if (text.compare(at, 1, ":") == 0) text.insert(at, "127.0.0.1");
@@ -139,7 +139,8 @@ void add_check(const Offering& at, const model::ServiceCheck& check) {
   at.registration.checks.push_back(std::move(made));
 }
 
-// The sidecar's alias check is not watched. It mirrors the service's checks, which have their own `on_update`.
+// Watches the sidecar's listener check. Its alias check is not watched, because it only mirrors the service's checks,
+// which have their own `on_update` settings.
 void watch_sidecar(const Offering& at, const consul::Check& listens) {
   model::ServiceCheck check;
   check.name = listens.name;

@@ -87,7 +87,8 @@ void ConsulSync::run_script(Turn& turn, world::RunProgram program) {
   const world::TaskKey key = *program.inside;
   const world::WorkToken run = program.token;
   const std::string driver = allocs_.driver_of(key);
-  if (!drivers_.has(driver)) return script_ran(turn, {.token = run, .error = fmt::format("no task \"{}\"", key.task)});
+  if (!drivers_.has(driver))
+    return script_ran(turn, {.token = run, .error = fmt::format("task \"{}\" not found", key.task)});
   const Task& task = allocs_.find(key.alloc_id)->tasks().all().at(key.task);
   program = interpolated_script(TaskEnv(task.place()), std::move(program));
   open_call<world::ProgramRan>(turn, calls_, program, "a script check in " + task_label(key),

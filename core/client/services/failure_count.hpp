@@ -26,8 +26,8 @@ class FailureCount {
   Instant run_seen_at_ = Instant::never();
   std::int64_t failures_ = 0;  // consecutive failures
   Instant failing_since_{};
-  // Consul reports a check as critical until it first runs, and keeps the previous task run's status until the check
-  // runs again.
+  // Statuses read before this time are stale. Consul reports a check as critical until it first runs, and after a task
+  // restart it keeps the old status until the check runs again.
   Instant is_current_from_ = Instant::never();
   bool was_due_ = false;
 };

@@ -28,7 +28,7 @@ class Health {
     bool healthy = false;
     std::map<std::string, std::string> reasons{};  // why each task is unhealthy; set only for deployments
   };
-  /// The inputs other than task states.
+  /// The inputs to the health decision, other than the task states.
   struct Evidence {
     std::vector<const WatchedCheck*> checks{};
     bool is_withdrawn = false;  // services are deregistered because a task is stopping, so `checks` may be incomplete

@@ -20,7 +20,8 @@ bool offers_group(const AllocRunner& runner) {
     any_lives = any_lives || (!task.is_dead() && !is_poststop(task.spec()));
     waits_for_servers = waits_for_servers || task.runner().waits_for_servers();
   }
-  // After a reboot the allocation may have been replaced, in which case its tasks never start again.
+  // Do not register group services while restored tasks wait for the servers. After a reboot the allocation may have
+  // been replaced, in which case its tasks never start again.
   return any_lives && (runner.tasks().is_any_running() || (runner.has_network() && !waits_for_servers));
 }
 

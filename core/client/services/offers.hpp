@@ -1,4 +1,4 @@
-// Determines which services an allocation currently offers and which of their checks should run.
+// Determines which of an allocation's services should currently be registered and which of their checks should run.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ using Offer =
 /// Calls `offer` for each task that is up, and for the group once its network is ready. Skips workloads that are about
 /// to stop or restart, so that they get no new traffic.
 void for_each_offer(const AllocRunner& runner, Offer offer);
-/// True if the services of the group and of every task with a process are offered.
+/// True if for_each_offer() includes the group and every task that has a process.
 bool offers_all(const AllocRunner& runner);
 /// True if the task has a process that is not about to stop.
 bool is_up(const Task& task);

@@ -26,10 +26,10 @@ class ScriptChecks {
   };
   /// Replaces an allocation's script checks, keeping existing results.
   void set(Now now, const std::string& alloc_id, std::vector<Script> scripts);
-  /// Returns the scripts that are due, for the task drivers to run. Their tokens are local to this class and start at
-  /// 1.
+  /// Returns the scripts that are due, for the task drivers to run. Each has a work token that this class assigns,
+  /// starting at 1.
   std::vector<world::RunProgram> take_due(Now now);
-  /// Returns the check's ID, or nullopt if the check has been removed.
+  /// Records a script's result. Returns the check's ID, or nullopt if the check has been removed.
   std::optional<std::string> ran(Now now, const world::ProgramRan& answer);
   /// Reports a check's last result, if any, to Consul.
   void report(const std::string& check_id, consul::Connection& connection, world::Effects& effects) const;

@@ -27,7 +27,7 @@ class VaultPresence {
   const Config& config_;
   LocalNode& node_;
   Calls::Owner calls_;
-  std::vector<vault::Presence> clusters_;  // does not change after the start
+  std::vector<vault::Presence> clusters_;  // not resized after startup
   std::set<std::string> probed_;
 };
 

@@ -14,7 +14,8 @@ std::string name_for_shells(std::string name) {
   return name;
 }
 
-// Environments are built often, so this reads only the fields that it needs.
+// This function runs each time a task environment is built, so it reads the upstreams directly instead of decoding the
+// whole Connect block.
 void add_upstream_variables(const model::TaskGroup& group, Variables& variables) {
   for (const model::Service& service : group.services) {
     if (service.connect.is_null()) continue;

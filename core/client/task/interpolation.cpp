@@ -45,7 +45,8 @@ model::Service interpolated(const TaskEnv& env, const model::Service& written) {
   for (auto* const tags : {&out.tags, &out.canary_tags}) *tags = env.interpolate_each(std::move(*tags));
   for (auto* const pairs : {&out.meta, &out.canary_meta, &out.tagged_addresses})
     *pairs = interpolated_pairs(env, *pairs);
-  // The output of a Nomad check is visible to anyone who can read the job, and it may quote the request.
+  // Interpolate Nomad checks without secrets. Their output may quote the request and is visible to anyone who can read
+  // the job.
   const bool hides_secrets = out.provider == "nomad" && !out.checks.empty() && env.has_secrets();
   const std::optional<TaskEnv> plain = hides_secrets ? std::optional(env.without_secrets()) : std::nullopt;
   for (model::ServiceCheck& check : out.checks) interpolate_check(plain ? *plain : env, check);
@@ -72,7 +73,8 @@ model::VolumeMount interpolated(const TaskEnv& env, const model::VolumeMount& wr
 drivers::NetworkOptions network_options(const TaskPlace& place, const TaskEnv& env) {
   const drivers::Row* const row = drivers::find_row(place.task.driver);
   if (row == nullptr || row->network_options == nullptr) return {};
-  // Use a copy, so that these references are not counted twice when the task starts.
+  // Interpolate with a copy of `env`, so that the variable references in `config` are not counted a second time when
+  // the task starts.
   return row->network_options(TaskEnv(env).interpolate(place.task.config));
 }
 

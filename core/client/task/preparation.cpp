@@ -13,7 +13,8 @@ bool is_step_failure(const StepNews& news) { return std::holds_alternative<StepF
 
 }  // namespace
 
-// An in-place update can add to what a task needs: a service may gain a login. Existing steps keep their state.
+// Creates the steps that the task needs but does not have yet. An in-place update can require a new step, for example a
+// Consul login for a service. Existing steps keep their state.
 void Preparation::add_missing_steps(const StepTurn& turn) {
   auto next = steps_.begin();
   for (const StepRow& row : step_rows()) {

@@ -25,8 +25,8 @@ class Preparation {
   void go_on(StepTurn& turn);
   void input_changed(StepTurn& turn, StepInput input);
   void wake(StepTurn& turn);
-  /// Call when the task is running. For a task restored after an agent restart, this resumes the long-lived steps until
-  /// one blocks the rest.
+  /// Call when the task is running. For a task restored after an agent restart, this resumes the long-lived steps in
+  /// order, and pauses after a step whose holds_later_steps() is true.
   void started(StepTurn& turn);
   void stop(StepTurn& turn);
   Instant deadline() const;

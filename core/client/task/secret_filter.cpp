@@ -83,7 +83,8 @@ std::size_t take_escape(std::string_view text, std::size_t at, Unescaped& out) {
   return 0;
 }
 
-// A value may itself contain what looks like an escape, so each kind is also tried alone.
+// Decodes only the escapes that start with a character in `marks`. The caller also tries each kind of escape
+// separately, because a secret may itself contain text that looks like an escape.
 Unescaped unescape_text(std::string_view text, std::string_view marks) {
   Unescaped out;
   for (std::size_t at = 0; at < text.size();) {
@@ -131,7 +132,8 @@ void SecretFilter::add(std::string_view value) {
   }
   const std::string_view head = value.substr(0, max_form_bytes);
   add_form(std::string(head));
-  // Base64 encodes groups of three bytes, so the last partial group depends on the data after the value.
+  // Match only complete three-byte groups in base64, because the encoding of a final partial group depends on the data
+  // that follows the secret.
   const std::string_view groups = head.substr(0, head.size() / 3 * 3);
   add_form(base::to_base64(groups));
   add_form(base::to_base64url(groups));

@@ -31,7 +31,7 @@ class SecretFilter {
  private:
   void add_form(std::string form);
 
-  std::list<std::string> forms_;  // oldest first; the oldest are evicted at the limit
+  std::list<std::string> forms_;  // encodings of the secrets; the oldest are evicted at the size limit
   std::size_t bytes_ = 0;
 };
 

@@ -18,14 +18,15 @@ using SecretItems = std::map<std::string, std::string>;
 /// Maximum response size for one `secret` block, from any provider.
 inline constexpr std::size_t max_secret_bytes = std::size_t{1} << 20;
 
-/// `program` is an absolute path. The effects have no token yet.
+/// These functions build the provider's `fingerprint` and `fetch` commands. `program` is an absolute path. The caller
+/// assigns the call token.
 world::RunProgram secret_fingerprint_call(const std::string& program);
 world::RunProgram secret_fetch_call(const std::string& program, const std::string& path,
                                     std::map<std::string, std::string> env);
 
-/// The provider's version.
+/// Parses the output of `fingerprint` and returns the provider's version.
 std::expected<std::string, std::string> read_secret_fingerprint(const world::ProgramRan& ran);
-/// The error names `provider` and `secret`, in Nomad's words.
+/// Parses the output of `fetch`. `provider` and `secret` are used in error messages, which match Nomad's.
 std::expected<SecretItems, std::string> read_fetched_secret(const world::ProgramRan& ran, const std::string& provider,
                                                             const std::string& secret);
 

@@ -74,7 +74,7 @@ Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env) {
   };
   for (const std::string& reference : references)
     if (const std::string* const value = env.secret(reference)) add(reference, *value);
-  // A script gets the task's whole environment.
+  // Script checks run with the task's whole environment, so also keep every `env` variable that refers to a secret.
   for (const auto& [name, written] : place.task.env) {
     const auto found = env.variables().find(name);
     if (!scripts.empty() && written.contains(secret_opening) && found != env.variables().end())

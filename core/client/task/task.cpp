@@ -21,7 +21,7 @@ namespace {
 constexpr drivers::Abilities no_abilities{};
 constexpr Duration default_kill_timeout = 5s;
 constexpr Duration slow_recovery = 2s;
-constexpr Duration driver_timeout = 5min;             // after this, the start fails and the restart policy applies
+constexpr Duration driver_timeout = 5min;             // how long a start waits for the container engine
 constexpr Duration slow_start = 5min;                 // a start may include an image pull
 constexpr std::string_view stored_variable = "env:";  // prefix of "NAME=value" in StoredTask::steps
 
@@ -121,7 +121,8 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
   }
 }
 
-// If the supervisor does not report shutdowns, any exit from an earlier boot may have been caused by one.
+// Returns true if a shutdown caused the exit. If the task's supervisor cannot report shutdowns, an exit from before the
+// last reboot is assumed to be caused by one.
 bool Task::was_interrupted(const TaskRunner::Exited& exited) const {
   const bool is_unsure =
       runner_.awaited() == TaskRunner::Awaited::recovery && handle_.pid != 0 && !handle_.reports_shutdown;
@@ -194,7 +195,8 @@ void Task::release_driver(Turn& turn) {
 
 void Task::wake(Turn& turn) {
   if (is_dead()) return;
-  // A container may keep running while its engine is unresponsive, and still needs its socket, tokens and templates.
+  // If recovery is slow, assume that the task is running and resume its steps. A container may keep running while its
+  // engine is unresponsive, and still needs its API socket, tokens and templates.
   if (assume_running_at_ <= turn.now.instant) {
     assume_running_at_ = Instant::never();
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
@@ -226,7 +228,8 @@ TaskPlace Task::place() const {
   return out;
 }
 
-// Checks may be interpolated with stored secrets that no step has fetched since the agent restarted.
+// Also redacts `remembered_`. After an agent restart, checks may use stored secrets that no step has added to the
+// filter yet.
 std::string Task::without_secrets(std::string text) const {
   SecretFilter named;
   for (const auto& [name, value] : remembered_) named.add(value);
@@ -309,7 +312,8 @@ void Task::carry_out(Turn& turn, const TaskRunner::Effects& effects) {
   follow_wait(turn);
 }
 
-// These waits have no timeout, because a process may exist and the task must not run twice.
+// Tracks which driver event the task is waiting for. The wait has no timeout, because the process may exist and
+// starting another would run the task twice.
 void Task::follow_wait(Turn& turn) {
   using enum TaskRunner::Awaited;
   if (std::exchange(awaited_, runner_.awaited()) == runner_.awaited()) return;
@@ -319,7 +323,7 @@ void Task::follow_wait(Turn& turn) {
   if (awaited_ == nothing) return;
   const char* const verb = awaited_ == start ? "start" : awaited_ == recovery ? "find" : "kill";
   pending_.emplace(turn, facilities_.calls,
-                   fmt::format("the driver {} to {} {}", spec_->driver, verb, task_label(key())),
+                   fmt::format("the {} driver to {} {}", spec_->driver, verb, task_label(key())),
                    awaited_ == start ? slow_start : first_wait_warning);
 }
 
@@ -350,7 +354,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
     return fail(fmt::format("driver \"{}\" is not healthy: {}", spec_->driver, found->second.health_description), true,
                 false);
   const auto logs = log_limits_of(*spec_);
-  if (!logs) return fail("log limits must be at least one file of 1 MB", false, true);
+  if (!logs) return fail("logs.max_files and logs.max_file_size must be at least 1", false, true);
   const TaskEnv& env = prepared_->env;
   if (const std::string unknown = spec_->secrets.empty() ? "" : unknown_secret_in(env, spec_->config); !unknown.empty())
     return fail(fmt::format("failed to parse config: the task's secrets have no value for {}", unknown), false, true);
@@ -388,7 +392,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Recover& recover) {
   const bool has_driver = facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
     driver.recover(turn.now, key(), recover.handle, log_limits_of(*spec_).value_or(drivers::LogLimits{}), out);
   });
-  if (!has_driver) turn.tell(world::TaskLost{key(), fmt::format("no driver \"{}\"", spec_->driver)});
+  if (!has_driver) turn.tell(world::TaskLost{key(), fmt::format("driver \"{}\" not found", spec_->driver)});
 }
 
 void Task::carry_out(Turn& turn, const TaskRunner::SendSignal& send_signal) {

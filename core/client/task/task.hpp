@@ -90,9 +90,9 @@ class Task final : StepHost {
   std::optional<Prepared> prepared_;              // the steps' output for this run
   Variables remembered_;                          // see TaskPlace::remembered
   world::TaskHandle handle_;                      // handle of the last run
-  Instant assume_running_at_ = Instant::never();  // when to assume that the task runs if recovery is pending
+  Instant assume_running_at_ = Instant::never();  // if recovery is still pending then, assume the task runs
   bool waits_to_prepare_ = false;                 // the steps have not started yet
-  std::optional<Instant> driver_awaited_until_;   // driver deadline for this start; never() once expired
+  std::optional<Instant> driver_awaited_until_;   // end of the wait for the driver; never() once expired
   std::optional<std::string> shared_cores_;       // this run's cpuset; unset after an agent restart
   bool has_changes_ = false;
   TaskRunner::Awaited awaited_ = TaskRunner::Awaited::nothing;

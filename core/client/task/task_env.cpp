@@ -24,8 +24,8 @@ std::string upper(std::string text) {
   return text;
 }
 
-// A label such as "my-port" is not a valid shell variable name. Nomad cleans only names with these five prefixes, and
-// keeps dots.
+// Replaces characters that are invalid in shell variable names, such as the "-" in "my-port", with "_". As in Nomad,
+// this applies only to names with these five prefixes, and dots are kept.
 std::string clean_name(std::string name) {
   static constexpr std::array<std::string_view, 5> prefixes{"NOMAD_ADDR_", "NOMAD_IP_", "NOMAD_PORT_",
                                                             "NOMAD_HOST_PORT_", "NOMAD_META_"};
@@ -66,7 +66,8 @@ std::string name_in(std::string_view reference) {
 bool names_secret(std::string_view text) { return text.starts_with("${secret.") && text.ends_with('}'); }
 std::string secret_name_in(std::string_view reference) { return name_in(reference.substr(2, reference.size() - 3)); }
 
-// Inspects the uninterpolated text, because a restarted agent may restore a variable before it has fetched any secret.
+// Returns true if the uninterpolated `text` contains a `${secret...}` reference. This does not depend on the secret
+// values, which a restarted agent may not have fetched yet.
 bool refers_to_secret(std::string_view text) {
   for (auto open = text.find("${"); open != std::string_view::npos; open = text.find("${", open + 2)) {
     const std::string_view rest = text.substr(open + 2, max_reference_length + 1);
@@ -137,7 +138,8 @@ TaskEnv TaskEnv::without_secrets() const {
   return out;
 }
 
-// Variables keep the values of the running process. Refetched secrets use their new values, as in Nomad.
+// Restores the values that the running task started with. A secret that has already been fetched again keeps its new
+// value, as in Nomad.
 void TaskEnv::add_remembered(const Variables& remembered) {
   for (const auto& [name, value] : remembered) {
     if (names_secret(name))
@@ -152,7 +154,7 @@ void TaskEnv::set(std::string name, std::string value) {
   added_.overriding[std::move(name)] = std::move(value);
 }
 
-// Entries in the block cannot refer to each other, because the result would depend on their order.
+// Entries in the `env` block cannot refer to each other, because the result would depend on their order.
 void TaskEnv::add_env_block(const model::Task& task) {
   Variables own;
   for (const auto& [name, value] : task.env) {

@@ -81,7 +81,7 @@ class TaskEnv {
   const std::string* secret(std::string_view reference) const;
   /// Returns a copy that does not expand secrets or `env` variables derived from secrets.
   TaskEnv without_secrets() const;
-  /// Whether without_secrets() has anything to leave out.
+  /// True if the environment has secrets or variables derived from secrets.
   bool has_secrets() const { return !added_.secrets.empty() || !secret_variables_.empty(); }
   /// Adds to AddedVariables::overriding.
   void set(std::string name, std::string value);

@@ -158,7 +158,7 @@ void TaskRunner::on(Now now, const StartFailed& event, Effects& effects) {
 }
 
 void TaskRunner::on(Now now, const Postponed&, Effects& effects) {
-  check(is<Starting>(), "only a start is postponed");
+  check(is<Starting>(), "Postponed arrives only in state Starting");
   if (being_killed()) return die_killed(now, effects);
   life_ = Preparing{};
   effects.push_back(Persist{});
@@ -184,7 +184,8 @@ void TaskRunner::on(Now now, const Exited& event, Effects& effects) {
 void TaskRunner::on(Now now, const Lost& event, Effects& effects) {
   if (!may_have_process()) return;
   if (!is<Recovering>() || being_killed()) return ended(now, {.exit_code = -1, .message = event.error}, false, effects);
-  // A task that was only starting and is unknown to the host never ran.
+  // Report a failed restore only for a task that was running. If it was still starting and the host has no record of
+  // it, it never ran.
   if (std::get<Recovering>(life_).was_running) {
     state_.state = TaskRunState::pending;
     emit(now, task_event::restore_failed(), effects);
@@ -209,7 +210,7 @@ void TaskRunner::on(Now now, const KillRequested& event, Effects& effects) {
   }
 }
 
-// In other states no restart is needed, because the next start picks up the change.
+// A task that has not reached Starting ignores the request, because its next start already uses the changed inputs.
 void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
   if (const auto* const ended_as = std::get_if<Dead>(&life_)) {
     if (!event.in_turn || ended_as->was_killed) return;
@@ -225,7 +226,8 @@ void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
                                                     : StoredRestart::at_once;
     begin_stop(now, {restart, event.with_group}, event.no_shutdown_delay, effects);
   } else if (auto* const stopping = std::get_if<Stopping>(&life_); stopping && event.in_turn && !being_killed()) {
-    // Otherwise the task would start before the prestart tasks, which also run again.
+    // Turn the pending restart into a group restart. Otherwise the task would start before the prestart tasks, which
+    // also run again.
     emit(now, event.event, effects);
     awaits_turn_ = true;
     stopping->then = {StoredRestart::in_turn, event.with_group};
@@ -256,7 +258,8 @@ void TaskRunner::on(Now now, const Woken&, Effects& effects) {
   if (is<Resting>()) return launch(effects);
   Stopping& stopping = std::get<Stopping>(life_);
   if (stopping.stage == Stopping::Stage::delayed) return signal(now, effects);
-  check(stopping.stage == Stopping::Stage::signalled, "a task is killed by force once, after its signal");
+  check(stopping.stage == Stopping::Stage::signalled,
+        "a task is force-killed only once, after its kill signal was sent");
   stopping.stage = Stopping::Stage::forced;
   stopping.next_stage_at = Instant::never();
   effects.push_back(KillNow{});
@@ -269,7 +272,7 @@ void TaskRunner::launch(Effects& effects) {
 }
 
 void TaskRunner::ended(Now now, const task_event::Exit& exit, bool success, Effects& effects) {
-  check(may_have_process(), "only a task that was started ends");
+  check(may_have_process(), "only a task that was started can exit");
   emit(now, task_event::terminated(exit), effects);
   if (being_killed()) return die_killed(now, effects);
   const StoredRestart then = ordered_restart().restart;
@@ -314,7 +317,7 @@ void TaskRunner::wait_for_turn(Now now, Effects& effects) {
 }
 
 void TaskRunner::begin_stop(Now now, Ending then, bool no_shutdown_delay, Effects& effects) {
-  check(is<Running>(), "only a task that runs is signalled");
+  check(is<Running>(), "a stop begins only in state Running");
   life_ = Stopping{std::get<Running>(life_).handle, then};
   const Duration delay = config_.shutdown_delay + (then.with_group ? config_.group_shutdown_delay : Duration{});
   if (delay <= Duration{}) return signal(now, effects);
@@ -328,7 +331,8 @@ void TaskRunner::begin_stop(Now now, Ending then, bool no_shutdown_delay, Effect
 
 void TaskRunner::signal(Now now, Effects& effects) {
   auto* const stopping = std::get_if<Stopping>(&life_);
-  check(stopping != nullptr && stopping->stage == Stopping::Stage::delayed, "a run gets its kill signal once");
+  check(stopping != nullptr && stopping->stage == Stopping::Stage::delayed,
+        "the kill signal is sent only once per run");
   stopping->stage = Stopping::Stage::signalled;
   stopping->next_stage_at = now.instant + config_.kill_timeout;
   effects.push_back(SendSignal{config_.kill_signal});
@@ -340,7 +344,7 @@ void TaskRunner::die_killed(Now now, Effects& effects) {
 }
 
 void TaskRunner::die(Now now, Dead how, Effects& effects) {
-  check(!dead(), "a task dies once");
+  check(!dead(), "a task enters state Dead only from another state");
   life_ = how;
   state_.state = TaskRunState::dead;
   state_.finished_at = now.wall;

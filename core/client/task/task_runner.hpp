@@ -34,7 +34,7 @@ class TaskRunner {
     Duration kill_timeout = 5s;  // already capped at max_kill_timeout
     std::string kill_signal = "SIGINT";
     Duration shutdown_delay{};
-    Duration group_shutdown_delay{};  // precedes the task's delay when the whole group restarts
+    Duration group_shutdown_delay{};  // added before `shutdown_delay` when the whole group restarts
   };
 
   /// The task directory exists and the task's lifecycle dependencies are met.
@@ -73,9 +73,10 @@ class TaskRunner {
   struct KillRequested {
     bool no_shutdown_delay = false;
   };
-  /// Restart the task, for the reason in `event`. The restart is immediate unless `by_policy` is set, which treats it
-  /// like an exit. With `in_turn`, the task restarts with its group, even if it is dead, and waits for Begin again. The
-  /// signal follows the shutdown delay, during which services are deregistered; `with_group` adds the group's delay.
+  /// Restart the task, for the reason in `event`. The restart is immediate unless `by_policy` is set, in which case the
+  /// restart policy applies. With `in_turn`, the task restarts with its group in lifecycle order, even if it is dead,
+  /// and waits for Begin again. The kill signal is sent after the shutdown delay, during which services are
+  /// deregistered; `with_group` adds the group's shutdown delay.
   struct RestartRequested {
     model::TaskEvent event;
     bool by_policy = false;

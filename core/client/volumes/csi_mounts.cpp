@@ -11,8 +11,8 @@ constexpr Duration first_mount_backoff = 50ms;
 constexpr Duration longest_claim_wait = 5s;
 constexpr Duration longest_unmount_wait = 1min;
 constexpr Duration claim_timeout = 30s;
-constexpr std::int32_t quiet_failures = 5;         // about 3 seconds; the next failure is reported and fails a mount
-constexpr std::int32_t max_counted_failures = 20;  // over a minute; the limit while the plugin is busy
+constexpr std::int32_t quiet_failures = 5;         // failures tolerated before one is reported (about 3 s)
+constexpr std::int32_t max_counted_failures = 20;  // failure limit while the plugin is busy (over a minute)
 
 std::string staging_path(const std::string& root, const StoredMount& mount) {
   return fmt::format("{}/staging/{}/{}/{}", root, path_segment(mount.namespace_), path_segment(mount.volume_id),
@@ -51,7 +51,8 @@ void CsiMounts::restore(const std::vector<StoredMount>& stored) {
 CsiMounts::Status CsiMounts::want(const model::Allocation& alloc, const std::string& volume_id,
                                   const model::VolumeRequest& request) {
   Mount& mount = mounts_[{alloc.id, volume_id}];
-  // Redo a restored mount too, because the machine may have rebooted and the claim may have been reassigned.
+  // A mount restored after an agent restart is claimed and mounted again, because the machine may have rebooted and the
+  // claim may have been reassigned.
   if (mount.phase == Phase::restored) {
     mount.stored.alloc_id = alloc.id;
     mount.stored.namespace_ = alloc.namespace_;

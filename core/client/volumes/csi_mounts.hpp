@@ -44,7 +44,7 @@ class CsiMounts {
   void advance(Turn& turn, const CsiPlugins& plugins);
   Instant deadline() const;
 
-  /// Why the allocation's claims cannot be released yet; empty when they can.
+  /// Returns the reason why the allocation's volume claims cannot be released yet, or "" if they can be.
   std::string still_mounted(const std::string& alloc_id) const;
   /// Returns the allocations that still need the plugin for unmounting, except those whose unmount has already failed.
   std::vector<std::string> users_of(const std::string& plugin_id) const;
@@ -74,7 +74,7 @@ class CsiMounts {
     Phase phase = Phase::restored;
     model::VolumeRequest request;
     std::shared_ptr<const model::CsiVolume> volume;  // from the claim response
-    std::uint64_t record = 0;                        // the change that has to be saved first
+    std::uint64_t record = 0;                        // number of the state change to persist first
     parts::Ticket claim;                             // the last claim call
     bool has_work = false;                           // a helper program is running
     bool is_released = false;                        // its allocation has ended

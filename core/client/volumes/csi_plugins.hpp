@@ -11,7 +11,7 @@
 namespace core::client {
 
 struct RunningPlugin {
-  model::CsiInfo info;  // a monolith has both `controller_info` and `node_info`
+  model::CsiInfo info;  // a `monolith` plugin has both `controller_info` and `node_info`
   std::string socket;
   std::string mount_root;          // csi_mount_root(), as the plugin sees it
   std::uint64_t create_index = 0;  // the allocation's create index

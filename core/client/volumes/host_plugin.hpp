@@ -13,7 +13,7 @@ namespace core::client {
 inline constexpr std::string_view mkdir_plugin = "mkdir";
 
 world::RunProgram fingerprint_program(const VolumeSettings& settings, const std::string& plugin_id);
-/// The plugin's version.
+/// Parses the plugin's fingerprint output and returns its version.
 std::expected<std::string, std::string> read_fingerprint(const world::ProgramRan& ran);
 
 /// Returns the command that creates, checks or deletes the volume. It has no call token yet.

@@ -9,7 +9,7 @@
 
 namespace core::client {
 
-/// The agent's own helper (core/world/volume_program.hpp).
+/// Builds a command that runs the agent's built-in volume helper (core/world/volume_program.hpp).
 world::RunProgram volume_helper(std::vector<std::string> arguments);
 /// Builds a CSI plugin call. `method` is a name such as "Node/NodeStageVolume".
 world::RunProgram csi_call(const std::string& socket, std::string_view method, std::string request = {},
@@ -19,7 +19,7 @@ wire::rpc::VolumeResult helper_result(const world::ProgramRan& ran);
 
 /// Encodes any string as a single path component. Different strings give different components.
 std::string path_segment(std::string_view text);
-/// The folder under which a CSI plugin mounts volumes.
+/// Returns the directory under which a CSI plugin mounts volumes.
 std::string csi_mount_root(const std::string& csi_dir, std::string_view plugin_id);
 
 }  // namespace core::client

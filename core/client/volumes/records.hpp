@@ -1,4 +1,4 @@
-// Shared by host and CSI volumes: the change counter of the "volumes" state file, and logging.
+// Defines what host and CSI volumes share: the change counter of the "volumes" state file, and a logging helper.
 #pragma once
 
 #include <cstdint>

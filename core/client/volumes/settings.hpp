@@ -1,4 +1,4 @@
-// Where a client keeps volumes. Paths are absolute.
+// Defines the client's volume settings. All paths are absolute.
 #pragma once
 
 #include <boost/describe/class.hpp>

@@ -31,7 +31,8 @@ class Volumes {
 
   /// Unmounts the volumes of allocations whose tasks have all ended.
   void release_mounts(base::FunctionRef<bool(const std::string& alloc_id)> has_ended) { mounts_.release(has_ended); }
-  /// A plugin that is stopped together with its users, as in a drain, has to unmount their volumes first.
+  /// Returns true if the allocation runs a CSI node plugin that must stay up to unmount the volumes of other stopping
+  /// allocations, as in a drain.
   bool needs_plugin_of(const model::TaskGroup& group, const model::Allocation& alloc,
                        const std::function<bool(const std::string& alloc_id)>& is_ending) const;
 

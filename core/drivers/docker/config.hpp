@@ -72,7 +72,7 @@ struct Mount {
 };
 BOOST_DESCRIBE_STRUCT(Mount, (), (type, target, source, readonly, bind_options, tmpfs_options, volume_options))
 
-/// The container's program, its image, its output and its networks.
+/// The task settings for the container's command, image, logging and networking.
 struct ProgramConfig {
   std::optional<std::string> image;
   bool advertise_ipv6_address = false;
@@ -111,7 +111,7 @@ BOOST_DESCRIBE_STRUCT(ProgramConfig, (),
                        hostname, init, interactive, ipv4_address, ipv6_address, labels, load, logging, mac_address,
                        network_aliases, network_mode, ports, port_map, image_pull_timeout, tty, work_dir))
 
-/// The container's access to host resources.
+/// The task settings that control the container's access to host resources.
 struct HostAccessConfig {
   Words cap_add;
   Words cap_drop;

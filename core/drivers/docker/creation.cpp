@@ -213,8 +213,8 @@ std::string set_names(Parts& parts) {
   return "";
 }
 
-// Name and address settings go to the container that holds the network. The engine rejects them on containers that join
-// it.
+// Moves the hostname, DNS and address settings to the pause container that owns the group's network. The engine rejects
+// these settings on containers that join another container's network.
 std::string set_group_network(Parts& parts) {
   if (!parts.creation.group_network) return "";
   const model::NetworkResource& group = *group_network(parts.order);

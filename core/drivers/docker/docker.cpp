@@ -64,8 +64,8 @@ class DockerDialect final : public engine::Dialect {
     if (image.fetched) body["Labels"].get_object()[engine::fetched_label] = "true";
     return api.request("POST", "/containers/create?name=" + escaped(name), body);
   }
-  // Docker recreates its default network on each start, so the network ID identifies the run. With live restore, a
-  // restart stops no containers.
+  // Docker recreates its default network each time the daemon starts, so a new network ID means that the daemon
+  // restarted. Returns "" for Podman and with live restore, where a restart does not stop containers.
   std::string engine_run(const std::vector<boost::json::value>& facts) const override {
     constexpr std::size_t id_length = 12;
     const bool is_podman = text_at(facts[0], "/Components/0/Name").starts_with("Podman");

@@ -86,7 +86,7 @@ std::string add_mounts(Parts& parts) {
   for (const world::TaskMount& mount : parts.order.mounts) {
     if (engine::is_name_file(mount) && is_mounted_by_job(parts.config, mount.target)) continue;
     parts.paths.guard_own(mount.source);
-    // Docker relabels only what is in `Binds`.
+    // Use `Binds` for a mount with an SELinux label, because Docker does not relabel entries in `Mounts`.
     if (parts.order.selinux_labels.contains(mount.target)) {
       if (mount.source.contains(':') || mount.target.contains(':'))
         return fmt::format("selinux_label cannot be set on a path with a colon: \"{}\" at \"{}\"", mount.source,

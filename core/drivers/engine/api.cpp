@@ -14,8 +14,8 @@ namespace {
 
 namespace json = boost::json;
 
-// The API version that the driver was written against. Engines from before 2020 need an older one, and engines from
-// after 2025 a newer one.
+// The Docker API version that the driver targets (1.41). A different version is negotiated with engines that are too
+// old or too new to support it.
 constexpr int known_level = 41;
 
 // Returns the minor version: 41 for "1.41".
@@ -62,8 +62,8 @@ world::CallEngine Api::wait_request(std::string_view container) const {
   return call;
 }
 
-// Without `timeout`, Podman sends the stop signal and waits ten seconds. Dependent containers are tasks, so they get
-// that grace period.
+// Unless `timeout=0` is given, Podman sends the stop signal and waits ten seconds. That grace period is kept when
+// removing dependent containers, because they are other tasks.
 world::CallEngine Api::remove_request(std::string_view container, bool with_dependents) const {
   if (!is_podman_) return request("DELETE", fmt::format("/containers/{}?force=1&v=1", container));
   return libpod_request("DELETE", fmt::format("/containers/{}?force=true&volumes=true&{}", container,

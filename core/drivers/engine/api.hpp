@@ -22,7 +22,7 @@ struct Turn {
 
 using Answer = world::EngineAnswered;
 
-/// The high bits of call and program IDs hold the engine's number.
+/// The number of low bits that count calls in a call or program ID. The remaining high bits hold the engine's index.
 inline constexpr int id_bits = 48;
 constexpr std::uint64_t first_id(std::size_t engine) { return std::uint64_t{engine} << id_bits; }
 constexpr std::size_t engine_of(std::uint64_t id) { return id >> id_bits; }
@@ -39,7 +39,7 @@ class Api {
   void set_podman(bool is_podman) { is_podman_ = is_podman; }
   bool is_podman() const { return is_podman_; }
 
-  /// A request that may be changed before it is sent. `target` begins with '/'.
+  /// Builds a request without sending it. `target` is an API path that begins with '/'.
   world::CallEngine request(std::string method, std::string_view target) const;
   world::CallEngine request(std::string method, std::string_view target, const boost::json::value& body) const;
   /// Builds a request for Podman's libpod API. `target` is the path after "/libpod".

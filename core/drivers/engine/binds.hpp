@@ -21,7 +21,7 @@ struct Bind {
 
   /// Parses "source:target" or "source:target:options".
   static std::optional<Bind> parse(std::string_view written);
-  /// Does nothing if `label` is empty or the options already contain a label.
+  /// Adds an SELinux label to the options, unless `label` is empty or the options already contain one.
   void add_selinux_label(const std::string& label);
 };
 
@@ -45,7 +45,8 @@ class HostPaths {
   std::string resolve(const std::string& written) const;
   /// Returns the path relative to the allocation directory, or nullopt if it is outside.
   std::optional<std::string> in_allocation(const std::string& path) const;
-  /// Unless volumes are enabled, a job may mount only paths in its own allocation directory.
+  /// Returns true if the job may mount `path`. Unless volumes are enabled, only paths in its own allocation directory
+  /// are allowed.
   bool allow(const std::string& path, const std::string& written);
   /// Verifies that a path created by the agent has not been replaced by a symlink, even if volumes are enabled.
   void guard_own(const std::string& path);

@@ -1,4 +1,4 @@
-// The container lifecycle after the start. containers.cpp covers creating and starting.
+// Implements the container lifecycle after the container has started. containers.cpp covers creating and starting it.
 #include <algorithm>
 #include <utility>
 
@@ -150,7 +150,8 @@ void Containers::recover(Turn& turn, const world::TaskKey& key, const world::Tas
   look(turn, life);
 }
 
-// A task gets its full kill_timeout even if the stop signal was delivered late.
+// Force-kills the container. The kill is postponed by the time that the stop signal took to deliver, so that the task
+// gets its full `kill_timeout`.
 void Containers::kill_now(Turn& turn, Life& life) {
   life.kill_due = Instant::never();
   if (life.stage != Stage::runs || life.unanswered_signals > 0) return;
@@ -190,7 +191,8 @@ void Containers::on_found_ended(Turn& turn, Life& life, world::TaskExited exit) 
   if (exit.interrupted) return end(turn, life, std::move(exit));
   if (!life.epoch.engine.empty() && !watch_.is_current()) return again(turn, life, wait_pause, &Containers::look);
   if (!api_.is_podman() || !host_.has_systemd) return end(turn, life, std::move(exit));
-  // Each Podman container is a systemd unit, which may be stopped before the agent during a shutdown.
+  // Ask systemd whether the machine is shutting down. Each Podman container is a systemd unit, which a shutdown may
+  // stop before it stops the agent.
   programs_.run(turn, {"systemctl", "is-system-running"}, "",
                 [this, exit, number = life.number](Turn& now, const world::ProgramRan& ran) mutable {
                   Life* const found = find(exit.key);
@@ -205,7 +207,7 @@ void Containers::end(Turn& turn, Life& life, world::TaskExited exit) {
   life.due = life.lost_at = Instant::never();
   life.exit = std::move(exit);
   removals_.stir(turn);
-  // The container had already exited when it was found, so its last output may not be collected yet.
+  // If the container had already exited when it was recovered, its last log output has not been collected yet.
   collect(turn, life);
   if (life.collecting.value == 0) return tell_end(turn, life);
   again(turn, life, output_timeout, &Containers::tell_end);
@@ -262,7 +264,7 @@ void Containers::remove(Turn& turn, Life& life) {
   else if (may_exist || (!life.id.empty() && settings_.gc.container))
     removals_.remove(turn, life.id, container_name(key));
   const bool joined = life.joins_network;
-  // A task that waits to restart needs its image again.
+  // Keep the image if the task may still restart.
   if (life.forgotten || is_network(life)) images_.release(turn, key);
   lives_.erase(key);
   leave_network(turn, key, joined);

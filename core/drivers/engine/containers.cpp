@@ -63,7 +63,8 @@ void Containers::prepare(Turn& turn, Life& life) {
   images_.want(turn, life.plan.key, life.plan.image);
 }
 
-// The engine resolves mount paths both when it creates the container and when it starts it.
+// Attaches the mount paths for the host to verify. This is needed for both create and start requests, because the
+// engine resolves the paths each time.
 world::CallEngine Containers::with_paths(world::CallEngine call, const Life& life) {
   call.task = life.plan.key;
   call.paths = life.plan.creation.paths;
@@ -127,14 +128,14 @@ void Containers::on_created(Turn& turn, Life& life, const Answer& answer) {
     return ask(turn, life, api_.request("GET", fmt::format("/containers/{}/json", container_name(life.plan.key))),
                &Containers::on_name_taken);
   if ((answer.status == 404 || cause_of(why) == Cause::image_gone) &&
-      !life.image_again) {  // the image was removed in between
+      !life.image_again) {  // the image was removed after it was looked up
     life.image_again = true;
     life.stage = Stage::prepares;
     return images_.want(turn, life.plan.key, life.plan.image);
   }
   if (passes(answer) && life.attempts < max_attempts)
     return again(turn, life, backoff(++life.attempts), &Containers::create);
-  // A volume may still be attached to the node that the task came from.
+  // A duplicate mount error is recoverable, because the volume may still be attached to the task's previous node.
   const bool recoverable = passes(answer) || cause_of(why) == Cause::duplicate_mount;
   refuse(turn, life, "failed to create container: " + why, recoverable);
 }

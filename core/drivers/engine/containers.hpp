@@ -98,11 +98,11 @@ class Containers {
     Instant killed_at;
     Instant kill_due = Instant::never();
     Instant signalled_at;     // when the last signal was requested
-    Duration signal_delay{};  // the signal's delivery time, by which a kill is postponed
+    Duration signal_delay{};  // how long the signal took to deliver; the kill is delayed by as much
     std::size_t unanswered_signals = 0;
     bool image_again = false;
     unsigned attempts = 0;
-    Instant joins_until = Instant::never();  // deadline for the tasks whose namespaces it joins to start
+    Instant joins_until = Instant::never();  // end of the wait for tasks that share their namespaces
     std::vector<std::string> signals;        // signals queued before the container was running
     world::EngineCallId call;                // the pending request
     world::EngineCallId collecting;          // the log collection call, or 0 if there is none
@@ -110,7 +110,7 @@ class Containers {
     Instant due = Instant::never();
     Next next = nullptr;
     Instant lost_at = Instant::never();
-    bool said_waiting = false;              // the task has an event for this outage of the engine
+    bool said_waiting = false;              // a task event has already reported this engine outage
     std::optional<std::int32_t> exit_code;  // from the `wait` response
     std::optional<world::TaskExited> exit;
     bool exit_told = false;

@@ -13,7 +13,7 @@ class CorePins {
  public:
   CorePins(Api& api, const Dialect& dialect) : api_(api), dialect_(dialect) {}
 
-  /// `had` is the container's cpuset at start or recovery, and `wanted` is the new one, such as "0-3". The request is
+  /// Updates a container's cpuset to `wanted`, such as "0-3". `had` is its cpuset at start or recovery. The request is
   /// retried while the engine is unresponsive. A rejection is reported as a task event.
   void pin(Turn& turn, const world::TaskKey& key, const std::string& container, const std::string& had,
            std::string wanted);

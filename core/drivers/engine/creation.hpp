@@ -39,17 +39,18 @@ struct HostFacts {
 HostFacts facts_of(const world::HostFingerprinted& host);
 
 struct Creation {
-  boost::json::object body;             // in the driver's Dialect
+  boost::json::object body;             // the request body, in the format of the driver's API
   std::vector<world::GivenPath> paths;  // paths in the allocation directory that the engine will mount
   bool rootless = false;                // see CallEngine::rootless
   std::vector<std::string> profiles;    // paths of seccomp profiles, to be replaced by their contents
   /// The configuration of the group's network container, if the task joins one.
   std::optional<boost::json::object> group_network;
-  bool network_is_held = false;           // that container already exists and is shared with other drivers
+  bool network_is_held = false;           // the network container exists and is shared with other drivers
   std::vector<std::string> joined_tasks;  // tasks in the group whose namespaces the container joins
 };
 
-/// A key without a task name refers to the pause container that holds the group's network.
+/// Returns the container name for a task. A key without a task name refers to the pause container that owns the group's
+/// network.
 std::string container_name(const world::TaskKey& key);
 
 /// Replaces the path of a seccomp profile with its contents in a Docker create request.

@@ -47,10 +47,10 @@ class Dialect {
   virtual world::CallEngine pull(const Api& api, const ImageWish& wish) const = 0;
   /// Builds the image load request without its body, the archive.
   virtual world::CallEngine load(const Api& api, const ImageWish& wish) const = 0;
-  /// `body` is Creation::body.
+  /// Builds the request that creates a container from `body` (Creation::body).
   virtual world::CallEngine create(const Api& api, const std::string& name, boost::json::object body,
                                    const Image& image) const = 0;
-  /// Where the labels are in Creation::body.
+  /// Returns the JSON key of the labels in Creation::body.
   virtual std::string_view labels_key() const { return "Labels"; }
   virtual world::CallEngine set_cores(const Api& api, const std::string& container, const std::string& cores) const {
     return api.request("POST", "/containers/" + container + "/update", boost::json::object{{"CpusetCpus", cores}});

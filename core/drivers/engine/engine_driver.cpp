@@ -52,7 +52,8 @@ void EngineDriver::kill(Now now, const world::TaskKey& key, Out& out) {
   containers_.kill(turn, key);
 }
 
-// Only the cpuset is updated; the engine maintains the other limits. It treats an empty cpuset as "no change".
+// Only the cpuset is updated; the engine maintains the other limits. The engine treats an empty cpuset as "no change",
+// so all cores are listed explicitly instead.
 void EngineDriver::adjust(Now now, world::AdjustTask wanted, Out& out) {
   Turn turn{now, out};
   const auto started = containers_.started(wanted.key);

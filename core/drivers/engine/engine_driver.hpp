@@ -47,7 +47,8 @@ class EngineDriver : public Driver {
 
   /// `is_podman` is an initial guess, used until the engine identifies itself.
   void connect(Now now, const world::HostFingerprinted& host, std::string endpoint, bool is_podman, Out& out);
-  /// A plan whose key has no task name launches the group's network container.
+  /// Creates and starts the container in `plan`. If the plan's key has no task name, this is the group's network
+  /// container.
   void launch(Now now, Containers::Plan plan, Out& out);
   const EngineWatch& watch() const { return watch_; }
   const HostFacts& host_facts() const { return host_; }

@@ -77,7 +77,7 @@ void EngineWatch::on_event(Turn& turn, const Answer& answer) {
   const bool accepted = answer.status / 100 == 2;
   if (answer.more && !accepted) return;
   if (answer.more) turn.out.world.emplace_back(world::EndEngineCall{answer.call});
-  // Podman accepts the request even if it keeps no events, and ends the stream at once.
+  // If events are disabled, Podman accepts the request but ends the stream immediately.
   const bool is_stream = accepted && (!api_.is_podman() || turn.now.instant - watches_since_ >= shortest_stream);
   if (is_stream || broke(answer)) return look(turn, false);
   // The engine has no event stream, so poll at Nomad's interval.

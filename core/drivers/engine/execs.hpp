@@ -11,7 +11,7 @@ class Execs {
  public:
   explicit Execs(Api& api) : api_(api) {}
 
-  /// Results in ProgramRan.
+  /// Runs `program` in the container and reports the result as a ProgramRan event.
   void run(Turn& turn, const std::string& container, world::RunProgram program);
   bool handle(Turn& turn, const Answer& answer);
   void wake(Turn& turn);

@@ -9,8 +9,8 @@
 
 namespace core::drivers::engine {
 
-// True if all tasks whose namespaces this container joins are running. Tasks start concurrently, so it waits for a task
-// that is starting, and up to a minute for one that is not.
+// Returns true if all tasks whose namespaces this container joins are running. Otherwise the container waits:
+// indefinitely for a task that is already starting, and up to a minute for any other task.
 bool Containers::has_joined_tasks(Turn& turn, Life& life) {
   constexpr Duration pause = 250ms;
   constexpr Duration timeout = 1min;

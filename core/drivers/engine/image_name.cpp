@@ -14,7 +14,8 @@ bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
 bool is_letter(char c) { return is_lower(c) || (c >= 'A' && c <= 'Z'); }
 bool is_hex(char c) { return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F'); }
 
-// The first component is a host if it has a dot or a port, or is "localhost". "team/app" is on Docker Hub.
+// The first component of an image name is a registry host if it is "localhost" or contains a dot, a port or an
+// uppercase letter. Otherwise, as in "team/app", the image is on Docker Hub.
 bool is_host(std::string_view first) {
   return first == "localhost" || first.find_first_of(".:") != std::string_view::npos ||
          std::ranges::any_of(first, [](char c) { return c >= 'A' && c <= 'Z'; });
@@ -30,7 +31,8 @@ bool is_host_name(std::string_view host) {
          std::ranges::all_of(host, [](char c) { return is_letter(c) || is_digit(c) || c == '-' || c == '.'; });
 }
 
-// Lower-case words with one '.', one or two '_' or any number of '-' between them.
+// A valid path component consists of lowercase letters and digits, separated by one '.', one or two '_', or any number
+// of '-'.
 bool is_path_part(std::string_view part) {
   const auto is_plain = [](char c) { return is_lower(c) || is_digit(c); };
   if (part.empty() || !is_plain(part.front()) || !is_plain(part.back())) return false;

@@ -185,7 +185,8 @@ void Images::release(Turn& turn, const world::TaskKey& key) {
     auto& [id, held] = *each;
     const bool last = held.by.erase(key) > 0 && held.by.empty();
     if (last && held.fetched && settings_.gc.image) held.removed_at = turn.now.instant + settings_.gc.image_delay;
-    // Keep other unused images, which may have a removal request in flight.
+    // Erase only an entry that this release left unused and that will not be removed. Other unused entries may have a
+    // removal request in flight.
     each = last && held.removed_at == Instant::never() ? held_.erase(each) : std::next(each);
   }
 }
@@ -210,7 +211,8 @@ void Images::on_removed(Turn& turn, const std::string& id, const Answer& answer)
     held_.erase(held);
 }
 
-// The engine deletes an image when its last tag is removed. A tag may have moved to another image since the pull.
+// Removes the tags that this agent fetched, which deletes the image if no other tag is left. Only tags that still point
+// to this image are removed, because a tag may have moved since the pull.
 void Images::remove_names(Turn& turn, const std::string& id, const Answer& image) {
   const auto held = held_.find(id);
   if (held == held_.end() || !held->second.by.empty()) return;

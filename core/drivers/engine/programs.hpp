@@ -1,4 +1,5 @@
-// Runs short host programs for the driver: credential helpers, and reads of files outside allocations.
+// Runs short-lived host programs for the driver, to call credential helpers and to read files outside allocation
+// directories.
 #pragma once
 
 #include <functional>

@@ -52,7 +52,7 @@ void PullProgress::take_line(std::string_view line) {
   boost::system::error_code error;
   const json::value message = json::parse(line, error);
   if (error) return;
-  // Docker keeps `error` only for older clients.
+  // Read both fields. Docker reports errors in `errorDetail`, and keeps `error` only for backward compatibility.
   for (const char* const field : {"/error", "/errorDetail/message"})
     if (std::string why = text_at(message, field); !why.empty()) error_ = std::move(why);
   // Podman reports progress as plain text, followed by the ID of the pulled image.

@@ -14,7 +14,8 @@ class PullProgress {
  public:
   explicit PullProgress(Instant begun) : begun_(begun) {}
   void take(std::string_view bytes);
-  /// The error in the stream, if any. The HTTP status indicates success even then.
+  /// Returns the error reported in the progress stream, if any. The HTTP status indicates success even if the pull
+  /// fails this way.
   const std::string& error() const { return error_; }
   /// Returns text such as "Pulled 1/3 (12.5MiB/40MiB) layers: 1 waiting/1 pulling - est 12.0s remaining".
   std::string text(Instant now) const;

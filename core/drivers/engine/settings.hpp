@@ -48,10 +48,11 @@ struct GcConfig {
 BOOST_DESCRIBE_STRUCT(GcConfig, (), (image, image_delay, container, dangling_containers))
 
 struct Settings {
-  std::string_view driver;   // "docker"
-  std::string_view title;    // in messages: "Docker"
-  std::string_view service;  // in messages: "docker daemon"
-  /// The `driver_label` of its containers. Two drivers may use one engine, and each removes only its own.
+  std::string_view driver;   // the driver's name, such as "docker"
+  std::string_view title;    // the product name in messages, such as "Docker"
+  std::string_view service;  // the service name in messages, such as "docker daemon"
+  /// The value of `driver_label` on this driver's containers. Two drivers may share one engine, and each removes only
+  /// its own containers.
   std::string_view mark;
   std::string alloc_dir;  // parent of all allocation directories; identifies this agent's containers
   AuthConfig auth;

@@ -15,7 +15,7 @@ namespace {
 
 using Names = std::set<std::string>;
 
-// capabilities(7), Linux 5.9 and later.
+// All capabilities of Linux 5.9 and later; see capabilities(7).
 constexpr std::array<std::string_view, 41> known_capabilities{"audit_control",   "audit_read",   "audit_write",
                                                               "block_suspend",   "bpf",          "checkpoint_restore",
                                                               "chown",           "dac_override", "dac_read_search",

@@ -131,7 +131,7 @@ struct PluginConfig {
   bool disable_log_collection = false;
   NetworkingConfig networking;
   Words dns_servers;
-  // HashiCorp's plugin has neither of these, and allows everything.
+  // HashiCorp's Podman plugin does not have these two settings and allows everything, so the defaults here do too.
   bool allow_privileged = true;
   std::optional<Words> allow_caps;  // defaults to all capabilities
 };

@@ -10,7 +10,8 @@
 
 namespace core::drivers::podman {
 
-/// Requires `config.image` to be set. Short names are left for Podman to resolve with its registries.conf.
+/// Returns the image to fetch for a task. Requires `config.image` to be set. Short names are left for Podman to resolve
+/// with its registries.conf.
 std::expected<engine::ImageWish, std::string> image_wish(const TaskConfig& config, const PluginConfig& plugin,
                                                          const engine::HostPaths& paths);
 

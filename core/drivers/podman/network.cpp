@@ -1,4 +1,4 @@
-// The network and the IPC namespace of a container, which it may share with other tasks.
+// Configures a container's network and IPC namespaces, which it may share with other tasks.
 #include <algorithm>
 #include <cctype>
 #include <utility>

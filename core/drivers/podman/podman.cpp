@@ -18,8 +18,8 @@
 namespace core::drivers::podman {
 namespace {
 
-// The result has at least one socket, with the default first. An empty path means the standard socket of the agent's
-// user.
+// Parses the plugin configuration. The result has at least one socket, with the default first. An empty path means the
+// standard Podman socket of the agent's user.
 std::expected<PluginConfig, std::string> read_plugin(const Setup& setup) {
   auto config = read_config<PluginConfig>(setup.plugin);
   if (!config) return config;
@@ -233,7 +233,7 @@ bool Podman::sift(Now now, std::size_t place, const News& news, Out& out) {
   return true;
 }
 
-// Healthy only if all sockets are: the scheduler cannot tell which of them a job needs.
+// The driver is healthy only if all of its sockets are, because the scheduler does not know which socket a job needs.
 void Podman::emit_fingerprint(Out& out) const {
   Found all{.driver = "podman", .health_description = "All Podman sockets are responding.", .attributes = {}};
   Words down;

@@ -25,7 +25,8 @@ world::CallEngine posted(const Api& api, std::string_view target, const boost::j
   return call;
 }
 
-// Podman's Docker-compatible API resolves all short names to Docker Hub and lacks several container options.
+// Uses Podman's native libpod API, because its Docker-compatible API resolves all short image names to Docker Hub and
+// lacks several container options.
 class LibpodDialect final : public engine::Dialect {
  public:
   std::vector<Question> questions(const Api& api) const override {
@@ -34,7 +35,7 @@ class LibpodDialect final : public engine::Dialect {
   world::CallEngine inspect_image(const Api& api, std::string_view name) const override {
     return api.libpod_request("GET", fmt::format("/images/{}/json", name));
   }
-  // Podman sends no progress while it copies a layer.
+  // Pulls have no idle timeout, because Podman sends no progress while it copies a layer.
   world::CallEngine pull(const Api& api, const engine::ImageWish& wish) const override {
     world::CallEngine call = api.libpod_request(
         "POST", fmt::format("/images/pull?reference={}{}", engine::escaped(wish.name.text()), wish.pull_options));
@@ -120,7 +121,7 @@ Found Socket::found() const {
   return out;
 }
 
-// Two sockets may connect to the same service.
+// Includes the containers of all sockets, because two sockets may connect to the same Podman service.
 std::set<std::string> Socket::tracked_containers() const {
   std::set<std::string> out;
   for (const auto& socket : all_) out.merge(socket->own_containers());
@@ -158,7 +159,8 @@ std::expected<engine::Containers::Plan, Refused> Socket::plan(const TaskOrder& o
   return plan;
 }
 
-// Unprivileged users can rarely set a cpuset, so rootless containers are not excluded from reserved cores.
+// Unprivileged users usually cannot set a cpuset, so rootless containers may also run on cores that other tasks have
+// reserved.
 bool Socket::is_rootless() const { return !watch().facts().empty() && service().rootless; }
 
 void Socket::adjust(Now now, world::AdjustTask wanted, Out& out) {

@@ -1,4 +1,5 @@
-// One Podman service, as a driver of its own. The podman driver has one for each `socket` block.
+// Implements the driver interface for a single Podman service. The podman driver has one instance for each `socket`
+// block.
 #pragma once
 
 #include <expected>

@@ -61,7 +61,7 @@ std::string add_logging(Spec& spec) {
     log["driver"] = limits.disabled ? "none" : "k8s-file";
     // Podman does not rotate logs. At this size it truncates the file, and unread output is lost.
     log["size"] = std::max<std::uint64_t>(limits.max_files * limits.max_file_bytes, min_log_bytes);
-    // conmon accepts a tag only for journald and otherwise fails with no message
+    // Remove the `tag` option. conmon accepts it only for journald, and otherwise fails without an error message.
     log["options"].get_object().erase("tag");
   }
   spec.body["log_configuration"] = std::move(log);
@@ -79,7 +79,8 @@ std::string add_mounts(Spec& spec) {
                                   {"destination", bind.target},
                                   {"options", engine::as_list(split(bind.options, ','))}});
   };
-  // SELinux does not confine a privileged container, which may mount folders that must keep their labels.
+  // Do not relabel the mounts of a privileged container. SELinux does not confine it, and it may mount host directories
+  // that must keep their labels.
   const std::string label = config.privileged ? "" : spec.plugin.volumes.selinuxlabel;
   for (const engine::Bind& bind : paths.task_binds()) add("bind", bind, label);
   for (const std::string& written : config.volumes) {
@@ -152,13 +153,13 @@ std::expected<json::object, std::string> cpu_limits(const Spec& spec) {
   constexpr std::int64_t shortest = 1000;  // the kernel's limits, in microseconds
   constexpr std::int64_t longest = 1'000'000;
   json::object out{{"cpus", engine::cores_of(spec.order.limits)}};
-  // Unprivileged users can rarely set CPU shares.
+  // Skip CPU shares for rootless containers, because unprivileged users usually cannot set them.
   if (!spec.service.rootless) out["shares"] = engine::cpu_shares(spec.order, spec.host);
   if (!spec.config.cpu_hard_limit) return out;
   const std::int64_t written = spec.config.cpu_cfs_period;
   if (written < 0 || written > longest)
     return std::unexpected(
-        fmt::format("invalid value for cpu_cfs_period: {} is not between 0 and {}", written, longest));
+        fmt::format("invalid value for cpu_cfs_period: {} is not between 0 and {} microseconds", written, longest));
   const std::int64_t period = written == 0 ? TaskConfig{}.cpu_cfs_period : std::max(written, shortest);
   out["period"] = period;
   out["quota"] = std::max(engine::cpu_quota(spec.order, spec.host, period), shortest);
@@ -183,7 +184,7 @@ std::string add_limits(Spec& spec) {
   for (const auto& [name, written] : config.ulimit) {
     const auto limit = engine::parse_ulimit(name, written);
     if (!limit) return limit.error();
-    // -1 becomes the largest number, which means no limit.
+    // The cast turns -1 into the maximum unsigned value, which means unlimited.
     ulimits.push_back(json::object{{"type", name},
                                    {"soft", static_cast<std::uint64_t>(limit->soft)},
                                    {"hard", static_cast<std::uint64_t>(limit->hard)}});

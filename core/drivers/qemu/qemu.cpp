@@ -21,7 +21,7 @@ constexpr const char* find_emulators =
 constexpr std::string_view program_prefix = "qemu-system-";
 constexpr std::string_view monitor_socket = "qm.sock";
 constexpr std::string_view agent_socket = "qa.sock";
-constexpr std::size_t max_socket_path = 107;  // unix(7), without the NUL at its end
+constexpr std::size_t max_socket_path = 107;  // limit from unix(7), excluding the terminating NUL
 constexpr std::array<std::string_view, 8> drive_interfaces{"ide",    "scsi",   "sd",     "mtd",
                                                            "floppy", "pflash", "virtio", "none"};
 
@@ -78,7 +78,8 @@ class Qemu final : public ProcessDriver {
   }
   std::vector<world::Probe> probes() const override { return {{probe, {"/bin/sh", "-c", find_emulators}}}; }
 
-  // A VM with a monitor socket shuts down gracefully. Without one, the signal stops it like a power cut.
+  // A VM with a monitor socket is shut down gracefully. Without one, the signal terminates QEMU without shutting down
+  // the guest.
   void signal(Now, const world::TaskKey& key, const std::string& signal, Out& out) override {
     out.world.emplace_back(world::SignalTask{key, signal, std::string(monitor_socket), "system_powerdown\n"});
   }

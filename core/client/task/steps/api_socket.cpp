@@ -25,7 +25,8 @@ class ApiSocket final : public Step {
  private:
   static std::string path(const StepTurn& turn) { return turn.place.task.name + socket_name; }
 
-  // stays true between runs; each run gets a new socket, because the task may have deleted the file
+  // Stays true between runs of the task. Each run still opens a new socket, because the task may have deleted the
+  // socket file.
   bool is_open_ = false;
 };
 

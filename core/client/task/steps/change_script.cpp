@@ -32,7 +32,7 @@ void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const 
 
 void ChangeScripts::run(StepTurn& turn, const model::ChangeScript& script) {
   world::RunProgram program;
-  // Use a copy, so that each run has the same expansion budget.
+  // Interpolate with a copy of the environment, so that repeated script runs do not use up the task's expansion limit.
   const TaskEnv env = turn.prepared.env;
   program.argv.push_back(env.interpolate(script.command));
   for (const std::string& argument : script.args) program.argv.push_back(env.interpolate(argument));

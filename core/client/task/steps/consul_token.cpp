@@ -57,7 +57,7 @@ class ConsulTokenStep final : public Step {
     });
   }
 
-  // Returns the token files to write for the task.
+  // Makes the Consul tokens available to later steps and returns the token files to write for the task.
   static std::vector<SecretFile> share(StepTurn& turn) {
     const TaskPlace& place = turn.place;
     std::vector<SecretFile> files;

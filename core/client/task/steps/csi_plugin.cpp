@@ -65,7 +65,7 @@ struct PluginQuestion {
   }
 };
 
-// A healthy plugin gets only the first of these calls.
+// The RPCs that fingerprint a plugin, in order. Once the plugin is healthy, only the first one (Probe) is repeated.
 constexpr std::array plugin_questions{
     PluginQuestion{"Identity/Probe", read_probe},
     PluginQuestion{"Identity/GetPluginInfo", read_into<wire::csi::PluginInfo, note_provider>},

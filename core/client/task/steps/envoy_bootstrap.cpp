@@ -46,7 +46,8 @@ class EnvoyBootstrap final : public Step {
     calls_.send<world::HttpAnswered>(
         turn,
         consul::request(*turn.config.consul, "GET", "/v1/agent/service/" + consul::escaped(id), "", secret_of(turn)),
-        "Consul to list the proxy", [this, id](StepTurn& next, const world::HttpAnswered& answer) {
+        "Consul to return the proxy's service registration",
+        [this, id](StepTurn& next, const world::HttpAnswered& answer) {
           const std::string why = consul::failure_of(answer);
           why.empty() ? ask_for_version(next)
                       : try_again(next, fmt::format("failed to find service {} in Consul: {}", id, why));
@@ -94,7 +95,8 @@ class EnvoyBootstrap final : public Step {
     world::RunProgram program = program_;
     if (const std::string secret = secret_of(turn); !secret.empty()) program.env["CONSUL_HTTP_TOKEN"] = secret;
     if (!turn.config.consul->auth.empty()) program.env["CONSUL_HTTP_AUTH"] = turn.config.consul->auth;
-    calls_.send<world::ProgramRan>(turn, std::move(program), "consul to print the bootstrap configuration",
+    calls_.send<world::ProgramRan>(turn, std::move(program),
+                                   "the consul command to generate the Envoy bootstrap configuration",
                                    [this](StepTurn& next, const world::ProgramRan& ran) { write(next, ran); });
   }
 

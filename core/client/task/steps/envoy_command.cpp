@@ -14,9 +14,10 @@ namespace core::client {
 namespace {
 
 constexpr Duration bootstrap_program_timeout = 30s;
-constexpr std::uint64_t largest_bootstrap = 512 * 1024;  // `secrets` holds 1 MiB
+constexpr std::uint64_t largest_bootstrap = 512 * 1024;  // half the default size of the secrets directory
 
-// Proxies in one group share a network namespace. With host networking, the service's port makes the address unique.
+// Returns a listen address that is unique to this proxy. Proxies in one group share a network namespace, so the port is
+// offset by the task's index. With host networking, the service's allocated port is used instead.
 std::string envoy_address(const TaskPlace& place, const model::Service& service, const char* ip,
                           std::int64_t first_port) {
   std::int64_t port = first_port + (&place.task - place.group.tasks.data());
@@ -32,7 +33,8 @@ std::string envoy_ready_address(const TaskPlace& place, const model::Service& se
   return envoy_address(place, service, "127.0.0.1", 19100);
 }
 
-// The node's attribute is Consul's TLS port if the agent speaks TLS to Consul, and its plain port otherwise.
+// Returns true if the gRPC address uses TLS. The node attribute `consul.grpc` holds Consul's TLS port if the agent
+// connects to Consul over TLS, and the plaintext port otherwise.
 bool grpc_port_has_tls(const std::string& address, const consul::Config& consul, const model::Node& node) {
   if (address.empty() || address.starts_with("unix://")) return false;
   if (consul.grpc_address.contains("://")) return consul.grpc_address.starts_with("https://");
@@ -41,15 +43,18 @@ bool grpc_port_has_tls(const std::string& address, const consul::Config& consul,
   return consul::speaks_tls(consul) ? is_reported : !is_reported && !consul.grpc_ca_file.empty();
 }
 
-// The socket's path is relative to the task's working folder, which is `/` in a container.
+// Returns the Consul gRPC address for Envoy. A socket path is relative to the task's working directory, which is `/` in
+// a container.
 std::string grpc_address_for(const TaskPlace& place, const TaskEnv& env, const consul::Config& consul) {
-  // A task without isolation also inherits the agent's CONSUL_GRPC_ADDR, which refers to the host network.
+  // Use CONSUL_GRPC_ADDR only if the job sets it. A task without isolation also inherits the agent's value, which
+  // refers to the host network.
   const auto own = env.variables().find("CONSUL_GRPC_ADDR");
   const bool is_of_job =
       place.task.env.contains("CONSUL_GRPC_ADDR") || env.added().overriding.contains("CONSUL_GRPC_ADDR");
   if (is_of_job && own != env.variables().end() && !own->second.empty()) return own->second;
   if (own_network(place.group) != nullptr) return std::string("unix://") + consul_grpc_socket;
-  // For a TCP address only the scheme makes Consul configure TLS. For a socket, `-grpc-ca-file` does.
+  // For a TCP address, Consul configures TLS only if the address starts with "https://". For a Unix socket, it
+  // configures TLS if `-grpc-ca-file` is given.
   const std::string address = consul_grpc_address(consul, place.node);
   return grpc_port_has_tls(address, consul, place.node) ? "https://" + address : address;
 }

@@ -29,8 +29,8 @@ std::string name_of(const model::WorkloadIdentity& identity) {
 
 class Identities final : public Step {
  public:
-  // The stored state holds the renewal time and the tokens in the task's environment, so that templates that read those
-  // tokens do not change when the agent restarts.
+  // The stored state holds the renewal time and the tokens in the task's environment. Keeping the tokens prevents
+  // templates that read them from changing when the agent restarts.
   explicit Identities(const StoredStep& stored) {
     for (const std::string& entry : stored)
       if (entry.starts_with(renewal_mark))
@@ -63,7 +63,8 @@ class Identities final : public Step {
   void wake(StepTurn& turn) override {
     tell_at_ = Instant::never();
     if (waits_ && tokens_.empty())
-      turn.news.emplace_back(StepNoted{task_event::of_source("Identity", "Waiting for the servers to sign tokens")});
+      turn.news.emplace_back(
+          StepNoted{task_event::of_source("Identity", "Waiting for the servers to sign the workload identities")});
   }
   Instant deadline() const override { return tell_at_; }
 
@@ -114,7 +115,8 @@ class Identities final : public Step {
     const std::string file = name == "default" ? "secrets/nomad_token" : fmt::format("secrets/nomad_{}.jwt", name);
     const auto path = path_in_alloc(turn.place, identity.filepath.empty() ? file : identity.filepath, false);
     if (!path) return;
-    // Only the task's user can access `secrets`, but `filepath` may point to a different directory.
+    // Make the task's user the owner of the file, because `filepath` may point outside the protected `secrets`
+    // directory.
     writes_.send<world::TaskFileWritten>(
         turn,
         world::WriteTaskFile{.key = turn.key(), .path = *path, .bytes = tokens_[name], .owner = turn.place.task.user},

@@ -50,7 +50,8 @@ class NameFiles final : public Step {
     write(turn, std::move(change), path, {.target = "/etc/hosts", .read_only = false});
   }
 
-  // `stub` is the host's resolv.conf if that lists only systemd-resolved.
+  // Reads the host's DNS settings. `stub` is set if /etc/resolv.conf listed only systemd-resolved; the file with the
+  // upstream servers is then read instead.
   void read_resolver(StepTurn& turn, const model::DnsConfig& wanted, const std::optional<model::DnsConfig>& stub) {
     calls_.send<world::ProgramRan>(
         turn,

@@ -44,7 +44,7 @@ void SealedFile::wake(StepTurn& turn) {
 }
 
 void SealedFile::save(StepTurn& turn, const boost::json::object& contents, const std::function<void(StepTurn&)>& then) {
-  check(!calls_.has_open(), "at most one write of a sealed file is in progress");
+  check(!calls_.has_open(), "at most one write of an encrypted state file is in progress");
   std::string text = boost::json::serialize(contents);
   if (text.size() > max_sealed_bytes) text = "{}";
   if (text == "{}" && digest_.empty()) return then(turn);

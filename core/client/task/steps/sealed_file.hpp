@@ -20,7 +20,8 @@ class SealedFile {
 
   explicit SealedFile(std::string name) : name_(std::move(name)) {}
 
-  /// `then` receives an empty object if there is no file. After a host error, the read is retried at deadline().
+  /// Reads and decrypts the file, and passes its contents to `then` (an empty object if there is no file). After a
+  /// transient error, the read is retried at deadline().
   void load(StepTurn& turn, Loaded then);
   void wake(StepTurn& turn);
   Instant deadline() const { return retry_at_; }

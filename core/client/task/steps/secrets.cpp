@@ -91,7 +91,8 @@ std::expected<SecretItems, std::string> secret_items_in(const templates::Value& 
   return items;
 }
 
-// A failing provider may already have printed the secret, and may repeat it on stderr.
+// Returns the provider's stderr with the values from its stdout redacted, because a failing provider may repeat a
+// secret in its error output.
 std::string errors_without_output(const world::ProgramRan& ran, std::size_t max_bytes) {
   SecretFilter printed;
   boost::system::error_code error;
@@ -193,13 +194,13 @@ class SecretsStep final : public Step {
     const std::string& folder = turn.config.templates.secret_provider_dir;
     if (folder.empty() || secret.provider.contains('/'))
       return fail(turn, fmt::format("plugin not found: \"{}\"", secret.provider));
-    const TaskEnv of_task =
-        turn.prepared.env;  // a copy, so that these references do not count against the task's limit
+    const TaskEnv of_task = turn.prepared.env;  // copied, so this does not use up the task's expansion limit
     Variables env;
     for (const auto& [name, value] : secret.env) {
-      // The program would read "NOMAD_NAMESPACE=prod" as a second value of a variable that the client sets.
+      // A name such as "NOMAD_NAMESPACE=prod" would let the job override a variable that the client sets for the
+      // provider.
       if (name.contains('=') || name.contains('\0'))
-        return fail_in(turn, secret, "a name in env cannot contain \"=\" or a NUL byte");
+        return fail_in(turn, secret, "variable names in env cannot contain \"=\" or a NUL byte");
       if (!may_set_for_provider(turn.config.options, name))
         return fail_in(
             turn, secret,
@@ -250,7 +251,8 @@ class SecretsStep final : public Step {
     if (task_waits_) turn.news.emplace_back(StepDone{});
   }
 
-  // Emits a "Template" event, because Nomad reads these blocks with templates.
+  // Reports the secrets that are still missing. The event type is "Template", as in Nomad, which implements `secret`
+  // blocks with templates.
   void report_missing(StepTurn& turn) {
     report_at_ = Instant::never();
     std::vector<std::string> names;

@@ -80,7 +80,7 @@ struct Credential {
 struct Prepared {
   TaskEnv env;
   std::vector<world::TaskMount> mounts;
-  std::map<std::string, Credential> credentials{};  // by service: "vault"
+  std::map<std::string, Credential> credentials{};  // keyed by service name, such as "vault"
 };
 
 struct StepTurn;

@@ -10,7 +10,8 @@
 namespace core::client {
 namespace {
 
-// One row for each address, in the kernel's order of interfaces: name, address, flags, has the default route.
+// Returns one row per address, in interface index order. The columns are the interface name, the address, the flags,
+// and whether the interface has the default route.
 boost::json::value address_rows(const world::HostFingerprinted& host) {
   std::vector<world::NetworkInterface> interfaces = host.interfaces;
   std::ranges::stable_sort(interfaces, {}, &world::NetworkInterface::index);

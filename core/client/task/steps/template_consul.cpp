@@ -94,7 +94,7 @@ std::expected<ConsulArgument, std::string> argument_of(const ConsulFunction& fun
   for (const std::string& filter : templates::split(out.filter, ","))
     if (std::ranges::find(filters, filter) == std::end(filters))
       return std::unexpected(fmt::format("{}: invalid filter: \"{}\" in \"{}\"", label, filter, text));
-  // Other parameters could change the response format or have side effects in Consul.
+  // Allow only these query parameters. Others could change the response format or have side effects in Consul.
   constexpr std::string_view parameters[] = {"", "ns", "peer", "partition", "sameness-group"};
   for (const std::string& pair : templates::split(out.query, "&"))
     if (const std::string name = pair.substr(0, pair.find('='));
@@ -149,7 +149,7 @@ class ConsulSource final : public TemplateSource {
 
   std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency& wanted) override {
     const auto* const function = std::ranges::find(consul_functions, wanted.function, &ConsulFunction::name);
-    check(function != std::end(consul_functions), "each of Consul's template functions has a row");
+    check(function != std::end(consul_functions), "every Consul template function is listed in consul_functions");
     const auto argument = argument_of(*function, wanted);
     if (!argument) return std::unexpected(argument.error());
     // Use the agent's token if the task has none, and for `nodeName`, which needs the agent's permissions.

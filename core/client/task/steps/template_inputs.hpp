@@ -1,6 +1,6 @@
 // Tracks the inputs of a task's templates and which templates use each input.
 //
-// Invariant: a query is open at its source exactly while a template uses it.
+// Invariant: a query stays open as long as at least one template uses it, and is closed when none does.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +24,8 @@ struct TemplateInput {
   bool is_known() const { return !query || answer != nullptr; }
 };
 
-/// The key includes the function name, because different functions may return the same data in different forms.
+/// Returns the key that identifies a dependency. It includes the function name, because different functions may return
+/// the same data in different forms.
 std::string input_key(const templates::Dependency& dependency);
 
 class TemplateInputs {
@@ -40,7 +41,7 @@ class TemplateInputs {
   std::map<std::string, TemplateInput> used_by(User user) const;
   /// Collects the latest results from all sources and returns the templates whose inputs changed.
   std::set<User> refresh(StepTurn& turn);
-  /// "NAME: error" for each input whose last read has failed.
+  /// Returns "NAME: error" for each input whose last read failed.
   std::set<std::string> failures(const StepTurn& turn) const;
   /// Returns "NAME: error" for the first input that has no result and has failed permanently, or "" if there is none.
   std::string given_up(const StepTurn& turn) const;

@@ -9,7 +9,7 @@
 
 namespace core::client {
 
-// The file is sealed, so it holds only what save() has written.
+// The file's contents are not validated, because authenticated encryption guarantees that save() wrote them.
 void TemplateMemory::load(StepTurn& turn, TemplateInputs& inputs, Then then) {
   file_.load(turn, [this, &inputs, then = std::move(then)](StepTurn& next, const boost::json::object& saved) {
     inputs.restore(next.now, saved);

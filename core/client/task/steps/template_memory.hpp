@@ -19,8 +19,8 @@ class TemplateMemory {
 
   /// Call for a task restored after an agent restart, before `inputs` is used.
   void load(StepTurn& turn, TemplateInputs& inputs, Then then);
-  /// Call before writing the results, so that no rendered file depends on unsaved state. Most tasks have nothing to
-  /// save.
+  /// Saves the state. Call this before writing the rendered files, so that no file depends on unsaved state. Most tasks
+  /// have nothing to save.
   void save(StepTurn& turn, const TemplateInputs& inputs, const std::vector<TemplateRendering::Result>& results,
             const Then& then);
   void cancel() { file_.cancel(); }

@@ -117,7 +117,8 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, WallTime
   left.steps -= steps;
   if (!outcome) {
     out.error = failure_text(spec, outcome.error());
-    // A function whose result would exceed the budget fails while some steps are still left.
+    // Check `is_over_budget` too, because a function whose result would exceed the limit fails before the remaining
+    // steps reach zero.
     if (left.steps > 0 && !outcome.error().is_over_budget) return out;
     out.error += fmt::format(" (the limit is {} steps for all templates of a task)", templates::Limits{}.steps);
     if (left.steps == 0) out.asked_for_more = false;

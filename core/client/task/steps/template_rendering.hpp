@@ -1,7 +1,7 @@
 // One rendering pass over a task's templates. It runs off the event loop, because a job can make it expensive.
 //
 // A template reads only the inputs in its Order. Any other dependency is treated as missing and listed in the result,
-// so that a later pass can supply it. All templates in a pass share one budget.
+// so that a later pass can supply it. All templates in a pass share the limits on evaluation steps and output size.
 #pragma once
 
 #include <atomic>
@@ -45,7 +45,7 @@ class TemplateRendering final : public world::Work {
     std::string name_space;
     WallTime now;
     std::string secret;            // per-task secret; see templates::Request
-    std::size_t dependencies = 0;  // current total for all templates of the task
+    std::size_t dependencies = 0;  // number of dependencies across all of the task's templates
   };
   struct Result {
     std::size_t index = 0;

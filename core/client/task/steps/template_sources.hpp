@@ -1,4 +1,5 @@
-// Data sources for templates. Each source has a class and a row in client.cpp.
+// Defines the interface of template data sources. Each source implements TemplateSource and is registered in
+// client.cpp.
 #pragma once
 
 #include <expected>
@@ -16,7 +17,7 @@
 
 namespace core::client {
 
-/// One source, for one task. A query is watched from open() until close().
+/// A data source for the templates of one task. A query is watched from open() until close().
 class TemplateSource {
  public:
   /// An immutable result; a new result is a new object. Null until the first result arrives.
@@ -27,7 +28,7 @@ class TemplateSource {
   struct Query {
     /// Dependencies with the same ID share one watch.
     std::string id;
-    /// Runs off the event loop, so it must own everything that it captures.
+    /// Converts a result to a template value. Runs outside the event loop, so it must own everything that it captures.
     std::function<templates::Value(const boost::json::value&)> value_of;
     /// If true, JSON null is not a result: templates wait for the first value and keep the last value after a deletion.
     bool waits_for_value = false;
@@ -39,7 +40,8 @@ class TemplateSource {
 
   virtual ~TemplateSource() = default;
   virtual bool serves(const StepTurn& turn, const templates::Dependency& wanted) const = 0;
-  /// An error fails the template. The same ID may be opened many times before it is closed once.
+  /// Starts watching a dependency. An error fails the template. The same ID may be opened many times; one close() ends
+  /// the watch.
   virtual std::expected<Query, std::string> open(StepTurn& turn, const templates::Dependency& wanted) = 0;
   /// Returns the latest result of an open query.
   virtual Answer answer(StepTurn& turn, const std::string& id) = 0;

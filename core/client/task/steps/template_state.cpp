@@ -54,7 +54,7 @@ void TemplateState::found(const std::string& digest, Instant now, Rng& rng) {
 }
 
 void TemplateState::lacks_inputs(Instant now) {
-  check(stage_ == Stage::rendering, "only a template that is being rendered lacks inputs");
+  check(stage_ == Stage::rendering, "lacks_inputs() requires the rendering stage");
   stage_ = Stage::idle;
   lacks_inputs_ = true;
   if (render_at_ != Instant::never()) input_changed(now, true);  // an input arrived during rendering

@@ -20,15 +20,16 @@ class TemplateState {
   struct Config {
     Duration min_wait{};  // quiet period after a change before rendering
     Duration max_wait{};  // maximum delay from the first change to rendering
-    Duration splay{};     // the longest time from a write to its action
-    bool acts = true;     // its change mode is not "noop"
+    Duration splay{};     // maximum random delay between a write and its action
+    bool acts = true;     // true unless `change_mode` is "noop"
     bool once = false;    // the template is rendered only once
   };
 
-  /// For a task that has not started. The template is due immediately and overwrites its file, unless keeps_file() is
-  /// true. `stored` is the value of stored() from before an agent restart, or empty.
+  /// Creates the state for a task that has not started. The template is due for rendering immediately and overwrites
+  /// its file, unless keeps_file() is true. `stored` is the value of stored() from before an agent restart, or empty.
   explicit TemplateState(Config config, const std::string& stored = "");
-  /// For a running task restored after an agent restart. `stored` is the earlier value of stored(), or empty.
+  /// Creates the state for a running task that was restored after an agent restart. `stored` is the earlier value of
+  /// stored(), or empty.
   TemplateState(Config config, const std::string& stored, Instant now, Rng& rng);
 
   /// Call when an input arrives or changes. `at_once` skips the wait times.
@@ -47,7 +48,7 @@ class TemplateState {
   void acting() { act_at_ = Instant::never(); }
   /// Call after sending the signal or running the script.
   void acted();
-  /// The task is about to start with the file as it is.
+  /// Call just before the task starts. Clears any pending action, because the task will read the current file.
   void task_starts() { acted(); }
 
   /// True if found() must be called before the first rendered().

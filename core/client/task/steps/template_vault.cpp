@@ -55,7 +55,7 @@ std::expected<Question, std::string> question_of(const templates::Dependency& wa
   return out;
 }
 
-// The name includes only the path, because the written data may be secret.
+// Returns a query's name for messages. It omits the data of a write, which may be secret.
 std::string name_of(const Question& question) {
   constexpr const char* kinds[] = {"read", "list", "write"};
   return fmt::format("vault.{}({})", kinds[static_cast<std::size_t>(question.kind)], question.path);
@@ -67,7 +67,8 @@ const vault::Config* vault_of(const StepTurn& turn) {
   return found == turn.config.vaults.end() ? nullptr : &found->second;
 }
 
-// KV version 2 returns metadata next to the data. Its timestamps are not secret.
+// Adds the secret values in a Vault response to the filter. The metadata that KV version 2 returns next to the data is
+// not secret and is skipped.
 void add_vault_secrets(const json::value& text, SecretFilter& secrets) {
   json::error_code ignored;
   const json::value answer = json::parse(text.as_string(), ignored);

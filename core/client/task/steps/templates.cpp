@@ -137,7 +137,7 @@ class Templates final : public Step {
     std::uint32_t mode = default_mode;
     TemplateState state;
     bool overwrites_source = false;  // if set, the source is read only once
-    bool restarts = false;           // its action is neither a signal nor a script
+    bool restarts = false;           // a change restarts the task
     TemplateSource::Answer source{};
     std::vector<templates::Dependency> used{};       // dependencies of the last output
     std::vector<std::string> missing{};              // inputs missing in the last rendering
@@ -203,7 +203,8 @@ class Templates final : public Step {
     return {};
   }
 
-  // While inputs are missing, the template keeps its previous inputs too, so that their leases are not dropped.
+  // Sets the template's dependencies. Those of its last complete rendering are kept too, so that their leases are not
+  // dropped while new inputs are missing.
   bool use(StepTurn& turn, const One& one, std::vector<templates::Dependency> all) {
     const model::Template& spec = one.spec(turn);
     if (spec.once && one.state.has_rendered()) return inputs_.use(turn, one.index, {});
@@ -217,7 +218,8 @@ class Templates final : public Step {
   void refresh(StepTurn& turn) {
     for (const std::size_t index : inputs_.refresh(turn))
       all_[index].state.input_changed(turn.now.instant, task_waits_);
-    // A running task continues with its existing files.
+    // A permanently failed input is fatal only before the task starts. A running task continues with its existing
+    // files.
     if (const std::string why = task_waits_ ? inputs_.given_up(turn) : ""; !why.empty()) return fail(turn, why);
     log_failures(turn);
     advance(turn);
@@ -357,8 +359,8 @@ class Templates final : public Step {
 
   // ---- actions on the task
 
-  // A restart replaces pending signals and scripts. It is deferred while a template has been missing inputs since the
-  // agent started, because the task could not start again until they arrive.
+  // Applies the change modes that are due. A restart makes pending signals and scripts unnecessary. It waits until
+  // every template has rendered, because the task cannot start before that.
   void act(StepTurn& turn) {
     std::set<std::string> signals;
     std::vector<One*> scripted;
@@ -423,14 +425,15 @@ class Templates final : public Step {
 
   StoredStep stored_;     // restored state, kept until begin()
   std::vector<One> all_;  // empty before begin() and after stop()
-  // The task's environment without variables from templates, so that templates cannot see each other's.
+  // The task's environment without the variables that templates set, so that one template cannot read another
+  // template's variables.
   std::shared_ptr<const std::map<std::string, std::string>> environment_;
   TemplateInputs inputs_{[this](StepTurn& turn) { refresh(turn); }};
   TemplateMemory memory_;
   std::shared_ptr<TemplateRendering> pass_;  // null unless a pass is running
   StepCalls pass_call_;
   StepCalls writes_;              // never cancelled, because a poststop task may read the files
-  std::uint32_t generation_ = 0;  // the generation of `all_`
+  std::uint32_t generation_ = 0;  // used to ignore write results for an earlier `all_`
   ChangeScripts scripts_;
   bool task_waits_ = false;
   bool holds_actions_ = true;  // actions are deferred until the task has started
