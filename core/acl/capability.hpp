@@ -1,4 +1,5 @@
-// The capabilities that a policy can grant. An unknown name is a compile error in code, and is not found at run time.
+// Defines the capabilities that a policy can grant. An unknown name in a string literal is a compile error; at run
+// time, `find` returns no result for it.
 #pragma once
 
 #include <array>

@@ -137,8 +137,9 @@ class Reader {
     });
     if (valid) return;
     error(block.labels.front().range,
-          fmt::format("Invalid {} name {}: it must have 1 to {} characters out of letters, digits, {}- and *", words,
-                      hcl::quote(shown(name)), max_name_bytes, more_characters.empty() ? "" : "_, "));
+          fmt::format(
+              "Invalid {} name {}: it must be 1 to {} characters long and contain only letters, digits, {}- and *",
+              words, hcl::quote(shown(name)), max_name_bytes, more_characters.empty() ? "" : "_, "));
   }
 
   std::string level(const hcl::Block& block, std::string_view words, const std::vector<std::string>& known,

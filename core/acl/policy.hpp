@@ -1,4 +1,5 @@
-// A policy as it is written (HCL or JSON), and as `GET /v1/acl/policy/:name` shows it under RulesJSON.
+// Defines an ACL policy, which is parsed from HCL or JSON. `GET /v1/acl/policy/:name` returns these structs as
+// RulesJSON.
 #pragma once
 
 #include <array>

@@ -25,8 +25,8 @@ bool Lifecycle::admits(Turn& turn, const world::Event& event) {
   return false;
 }
 
-// The server and client issue all their reads immediately, and the disk responds in order. So if one cannot read its
-// files, the other has not written anything yet.
+// The server and the client issue all their startup reads immediately, and disk operations complete in order. So if
+// either fails to read its files, the other has not written anything yet.
 void Lifecycle::start(Turn& turn) {
   state_ = Running{};
   if (client_) client_.feed(turn, world::Woken{});

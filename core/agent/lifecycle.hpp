@@ -19,7 +19,7 @@ class Lifecycle {
   Lifecycle(const Config& config, ServerHalf& server, ClientHalf& client, ConsulPresence& consul)
       : config_(config), server_(server), client_(client), consul_(consul) {}
 
-  /// Whether the other parts take events and have deadlines.
+  /// Whether the agent's other parts still receive events and wake-ups.
   bool is_up() const { return !is<Fresh>() && !is<Deregistering>() && !is<Ended>(); }
   bool is_stopping() const { return !is<Fresh>() && !is<Running>(); }
   /// Call this first for each event. Returns false if the agent is exiting and other parts must not get the event.

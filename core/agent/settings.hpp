@@ -16,7 +16,7 @@ class Settings {
   Settings(const Config& config, ServerHalf& server, ClientHalf& client, Replies& replies)
       : config_(config), server_(server), client_(client), replies_(replies) {}
 
-  /// The configuration in force, as /v1/agent/self shows it.
+  /// Returns the current configuration, as shown by /v1/agent/self.
   const boost::json::value& shown() const { return shown_ ? *shown_ : config_.shown; }
 
   void on(Turn& turn, const Routed<api::ReloadAgent>& routed);

@@ -1,7 +1,7 @@
 // Types shared by all parts of the agent: Turn, the notices and the Dispatcher.
 //
-// A part holds references only to earlier parts in the list (agent.cpp). It reaches later parts through the Dispatcher,
-// by announcing a Notice or routing a request again.
+// A part holds references only to the parts that come before it in agent.cpp. To reach a later part it uses the
+// Dispatcher, either to broadcast a Notice or to route a request again.
 #pragma once
 
 #include <cstdint>
@@ -46,7 +46,7 @@ struct RowsChanged {
 };
 /// The server has learned of a new leader.
 struct LeaderChanged {};
-/// The client has tried all servers that it knows.
+/// The client has tried all its known servers, and none responded.
 struct NoServerAnswers {};
 /// The client has loaded its node ID from disk, or the ID has changed.
 struct NodeIdChanged {
@@ -56,7 +56,7 @@ struct CallTimedOut {
   parts::Waiting call;
 };
 
-/// The last two come from drivers that run exec sessions themselves.
+/// All notice types. SessionOutput and SessionEnded come from drivers that run exec sessions themselves.
 struct NoticeKinds
     : base::Alternatives<Started, Stopping, ExitWanted, Exiting, CallersLeft, CallerSent, RowsChanged, LeaderChanged,
                          NoServerAnswers, NodeIdChanged, CallTimedOut, world::SessionOutput, world::SessionEnded> {};
@@ -117,7 +117,7 @@ using Calls = parts::Calls<Turn>;
 template <class Answer>
 struct EndedByCallee {
   static Answer timed_out(parts::Ticket, const std::string&) {
-    base::check_failed("the table enforces no limit on this kind of call", std::source_location::current());
+    base::check_failed("this kind of call has no timeout in the call table", std::source_location::current());
   }
   static void cancel(Turn&, parts::Ticket) {}
 };

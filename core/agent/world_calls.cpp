@@ -33,7 +33,7 @@ Awaits<world::HostMeasured> awaits(const world::MeasureHost&) { return {"the res
 Awaits<world::ProcessInspected> awaits(const world::InspectProcess&) {
   return {"a profile, report or log export of the agent"};
 }
-Awaits<world::ReloadEnded> awaits(const world::ReloadConfig&) { return {"the reload of the configuration"}; }
+Awaits<world::ReloadEnded> awaits(const world::ReloadConfig&) { return {"the configuration reload"}; }
 Awaits<world::AllocFileRead> awaits(const world::ReadAllocFile& effect) {
   return {"a read of a file of allocation " + effect.alloc_id};
 }
@@ -62,7 +62,7 @@ Awaits<world::NetworkNamespaceMade> awaits(const world::MakeNetworkNamespace& ef
 Awaits<world::NetworkNamespaceRemoved> awaits(const world::RemoveNetworkNamespace& effect) {
   return {"the removal of the network namespace of allocation " + effect.alloc_id};
 }
-Awaits<world::TasksFound> awaits(const world::FindTasks&) { return {"the list of tasks that run on the host"}; }
+Awaits<world::TasksFound> awaits(const world::FindTasks&) { return {"the list of tasks running on the host"}; }
 Awaits<world::TasksFound> awaits(const world::KillFoundTasks&) { return {"unrecorded tasks to exit"}; }
 
 }  // namespace core::agent

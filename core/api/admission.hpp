@@ -30,7 +30,7 @@ struct Admitted {
   Identity identity;
   std::uint64_t min_index = 0;
   Duration wait{};
-  /// A caller can make the handler's work large, so it must not run on the event loop.
+  /// True if the handler can be expensive, and so must run off the event loop.
   bool is_computed = false;
 };
 

@@ -9,7 +9,8 @@
 namespace core::api {
 namespace {
 
-constexpr std::uint64_t max_copied_bytes = std::uint64_t{64} << 20;  // copies of one response, small budget
+// limits the copies of a shared response under the small budget
+constexpr std::uint64_t max_copied_bytes = std::uint64_t{64} << 20;
 
 // A point-in-time copy of the data that computed routes read. Routes that need anything else are marked `on_loop()` in
 // the route table.
@@ -77,7 +78,7 @@ class FrozenView final : public View {
  private:
   template <class T>
   static T live_only() {
-    check(false, "a route that reads the running agent is served on the loop");
+    check(false, "routes that read live agent data must run on the event loop");
     return T{};
   }
 
@@ -126,7 +127,7 @@ void Computation::run() {
   base::Cost spent;
   std::optional<Answer> shared;
   for (Served& one : served_) {
-    // The key contains only policy names, so also check that their content is the same.
+    // answer_key() contains only the policy names, so also check that the callers have the same rights.
     const bool shares = served_.size() > 1 && one.admitted.identity.rights == first.admitted.identity.rights;
     one.outcome.emplace(
         serve(*view_, one.request, one.admitted, one.occasion, rng_, one.budget, shares ? &shared : nullptr));

@@ -72,7 +72,7 @@ std::optional<Answer> spend_on_body(base::Budget& budget, std::string_view body)
   if (!budget.spend(body.size() * body_byte.steps, body.size() * body_byte.bytes)) return over_budget(budget);
   const auto [values, objects] = count_values(body);
   if (values > max_body_values)
-    return failure(413, fmt::format("request body has {} JSON values, and the limit is {}", values, max_body_values));
+    return failure(413, fmt::format("request body has {} JSON values, but the limit is {}", values, max_body_values));
   const bool paid = budget.spend(values * body_value.steps + objects * body_object_cost.steps,
                                  values * body_value.bytes + objects * body_object_cost.bytes);
   return paid ? std::nullopt : std::optional(over_budget(budget));

@@ -17,7 +17,7 @@ namespace core::api {
 /// too many values.
 std::optional<Answer> spend_on_body(base::Budget& budget, std::string_view body);
 
-/// Charges for a built value. Set `kept` if it stays in memory until the response is sent.
+/// Charges the budget for building a JSON value. Set `kept` if the value stays in memory until the response is sent.
 bool spend_on_json(base::Budget& budget, const boost::json::value& value, bool kept);
 
 /// Charges for JSON text written directly from rows. A growing string needs twice its size.
@@ -26,7 +26,7 @@ inline bool spend_on_text(base::Budget& budget, std::size_t bytes) { return budg
 /// Charges for visiting one table row.
 inline bool spend_on_row(base::Budget& budget) { return budget.spend(20); }
 
-/// The answer to a request whose budget is used up.
+/// Returns the error response for a request that has exceeded its budget.
 Answer over_budget(const base::Budget& budget);
 
 }  // namespace core::api

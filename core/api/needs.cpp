@@ -45,7 +45,8 @@ bool runs_any(const Call& call, const Test& test) {
   return found;
 }
 
-// `migrate` copies the shared `data` directory and each task's `local` directory.
+// Whether `path` is copied by an ephemeral disk migration, which covers the shared `data` directory and each task's
+// `local` directory.
 bool is_migrated(std::string path) {
   path = '/' + path + '/';
   const std::size_t second = path.find('/', 1);

@@ -108,7 +108,8 @@ bool Page::is_before_token(const Place& place) const {
     const std::size_t dot = std::min(token.id.find('.'), token.id.size());
     token = {token.id.substr(0, dot), token.id.substr(std::min(dot + 1, token.id.size()))};
   }
-  // The state has "prod" before "prod-eu", although "prod-" sorts before "prod.".
+  // Compare namespaces separately, because the state orders "prod" before "prod-eu", while the token "prod-eu.id" sorts
+  // before "prod.id".
   if (is_in_given_order() && place.key.namespace_ != token.namespace_) return place.key.namespace_ < token.namespace_;
   return comes_before(place, {token, token_index_});
 }
@@ -163,7 +164,7 @@ void Page::keep(Entry entry) {
   if (per_page_ != 0) std::ranges::push_heap(kept_, by_place);
 }
 
-// The row after a full page becomes the token.
+// Writes a row to the response. If the page is already full, the row's key becomes the next page's token instead.
 void Page::write(const Entry& entry) {
   if (per_page_ != 0 && list_.size() == per_page_) {
     const Key& key = entry.place.key;

@@ -31,7 +31,7 @@ struct Call;
 class JsonList {
  public:
   explicit JsonList(const Call& call);
-  /// False when the budget is used up.
+  /// Appends a row. Returns false if the request's budget is exhausted.
   bool add(describe::JsonView row);
   std::size_t size() const { return rows_; }
   Answer answer();
@@ -75,7 +75,7 @@ class Page {
   /// further rows cannot change the response.
   template <class Row>
   bool add(const Row& row, Key key, std::uint64_t index, Shapes shapes, std::shared_ptr<const void> owner = {}) {
-    static_assert(requires { row.create_index; }, "give the row itself, not a pointer to it");
+    static_assert(requires { row.create_index; }, "pass the row itself, not a pointer to it");
     if (has_place_for({key, index}) && is_visible(row))
       take({{key, index}, {&shapes.shown, &row}, nullptr, std::move(owner)}, &shapes.filtered);
     return !is_complete_;
@@ -83,13 +83,13 @@ class Page {
   /// Overload for a row without a shape: `make` builds its JSON on demand. The key may be a temporary.
   template <std::invocable Make, class Row>
   bool add(const Row& row, Key key, std::uint64_t index, Make make) {
-    static_assert(requires { row.create_index; }, "give the row itself, not a pointer to it");
+    static_assert(requires { row.create_index; }, "pass the row itself, not a pointer to it");
     if (has_place_for({key, index}) && is_visible(row)) take_built({key, index}, std::move(make));
     return !is_complete_;
   }
   /// Returns false if a row with this key and index can never be on the page.
   bool wants(Key key, std::uint64_t index) { return has_place_for({key, index}); }
-  /// The list as JSON, with the header that says where the next page begins.
+  /// Returns the page as a JSON response, with the next page's token in a header.
   Answer answer(const Call& call);
 
  private:
@@ -136,7 +136,7 @@ class Page {
   const Call* call_;
   Order order_ = Order::by_key;
   From from_ = From::any_namespace;
-  std::uint64_t per_page_ = 0;  // 0: all
+  std::uint64_t per_page_ = 0;  // 0 means no limit
   bool reverse_ = false;
   std::optional<RowFilter> filter_;
   std::map<std::string, bool, std::less<>> visible_;  // by namespace

@@ -11,8 +11,8 @@
 
 namespace core::api {
 
-/// `scan(offer)` offers rows of a state, as `state.scan_jobs("*", "", offer)` does. `visit` gets them in that order,
-/// until it returns false.
+/// Calls `visit` for each row that `scan` produces, in order, until `visit` returns false. `scan(offer)` must pass each
+/// row to `offer`, as `state.scan_jobs("*", "", offer)` does.
 template <class Row>
 void read_ahead(base::FunctionRef<void(const state::State::Scan<Row>&)> scan, const state::State::Scan<Row>& visit) {
   std::array<std::pair<const Row*, state::Ref<Row>>, 16> ahead{};

@@ -37,7 +37,8 @@ struct Route {
   /// serves.
   bool is_computed = by == By::follower || by == By::leader || by == By::authority;
 
-  /// Marks a handler that reads the running agent. It must be cheap for every request.
+  /// Makes the handler run on the event loop, where it can read live agent data. The handler must be cheap for every
+  /// request.
   constexpr Route on_loop() const {
     Route out = *this;
     out.is_computed = false;

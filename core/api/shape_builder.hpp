@@ -14,7 +14,8 @@ describe::JsonShape plain_shape() {
   return describe::shape_of(describe::type_of<T>());
 }
 
-/// A member of `Row` that `get(row, scratch)` points to. `get` captures nothing.
+/// Defines a JSON member of `Row` whose value is at the pointer returned by `get(row, scratch)`. `get` must not capture
+/// anything.
 template <class Row, class Get>
 describe::JsonShape found_member(std::string_view name, describe::JsonShape shape, Get /*get*/) {
   return describe::computed(name, std::move(shape), [](const void* row, describe::JsonScratch& scratch) -> const void* {
@@ -22,7 +23,7 @@ describe::JsonShape found_member(std::string_view name, describe::JsonShape shap
   });
 }
 
-/// A member of `Row` whose JSON `make(row)` builds. `make` captures nothing.
+/// Defines a JSON member of `Row` whose value is built by `make(row)`. `make` must not capture anything.
 template <class Row, class Make>
 describe::JsonShape built_member(std::string_view name, Make /*make*/) {
   return describe::computed(name, describe::tree_shape(), [](const void* row, describe::JsonScratch& scratch) {
@@ -35,7 +36,7 @@ inline describe::JsonShape null_member(std::string_view name) {
                             [](const void*, describe::JsonScratch&) -> const void* { return nullptr; });
 }
 
-/// Adds these members of `from`. A stub shows them even when they are empty.
+/// Copies the named members of `from` to `to`. The copies are written even when empty, as list stubs require.
 inline void pick_members(describe::JsonShape& to, describe::JsonShape& from,
                          std::initializer_list<std::string_view> names) {
   for (const std::string_view name : names) {

@@ -205,7 +205,7 @@ constexpr Route table[] = {
     Route{Method::del, "/v1/namespace/:id", By::authority, Management{}, namespace_delete}.on_loop(),
     {Method::get, "/v1/vars", By::follower, ByHandler{"variables:list"}, variables_list, Waits::for_a_change},
     {Method::get, "/v1/var/:id", By::follower, ByHandler{"variables:read"}, variable_read, Waits::for_a_change},
-    // Room for the 64 KiB of a variable when every byte is escaped.
+    // The body limit allows for a 64 KiB variable in which every byte is escaped.
     Route{Method::put, "/v1/var/:id", By::leader, ByHandler{"variables:write"}, variable_write, Waits::no, 512 << 10}
         .on_loop(),
     {Method::del, "/v1/var/:id", By::leader, ByHandler{"variables:destroy"}, variable_delete},

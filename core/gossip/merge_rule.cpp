@@ -41,7 +41,8 @@ std::expected<ProtocolVersions, std::string> check_versions(const Config& config
   // Agents send six or none. Fewer ends old ones; none makes Nomad's ignore the node.
   if (bytes.empty() && config.merge_rule == MergeRule::any)
     return ProtocolVersions{memberlist_min, memberlist_max, memberlist_cur, serf_min, serf_max, serf_max};
-  if (bytes.size() < 6) return std::unexpected("its version list has " + std::to_string(bytes.size()) + " bytes");
+  if (bytes.size() < 6)
+    return std::unexpected("its version list is too short: " + std::to_string(bytes.size()) + " bytes");
   const ProtocolVersions v{at(0), at(1), at(2), at(3), at(4), at(5)};
   const auto spoken = [](std::uint8_t min, std::uint8_t max, std::uint8_t cur, std::uint8_t our_min,
                          std::uint8_t our_max, std::uint8_t our_cur) {
@@ -77,11 +78,12 @@ std::optional<std::string> refused_by_rule(MergeRule rule, const std::string& na
 
 std::expected<Claim, std::string> check_claim(const Config& config, const wire::serf::Alive& alive) {
   if (alive.node.empty() || alive.node.size() > max_name_bytes)
-    return std::unexpected("its name has " + std::to_string(alive.node.size()) + " bytes");
+    return std::unexpected("its name has an invalid length: " + std::to_string(alive.node.size()) + " bytes");
   if (alive.meta.size() > wire::serf::max_meta_bytes)
-    return std::unexpected("its metadata has " + std::to_string(alive.meta.size()) + " bytes");
+    return std::unexpected("its metadata is too large: " + std::to_string(alive.meta.size()) + " bytes");
   const auto address = Address::from_bytes(alive.address, alive.port == 0 ? config.advertise.port : alive.port);
-  if (!address) return std::unexpected("its address has " + std::to_string(alive.address.size()) + " bytes");
+  if (!address)
+    return std::unexpected("its address has an invalid length: " + std::to_string(alive.address.size()) + " bytes");
   // The rule reads the tags, too, and refuses those that cannot be read.
   const auto refusal = refused_by_rule(config.merge_rule, alive.node, alive.meta);
   if ((refusal || config.merge_rule == MergeRule::any) && !wire::serf::decode_tags(alive.meta))

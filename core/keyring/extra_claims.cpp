@@ -28,7 +28,7 @@ Values values_of(const state::State& state, const model::Allocation& alloc, cons
   return out;
 }
 
-// Unknown references are left unchanged.
+// Replaces each ${...} reference in `text` with its value. Unknown references are left unchanged.
 std::string filled_in(std::string_view text, const Values& values) {
   std::string out;
   while (true) {

@@ -29,7 +29,7 @@ std::optional<NodeIdentity> node_identity(const state::State& state, std::string
 std::optional<NodeIdentity> node_identity(Signer& signer, const state::State& state, std::string_view token,
                                           WallTime now);
 
-/// How long identities of this pool's nodes are valid.
+/// Returns the TTL of the node identities in this node pool.
 Duration node_identity_ttl(const state::State& state, std::string_view node_pool);
 /// Whether the identity needs renewal: it expires soon, has outdated claims, or was signed by a key that is no longer
 /// active.

@@ -23,7 +23,7 @@ state::Ref<model::RootKey> active_key(const state::State& state);
 /// Makes `next` the active key. Earlier keys become inactive or, with `full`, are marked for re-encryption of their
 /// variables.
 state::PutRows rotation(const state::State& state, model::RootKey next, bool full, WallTime now);
-/// The row of a key, to be written or deleted.
+/// Wraps a key in a state row, for a command that writes or deletes it.
 state::SnapshotEntry row_of(model::RootKey key);
 
 /// These unwrap the key material. They return nullopt if the stored key is corrupt.

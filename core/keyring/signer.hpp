@@ -24,12 +24,12 @@ class KnownSignatures {
 
 class Signer {
  public:
-  /// `known` may be null, and must outlive this.
+  /// `known` may be null. Otherwise it must outlive the Signer.
   explicit Signer(KnownSignatures* known = nullptr) : known_(known) {}
 
   /// Signs with the active root key. Returns an empty string if there is none yet.
   std::string sign(const state::State& state, const boost::json::object& claims);
-  /// Whether one of the root key's signing keys has signed `text`, which was parsed as `token`.
+  /// Whether `text` was signed by one of the root key's signing keys. `token` is the parsed form of `text`.
   bool has_signed(const model::RootKey& root, std::string_view text, const crypto::Token& token);
 
  private:

@@ -24,7 +24,7 @@ using describe::Type;
 constexpr std::int64_t nanoseconds_a_second = 1'000'000'000;
 constexpr std::int64_t seconds_before_1970 = 62'135'596'800;  // since the year 1
 constexpr std::size_t go_time_bytes = 15;                     // version, seconds, nanoseconds, zone
-constexpr std::size_t map_node_bytes = 64;                    // an entry of a map, with its key
+constexpr std::size_t map_node_bytes = 64;                    // estimated size of a map entry and its key
 // Nomad stores the times of these types as integers.
 constexpr std::array<std::string_view, 3> with_plain_times{"RootKey", "ScalingEvent", "Variable"};
 
@@ -38,8 +38,8 @@ void append_big_endian(std::string& out, std::uint64_t value, int width) {
   while (width-- > 0) out += static_cast<char>(value >> 8 * width);
 }
 
-// Version 2 has an extra byte for the zone offset's seconds. Times before 1970 become unset, and late times are clamped
-// to 2200.
+// Decodes a time from nanoseconds or from Go's binary format, whose version 2 has an extra byte for the zone offset.
+// Times before 1970 become unset, and times after the year 2200 are clamped.
 std::optional<WallTime> time_of(const json::value& tree) {
   constexpr std::int64_t latest = 7'258'118'400;
   if (tree.is_int64())
@@ -80,7 +80,8 @@ void make_numbers_floats(json::value& tree) {
   for_each_child(tree, make_numbers_floats);
 }
 
-// A service's `connect` is free-form here. Nomad uses structs, in which only the `Config` members are free-form.
+// Converts the numbers under each `Config` key of a service's `connect` block to floats. We store the whole block as
+// free-form JSON, but in Nomad only the `Config` members are free-form.
 void make_config_numbers_floats(json::value& tree) {
   if (auto* const config = tree.is_object() ? tree.get_object().if_contains("Config") : nullptr)
     make_numbers_floats(*config);
@@ -162,7 +163,7 @@ class GoReader {
   }
 
   bool read_map(const Type& type, const json::value& tree, void* at) {
-    check(type.key().kind == Kind::text, "the maps of rows have strings as keys");
+    check(type.key().kind == Kind::text, "maps in state rows have string keys");
     if (!tree.is_object()) return refuse("expected a map");
     return std::ranges::all_of(tree.get_object(), [&](const auto& member) {
       const std::string key(member.key());

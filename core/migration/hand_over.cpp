@@ -27,7 +27,8 @@ constexpr std::string_view cancelled_by_move = "Cancelled because the cluster ha
 
 bool runs_to_an_end(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
 
-// A system job has the host volumes of its own node, which is in one cluster at a time.
+// Whether the job writes to a volume that both clusters could use. A system job's host volumes do not count, because a
+// node belongs to only one cluster at a time.
 bool writes_to_a_volume(const model::Job& job) {
   for (const model::TaskGroup& group : job.task_groups)
     for (const auto& [name, volume] : group.volumes)
@@ -64,7 +65,7 @@ class HandOver {
       : running_(running), destination_(destination), now_(now), rng_(running.hash() ^ describe::hash_of(now)) {}
 
   HandedOver run() && {
-    // A server without support for holds must reject the whole state.
+    // Record the current feature level, so that a server that does not support job holds rejects this state.
     add(state::SnapshotLevel{server::known_level(0), NOMAD_VERSION});
     running_.dump([this](const state::Record& record) {
       // Stop at the parts of an unfinished restore. They come last, and their rows belong to another state.
@@ -120,7 +121,7 @@ class HandOver {
     if (!why.empty()) out_.waiting.push_back({job->namespace_, job->id, std::string(why)});
     if (!why.empty() && destination_ == Destination::nomad) {
       set_paused(*job, true);
-      // Nomad counts the age of a stopped job from this time when it collects garbage.
+      // Nomad's garbage collector measures the age of a stopped job from its submit time.
       if (job->stop) job->submit_time = now_.unix_ns;
     }
     job->status = status_without_allocs(*job, !why.empty());
@@ -159,8 +160,8 @@ class HandOver {
     add(state::DeploymentRecord{deployment});
   }
 
-  // The running allocations may have an older job version. Only our scheduler places that version, and only if the
-  // deployment had canaries.
+  // Reports a job whose latest deployment failed, because its running allocations may have an older version than the
+  // new cluster would place. Only our scheduler places the older version, and only if the deployment had canaries.
   void note_failed(const model::Deployment& deployment) {
     const auto job = running_.job(deployment.namespace_, deployment.job_id);
     if (job == nullptr || job->stop || job->version == 0 || job->version != deployment.job_version ||
@@ -214,7 +215,7 @@ class HandOver {
     add(state::AllocRecord{alloc, record.job});
   }
 
-  // Nomad's archives lack these claims.
+  // Recreates the allocation's claims on sticky host volumes, which Nomad's archives do not contain.
   void claim_sticky_volumes(const model::Allocation& alloc) {
     const auto job = running_.job(alloc.namespace_, alloc.job_id);
     const model::TaskGroup* const group = job != nullptr ? job->find_group(alloc.task_group) : nullptr;
@@ -231,9 +232,10 @@ class HandOver {
   void take(const state::VariableRecord& record) {
     const model::Variable& variable = *record.variable;
     if (!variable.lock.id.empty())
-      out_.left_behind.push_back(fmt::format(
-          "Lock on {}/{}: its holder renews it in the old cluster only, so the new one frees it after its TTL",
-          variable.namespace_, variable.path));
+      out_.left_behind.push_back(
+          fmt::format("Lock on {}/{}: the holder renews the lock only in the old cluster, so the new cluster releases "
+                      "it when its TTL expires",
+                      variable.namespace_, variable.path));
     add(record);
   }
 

@@ -13,7 +13,7 @@
 namespace core::migration {
 
 enum class Destination {
-  here,   // such jobs are held
+  here,   // this implementation, which holds the jobs that are unsafe to run twice
   nomad,  // Nomad has no holds, so periodic jobs are disabled and the others stopped
 };
 

@@ -53,7 +53,7 @@ class TreeReader {
     return out;
   }
 
-  // All numbers in jobs came from JSON, which has no infinity.
+  // Reads a float. Infinity and NaN become null, because JSON cannot represent them.
   json::value read_real() {
     const double value = in_.read_real();
     return std::isfinite(value) ? json::value(value) : json::value();

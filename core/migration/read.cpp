@@ -25,13 +25,14 @@ namespace {
 namespace json = boost::json;
 using Read = std::expected<void, std::string>;
 
-constexpr std::size_t memory_a_byte = 4;  // a real archive needs about 2, and its jobs about 3
-// Small archives may be denser, for example with one job that has a long list.
+constexpr std::size_t memory_a_byte = 4;  // memory allowed per input byte; real archives need about 2, and jobs about 3
+// The first `first_bytes` of input get a higher allowance, because a small archive may expand more, for example if one
+// job has a long list.
 constexpr std::size_t memory_a_first_byte = 12;
 constexpr std::size_t first_bytes = std::size_t{8} << 20;
 constexpr std::size_t min_memory = std::size_t{1} << 20;
 constexpr std::uint64_t highest_index = std::uint64_t{1} << 52;
-// Nomad computes these from other fields, or has dropped them itself.
+// These fields are not reported as lost, because Nomad derives them from other fields or no longer uses them.
 constexpr std::array<std::string_view, 4> derived_fields{".Hash", ".RulesJSON", "Service.Namespace", ".Allocations"};
 
 state::Ref<model::Job> imported(const model::Job& stored) {
@@ -137,10 +138,11 @@ class StateReader {
   void note_unknown_fields(const std::string& title) {
     for (const std::string& field : reading_.unknown)
       if (std::ranges::none_of(derived_fields, [&](std::string_view derived) { return field.ends_with(derived); }))
-        out_.left_behind.push_back(fmt::format("{}: its field {} does not exist here", title, base::valid_utf8(field)));
+        out_.left_behind.push_back(fmt::format("{}: the field {} is not supported", title, base::valid_utf8(field)));
   }
 
-  /// Applies the conversions that go beyond the shape. Returns why the row cannot be imported, or "".
+  /// Finishes converting a decoded record, for example by unwrapping a root key. Returns why the row cannot be
+  /// imported, or an empty string on success.
   std::string complete(state::Record& record, const json::value& tree) {
     if (auto* const current = std::get_if<state::JobRecord>(&record)) current->job = imported(*current->job);
     if (auto* const version = std::get_if<state::JobVersionRecord>(&record)) version->job = imported(*version->job);
@@ -151,14 +153,14 @@ class StateReader {
     if (auto* const root = std::get_if<state::RootKeyRecord>(&record)) {
       auto key = std::make_shared<model::RootKey>(*root->key);
       if (const Read read = unwrap_into(*key, member_of(tree, "WrappedKeys")); !read) return read.error();
-      // Nomad treats such a key as inactive, and our leader would delete it.
+      // Nomad treats a deprecated key as inactive, whereas our leader would delete it.
       if (key->state == model::RootKeyState::deprecated) key->state = model::RootKeyState::inactive;
       root->key = std::move(key);
     }
     return "";
   }
 
-  /// Adds the head and the records for which `is_wanted` holds.
+  /// Builds a state from the snapshot header and the records for which `is_wanted` returns true.
   std::expected<state::State, std::string> state_of(bool (*is_wanted)(const state::Record&)) const {
     state::Restore restore;
     if (const Read added = restore.add(head_); !added) return std::unexpected(added.error());
@@ -177,9 +179,10 @@ class StateReader {
       record.variable = std::move(variable);
       return true;
     }
-    out_.left_behind.push_back(base::valid_utf8(fmt::format(
-        "Variables {}/{}: {}", variable->namespace_, variable->path,
-        key != nullptr && !items ? "it is damaged" : "its root key, or the active one, cannot be imported")));
+    out_.left_behind.push_back(base::valid_utf8(
+        fmt::format("Variables {}/{}: {}", variable->namespace_, variable->path,
+                    key != nullptr && !items ? "the encrypted data is corrupt"
+                                             : "its root key or the active root key cannot be imported")));
     return false;
   }
 
@@ -213,7 +216,7 @@ class StateReader {
 
   wire::serf::Reader in_;
   GoReading reading_;
-  Rng rng_{1};  // nonces also depend on the key, the variable's path and its plaintext
+  Rng rng_{1};  // a fixed seed is safe: nonces also depend on the key, path and plaintext
   state::SnapshotHead head_;
   std::uint64_t bootstrap_index_ = 0;
   std::vector<state::Record> records_;

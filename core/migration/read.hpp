@@ -1,4 +1,4 @@
-// Reads the state in an archive of HashiCorp's Nomad, 1.9 to 2.0.
+// Reads the state from a snapshot archive written by HashiCorp's Nomad 1.9 to 2.0.
 //
 //   auto files = server::unpack_files(bytes);
 //   if (files && files->is_of_nomad) auto read = read_nomad_state(*files);
@@ -27,10 +27,11 @@ struct NomadState {
   state::State state;
   /// The objects that were not imported, formatted as "object: reason".
   std::vector<std::string> left_behind;
-  std::vector<Tally> tallies;  // by Nomad's names, in the order of their type bytes
+  std::vector<Tally> tallies;  // record counts by Nomad's type name, ordered by type byte
 };
 
-/// The error names the record that cannot be read. Memory is bounded by a multiple of the size of state.bin.
+/// Decodes the archive's state. An error names the record that failed. Memory use is limited to a multiple of the size
+/// of state.bin.
 std::expected<NomadState, std::string> read_nomad_state(const server::ArchiveFiles& files);
 
 }  // namespace core::migration

@@ -48,7 +48,8 @@ void eval_to_ours(json::object& row) {
   if (row["TriggeredBy"] == "alloc-reschedule") row["TriggeredBy"] = "alloc-stop";
 }
 
-// Nomad identifies the changed field by number. Only one field's changes are recorded.
+// Sets "Field" in each AllocStates entry. Nomad identifies the field by number and we do by name; it is always the
+// client status.
 void set_changed_field(json::object& alloc, const json::value& field) {
   for (json::value& change : items_at(alloc, "AllocStates"))
     if (change.is_object()) change.get_object()["Field"] = field;
@@ -59,7 +60,7 @@ void alloc_to_nomad(json::object& row) {
   if (row["Metrics"].is_null()) row["Metrics"].emplace_object();
 }
 
-// Nomad has a list for each group, and we have one for the job.
+// Merges Nomad's per-group lists of scaling events into our single list per job.
 void events_to_ours(json::object& row) {
   std::vector<json::value> all;
   if (json::object* const groups = row["ScalingEvents"].if_object())
@@ -89,7 +90,8 @@ void variable_to_nomad(json::object& row) {
   if (string_of(row["Lock"], "ID").empty()) row["Lock"] = nullptr;
 }
 
-// Claims stay with the cluster whose allocations hold them. The other fields are derived from plugins and claims.
+// CSI claims are not migrated, because the allocations that hold them stay in the old cluster. The other fields removed
+// below are derived from plugins and claims.
 constexpr std::array claim_maps{"ReadAllocs", "WriteAllocs", "ReadClaims", "WriteClaims", "PastClaims"};
 void csi_volume_to_ours(json::object& row) {
   for (const char* const key : claim_maps) row.erase(key);
@@ -116,7 +118,9 @@ constexpr RecordKind all_record_kinds[] = {
     {5, "TimeTable"},
     {6, "PeriodicLaunch", "periodic_launch", "PeriodicLaunchRecord"},
     {7, "JobSummary", "job_summary", "JobSummaryRecord", true},
-    {.type = 8, .name = "VaultAccessor", .loss = "Vault tokens that Nomad's servers have derived are not revoked here"},
+    {.type = 8,
+     .name = "VaultAccessor",
+     .loss = "Vault tokens that Nomad's servers derived will not be revoked after the import"},
     {9, "JobVersion", "job_version", "JobVersionRecord", true},
     {10, "Deployment", "deployment", "DeploymentRecord", true},
     {11, "ACLPolicy", "acl_policy", "AclPolicyRecord"},
@@ -125,7 +129,7 @@ constexpr RecordKind all_record_kinds[] = {
     {cluster_record, "ClusterMetadata"},
     {.type = 15,
      .name = "ServiceIdentityTokenAccessor",
-     .loss = "Consul tokens that Nomad's servers have derived are not revoked here"},
+     .loss = "Consul tokens that Nomad's servers derived will not be revoked after the import"},
     {scaling_policy_record, "ScalingPolicy", "scaling_policy"},
     {17, "CSIPlugin", "csi_plugins"},
     {18, "CSIVolume", "csi_volumes", "CsiVolumeRecord", false, csi_volume_to_ours, csi_volume_to_nomad},

@@ -14,7 +14,7 @@
 
 namespace core::migration {
 
-/// The type bytes that need code of their own.
+/// The Nomad record types that need special handling.
 enum NomadRecord : std::uint8_t {
   index_record = 2,
   alloc_record = 4,
@@ -22,7 +22,7 @@ enum NomadRecord : std::uint8_t {
   scaling_policy_record = 16,
   root_key_meta_record = 24,
   root_key_record = 30,
-  last_open_record = 64,  // higher ones are Nomad Enterprise's
+  last_open_record = 64,  // higher types belong to Nomad Enterprise
 };
 
 struct RecordKind {

@@ -37,7 +37,7 @@ std::expected<void, std::string> unwrap_plain(model::RootKey& key, const json::v
   const std::string_view sealed_rsa = string_of(member_of(wrapped, "WrappedRSAKey"), "Ciphertext");
   const auto rsa = crypto::open(outer, sealed_rsa, "");
   if (!secret || secret->size() != crypto::key_bytes || (!sealed_rsa.empty() && !(rsa && crypto::public_key(*rsa))))
-    return std::unexpected("it is damaged");
+    return std::unexpected("the key material is corrupt");
   // Derive a new key, so that no key is used with two ciphers.
   const std::string wrapping_key = crypto::derive(outer, key.key_id, "imported wrapping key", crypto::key_bytes);
   key.provider = plain_provider;
@@ -52,7 +52,7 @@ std::expected<void, std::string> unwrap_plain(model::RootKey& key, const json::v
 
 std::expected<void, std::string> unwrap_into(model::RootKey& key, const json::value& wrapped) {
   if (!wrapped.is_array() || wrapped.get_array().empty())
-    return std::unexpected("the archive has no secret for it: it is redacted, or the key is older than Nomad 1.9");
+    return std::unexpected("the key material is missing: the archive is redacted, or the key is older than Nomad 1.9");
   std::string_view provider;
   for (const json::value& one : wrapped.get_array()) {
     provider = string_of(one, "Provider");

@@ -41,7 +41,7 @@ bool is_uuid(std::string_view text) {
   });
 }
 
-// Nomad has a table of scaling policies beside the jobs, so they need IDs.
+// Converts a job to Nomad's form. Its scaling policies get IDs, because Nomad also stores them in a separate table.
 model::Job exported(const model::Job& stored) {
   model::Job job = jobspec::in_nomad_form(stored);
   for (model::TaskGroup& group : job.task_groups)
@@ -154,7 +154,8 @@ class StateWriter {
     write_row(state::RootKeyRecord{std::move(key)}, {{"WrappedKeys", *wrapped}});
   }
 
-  // A lock without items has no root key here, but Nomad requires one.
+  // Writes a variable in Nomad's encryption format. A lock without items has no root key in our state, but Nomad
+  // requires one, so the active key is used.
   void write_variable(const state::VariableRecord& record) {
     auto variable = std::make_shared<model::Variable>(*record.variable);
     const auto items = keyring::open_items(state_, *variable);
@@ -181,7 +182,7 @@ class StateWriter {
 std::expected<NomadArchive, std::string> write_nomad_archive(const state::State& state, std::uint64_t term,
                                                              WallTime now) {
   NomadArchive out;
-  // The servers that restore it keep their own Raft configuration.
+  // No Raft configuration is written, because the servers that restore the archive keep their own.
   auto bytes = server::pack_files(state.index(), term, StateWriter(state, now).run(out.left_behind), {}, now);
   if (!bytes) return std::unexpected(std::move(bytes.error()));
   out.bytes = std::move(*bytes);

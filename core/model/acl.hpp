@@ -72,8 +72,8 @@ BOOST_DESCRIBE_STRUCT(AclToken, (),
                       (accessor_id, secret_id, name, type, policies, roles, global, create_time, expiration_time,
                        expiration_ttl, create_index, modify_index))
 
-/// Builds the credential with which a client reads what its tasks need. The node ID comes first, so that servers need
-/// no lookup by secret.
+/// Builds the credential that a client uses to read data for its tasks. It starts with the node ID, so that servers can
+/// find the node without an index of secrets.
 inline std::string secret_of_node(const std::string& node_id, const std::string& secret_id) {
   return node_id + "/" + secret_id;
 }

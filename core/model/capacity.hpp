@@ -41,8 +41,8 @@ Capacity capacity_of(const Node& node);
 /// do not. memory_max is not counted.
 Capacity used_by(const AllocatedResources& resources);
 
-/// The first dimension in which `used` is more than `total` ("cpu", "memory", "disk", "max allocation exceeded"), or
-/// nullptr.
+/// Returns the first dimension in which `used` exceeds `total` ("cpu", "memory", "disk" or "max allocation exceeded"),
+/// or nullptr if there is none.
 const char* exhausted_dimension(const Capacity& total, const Capacity& used);
 
 }  // namespace core::model

@@ -1,4 +1,5 @@
-// The constructors, assignments and destructors of the large structs.
+// Defines the constructors, assignment operators and destructors of the large model structs, so that they are compiled
+// only once.
 #include "core/base/compiled_once.hpp"
 
 #include "core/model/acl.hpp"

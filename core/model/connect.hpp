@@ -1,5 +1,5 @@
-// Consul Connect in a service: its blocks as types, so that job files, the API's JSON, servers and clients agree on
-// their names. A Service keeps them as JSON, in the form that these types write.
+// Defines the types of a service's Consul Connect blocks, so that job files, the API, servers and clients use the same
+// field names. A Service stores these blocks as the JSON encoding of these types.
 #pragma once
 
 #include <cstdint>
@@ -221,7 +221,7 @@ std::string_view role_of(const Connect& connect);
 std::string_view role_of(const Task& task);
 /// Whether the task is a sidecar proxy or a gateway.
 bool is_proxy(const Task& task);
-/// The service of the group that the task's kind names, or null.
+/// Returns the group service named in the task's `kind`, or null if there is none.
 const Service* service_of(const TaskGroup& group, const Task& task);
 /// Returns the service's proxy task. Null for jobs stored by earlier releases, which added no proxy tasks.
 const Task* proxy_of(const TaskGroup& group, const Service& service);
@@ -229,7 +229,7 @@ std::string sidecar_port_label(const Service& service, const ConnectSidecarServi
 /// The label of the port on which a mesh gateway listens for its own datacenter.
 std::string lan_port_label(const Service& service);
 
-/// Clients that can prepare proxies have this attribute. Those of earlier releases do not.
+/// The node attribute that marks clients that can set up Connect proxies. Clients of earlier releases do not have it.
 inline constexpr const char* proxies_attribute = "consul.connect.proxies";
 
 /// The name prefix of Consul service identities.

@@ -13,7 +13,8 @@ inline constexpr std::string_view consul_operand = "semver";
 inline constexpr std::string_view consul_versions = ">= 1.7.0";
 inline constexpr const char* consul_attribute = "consul.version";
 
-/// This constraint is enforced only if some client meets it, so that jobs keep running in clusters without Consul.
+/// Whether this is the implicit Consul constraint. It is enforced only if some client meets it, so that jobs keep
+/// running in clusters without Consul.
 inline bool is_wish_for_consul(const Constraint& constraint) {
   return constraint.l_target == consul_target && constraint.operand == consul_operand &&
          constraint.r_target == consul_versions;

@@ -1,4 +1,4 @@
-// A list of cores as the kernel and container engines write it.
+// Formats CPU core lists in the cpuset syntax used by the kernel and container engines.
 #pragma once
 
 #include <cstdint>

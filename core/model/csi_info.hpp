@@ -1,4 +1,4 @@
-// What a node reports about the CSI plugins that run on it.
+// Defines the information that a node reports about its CSI plugins.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace core::model {
 
-/// Where storage can be reached from: {"zone": "a"}.
+/// A location from which storage is accessible, such as {"zone": "a"}.
 struct CsiTopology {
   std::map<std::string, std::string> segments;
 };

@@ -16,7 +16,7 @@ struct JobSource {
   std::uint64_t job_modify_index = 0;
   std::string source;
   std::string format;                                 // hcl2, json
-  std::map<std::string, std::string> variable_flags;  // -var
+  std::map<std::string, std::string> variable_flags;  // the values of the -var flags
   std::string variables;                              // the concatenated -var-file contents
 };
 BOOST_DESCRIBE_STRUCT(JobSource, (),

@@ -34,7 +34,7 @@ BOOST_DESCRIBE_STRUCT(NodePool, (),
 
 /// The pool of nodes and jobs that do not specify one.
 inline constexpr std::string_view default_pool = "default";
-/// All nodes, whatever pool they are in.
+/// The built-in pool that contains every node.
 inline constexpr std::string_view pool_of_all = "all";
 inline bool is_built_in_pool(std::string_view name) { return name == default_pool || name == pool_of_all; }
 /// Resolves a `node_pool` field. Empty means the default pool.

@@ -45,7 +45,7 @@ enum class VariableChange {
   acquire_lock,
   release_lock,
   renew_lock,   // changes no state, but resets the leader's TTL timer
-  expire_lock,  // its holder did not renew it
+  expire_lock,  // the holder did not renew the lock in time
   reseal        // re-encrypt with another root key; invisible to readers
 };
 BOOST_DESCRIBE_ENUM(VariableChange, set, cas, remove, remove_cas, acquire_lock, release_lock, renew_lock, expire_lock,
@@ -67,7 +67,7 @@ struct RootKey {
   Bytes wrapping_key;
   Bytes wrapped_key;     // for variables
   Bytes wrapped_signer;  // the private key for identities
-  Bytes wrapped_rsa;     // replaces wrapped_signer once generated, which is slow
+  Bytes wrapped_rsa;     // RSA key; slow to generate, and used instead of wrapped_signer once set
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
 };

@@ -27,7 +27,7 @@ struct DynamicHostVolume {
   std::string namespace_;
   std::string id;
   std::string name;
-  std::string plugin_id;  // empty: an existing path was registered
+  std::string plugin_id;  // empty if an existing path was registered
   std::string node_pool;
   std::string node_id;
   std::vector<Constraint> constraints;
@@ -38,7 +38,7 @@ struct DynamicHostVolume {
   std::map<std::string, std::string> parameters;
   std::string host_path;
   HostVolumeState state = HostVolumeState::pending;  // the state store derives it from the node
-  bool changing = false;                             // its node is creating, updating or deleting it: it stays pending
+  bool changing = false;                             // stays pending while the node creates, updates or deletes it
   std::uint64_t create_index = 0;
   std::int64_t create_time = 0;  // Unix nanoseconds
   std::uint64_t modify_index = 0;
@@ -67,7 +67,7 @@ BOOST_DESCRIBE_STRUCT(HostVolumeClaim, (),
                       (id, namespace_, job_id, task_group_name, alloc_id, volume_id, volume_name, create_index,
                        modify_index))
 
-/// The states of a claim, which only moves forward.
+/// The states of a CSI claim, in order. A claim never returns to an earlier state.
 enum class CsiClaimState {
   taken,      // the controller may have attached the volume to the node
   attached,   // the node may now mount the volume
@@ -120,7 +120,7 @@ struct CsiVolume {
   std::int64_t create_time = 0;  // Unix nanoseconds
   std::int64_t modify_time = 0;
 
-  /// The ID by which the storage provider knows it.
+  /// Returns the storage provider's ID for the volume.
   const std::string& remote_id() const { return external_id.empty() ? id : external_id; }
 
   NOMAD_COMPILED_ONCE(CsiVolume)

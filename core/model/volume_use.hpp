@@ -1,4 +1,5 @@
-// Which volumes an allocation uses, and which uses exclude each other. Scheduler, state and client share these rules.
+// Determines which volumes an allocation uses and which uses conflict. The scheduler, the state store and the client
+// share these rules.
 #pragma once
 
 #include <map>
@@ -10,7 +11,8 @@
 
 namespace core::model {
 
-/// The name or ID that a request stands for in the allocation "web.db[3]": "data", or "data[3]" with `per_alloc`.
+/// Returns the volume name or ID that a request refers to. For the source "data" in allocation "web.db[3]", this is
+/// "data", or "data[3]" with `per_alloc`.
 std::string volume_source(const VolumeRequest& request, std::string_view alloc_name);
 
 /// Volume requests by volume name or ID. If several refer to one volume, the strictest writer wins.
@@ -24,7 +26,7 @@ VolumeUses volume_uses(const Allocation& alloc, std::string_view type, const Job
 /// Whether both write to the same dynamic host volume, and one requires exclusive write access.
 bool writers_conflict(const Node& node, const VolumeUses& one, const VolumeUses& other);
 
-/// A new claim with the modes that the request asks for.
+/// Creates a CSI claim with the request's access and attachment modes.
 CsiClaim claim_for(const VolumeRequest& request);
 /// Whether the volume cannot have both claims at the same time.
 bool claims_conflict(const CsiVolume& volume, const CsiClaim& one, const CsiClaim& other);

@@ -33,9 +33,9 @@ std::string Raft::why_malformed(const AppendEntries& message) const {
   Index index = message.previous_index;
   Term term = message.previous_term;
   for (const Entry& entry : message.entries) {
-    if (entry.index != index.next()) return "an index out of order";
-    if (entry.term < term || entry.term > message.term) return "a term out of order";
-    if (entry.kind > last_entry_kind) return "an unknown kind of entry";
+    if (entry.index != index.next()) return "an entry's index is out of order";
+    if (entry.term < term || entry.term > message.term) return "an entry's term is out of order";
+    if (entry.kind > last_entry_kind) return "unknown entry kind";
     if (entry.kind == EntryKind::configuration && !decode_configuration(entry.bytes()))
       return "invalid configuration entry";
     index = entry.index;

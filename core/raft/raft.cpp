@@ -35,7 +35,7 @@ Raft::Config Raft::Config::scaled(int multiplier) const {
 Raft::Raft(Config config, Restored restored, Rng rng, Instant now)
     : config_(std::move(config)), rng_(rng), last_now_(now), hard_(std::move(restored.hard_state)) {
   check(!config_.self.empty(), "a server has an id");
-  check(config_.leader_lease <= config_.heartbeat_timeout, "a lease ends before followers may vote for another");
+  check(config_.leader_lease <= config_.heartbeat_timeout, "the leader lease does not exceed the heartbeat timeout");
   if (restored.snapshot) snapshot_ = std::move(*restored.snapshot);
   configurations_.push_back({snapshot_.configuration_index, snapshot_.configuration});
   check(restored.base.index <= snapshot_.index, "the snapshot covers all compacted entries");

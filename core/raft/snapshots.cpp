@@ -208,7 +208,7 @@ std::string Raft::why_malformed(const InstallSnapshot& message) const {
   if (message.last_term > message.term) return "invalid last term";
   if (message.chunks == 0 || message.chunks > max_chunks || message.chunk >= message.chunks)
     return "invalid chunk number or count";
-  if (!message.data || message.data->empty()) return "an empty chunk";
+  if (!message.data || message.data->empty()) return "the chunk is empty";
   if (message.configuration_index > message.last_index) return "invalid configuration index";
   if (!message.configuration || !decode_configuration(*message.configuration)) return "invalid configuration";
   return "";

@@ -24,7 +24,7 @@ Step Attempt::planned(Scheduled scheduled) {
 }
 
 Step Attempt::answered(const model::PlanResult& result, Rng& rng, WallTime now) {
-  check(submitted_, "only a plan that was submitted has an answer");
+  check(submitted_, "a plan result arrives only after a plan was submitted");
   submitted_ = false;
   const bool committed_whole = result.refresh_index == 0 && result.rejected_nodes.empty();
   if (committed_whole) return finish();

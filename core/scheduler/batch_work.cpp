@@ -9,7 +9,8 @@
 namespace core::scheduler {
 namespace {
 
-// Clients also report `complete` for tasks that they killed. A kill at `max_run_duration` counts as normal completion.
+// Whether the allocation was killed before it finished. The client status does not show this, because clients also
+// report `complete` for tasks that they killed. A kill at `max_run_duration` counts as normal completion.
 bool was_interrupted(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (group == nullptr) return false;
@@ -20,7 +21,7 @@ bool was_interrupted(const model::Allocation& alloc) {
 
 }  // namespace
 
-// Sidecars and non-leader tasks are killed on normal completion too.
+// Ignores sidecars and non-leader tasks, because they are also killed when the allocation completes normally.
 bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group) {
   const bool has_leader = std::ranges::any_of(group.tasks, &model::Task::leader);
   return std::ranges::any_of(group.tasks, [&](const model::Task& task) {

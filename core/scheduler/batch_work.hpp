@@ -1,4 +1,4 @@
-// Whether the work of a batch allocation is done, so that it must not run again.
+// Decides whether a batch allocation has finished its work and so must not run again.
 #pragma once
 
 #include "core/model/allocation.hpp"
@@ -6,7 +6,7 @@
 
 namespace core::scheduler {
 
-/// The `message` in the metadata of the drain that a client asks for when its agent leaves.
+/// The `message` in the drain metadata when a client drains its own node on shutdown.
 inline constexpr const char* leave_drain_message = "shutting down";
 
 /// Whether batch allocations leaving this node are stopped permanently, because an operator's drain reached its
@@ -16,8 +16,8 @@ bool ends_batch_work(const model::Node& node, WallTime now);
 /// Whether a task that determines the allocation's result was killed: the leader task, or else a main task.
 bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group);
 
-/// True when the allocation has the job's current version, and either ran to its end without a failure or was stopped
-/// by a drain. Work that was killed for another reason (preemption, a lost node, an operator) is still to be done.
+/// Whether the allocation has the job's current version and either completed successfully or was stopped by a drain. An
+/// allocation killed for another reason (preemption, a lost node, an operator) must run again.
 bool is_work_done(const model::Allocation& alloc, const model::Job& job);
 
 }  // namespace core::scheduler

@@ -14,7 +14,8 @@ bool Canaries::take(const Claim& claim) {
   return true;
 }
 
-// Promotion clears the canary flag only on canaries that are healthy at that time.
+// Checks the deployment instead of the allocation's canary flag, because promotion clears that flag only on canaries
+// that are healthy at the time.
 bool Canaries::is_promoted(const model::Allocation& alloc) const {
   const auto deployment = snapshot_.deployment(alloc.deployment_id);
   if (deployment == nullptr) return false;

@@ -1,7 +1,8 @@
 // The unpromoted canaries of one group. They run alongside the current allocations, and each has the index of the
 // allocation it will replace. Promoted canaries are ordinary allocations.
 //
-// Invariant: apart from standbys, no more than `desired_canaries` of them are live or being placed.
+// Invariant: at most `desired_canaries` canaries are live or being placed, not counting disconnected ones that were
+// already replaced (standbys).
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ class Canaries {
   Canaries(const state::State& snapshot, const model::TaskGroup& group, const Rollout& rollout, Repair& repair)
       : snapshot_(snapshot), group_(group), rollout_(rollout), repair_(repair) {}
 
-  /// True if the allocation is a canary that is not promoted. It is stopped if its deployment is over.
+  /// Returns true if the allocation is an unpromoted canary, which this class then handles. The canary is stopped if
+  /// its deployment has ended.
   bool take(const Claim& claim);
   /// Repairs the canaries passed to take() and places missing ones. Returns the number left unchanged.
   std::uint64_t keep_up(std::int32_t desired, const Instances& instances, const std::set<std::int32_t>& outdated);

@@ -113,7 +113,8 @@ void Classifier::classify_failed(Claim& claim) const {
   reschedule(claim, forced ? now_ : reschedule_time(alloc));
 }
 
-// failure_time can change with each write to the allocation, so keep the first computed time.
+// Marks the claim as failed and sets its replacement time. An existing follow-up evaluation's time is taken into
+// account, because failure_time can change with each write to the allocation.
 void Classifier::reschedule(Claim& claim, std::optional<WallTime> at) const {
   claim.standing = Standing::failed;
   claim.replace_at = at;
@@ -123,7 +124,8 @@ void Classifier::reschedule(Claim& claim, std::optional<WallTime> at) const {
     claim.replace_at = std::min(*at, follow_up->wait_until);
 }
 
-// A job that was stopped or purged starts with all its instances, also those that had no attempts left.
+// Whether the job was stopped or purged after this allocation's version. A restarted job places all its instances
+// again, including those that had no reschedule attempts left.
 bool Classifier::is_from_before_a_stop(const Allocation& alloc) const {
   if (!is_older(alloc, job_)) return false;
   if (alloc.job == nullptr || alloc.job->create_index != job_.create_index) return true;

@@ -26,10 +26,10 @@ struct Claim {
   const model::Allocation* alloc = nullptr;
   std::int32_t index = -1;  // the index in the allocation's name
   Standing standing = Standing::over;
-  /// For `failed` and `away`: when the reschedule policy replaces the allocation. Unset if never, or until its
-  /// deployment allows it.
+  /// For `failed` and `away`: when the reschedule policy replaces the allocation. Unset if the allocation is never
+  /// replaced or must wait for its deployment.
   std::optional<WallTime> replace_at{};
-  bool is_due = false;  // `replace_at` has come
+  bool is_due = false;  // `replace_at` has been reached
   WallTime lost_at{};   // for `away` and `cut_off`: when the allocation becomes lost
 };
 

@@ -16,7 +16,8 @@ double score_of(const model::Allocation& alloc) {
   return found == alloc.metrics->score_meta_data.end() ? 0 : found->norm_score;
 }
 
-/// The start time of the allocation's main task. The later it is, the less work is lost by stopping it.
+/// Returns the earliest start time of the allocation's running tasks. The later it is, the less work is lost by
+/// stopping the allocation.
 WallTime started(const model::Allocation& alloc) {
   WallTime first;
   for (const auto& [name, task] : alloc.task_states)

@@ -1,4 +1,4 @@
-// Counts the nodes that one search has left out, by reason and node class, for the allocation's metrics.
+// Counts the nodes that a placement search rejected, by reason and node class, for the allocation's metrics.
 //
 // A search with a spread visits thousands of nodes per allocation. So each reason and class is interned once, and later
 // visits count by ID.

@@ -8,7 +8,7 @@ namespace {
 
 using model::EvalTrigger;
 
-// times this close share one evaluation, at the latest time
+// Allocations that are due within this window share one evaluation, which runs at the latest of their times.
 constexpr Duration shared_within = std::chrono::seconds(1);
 constexpr std::size_t max_canceled_at_once = 4096;  // cancellations per log entry
 
@@ -36,7 +36,8 @@ void FollowUps::arrange(std::vector<Later> later, const model::Job& job, Rng& rn
   }
 }
 
-// A follow-up that runs too early is sufficient, because it creates the next one.
+// Whether the allocation already has a suitable pending follow-up evaluation. One that runs too early is sufficient,
+// because it creates another.
 bool FollowUps::has_follow_up(const Later& later) const {
   const model::Allocation& alloc = *later.alloc;
   if (later.reason == Later::Reason::silent && alloc.client_status != model::ClientStatus::unknown) return false;
@@ -85,7 +86,8 @@ void FollowUps::note(const Later& later, const std::string& eval_id) {
   model::Allocation& noted = out_.plan.placements.emplace_back(alloc);
   noted.followup_eval_id = eval_id;
   if (later.reason != Later::Reason::silent) return;
-  // A plan can set only `lost` and `unknown`. Setting `unknown` again could undo a report that came meanwhile.
+  // A plan can change the client status only to `lost` or `unknown`, so `running` means no change. Setting `unknown`
+  // again could overwrite a newer report from the client.
   const bool is_unknown = alloc.client_status == model::ClientStatus::unknown;
   noted.client_status = is_unknown ? model::ClientStatus::running : model::ClientStatus::unknown;
 }

@@ -1,4 +1,5 @@
-// The delayed evaluations that allocations wait for.
+// Creates and cancels follow-up evaluations, which run later to reschedule an allocation or to handle its disconnect
+// timeout.
 //
 // Invariant: after a pass, each delayed allocation references a pending evaluation, and the job has no other pending
 // follow-up. An unused follow-up would keep a finished job from becoming dead.

@@ -77,7 +77,8 @@ void Instances::limit_to(std::int32_t count) {
   std::erase_if(standbys_, drop);
 }
 
-// Excludes allocations that were superseded by their replacement, their original or a promoted canary.
+// Whether a surplus allocation may take over another instance. It must be running, and must not have been superseded by
+// its replacement, its reconnected original or a promoted canary.
 bool Instances::may_stand_in(const Surplus& spare, const Rollout& rollout) const {
   const Claim& claim = spare.claim;
   if (claim.standing != Standing::running || spare.why == came_back || away_since(*claim.alloc)) return false;

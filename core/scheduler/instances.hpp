@@ -1,4 +1,5 @@
-// Which allocation holds each instance of a group. An instance is an index, as in "job.group[3]".
+// Assigns allocations to the instances of a group. An instance is an index, such as the 3 in "job.group[3]", and its
+// assigned allocation is called its holder.
 //
 // Invariant: each claim is the holder of one instance, a standby, or surplus.
 #pragma once

@@ -1,5 +1,5 @@
-// Updates of a system job on nodes that missed its deployment. The scheduler paces them, and the leader asks for the
-// evaluations that this needs.
+// Identifies system job updates on nodes that missed the job's deployment. The scheduler limits how many run at a time,
+// and the leader creates the evaluations that continue them.
 #pragma once
 
 #include "core/model/allocation.hpp"

@@ -77,7 +77,8 @@ void Pass::stop(const Stop& stop) {
 }
 
 void Pass::unstop(const model::Allocation& alloc) {
-  check(!out_.plan.stops.empty() && out_.plan.stops.back().alloc_id == alloc.id, "only the last stop is taken back");
+  check(!out_.plan.stops.empty() && out_.plan.stops.back().alloc_id == alloc.id,
+        "only the most recent stop can be undone");
   out_.plan.stops.pop_back();
   selector_->restore(alloc);
 }

@@ -33,7 +33,7 @@ class Preemption {
     Victims victims;
     bool is_free_now = true;  // false if stopping allocations must exit first
   };
-  /// Does not change the cluster.
+  /// Finds the allocations to evict from this node, and leaves the cluster unchanged.
   std::optional<Room> find_room(Selector& selector, const model::TaskGroup& group, SlotIndex slot);
   std::optional<Victims> evict_until_it_fits(Selector& selector, const model::TaskGroup& group, SlotIndex slot);
   void evict(const Victims& victims);

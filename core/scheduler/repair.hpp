@@ -1,7 +1,7 @@
 // Keeps a group at its count: replaces allocations that failed, are lost or must move, and fills empty instances.
 //
-// Repair never waits for a deployment. While one is held (it waits for promotion, is paused or has failed), repair does
-// not spread the new version: an outdated allocation is replaced by its own version.
+// Repair does not wait for a deployment. While the deployment is paused, has failed or awaits promotion, an outdated
+// allocation is replaced with the same job version, so that repair does not roll out the new one.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,7 @@ class Repair {
   /// Stops an unneeded allocation, unless it is already stopped or is completed batch work.
   void stop(const Claim& claim, std::string_view why);
 
-  /// The instances that got an allocation of the current version from this pass, without canaries.
+  /// Returns the instances for which this pass placed a non-canary allocation of the current job version.
   const std::vector<std::int32_t>& renewed() const { return renewed_; }
   /// The number of allocations that this pass places. Migrations are excluded, because their predecessors still run.
   std::int32_t starting() const { return starting_; }

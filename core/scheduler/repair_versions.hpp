@@ -1,5 +1,5 @@
-// Which version of the job repair places in one group. It is the current one, unless the deployment is held: it waits
-// for promotion, is paused or has failed.
+// Chooses the job version for the allocations that Repair places in one group. This is the current version, unless the
+// deployment is paused, has failed or awaits promotion.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@ namespace core::scheduler {
 
 class RepairVersions {
  public:
-  /// `outdated` comes from Updates, and `vacated` lists the allocations with that standing. All arguments except
-  /// `snapshot`, `instances` and `vacated` must outlive this object.
+  /// `outdated` comes from Updates::outdated(), and `vacated` lists the claims with Standing::vacated. All arguments
+  /// except `snapshot`, `instances` and `vacated` must outlive this object.
   RepairVersions(const state::State& snapshot, const model::Job& job, const model::TaskGroup& group,
                  const Rollout& rollout, const Rollout::Part& part, const Instances& instances,
                  const std::set<std::int32_t>& outdated, const std::vector<Claim>& vacated);

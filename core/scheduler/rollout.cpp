@@ -11,7 +11,8 @@ namespace {
 using model::DeploymentStatus;
 namespace text = model::deployment_text;
 
-// A system job may lose all its nodes first. Success would make a version stable that has never been healthy.
+// Returns the final status of a completed deployment. It is cancelled if no allocation became healthy, as when a system
+// job loses all its nodes, because success would mark an untested version as stable.
 model::DeploymentChange end_of(const model::Deployment& complete) {
   if (std::ranges::all_of(complete.task_groups, [](const auto& group) { return group.second.healthy_allocs == 0; }))
     return {complete.id, DeploymentStatus::cancelled, "Cancelled because no node can run the job"};

@@ -27,7 +27,7 @@ class Rollout {
 
   /// One group's part of the deployment.
   struct Part {
-    bool known = false;  // the deployment has the group already
+    bool known = false;  // the deployment already includes the group
     model::DeploymentState state;
     /// Whether the group needs canaries that have not been promoted yet.
     bool canarying() const { return state.desired_canaries > 0 && !state.promoted; }
@@ -40,7 +40,7 @@ class Rollout {
   bool goes_on(const Part& part) const;
   bool is_paused() const;
   bool has_failed() const;
-  /// The deployment of the job's current version has succeeded.
+  /// Whether the deployment of the job's current version has succeeded.
   bool has_succeeded() const { return succeeded_; }
   /// The ID of the deployment of the job's current version; empty when there is none, or it has succeeded.
   std::string_view current_id() const { return current_ != nullptr ? std::string_view(current_->id) : ""; }

@@ -35,7 +35,7 @@ class SystemSurvey {
   /// One group on one node.
   struct Place {
     bool is_taken = false;                    // has a live allocation
-    bool is_done = false;                     // sysbatch only
+    bool is_done = false;                     // sysbatch only: the current version has ended here
     const model::Allocation* last = nullptr;  // the newest terminal or stopping allocation
   };
   struct Group {
@@ -76,8 +76,9 @@ class SystemSurvey {
     look_at_live(*group, alloc);
   }
 
-  /// A system allocation cannot be replaced elsewhere, so it resumes if its node returns. A sysbatch job must
-  /// eventually finish.
+  /// Whether to keep an allocation on an unreachable node instead of marking it lost. A system allocation is kept,
+  /// because it cannot run elsewhere. A sysbatch allocation is kept only while its node is disconnected and
+  /// `lost_after` has not passed, because the job must eventually finish.
   bool is_waited_for(const model::Allocation& alloc, const model::TaskGroup& group, bool down) const {
     if (!is_sysbatch_) return true;
     const auto timeout = lost_after(group);
@@ -91,13 +92,14 @@ class SystemSurvey {
     const SlotIndex slot = pass_.cluster().find(alloc.node_id);
     if (slot != no_slot && std::exchange(group.places[slot].is_taken, true)) return stop(&group, alloc, not_needed);
     const bool feasible = slot == no_slot || pass_.selector().feasible(*group.spec, slot);
-    // A sysbatch allocation would not be placed again, so it may finish on a node that has changed. An unavailable
-    // driver stops nothing either, because the task may still be running and the driver may soon return.
+    // Stop the allocation if its node is no longer feasible, with two exceptions. A sysbatch allocation may finish,
+    // because it would not be placed again. An unavailable driver is tolerated, because the task may still be running
+    // and the driver may soon recover.
     if (is_current && !feasible && !is_sysbatch_ &&
         !GroupRules(*group.spec, false).lacks_driver(pass_.cluster().node(slot)))
       return stop(&group, alloc, not_needed);
     if (is_current) group.found.current.push_back(&alloc);
-    if (is_current || slot == no_slot)  // a draining or ineligible node keeps the version that it has
+    if (is_current || slot == no_slot)  // allocations on draining or ineligible nodes are not updated
       ++updates(alloc).ignore;
     else if (!feasible)
       group.found.misplaced.push_back(&alloc);
@@ -128,9 +130,9 @@ class SystemSurvey {
     if (is_sysbatch_ && is_current && !std::exchange(place.is_done, true) && alloc.terminal()) ++updates(alloc).ignore;
   }
 
-  /// A failure frees resources, which wakes the job's blocked evaluation. If that evaluation replaced allocations that
-  /// failed after its creation, a task that cannot start would be placed in a loop. The same applies to deployment
-  /// steps for other groups.
+  /// Whether this evaluation must not replace `last`, which ended on its client. A failure frees resources, which wakes
+  /// the job's blocked evaluation. If that evaluation replaced allocations that failed after its creation, a task that
+  /// cannot start would be placed in a loop. The same applies to evaluations created by another group's deployment.
   bool is_postponed(const model::TaskGroup& group, const model::Allocation* last) const {
     if (last == nullptr || last->server_terminal() || !last->client_terminal() || is_older(*last, job_)) return false;
     if (eval_.status == model::EvalStatus::blocked) return last->modify_index > eval_.create_index;

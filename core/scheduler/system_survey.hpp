@@ -1,7 +1,8 @@
 // Classifies the allocations of a system or sysbatch job by group, node and required action. Allocations that must stop
 // regardless of a deployment are stopped here; system.cpp handles the rest.
 //
-// A sysbatch group is done on a node once an allocation of the job's current version has ended there, however it ended.
+// A sysbatch group is done on a node once an allocation of the job's current version has ended there, whether or not it
+// succeeded.
 #pragma once
 
 #include <map>
@@ -24,7 +25,7 @@ struct SystemGroup {
   Allocs current;      // live, on connected nodes
   Allocs unreachable;  // live, on nodes that are down or disconnected
   Allocs ended;
-  Allocs postponed;  // failed entries of `ended` that this evaluation must not replace
+  Allocs postponed;  // the subset of `ended` that ended on the client and that this evaluation must not replace
 
   // Allocations of older versions, on eligible nodes.
   Allocs in_place;

@@ -1,5 +1,5 @@
-// Whether a node can give an allocation its volumes. Unlike feasibility.hpp, the answer depends on the name of the
-// allocation (`per_alloc`) and on what the plan has placed and stopped so far.
+// Checks whether a node can provide an allocation's volumes. Unlike the checks in feasibility.hpp, the result depends
+// on the allocation's name (`per_alloc`) and on the plan's placements and stops so far.
 #pragma once
 
 #include <map>
@@ -24,13 +24,13 @@ class VolumePlan {
   void begin(const model::TaskGroup& group, std::string_view alloc_name, const Stopped& stopped);
   /// Returns why the node is infeasible, or an empty string if it is feasible.
   std::string refuses(const model::Node& node, const Stopped& stopped);
-  /// The plan puts an allocation on the node, or keeps one there. `group` must outlive this.
+  /// Records that the plan places or keeps an allocation on the node. `group` must outlive this object.
   void place(const std::string& node_id, const model::TaskGroup& group, std::string_view alloc_name);
   /// Whether the node runs the plugins of the group's CSI volumes: system jobs leave out nodes that do not.
   bool has_plugins(const model::TaskGroup& group, const model::Node& node) const;
 
  private:
-  /// An allocation that is on a node, or will be.
+  /// The volumes used by an existing or planned allocation on a node.
   struct User {
     std::string_view namespace_;
     std::string_view own_group;  // empty if the allocation belongs to another job

@@ -1,4 +1,4 @@
-// Blocking calls from nodes that wait for allocation changes, indexed by node, deadline and connection.
+// Holds the blocking RPCs with which nodes wait for allocation changes, indexed by node, deadline and connection.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +23,7 @@ class AllocWaits {
   void add(const std::string& node_id, Wait wait);
   /// Removes the node's calls for which `ends` returns true.
   void end_if(const std::string& node_id, base::FunctionRef<bool(const Wait&)> ends);
-  /// Removes the calls that came on this connection. Returns how many calls it has looked at.
+  /// Removes the calls received on this connection. Returns the number of calls examined.
   std::size_t forget(world::StreamId connection);
 
   bool empty() const { return by_node_.empty(); }

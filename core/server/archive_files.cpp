@@ -55,7 +55,7 @@ std::optional<std::uint64_t> octal(std::string_view field) {
   return out;
 }
 
-/// What the first pass keeps of a file in the tar.
+/// The information that the first pass records about a file in the tar archive.
 struct SeenFile {
   std::uint64_t offset = 0;
   std::uint64_t size = 0;
@@ -97,11 +97,12 @@ std::expected<Files, std::string> scan_tar(GzipReader& in) {
     const std::string name = header.substr(0, std::min<std::size_t>(header.find('\0'), 100));
     const bool is_small = name == meta_name || name == sums_name;
     if (is_small && *size > max_small_file_bytes)
-      return std::unexpected(fmt::format("{} has {} bytes, expected at most {}", name, *size, max_small_file_bytes));
+      return std::unexpected(
+          fmt::format("{} is {} bytes long, but the limit is {} bytes", name, *size, max_small_file_bytes));
     SeenFile file = scan_file(in, *size, is_small ? max_small_file_bytes : state_magic.size());
     if (file.size != *size)
       return std::unexpected(
-          fmt::format("the archive ends within the file that begins at offset {} (unpacked)", file.offset));
+          fmt::format("the archive is truncated in the file at uncompressed offset {}", file.offset));
     if (header[156] == '0' || header[156] == '\0') out.emplace(name, std::move(file));
     in.skip((tar_block - *size % tar_block) % tar_block);
   }
@@ -226,7 +227,7 @@ std::expected<std::string, std::string> pack_files(std::uint64_t index, std::uin
 }
 
 std::string too_large_to_save(std::uint64_t bytes, std::size_t most) {
-  return fmt::format("the state has {} bytes, which exceeds the archive limit of {} bytes", bytes, most);
+  return fmt::format("the state is {} bytes, which exceeds the archive limit of {} bytes", bytes, most);
 }
 
 std::expected<VerifiedArchive, std::string> VerifiedArchive::verify(PackedBytes packed) {
@@ -272,7 +273,7 @@ std::expected<Archive, std::string> VerifiedArchive::open() const {
   const auto read = [&](std::uint64_t offset, std::size_t length) {
     std::string out = offset == last_offset ? last_beginning.substr(0, length) : "";
     check(is_cut_short || state_offset_ + offset + out.size() == in.offset() || out.size() == length,
-          "a snapshot is decoded from its beginning to its end");
+          "a snapshot is decoded sequentially");
     out.reserve(length);
     in.append_to(out, length - out.size());
     is_cut_short = is_cut_short || out.size() < length;

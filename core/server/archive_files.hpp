@@ -1,7 +1,7 @@
 // Reads and writes the three files of a snapshot archive (archive.hpp). HashiCorp's Nomad uses the same layout.
 //
-// An archive is read as a stream, twice. The first pass verifies it and keeps only the two small files, so a damaged
-// archive is refused with a few MiB of memory. The second pass keeps the state, once.
+// An archive is streamed twice. The first pass verifies it and keeps only the two small files, so rejecting a corrupt
+// archive takes only a few MiB of memory. The second pass loads a single copy of state.bin.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ class VerifiedArchive {
 
   const ArchiveMeta& meta() const { return meta_; }
   bool is_of_nomad() const { return is_of_nomad_; }
-  /// Each of these unpacks state.bin. `open` is for archives that are not Nomad's.
+  /// Both functions unpack state.bin. Do not call open() on an archive written by HashiCorp's Nomad.
   std::expected<ArchiveFiles, std::string> files() const;
   std::expected<Archive, std::string> open() const;
 

@@ -13,7 +13,8 @@ const std::string& Server::Impl::own_cluster() const {
   return consensus_ && consensus_->raft() != nullptr ? consensus_->raft()->configuration().cluster : none;
 }
 
-// A voter with a different cluster name is a former leader whose name was never committed. Replication will correct it.
+// Whether the member belongs to another cluster. A voter in our Raft configuration does not, even if it advertises
+// another cluster name: it is a former leader whose name was never committed, and replication will correct it.
 bool Server::Impl::is_stranger(const ServerMember& member) const {
   return !member.cluster.empty() && !own_cluster().empty() && member.cluster != own_cluster() &&
          !consensus_->raft()->configuration().is_voter(member.id);
@@ -47,7 +48,8 @@ void Server::Impl::look_at_cluster(Now now, Effects& effects) {
   take_gossip_news(now, std::move(news), effects);
 }
 
-// Both clusters log this, because each sees the other's members in gossip.
+// Logs an error for each newly seen server of another cluster. Both clusters log it, because each sees the other's
+// members in gossip.
 void Server::Impl::look_for_strangers(Effects& effects) {
   for (const auto& [id, member] : membership_->region_servers()) {
     if (!member.alive() || !is_stranger(member)) {

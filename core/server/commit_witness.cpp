@@ -26,7 +26,7 @@ std::string bytes_of(CommitMark mark, std::uint32_t leader) {
   return out;
 }
 
-// The first index, up to `committed`, at which the leader's log is known to differ from this one.
+// Returns the first index, up to `committed`, at which the leader's log is known to differ from the local log.
 std::optional<raft::Index> first_difference(const raft::Log& log, const raft::AppendEntries& message,
                                             raft::Index committed) {
   const auto differs = [&](raft::Index index, raft::Term term) {
@@ -45,7 +45,7 @@ std::optional<raft::Index> first_difference(const raft::Log& log, const raft::Ap
   return std::nullopt;
 }
 
-// One line of JSON for each command from `first` on.
+// Formats each command from index `first` onward as one line of JSON.
 std::string commands_from(const raft::Log& log, raft::Index first) {
   std::string out;
   for (raft::Index at = std::max(first, log.base_index().next()); at <= log.last_index(); ++at) {

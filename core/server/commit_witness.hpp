@@ -33,13 +33,13 @@ struct CommitMark {
 class CommitWitness {
  public:
   static constexpr const char* mark_file = "committed";
-  /// The server refuses to start while this file exists.
+  /// The server refuses to start while this file exists, unless an operator forces recovery with peers.json.
   static constexpr const char* older_copy_file = "older-copy";
 
   /// `directory` contains the log and snapshot directories. `noted` is the content of its `mark_file`.
   CommitWitness(std::string directory, const std::string& noted);
 
-  /// The last committed entry that this server's log holds.
+  /// Returns the last entry in this server's log that is known to be committed.
   CommitMark own(const raft::Raft& raft) const;
   /// Returns the write that updates the mark file, if it is outdated. Add it to each log batch.
   std::optional<world::WriteAt> take_note(const raft::Raft& raft);

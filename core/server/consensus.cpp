@@ -247,7 +247,7 @@ bool Consensus::may_deliver(const raft::ServerId& from, const raft::Message& mes
     if (loss->is_same_term) {
       const std::string reason = fmt::format(
           "this server's log differs from the leader's, because a server voted twice from an older copy of its data. "
-          "Save {}, move the folder {} away and start this server again: it joins as a new one",
+          "Save {}, move the directory {} away and restart this server to join as a new one",
           loss->file, own_folder);
       write_aside(witness_.mark_as_older_copy(reason), effects);
       return stop(reason);

@@ -156,7 +156,7 @@ bool CsiClaims::take_step(Now now, const Key& key, Effects& effects) {
 void CsiClaims::attach(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim, Effects& effects) {
   auto change = moved_on(volume, claim, CsiClaimState::attached);
   if (!claim.needs_controller) return commit(now, std::move(change), effects);
-  // CSI allows `readonly` only for controllers that say they support it.
+  // CSI allows `readonly` only if the controller advertises support for it.
   const auto plugin = state::csi_plugin(leader_.state(), volume.plugin_id);
   const wire::csi::ControllerPublishRequest request{
       .volume_id = volume.remote_id(),

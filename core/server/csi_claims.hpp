@@ -43,7 +43,7 @@ class CsiClaims {
   void attach(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim, Effects& effects);
   void unmount(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim, Effects& effects);
   void detach(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim, Effects& effects);
-  /// Makes the call, and commits the change when it has succeeded.
+  /// Makes the volume call, and commits `change` if the call succeeds.
   void call_then_commit(Now now, const wire::rpc::VolumeCall& call, state::ChangeCsiClaim change, Effects& effects);
   void commit(Now now, state::ChangeCsiClaim change, Effects& effects);
   void step_ended(Now now, const state::ChangeCsiClaim& change, const std::string& error, Effects& effects);

@@ -14,7 +14,8 @@ namespace {
 
 namespace text = model::deployment_text;
 
-// Clients report no health for an allocation that failed while an in-place update added it to the deployment.
+// Returns the allocation's deployment health. A failed allocation without a health status counts as unhealthy, because
+// clients report none if it failed during an in-place update.
 std::optional<bool> health_of(const model::Allocation& alloc) {
   if (alloc.deployment_status && alloc.deployment_status->healthy) return alloc.deployment_status->healthy;
   return scheduler::counts_as_failed(alloc) ? std::optional(false) : std::nullopt;
@@ -34,7 +35,8 @@ std::set<std::string> done_groups(const state::State& state, const model::Deploy
   });
   std::set<std::string> done;
   for (const auto& [name, group] : deployment.task_groups) {
-    // The allocations of a system job have no index to tell them apart.
+    // scheduler::Progress counts instances by index, which system allocations lack, so use only the deployment's
+    // counters for them.
     const bool counts_nodes = job.type == "system" && (group.promoted || group.desired_canaries == 0);
     if (group.is_done() && (counts_nodes || scheduler::Progress(deployment.id, by_group[name]).is_done(group)))
       done.insert(name);
@@ -60,7 +62,7 @@ void Deployments::begin(Now now, Effects&) {
 }
 
 void Deployments::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
-  // The release of a job that is not held touches nothing.
+  // Releasing a job that was not held changes no rows, and must not restart its progress deadline.
   const auto* const hold = std::get_if<state::HoldJob>(&command);
   if (hold != nullptr && !hold->held && result.error.empty() && !result.touched.empty()) note_release(now, *hold);
   for (const state::Touched& row : result.touched) {
@@ -167,7 +169,8 @@ WallTime Deployments::progress_due(Now now, const model::Deployment& deployment,
   std::map<std::string, WallTime>& setbacks = setbacks_[deployment.id];
   if (is_done) setbacks.erase(name);
   if (is_done || group.progress_deadline <= Duration{}) return {};
-  // The state has a deadline from the first placement on. Until then the time runs from the deployment's start.
+  // `require_progress_by` is set at the first placement. Until then, measure the deadline from the deployment's
+  // creation.
   if (!group.require_progress_by.is_set()) return WallTime{deployment.create_time} + group.progress_deadline;
   if (!group.is_done()) return group.require_progress_by;
   // A canary may exit after waiting days for promotion, so its replacement gets a full deadline.

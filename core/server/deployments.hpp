@@ -35,7 +35,8 @@ class Deployments {
   Leader& leader_;
   std::map<std::string, Instant> due_;  // when each deployment is checked next
   std::set<std::string> proposing_;     // deployments with a pending proposal; checked when it completes
-  /// By active deployment and group: the deadline of a group that had enough healthy allocations and has lost some.
+  /// The new progress deadlines of groups that had enough healthy allocations and then lost some, keyed by deployment
+  /// ID and group name.
   std::map<std::string, std::map<std::string, WallTime>> setbacks_;
   std::map<std::string, WallTime> released_at_;  // by active deployment: when its job was last released from a hold
 };

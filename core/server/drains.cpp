@@ -9,7 +9,8 @@ namespace {
 
 bool is_marked_to_move(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
-/// Other allocations need a CSI plugin until they have released their volumes.
+/// Whether the job runs a CSI plugin. Such jobs are drained last, because other allocations need the plugin to release
+/// their volumes.
 bool is_csi_plugin(const model::Job& job) {
   return std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) {
     return std::ranges::any_of(group.tasks, [](const model::Task& task) { return task.csi_plugin_config.has_value(); });
@@ -135,7 +136,7 @@ void Drains::move_some(const JobKey& key, Moves& moves) const {
       const auto previous = state.alloc(alloc->previous_allocation);
       if (previous != nullptr && is_marked_to_move(*previous)) ++group.on_their_way;
     } else if (!status->canary && alloc->client_status != model::ClientStatus::unknown) {
-      ++group.in_service;  // canaries come on top of the count
+      ++group.in_service;  // canaries are excluded, because they are in addition to the group's count
     }
     if (draining_.contains(alloc->node_id)) group.movable.push_back(alloc);
     return true;
@@ -143,7 +144,7 @@ void Drains::move_some(const JobKey& key, Moves& moves) const {
   const auto job = state.job(key.first, key.second);
   for (const auto& [name, group] : groups) {
     const model::TaskGroup* const wanted = job != nullptr ? job->find_group(name) : nullptr;
-    if (wanted == nullptr) continue;  // the scheduler stops them
+    if (wanted == nullptr) continue;  // the group was removed, so the scheduler stops its allocations
     const std::int64_t at_once = wanted->migrate ? wanted->migrate->max_parallel : 1;
     const std::int64_t out_of_service = std::max(wanted->count.value_or(1) - group.in_service, group.on_their_way);
     const std::int64_t may_go = std::min<std::int64_t>(at_once - out_of_service, std::ssize(group.movable));

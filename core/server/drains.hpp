@@ -30,7 +30,7 @@ class Drains {
     void add(const model::Allocation& alloc);
   };
 
-  /// True when the node's drain is over.
+  /// Collects the allocations to migrate off the node. Returns true if its drain is complete.
   bool look(Now now, const model::Node& node, Moves& moves, std::set<JobKey>& services);
   void move(const model::Allocation& alloc, bool late, Moves& moves);
   void move_some(const JobKey& job, Moves& moves) const;

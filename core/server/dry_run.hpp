@@ -18,7 +18,7 @@ model::SchedulerConfig settings_of_pool(const state::State& state, std::string_v
 /// servers in the region support deployments.
 scheduler::Config scheduler_config_for(const state::State& state, const model::Evaluation& eval, bool deployments);
 
-/// Registers the job in a copy of the state and schedules it there. The error says why it cannot be registered.
+/// Registers and schedules the job in a copy of the state. Returns an error if the job cannot be registered.
 std::expected<scheduler::Scheduled, std::string> dry_run(state::State state, const model::Job& job, bool deployments,
                                                          Now now, Rng& rng);
 

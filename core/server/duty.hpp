@@ -1,7 +1,7 @@
 // The leader's work is split into duties. Each duty has its own state, is notified of applied commands and deadlines,
 // and changes the cluster by proposing commands. Leadership owns all duties.
 //
-// A duty is a class with a constructor from Leader&, and as many of these as it needs:
+// A duty is a class that is constructed from a Leader& and implements any of these methods:
 //
 //   void begin(Now, Effects&);                           all entries of earlier terms are applied
 //   void applied(Now, const state::Command&, const state::Applied&, Effects&);
@@ -70,8 +70,8 @@ class Leader {
   virtual const Config& config() const = 0;
   virtual const state::State& state() const = 0;
   virtual Rng& rng() = 0;
-  /// Separate random generators for heavy users, so that they do not shift other random sequences. They outlive a
-  /// leadership term.
+  /// Separate random number generators for frequent operations, so that those do not shift the sequence that other code
+  /// sees. They are kept across leadership terms.
   struct Chances {
     Rng heartbeats, twins, identities;
   };

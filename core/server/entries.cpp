@@ -57,7 +57,7 @@ std::expected<EncodedCommand, std::string> encode_command(const state::LogEntry&
   EncodedCommand out;
   std::string bytes;
   std::uint8_t level = codec.append(bytes, &entry);
-  bytes.shrink_to_fit();  // the log keeps it in memory
+  bytes.shrink_to_fit();  // the Raft log keeps these bytes in memory
   if (level > known) {
     for (const Newer& newer : wire::protobuf::newer_than(static_cast<std::uint8_t>(known), entry)) {
       if (!newer.can_be_left_out || is_user_data(newer, wish)) return std::unexpected(in_the_command(newer.path));

@@ -56,7 +56,7 @@ inline bool is_command(const raft::Entry& entry) {
   return entry.kind == raft::EntryKind::command || entry.kind == raft::EntryKind::newer_command;
 }
 
-/// The level that a server must know to read the entry.
+/// Returns the feature level that a server needs to read the entry.
 std::uint32_t level_of(const raft::Entry& entry);
 
 /// Returns this release's level, unless `pretended` sets a lower one.

@@ -13,7 +13,7 @@
 namespace core::server {
 namespace {
 
-constexpr std::size_t max_kept = 100;  // commands, as Nomad's event_buffer_size
+constexpr std::size_t max_kept = 100;  // number of commands buffered, like Nomad's event_buffer_size
 
 struct TypeOf {
   std::string_view operator()(const state::RegisterNode&) const { return "NodeRegistration"; }

@@ -67,7 +67,7 @@ class EventLog {
   std::deque<Changes> changes_;
   std::vector<Change> deleted_;
   std::set<std::string> plugins_;  // CSI plugins that the command changes
-  // allocations with services, as of before the command
+  // The allocations that had services before the command was applied.
   std::map<std::string, state::Ref<model::Allocation>> offering_;
 };
 

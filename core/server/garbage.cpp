@@ -130,7 +130,7 @@ class Collector {
     return before(now_, job_type == "batch" ? config_.batch_evals : config_.evals);
   }
 
-  /// Takes the allocation if it is garbage.
+  /// Adds the allocation to the deletion list and returns true if it can be garbage collected.
   bool take(const model::Allocation& alloc, const model::Job* job, WallTime until) {
     if (!is_old(alloc, job, until) || is_needed(state_, alloc, job)) return false;
     out_.alloc_ids.push_back(alloc.id);

@@ -23,7 +23,7 @@ struct GarbageConfig {
 };
 BOOST_DESCRIBE_STRUCT(GarbageConfig, (), (interval, jobs, evals, batch_evals, deployments, nodes, tokens))
 
-inline constexpr std::size_t max_garbage_an_entry = 7281;  // ids, as in Nomad: a quarter of a megabyte
+inline constexpr std::size_t max_garbage_an_entry = 7281;  // IDs per log entry (about 256 KiB), as in Nomad
 
 /// Returns up to max_garbage_an_entry objects to delete. Call again if the limit was reached.
 state::DeleteEvals garbage_of(const state::State& state, WallTime now, const GarbageConfig& config);

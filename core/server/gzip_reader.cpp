@@ -17,7 +17,7 @@ constexpr std::size_t gzip_piece_bytes = 64 << 10;
 }  // namespace
 
 std::string archive_too_large(std::uint64_t max_bytes) {
-  return fmt::format("the archive holds more than {} bytes", max_bytes);
+  return fmt::format("the archive exceeds the limit of {} bytes", max_bytes);
 }
 
 GzipReader::GzipReader(const PackedBytes& packed, std::uint64_t max_bytes)

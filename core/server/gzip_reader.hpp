@@ -1,4 +1,4 @@
-// Unpacks a gzip file piece by piece, with constant memory.
+// Decompresses a gzip file incrementally, using constant memory.
 #pragma once
 
 #include <concepts>
@@ -15,13 +15,13 @@ struct z_stream_s;
 
 namespace core::server {
 
-/// The bytes of a file, in memory or elsewhere. They can be read any number of times.
+/// Random read access to a file's contents, which may be in memory or behind a callback.
 struct PackedBytes {
   /// Returns `length` bytes starting at `offset`. Reads never go past `size`.
   using Read = std::function<std::expected<std::string, std::string>(std::uint64_t offset, std::size_t length)>;
 
   PackedBytes(std::uint64_t file_size, Read reader) : size(file_size), read(std::move(reader)) {}
-  /// Like a string_view, it does not own the bytes.
+  /// Wraps bytes in memory without copying them, so they must outlive this object.
   template <std::convertible_to<std::string_view> Bytes>
   PackedBytes(const Bytes& bytes)
       : size(std::string_view(bytes).size()),
@@ -41,13 +41,14 @@ class GzipReader {
   GzipReader(const GzipReader&) = delete;
   GzipReader& operator=(const GzipReader&) = delete;
 
-  /// At most `length` of the next bytes, valid until the next call. Empty at the end and after an error.
+  /// Returns up to `length` decompressed bytes, which stay valid until the next call. The result is empty at the end of
+  /// the input and after an error.
   std::string_view read_some(std::uint64_t length);
   /// These consume `length` bytes, or fewer at the end of the input.
   void append_to(std::string& out, std::uint64_t length);
   void skip(std::uint64_t length);
 
-  /// How many unpacked bytes have been taken.
+  /// Returns the number of decompressed bytes consumed so far.
   std::uint64_t offset() const { return offset_; }
   /// Empty if no error has occurred. The gzip checksum is verified only at the end.
   const std::string& error() const { return error_; }

@@ -75,7 +75,7 @@ void Keyring::look(Now now, Effects& effects) {
     log(effects, world::LogLevel::info, "nomad.keyring", "initialized keyring", {{"id", key.key_id}});
     return propose(now, state::PutRows{{keyring::row_of(std::move(key))}, now.wall}, effects);
   }
-  // Concurrent rotations leave two active keys. Rotating to the winner retires the other.
+  // Concurrent rotations can leave two active keys. Keep the newer one and mark the other inactive.
   if (state::PutRows retiring = keyring::rotation(leader_.state(), *active, false, now.wall);
       retiring.rows.size() > 1) {
     retiring.rows.pop_back();
@@ -127,7 +127,8 @@ bool Keyring::computed(Now now, world::ComputeToken token, Effects& effects) {
   const model::RootKey made = making_->second->take();
   making_.reset();
   const auto there = leader_.state().row<state::RootKeys>(made.key_id);
-  // This write could undo a pending change to the row. The next check generates another RSA key.
+  // Discard the RSA key if its root key was deleted, or if writing it could undo a pending proposal. The next check
+  // generates another if needed.
   if (there == nullptr || pending_proposals_ > 0) return true;
   model::RootKey next = *there;
   next.wrapped_rsa = made.wrapped_rsa;
@@ -160,7 +161,7 @@ bool Keyring::rotate(Now now, Effects& effects) {
   return true;
 }
 
-// Returns false if no variable is left that can be re-encrypted.
+// Re-encrypts a batch of the variables that use `key`. Returns false if none is left that can be re-encrypted.
 bool Keyring::seal_anew(Now now, const model::RootKey& key, Effects& effects) {
   const state::State& state = leader_.state();
   std::vector<model::Variable> sealed;

@@ -37,7 +37,7 @@ class Keyring {
   Instant look_at_ = Instant::never();
   bool region_begins_ = false;
   Instant began_;
-  std::size_t pending_proposals_ = 0;  // pending proposals
+  std::size_t pending_proposals_ = 0;
   class MakeRsa;
   std::optional<std::pair<world::ComputeToken, std::shared_ptr<MakeRsa>>> making_;
 };

@@ -15,7 +15,7 @@ struct KeyringConfig {
   Duration rotation_threshold = 720h;  // the age at which the active key is rotated
   Duration gc_threshold = 1h;          // how long a key is kept after its last possible use
   bool rsa = false;                    // sign identities with the widely supported RS256
-  std::string issuer;                  // the URL that workload identities name as their issuer; empty: none
+  std::string issuer;                  // the issuer URL in workload identities; omitted if empty
   /// The random secret from which new keys are derived. It never leaves this server. If empty, the seeded RNG is used,
   /// which is safe only in simulations.
   describe::Bytes secret;

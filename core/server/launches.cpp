@@ -106,7 +106,7 @@ void Launches::plan_next_look(Now now) {
 
 void Launches::wake(Now now, Effects& effects) {
   if (look_at_ > now.instant) return;
-  // A server not yet seen in gossip counts as an old release, so this often resolves quickly.
+  // Retry soon, because a server counts as an old release until it has been seen in gossip.
   if (!leader_.knows(level_of_deployments)) {
     not_before_ = now.instant + launch_retry;
     return plan_next_look(now);
@@ -119,7 +119,7 @@ void Launches::wake(Now now, Effects& effects) {
 }
 
 void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects) {
-  forget(key);  // until this proposal is applied
+  forget(key);  // the job is tracked again when this proposal completes
   const auto job = leader_.state().job(key.first, key.second);
   if (job == nullptr) return;
   // Find the last missed launch by binary search, because there may be millions.
@@ -149,7 +149,7 @@ bool Launches::runs_still(const model::Job& job) const {
   leader_.state().hot_jobs(job.namespace_, job.id + "/periodic-", [&](const state::Ref<model::Job>& child) {
     if (child->parent_id != job.id) return true;
     found = child->status != model::JobStatus::dead;
-    // A job is dead as soon as its allocations are told to stop.
+    // Also check the allocations, because a stopped job is marked dead while its tasks may still be running.
     leader_.state().allocs_of_job(child->namespace_, child->id, [&](const state::Ref<model::Allocation>& alloc) {
       found = found || !alloc->client_terminal();
       return !found;

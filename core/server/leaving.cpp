@@ -1,5 +1,5 @@
-// Graceful leave. The server waits until the others have a quorum without it, transfers leadership, leaves gossip, and
-// waits to be removed as a Raft peer.
+// Implements a server's graceful leave. The server waits until the others have a quorum without it, transfers
+// leadership, leaves gossip, and waits to be removed as a Raft peer.
 #include <algorithm>
 
 #include "core/server/impl.hpp"
@@ -84,7 +84,8 @@ void Server::Impl::continue_leave(Now now, Effects& effects) {
       leadership.get<PeerSet>().change(now, raft::RemoveServer{id_}, effects);
     });
   if (!removed && !alone && leave_step_ends_ > now.instant) return;
-  // If a live leader has not removed this server, doing so would leave it with a dead peer and no quorum.
+  // If a live leader has not removed this server yet, the removal would cost it its quorum, because another peer is
+  // dead. Keep waiting.
   if (!removed && !alone && !leads && consensus_->raft()->leader() && leave_gives_up_ > now.instant) {
     if (!std::exchange(leave_waits_, true))
       log(effects, world::LogLevel::warn, "nomad",

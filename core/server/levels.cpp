@@ -8,7 +8,8 @@
 
 namespace core::server {
 
-/// Counts all Raft peers and joining servers, including dead ones, which may return with the same release.
+/// Returns the lowest feature level among the Raft peers and joining servers. Dead peers count too, because they may
+/// come back with the same release.
 RegionLevel Server::Impl::region_level() const {
   const std::uint32_t own = known_level(config_.level);
   const raft::Configuration& peers = consensus_->raft()->configuration();
@@ -29,8 +30,8 @@ RegionLevel Server::Impl::region_level() const {
 
 void Server::Impl::look_at_levels(Effects& effects) { consensus_->know(region_level(), effects.world); }
 
-// The first release closes the connection whenever it cannot decode a message. Treat such a server as dead until it is
-// upgraded.
+// Whether the message needs a higher feature level than a server of the first release supports. Such a message is not
+// sent, because that release closes the connection when it cannot decode a message.
 bool Server::Impl::is_beyond(const raft::ServerId& to, const raft::Message& message, Effects& effects) {
   const ServerMember* const member = membership_->find(to);
   if (member == nullptr || member->level > 1 || known_level(config_.level) == 1) return false;

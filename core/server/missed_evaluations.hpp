@@ -1,5 +1,5 @@
-// A node command carries evaluations that were chosen before it was applied. The leader adds the ones that could not be
-// known then:
+// The evaluations in a node command are chosen before the command is applied, so some can be missing. The leader
+// creates them afterwards:
 //
 // - for system and sysbatch jobs registered while the node command was in flight,
 // - for such jobs that are blocked, when a node they may be waiting for stops accepting allocations,

@@ -18,7 +18,8 @@ std::string leave_detail(const model::NodeEvent& event, const char* name) {
   return found == event.details.end() ? "" : found->second;
 }
 
-// Also returns null for a leave recorded by an earlier release, which did not store the node's previous state.
+// Returns the node's "Node is leaving" event if that leave can still be reverted, or else null. A leave recorded by an
+// earlier release cannot, because it lacks the node's previous state.
 const model::NodeEvent* open_leave(const model::Node& node) {
   if (node.scheduling_eligibility == model::Eligibility::eligible) return nullptr;
   for (auto event = node.events.rbegin(); event != node.events.rend(); ++event) {
@@ -83,7 +84,7 @@ std::optional<state::Command> command_to_return(const state::State& state, const
                                                 Now now, Rng& rng) {
   const model::NodeEvent* const leave = open_leave(node);
   if (leave == nullptr) return std::nullopt;
-  // Clients of earlier releases do not send their run number when leaving.
+  // Clients of earlier releases do not identify their process when they leave, so the recorded number is 0.
   const std::string left = leave_detail(*leave, life_detail);
   if (left == "0" ? !life.is_starting : left == std::to_string(life.number)) return std::nullopt;
   const std::string before = leave_detail(*leave, before_detail);

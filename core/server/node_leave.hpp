@@ -1,7 +1,7 @@
 // Drains a node when its client leaves, and reverts that when the agent restarts.
 //
-// The node event "Node is leaving" records the agent's run and the node's previous state. Any later eligibility or
-// drain event ends the leave, so an operator's decision is never reverted.
+// The node event "Node is leaving" records which agent process left and the node's previous state. Any later
+// eligibility or drain event cancels the automatic revert, so that an operator's decision is kept.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,8 @@ bool has_left(const model::Node& node);
 std::vector<state::Command> commands_to_leave(const state::State& state, const model::Node& node,
                                               const wire::rpc::NodeLeave& leave, bool knows_drains, Now now, Rng& rng);
 
-/// Identifies one run of the calling agent. `is_starting` marks its first registration.
+/// Identifies the calling agent process. `number` changes on each restart, and `is_starting` is set in the process's
+/// first registration.
 struct AgentLife {
   std::uint64_t number = 0;
   bool is_starting = false;

@@ -32,7 +32,7 @@ class Nodes {
   void serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& body, Effects& effects);
   void serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& body, Effects& effects);
 
-  /// No heartbeat expires before `time`.
+  /// Prevents any heartbeat from expiring before `time`.
   void wait_until(Instant time) { heartbeats_.wait_until(time); }
   std::size_t watched() const { return heartbeats_.size(); }
   /// For each missed heartbeat, how long it took to commit the new status.
@@ -63,8 +63,9 @@ class Nodes {
   Instant signed_until_{};  // when the signatures so far would finish at the allowed rate
 
   // Client updates waiting to be batched.
-  std::map<std::string, model::Allocation> updates_;                              // the newest update per allocation
-  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> update_stamps_;  // the newest stamp per node
+  std::map<std::string, model::Allocation> updates_;  // the newest update per allocation
+  // the newest update's sequence stamp, by node ID
+  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> update_stamps_;
   std::vector<Caller> update_calls_;
   Instant flush_updates_at_ = Instant::never();
 };

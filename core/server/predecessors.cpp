@@ -11,7 +11,8 @@ bool has_started_a_task(const model::Allocation& alloc) {
   return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });
 }
 
-// An allocation is `failed` as soon as one task is, while the others are still being killed.
+// Whether the allocation's tasks are still stopping. An allocation is marked `failed` as soon as one task fails, even
+// while the others are still being killed.
 bool is_still_ending(const model::Allocation& alloc) {
   if (alloc.client_status == model::ClientStatus::failed)
     return std::ranges::any_of(alloc.task_states,

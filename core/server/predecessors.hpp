@@ -1,6 +1,6 @@
-// A replacement starts only after its previous allocation has stopped. On the same node the client enforces this.
-// Across nodes, servers report it with the node's allocation list. The result depends only on the state, so it survives
-// leader changes and client restarts.
+// A replacement starts only after its previous allocation has stopped. On the same node, the client enforces this.
+// Across nodes, the servers mark the allocations that must wait in the node's allocation list. The result depends only
+// on the state, so it survives leader changes and client restarts.
 #pragma once
 
 #include "core/state/state.hpp"

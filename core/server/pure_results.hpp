@@ -1,5 +1,5 @@
-// Lets the servers of one process share the results of pure functions. A real agent has no use for it. In the simulator
-// every server of a region decodes and applies the same entries, and does so again after each restart.
+// Lets simulated servers in one process share the results of pure functions. This saves time, because every server in a
+// region decodes and applies the same entries, and does so again after each restart. Real agents do not use it.
 //
 // Invariant: each cached result equals the function's own result, so sharing never changes a run.
 #pragma once

@@ -3,7 +3,7 @@
 namespace core::server {
 namespace {
 
-// A scheduler bug must not make the whole region ineligible.
+// Limits how many nodes are marked ineligible per window, so that a scheduler bug cannot disable the whole region.
 constexpr std::size_t max_given_up = 50;
 constexpr Duration given_up_window = std::chrono::minutes(10);
 

@@ -1,5 +1,5 @@
-// Tracks plan rejections per node. A node that looks feasible but keeps rejecting plans would block jobs forever, so
-// nothing more is placed on it until an operator intervenes.
+// Counts plan rejections per node. A node that looks feasible but whose plans keep being rejected would block jobs
+// forever, so it is marked ineligible until an operator intervenes.
 #pragma once
 
 #include <cstdint>

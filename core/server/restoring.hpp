@@ -37,7 +37,7 @@ class Restoring {
   struct Running {
     Tag tag;
     world::ComputeToken token;
-    std::shared_ptr<OpenArchive> work;  // null when it is done
+    std::shared_ptr<OpenArchive> work;  // null once the archive has been opened
     OpenArchive::Commands commands{};
     std::size_t next = 0;  // the next part to propose
   };

@@ -22,12 +22,13 @@ static_assert(state::max_entry_bytes <= protobuf::max_bytes && 4 * state::max_ro
                   4 * state::max_row_memory <= protobuf::max_memory,
               "an entry must fit the decoder's memory limit");
 
-// `scratch` is any value of the type.
+// Returns an error if the row exceeds the storage limits, or else an empty string. The row is test-decoded into
+// `scratch`, whose initial value does not matter.
 template <class Row>
 std::string why_unreadable(std::string_view what, const Row& row, Row scratch = {}) {
   const std::string bytes = protobuf::encode(row);
   if (bytes.size() > state::max_row_bytes)
-    return fmt::format("{} is too large to be stored: {} bytes, and the limit is {} bytes", what, bytes.size(),
+    return fmt::format("{} is too large to be stored: {} bytes, but the limit is {} bytes", what, bytes.size(),
                        state::max_row_bytes);
   const auto read = protobuf::codec_of<Row>().decode(
       bytes, &scratch, {state::max_row_bytes, state::max_row_memory, state::max_row_items});
@@ -52,7 +53,7 @@ std::size_t notes_bytes(const model::ScalingEvent& event) {
   return event.message.size() + (event.meta.is_null() ? 0 : boost::json::serialize(event.meta).size());
 }
 
-// Includes the event's numeric fields and ID.
+// Estimates the stored size of a scaling event, in bytes. The constant covers its numeric fields and ID.
 std::size_t stored_bytes(const model::ScalingEvent& event) { return notes_bytes(event) + event.task_group.size() + 96; }
 
 }  // namespace
@@ -74,12 +75,12 @@ std::string refusal_of_row(const model::Allocation& alloc) { return why_unreadab
 std::string refusal_of_event(const model::ScalingEvent& event) {
   const std::size_t bytes = notes_bytes(event);
   if (bytes <= state::max_scaling_event_bytes) return "";
-  return fmt::format("the message and the metadata of a scaling event have {} bytes, and the limit is {} bytes", bytes,
+  return fmt::format("the message and metadata of a scaling event total {} bytes, but the limit is {} bytes", bytes,
                      state::max_scaling_event_bytes);
 }
 
 std::uint64_t events_to_drop(const model::JobScalingEvents& row, const model::ScalingEvent& next) {
-  // Half of the row is left for events that were accepted and are not applied yet.
+  // Use only half of the row size limit, to leave room for events that were accepted but not yet applied.
   std::size_t bytes = stored_bytes(next);
   std::size_t kept = 0;
   for (const model::ScalingEvent& event : row.events) {

@@ -1,6 +1,6 @@
 // Checks writes against the limits in core/state/limits.hpp by encoding and decoding them.
 //
-// The work is proportional to the size of the row, so callers do it off the event loop where a user chooses that size.
+// The cost is proportional to the size of the row, so run these checks off the event loop for rows that users supply.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,8 @@ std::string refusal_of_row(const model::Allocation& alloc);
 std::string refusal_of_event(const model::ScalingEvent& event);
 /// Returns how many old events must be dropped to fit `next` within the row limits.
 std::uint64_t events_to_drop(const model::JobScalingEvents& row, const model::ScalingEvent& next);
-/// Release 0.2.0 accepted messages of any size. This truncates them to the current limit and drops excess metadata.
+/// Truncates scaling event messages to the current limit and drops oversized metadata. Release 0.2.0 accepted events of
+/// any size.
 model::JobScalingEvents shortened(model::JobScalingEvents row);
 
 }  // namespace core::server

@@ -17,7 +17,7 @@ inline constexpr std::array<std::string_view, 5> scheduler_kinds{"batch", "servi
 
 struct SchedulerWorkers {
   std::uint32_t count = 2;
-  std::vector<std::string> enabled;  // empty: all
+  std::vector<std::string> enabled;  // job types to schedule; empty means all
 
   bool take(std::string_view type) const {
     return enabled.empty() || std::ranges::find(enabled, type) != enabled.end();

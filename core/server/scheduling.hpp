@@ -83,7 +83,8 @@ class Scheduling {
   std::map<std::uint64_t, Run> runs_;
   std::uint64_t last_run_ = 0;
   std::map<world::ComputeToken, std::pair<std::uint64_t, std::shared_ptr<world::Work>>> computing_;
-  // Views from finished computations, newest last. Each keeps its nodes alive.
+  // The node views of finished computations are kept for reuse, newest last. Their number is limited, because each
+  // keeps its nodes in memory.
   static constexpr std::size_t max_idle_views = 4;
   std::vector<scheduler::NodeView> idle_views_;
 

@@ -71,7 +71,7 @@ void SchedulingTimes::add_metrics(std::vector<base::Metric>& out) const {
   }
   for (const auto& [type, times] : by_scheduler_)
     out.push_back(base::Metric::sample_of("nomad.worker.invoke_scheduler." + type, times));
-  // Workers run on the leader, so both ends of a submission see the same time.
+  // Workers run on the leader, so Nomad's worker-side and leader-side submit timers have the same value here.
   out.push_back(base::Metric::sample_of("nomad.worker.submit_plan", submit_));
   out.push_back(base::Metric::sample_of("nomad.plan.submit", submit_));
   out.push_back(base::Metric::sample_of("nomad.plan.apply", apply_));
@@ -83,7 +83,7 @@ void add_broker_metrics(const EvalBroker& broker, std::vector<base::Metric>& out
   out.push_back(size_gauge("broker.total_unacked", all.outstanding));
   out.push_back(size_gauge("broker.total_pending", all.waiting));
   out.push_back(size_gauge("broker.total_waiting", all.delayed));
-  out.push_back(size_gauge("broker.total_cancelable", 0));  // superseded evaluations are canceled at once
+  out.push_back(size_gauge("broker.total_cancelable", 0));  // superseded evaluations are canceled immediately
   auto by_type = broker.stats_by_type();
   for (const std::string type : {"service", "batch", "system", "sysbatch"}) {
     out.push_back(size_gauge("broker." + type + ".ready", by_type[type].ready));

@@ -29,7 +29,7 @@ class SchedulingTimes {
   void add_metrics(std::vector<base::Metric>& out) const;
 
  private:
-  using Key = std::tuple<std::string, std::string, std::string, model::EvalTrigger>;  // job, namespace, type
+  using Key = std::tuple<std::string, std::string, std::string, model::EvalTrigger>;  // job, namespace, type, trigger
   struct Series {
     Instant used;
     base::Samples wait, process, response;

@@ -7,7 +7,7 @@ constexpr Duration one_heartbeat = 20s;  // the interval in a small cluster; lar
 
 }  // namespace
 
-// Agents of the first release have no run number and send zero.
+// Agents of the first release do not identify their process, and send a `life` of zero.
 Twins::Verdict Twins::registers(Instant now, const std::string& node_id, std::uint64_t life) {
   if (life == 0) return Verdict::fine;
   Node& node = nodes_[node_id];

@@ -1,8 +1,9 @@
 // Distinguishes two agents that share a node ID from one agent that restarted.
 //
-// Copying a client's data directory makes two machines run the same node's work. Each run of an agent has a number (its
-// `life`), so the leader notices when a new run registers. Usually the previous run has ended. It is still alive if it
-// echoes a stamp issued after that registration, which a delayed message from a dead agent cannot do.
+// Copying a client's data directory makes two machines run the same node's work. Each agent process sends a number
+// (`life`) that changes on restart, so the leader notices when a new process registers. Usually the previous process
+// has exited. To check, the leader replies to that process with a fresh token (`stamp`). Only a live agent can echo it;
+// a delayed message from a dead one cannot.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +19,8 @@ class Twins {
  public:
   explicit Twins(Rng& rng) : rng_(rng) {}
 
-  /// The methods take the caller's run number and, for a heartbeat, the last stamp that it received.
-  enum class Verdict { fine, found, second };  // found: a duplicate was just detected, and it is the other agent
+  /// In the methods below, `life` identifies the calling agent process, and `stamp` is the last stamp that it received.
+  enum class Verdict { fine, found, second };  // found: the other agent is a duplicate; second: the caller is
   Verdict registers(Instant now, const std::string& node_id, std::uint64_t life);
   Verdict beats(Instant now, const std::string& node_id, std::uint64_t life, std::uint64_t stamp);
 
@@ -35,10 +36,10 @@ class Twins {
 
  private:
   struct Node {
-    std::uint64_t life = 0;  // the run that owns the node
+    std::uint64_t life = 0;  // the agent process that owns the node
     std::uint64_t second = 0;
-    std::uint64_t stamp = 0;  // sent to another run after `life` registered
-    Instant settled{};        // by this time a surviving previous run would have sent a heartbeat
+    std::uint64_t stamp = 0;  // sent to another process after `life` registered
+    Instant settled{};        // a previous process that is still alive sends a heartbeat by this time
   };
 
   Rng& rng_;

@@ -24,7 +24,8 @@ class VariableLocks {
   Leader& leader_;
   struct Times {
     Instant due;
-    // A renewal can be committed just before an expiry that was proposed earlier. Its holder relies on the whole TTL.
+    // The earliest time at which the lock may be released. A renewal can be committed just before a pending expiry, and
+    // the lock's holder must still get the full TTL.
     Instant free_from;
   };
   std::map<std::string, Times> locks_;  // by the variable's key

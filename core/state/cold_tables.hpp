@@ -35,7 +35,8 @@ class ColdTables {
   ColdTables& operator=(ColdTables&& other) noexcept;
   ~ColdTables();
 
-  /// Whether the rows meet the invariant and no reader needs the job in the hot tables.
+  /// Whether the job can be moved to the cold tables: its rows must meet the invariant above, and no reader may need
+  /// them in the hot tables.
   static bool can_hold(const JobRows& rows);
   void add(const JobRows& rows);
   /// Removes a job, which must be present, and returns its rows.
@@ -45,7 +46,7 @@ class ColdTables {
   const PersistentMap<Ref<PackedJob>>& jobs() const { return jobs_; }
   const PersistentMap<PackedRow>& evals() const { return evals_; }
   const PersistentMap<PackedRow>& allocs() const { return allocs_; }
-  /// The alloc_modify_index under pair_key(node ID, allocation ID).
+  /// Maps pair_key(node ID, allocation ID) to the allocation's alloc_modify_index.
   const PersistentMap<std::uint64_t>& allocs_by_node() const { return allocs_by_node_; }
 
   using Visit = base::FunctionRef<bool(const PackedJob&)>;
@@ -59,8 +60,8 @@ class ColdTables {
   PersistentMap<PackedRow> evals_;
   PersistentMap<PackedRow> allocs_;
   PersistentMap<std::uint64_t> allocs_by_node_;
-  PersistentMap<Ref<PackedJob>> by_age_;    // kind, time, job key
-  PersistentMap<Ref<PackedJob>> by_token_;  // the parent's key, the token with its length, job key
+  PersistentMap<Ref<PackedJob>> by_age_;    // keyed by Aging kind, time and job key
+  PersistentMap<Ref<PackedJob>> by_token_;  // keyed by parent key, token (with its length) and job key
 };
 
 /// Encodes a number as eight bytes that sort in numeric order.

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t min_rows_packed = 64;         // minimum packing budget per command
 constexpr std::size_t max_rows_of_a_packed = 4096;  // larger jobs stay hot, because a job is packed as a whole
-constexpr std::string_view view_of_a_job = "job:";  // watch.hpp
+constexpr std::string_view view_of_a_job = "job:";  // prefix of a job's watch key (watch.hpp)
 
 /// Finds the cold jobs whose rows a command reads or writes. Commands that use only non-terminal rows need none.
 class ColdJobsNamed {
@@ -90,7 +90,8 @@ class ColdJobsNamed {
   void evals(const std::vector<model::Evaluation>& named) {
     for (const model::Evaluation& one : named) eval(one);
   }
-  // An evaluation is the cheapest row that names its job, and a cold job with allocations has one.
+  // Finds a cold allocation's job through one of the job's evaluations, which are the cheapest rows to unpack. A cold
+  // job with allocations always has an evaluation.
   void alloc(const std::string& id) {
     if (const PackedRow* const found = cold_.allocs().find(id)) job_of(*found->job->eval_at(found->job->evals().begin));
   }
@@ -139,7 +140,7 @@ void Cooling::note(std::string_view job_key, std::uint64_t log_index, const Tabl
     dead_.insert_or_assign(sortable(log_index).append(job_key), true);
 }
 
-// The rows stay part of the state, so their hashes stay in the sum.
+// Packing does not change the state hash, because the rows are still part of the state.
 std::size_t Tables::pack_job(const std::string& key) {
   const auto* const row = rows<Jobs>().find(key);
   const JobUse use = job_use(key);

@@ -1,7 +1,7 @@
 // Moves jobs between the hot and cold tables. A job's location never affects query results or the state hash.
 //
-// Apply reads and writes hot rows only. So the jobs that a command names are unpacked before it, and a job that is dead
-// after it is packed some entries later.
+// Apply reads and writes only hot rows. So the jobs that a command refers to are unpacked before the command is
+// applied. A dead job is packed `entries_until_packed` log entries later.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,8 @@ namespace core::state {
 
 class Cooling {
  public:
-  /// Recently ended jobs are still read and changed, and the server's event log holds their rows anyway.
+  /// How many log entries a dead job stays unpacked. Recently ended jobs are still read and changed, and the server's
+  /// event log keeps their rows in memory anyway.
   static constexpr std::uint64_t entries_until_packed = 500;
 
   void before(const Command& command, std::uint64_t log_index, Tables& tables);

@@ -47,7 +47,7 @@ void add_plugin_job(std::map<std::string, CsiPlugin>& plugins, const State& stat
       if (task.csi_plugin_config->type != "controller") plugin.nodes.expected += count;
       if (task.csi_plugin_config->type == "node") continue;
       plugin.controllers.expected += count;
-      plugin.controller_required = true;  // until a controller says otherwise
+      plugin.controller_required = true;  // assumed until a controller reports otherwise
     }
 }
 

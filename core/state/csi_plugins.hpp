@@ -1,4 +1,5 @@
-// CSI plugins are a view of nodes and jobs: nothing is stored, so nothing can go stale or needs collecting.
+// Derives CSI plugins from nodes and jobs. Plugins are not stored, so they cannot become stale and need no garbage
+// collection.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,7 @@
 namespace core::state {
 
 struct CsiPlugin {
-  /// The controllers, or the node plugins.
+  /// The plugin's instances of one type: either controllers or node plugins.
   struct Instances {
     std::map<std::string, Ref<model::CsiInfo>> by_node;  // on nodes that are not down
     std::int64_t healthy = 0;
@@ -32,11 +33,11 @@ struct CsiPlugin {
   std::string controller_node;
   model::CsiControllerInfo controller;
 
-  /// Whether its volumes can be attached now.
+  /// Whether the plugin's volumes can be attached now.
   bool is_schedulable() const { return nodes.healthy > 0 && (!controller_required || controllers.healthy > 0); }
 };
 
-/// All plugins by ID. Walks all nodes and jobs.
+/// Returns all plugins, keyed by ID. Scans all nodes and jobs.
 std::map<std::string, CsiPlugin> csi_plugins(const State& state);
 std::optional<CsiPlugin> csi_plugin(const State& state, const std::string& id);
 

@@ -1,4 +1,4 @@
-// Deployment state: creation by a plan, allocation counters and completion.
+// Applies changes to deployments: creates them from plans, updates their allocation counters and completes them.
 #include <algorithm>
 #include <utility>
 
@@ -47,7 +47,7 @@ void Apply::begin_deployment(const model::Deployment& deployment) {
   deployments_.insert_or_assign(deployment.id, ChangedDeployment{std::move(next), true});
 }
 
-// The change comes from a plan, which may predate the end of the deployment.
+// Ignores the change if the deployment has ended, which can happen after the plan was computed.
 void Apply::change_deployment(const model::DeploymentChange& change) {
   model::Deployment* const deployment = deployment_of(change.deployment_id);
   if (deployment == nullptr || !deployment->active()) return;
@@ -62,7 +62,7 @@ void Apply::change_deployment(const model::DeploymentChange& change) {
     set_stability(deployment->namespace_, deployment->job_id, deployment->job_version, true);
 }
 
-// Nodes have joined or left. The nodes that come next get the whole progress deadline.
+// Resizes a system job's deployment after nodes have joined or left. The remaining nodes get a full progress deadline.
 void Apply::resize_deployment(const model::DeploymentSize& size) {
   model::Deployment* const deployment = deployment_of(size.deployment_id);
   if (deployment == nullptr || !deployment->active()) return;

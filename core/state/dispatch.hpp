@@ -1,4 +1,4 @@
-// Jobs that were dispatched with an idempotency token.
+// Finds jobs that were dispatched with an idempotency token.
 #pragma once
 
 #include <string>

@@ -8,12 +8,13 @@
 
 namespace core::state {
 
-/// A held job gets no placements or launches (HoldJob).
+/// Whether the job is held (see HoldJob). A held job gets no placements or periodic launches.
 bool is_held(const State& state, const model::Job& job);
 
 /// The `status_description` of an imported node until its client registers here.
 inline constexpr std::string_view node_not_moved = "Its client has not moved to this cluster yet";
-/// The `client_description` of an allocation that had not ended when it was imported. It is lost here.
+/// The `client_description` of an allocation that was not terminal when it was imported. Such allocations are marked
+/// lost in this cluster.
 inline constexpr std::string_view alloc_not_moved = "It was running in the cluster that this one was imported from";
 
 /// Whether the allocation may still run in the old cluster, which keeps its identities valid.

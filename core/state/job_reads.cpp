@@ -1,4 +1,4 @@
-// Reads of jobs, evaluations and allocations, which may be hot or cold.
+// Reads jobs, evaluations and allocations from both the hot tables and the packed cold tables.
 #include <algorithm>
 
 #include "core/state/dispatch.hpp"
@@ -202,7 +202,7 @@ void State::allocs_of_eval(std::string_view eval_id, const Visit<model::Allocati
   std::vector<Ref<model::Allocation>> all;
   for (auto [row, end] = cold->job->allocs(); row < end; ++row)
     if (auto one = unpacked_.alloc_at(*cold->job, row); one->eval_id == eval_id) all.push_back(std::move(one));
-  // No scheduler places another job's allocations, but the log does not forbid it.
+  // Also check the hot table. Schedulers do not place allocations for another job's evaluation, but a log entry could.
   for_each_prefixed(tables_.allocs_by_eval(), pair_key(eval_id, ""),
                     [&](const Ref<model::Allocation>& hot) { return all.push_back(hot), true; });
   visit_by_id(all, visit);

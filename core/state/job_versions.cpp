@@ -1,4 +1,4 @@
-// Job versions: stability, tags and pruning.
+// Marks job versions as stable, tags them and prunes old ones.
 #include <memory>
 #include <string>
 #include <utility>
@@ -18,8 +18,8 @@ bool is_kept(const model::Job& version) { return version.version_tag && version.
 
 }  // namespace
 
-// The latest stable version is kept for reverts, and the next version is dropped instead. Tagged versions are kept and
-// do not count toward the limit.
+// Drops the job's oldest version if it has too many. If that is the latest stable version, it is kept for reverts and
+// the next oldest is dropped. Tagged versions are kept and do not count toward the limit.
 void Apply::drop_oldest_version(const std::string& key) {
   std::vector<Ref<model::Job>> newest_first;
   for_each_prefixed(tables_.rows<JobVersions>(), pair_key(key, ""), [&](const auto& row) {

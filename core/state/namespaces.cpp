@@ -1,4 +1,4 @@
-// Namespaces. The default namespace always exists, and has no row until an operator updates it.
+// Looks up namespaces. The default namespace always exists, but has no row until an operator updates it.
 #include "core/state/state.hpp"
 
 namespace core::state {

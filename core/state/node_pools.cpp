@@ -1,4 +1,5 @@
-// Node pools. A pool exists once a node references it, and has no row until an operator creates or updates it.
+// Stores and looks up node pools. A pool exists once a node references it, but has no row until an operator creates or
+// updates it.
 #include <algorithm>
 
 #include <fmt/format.h>

@@ -35,7 +35,7 @@ PackedJob::PackedJob(const JobRows& rows) : job_modify_index_(rows.job->modify_i
   } else {
     kept_job_ = rows.job;
   }
-  std::vector<std::size_t> job_numbers;  // row + 1; 0: none
+  std::vector<std::size_t> job_numbers;  // each allocation's job row plus 1, or 0 if it has no job
   for (std::size_t i = 0; i < rows.allocs.size(); ++i) {
     const auto& job = rows.allocs[i]->job;
     if (i > 0 && job == rows.allocs[i - 1]->job)

@@ -42,9 +42,10 @@ class PackedJob {
   Range allocs() const { return {first_alloc_, ends_.size()}; }
 
   Ref<model::Job> job() const;
-  /// The row of a job that has not ended or never ran stays unpacked for lists. If this returns null, use job().
+  /// Returns the job if it is kept unpacked for fast listing, which is the case if it has not ended permanently or
+  /// never ran. Otherwise returns null; use job() instead.
   const model::Job* kept_job() const { return kept_job_.get(); }
-  /// A version, or the job of an allocation.
+  /// Unpacks a job row, which is either a job version or an allocation's copy of the job.
   Ref<model::Job> job_at(std::size_t row) const;
   Ref<model::Evaluation> eval_at(std::size_t row) const;
   /// Returns the allocation without its job.

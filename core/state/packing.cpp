@@ -1,5 +1,5 @@
-// A struct is one bit for each field, set unless the field is empty, and then those fields. Numbers are varints, and
-// strings, lists and maps begin with their size.
+// A struct is encoded as a bitmap of its non-empty fields, followed by those fields. Numbers are varints. Strings,
+// lists and maps start with their length.
 #include "core/state/packing.hpp"
 
 #include <bit>
@@ -101,7 +101,7 @@ bool is_empty_field(const describe::Type& type, const void* at) {
   return type.kind != Kind::structure && describe::is_zero(type, at);
 }
 
-// A field's default value may not be empty.
+// Clears a field that was packed as empty. This is needed because its default value may be non-empty.
 void make_empty(const describe::Type& type, void* at) {
   if (type.kind == Kind::text)
     static_cast<std::string*>(at)->clear();
@@ -136,7 +136,7 @@ void unpack_fields(std::string_view& in, const describe::Type& type, void* at) {
 }
 
 void pack_map(std::string& out, const describe::Type& type, const void* at) {
-  check(type.key().kind == Kind::text, "the maps of rows have strings as keys");
+  check(type.key().kind == Kind::text, "maps in state rows have string keys");
   pack_number(out, type.map_size(at));
   struct Context {
     std::string& out;

@@ -6,7 +6,7 @@
 namespace core::state::detail {
 namespace {
 
-/// Moves the items from `from` on, and their hints, so that they begin at `to`.
+/// Moves the items starting at index `from`, and their key hints, so that they start at index `to`.
 void shift_items(Node& node, std::size_t from, std::size_t to) {
   const std::size_t count = node.items - from;
   if (count > 0 && from != to) {

@@ -16,7 +16,7 @@ struct SoughtKey {
   std::uint64_t hint;
 };
 
-/// Which child holds the key: the number of separators that are not above it.
+/// Returns the index of the child that covers `key`, which is the number of separators less than or equal to it.
 std::size_t child_for(const Node& node, const SoughtKey& key) {
   std::size_t low = 0;
   for (std::size_t high = node.items; low < high;) {
@@ -29,7 +29,7 @@ std::size_t child_for(const Node& node, const SoughtKey& key) {
   return low;
 }
 
-/// The number of entries that are below the key.
+/// Returns the number of entries in the leaf whose keys are less than `key`.
 std::size_t lower_entry(const Node& leaf, const SoughtKey& key) {
   std::size_t low = 0;
   for (std::size_t high = leaf.items; low < high;) {
@@ -51,7 +51,7 @@ void insert_separator(Node& inner, std::size_t at, std::string separator) {
   ::new (room) std::string(std::move(separator));
 }
 
-/// Puts a child at `at` of `count` children, and moves the later ones up.
+/// Inserts `child` at index `at` in a node that has `count` children, shifting the later children right.
 void insert_child(Node& inner, std::size_t count, std::size_t at, NodePtr child) {
   std::move_backward(inner.children() + at, inner.children() + count, inner.children() + count + 1);
   inner.children()[at] = std::move(child);

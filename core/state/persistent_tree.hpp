@@ -1,4 +1,4 @@
-// The B+tree behind every PersistentMap, without the type of its values. Use persistent_map.hpp.
+// The type-erased B+tree that implements PersistentMap. Other code should include persistent_map.hpp instead.
 #pragma once
 
 #include <array>
@@ -40,17 +40,17 @@ class Cursor {
 
 class Tree {
  public:
-  /// An entry that may be written. If `is_new`, it is uninitialised memory, where the caller constructs the entry
-  /// before anything else is done with the tree.
+  /// A writable entry. If `is_new` is set, `entry` is uninitialized memory, and the caller must construct the entry
+  /// there before using the tree again.
   struct Slot {
     void* entry;
     bool is_new;
   };
 
   std::size_t size() const { return size_; }
-  /// The entry, or null.
+  /// Returns the entry with this key, or null if there is none.
   const void* find(std::string_view key) const;
-  /// The first entry whose key is not below `key`.
+  /// Returns a cursor to the first entry whose key is not less than `key`.
   Cursor lower_bound(std::string_view key) const;
   Slot slot_for(std::string_view key, const EntryType& type);
   bool erase(std::string_view key);

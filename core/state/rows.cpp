@@ -1,4 +1,4 @@
-// Rows that are stored verbatim: namespaces, ACLs and root keys.
+// Writes and deletes the rows that are stored verbatim: namespaces, ACL objects and root keys.
 #include <concepts>
 #include <optional>
 #include <utility>

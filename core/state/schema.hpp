@@ -59,9 +59,9 @@ inline constexpr std::size_t table_count = 28;
 
 /// Joins two parts into a key that sorts by `first`, then `second`. IDs contain no NUL (apply.hpp rejects them).
 std::string pair_key(std::string_view first, std::string_view second);
-/// (namespace, job id) as one key that sorts by namespace first.
+/// Joins a namespace and a job ID into a key that sorts by namespace first.
 std::string job_key(std::string_view namespace_, std::string_view job_id);
-/// The key of one version of a job: newest first.
+/// Returns the key of a job version. Newer versions sort first.
 std::string version_key(std::string_view job_key, std::uint64_t version);
 
 struct Nodes {
@@ -106,7 +106,7 @@ struct PeriodicLaunches {
   using Record = PeriodicLaunchRecord;
   static std::string key(const Value& launch) { return job_key(launch.namespace_, launch.id); }
 };
-/// One row at most.
+/// This table has at most one row.
 struct SchedulerConfigs {
   static constexpr Table id = Table::scheduler_config;
   using Value = model::SchedulerConfig;
@@ -225,7 +225,7 @@ struct TableList {
   }
   template <class Record>
   static constexpr bool has_record = (std::same_as<Record, typename Of::Record> || ...);
-  /// The table that has this record.
+  /// The table whose snapshot record type is `Record`.
   template <class Record>
   using TableOf =
       boost::mp11::mp_at<TableList, boost::mp11::mp_find<boost::mp11::mp_list<typename Of::Record...>, Record>>;

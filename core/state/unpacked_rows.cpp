@@ -5,7 +5,8 @@ namespace {
 
 constexpr std::size_t row_of_the_job = ~std::size_t{};
 
-// Two threads seldom read cold rows through the same State, and core has no mutexes.
+// A spin lock is enough, because threads rarely read cold rows through the same State at once. The core does not use
+// mutexes.
 class SpinLock {
  public:
   explicit SpinLock(std::atomic_flag& flag) : flag_(flag) {

@@ -1,4 +1,4 @@
-// The commands of the log (command.hpp) that change volumes and claims.
+// Defines the Raft commands (see command.hpp) that change volumes and claims.
 #pragma once
 
 #include <string>
@@ -36,7 +36,7 @@ struct PutCsiVolume {
 };
 BOOST_DESCRIBE_STRUCT(PutCsiVolume, (), (volume, time))
 
-/// Refused while the volume has claims; with `force`, only while an allocation that claims it is not terminal.
+/// Deletes a CSI volume. Rejected if the volume has claims or, with `force`, if a non-terminal allocation has a claim.
 struct DeleteCsiVolume {
   std::string namespace_;
   std::string id;
@@ -45,7 +45,7 @@ struct DeleteCsiVolume {
 };
 BOOST_DESCRIBE_STRUCT(DeleteCsiVolume, (), (namespace_, id, force, time))
 
-/// Takes a claim, unless it conflicts with another, or moves a claim on to a later state.
+/// Creates a claim unless it conflicts with another, or advances an existing claim to a later state.
 struct ChangeCsiClaim {
   std::string namespace_;
   std::string volume_id;

@@ -1,4 +1,4 @@
-// Volumes and their claims. Conflicts over names and claims are resolved here, in log order.
+// Applies the commands for volumes and their claims. Conflicts over names and claims are resolved here, in log order.
 #include <fmt/format.h>
 #include "core/base/rng.hpp"
 #include "core/model/volume_use.hpp"
@@ -66,7 +66,8 @@ Apply::Error Apply::on(const PutHostVolume& command) {
 Apply::Error Apply::on(const DeleteHostVolume& command) {
   const auto* const row = tables_.rows<HostVolumes>().find(pair_key(command.namespace_, command.id));
   if (row == nullptr) return "no such volume: " + command.id;
-  // While the volume is changing, allocations that use its name are using a static volume of the node.
+  // Skip the check while the volume is `changing`, because allocations that use its name are then using the node's
+  // static volume of that name.
   if (!row->value->changing)
     if (auto error = check_is_unused(*row->value); !error.empty()) return error;
   erase_host_volume(*row->value);

@@ -30,7 +30,7 @@ using Replayed = std::expected<void, std::string>;
 
 Replayed replay_hard_state(std::string_view in, Replay& onto) {
   raft::HardState& state = onto.state.hard_state;
-  if (in.size() < 9) return std::unexpected("a hard state is too short");
+  if (in.size() < 9) return std::unexpected("a hard state record is too short");
   const raft::Term term{get<std::uint64_t>(in, 0)};
   if (term < state.term) return std::unexpected("the term is lower than before");
   state.term = term;
@@ -56,12 +56,12 @@ Replayed replay_base(std::string_view in, Replay& onto) {
 }
 
 Replayed replay_truncate(std::string_view in, Replay& onto) {
-  if (in.size() != 8) return std::unexpected("a truncation has the wrong size");
+  if (in.size() != 8) return std::unexpected("a truncation record has the wrong size");
   raft::Restored& state = onto.state;
   const auto from = get<std::uint64_t>(in, 0);
   const bool below = from <= state.base.index.value;
   if (from == 0 || from > onto.last_index().value + 1 || (below && !onto.provisional_base))
-    return std::unexpected("a truncation lies outside the log");
+    return std::unexpected("a truncation index is outside the log");
   if (below) state.base = {{from - 1}, {}};
   state.entries.resize(from - 1 - state.base.index.value);
   return {};

@@ -165,7 +165,7 @@ void SnapshotStore::write(raft::SnapshotRef snapshot) {
 }
 
 world::DiskBatch SnapshotStore::take_batch(world::DiskToken token) {
-  check(wants_batch(), "a batch is taken when there is one");
+  check(wants_batch(), "take_batch() is called only when wants_batch() is true");
   in_flight_ = token;
   world::DiskBatch batch{token, {}};
   if (!writing_) {
@@ -198,7 +198,7 @@ world::DiskBatch SnapshotStore::take_batch(world::DiskToken token) {
 }
 
 SnapshotStore::Outcome SnapshotStore::on(const world::DiskBatchDone& done) {
-  check(in_flight_ == done.token, "an answer belongs to the batch under way");
+  check(in_flight_ == done.token, "a disk result matches the batch in flight");
   in_flight_.reset();
   if (!being_removed_.empty()) {
     // Old ones that could not be removed do no harm.

@@ -76,7 +76,7 @@ void Wal::make_marker(const std::string& path, std::vector<world::DiskOp>& ops) 
 }
 
 world::DiskBatch Wal::take_batch(world::DiskToken token) {
-  check(wants_batch(), "a batch is taken when there is one");
+  check(wants_batch(), "take_batch() is called only when wants_batch() is true");
   in_flight_ = token;
   if (!repairs_.empty()) return {token, std::exchange(repairs_, {})};
   if (pending_.empty()) {
@@ -125,7 +125,7 @@ world::DiskBatch Wal::take_batch(world::DiskToken token) {
 }
 
 Wal::Outcome Wal::on(const world::DiskBatchDone& done) {
-  check(in_flight_ == done.token, "an answer belongs to the batch under way");
+  check(in_flight_ == done.token, "a disk result matches the batch in flight");
   in_flight_.reset();
   if (!done.error.empty()) {
     failed_ = true;

@@ -1,5 +1,5 @@
-// Runs discovery queries: clouds/search.hpp decides each request, and this makes the calls. Answers are parsed, and
-// requests signed, off the event loop.
+// Runs cloud auto-join queries. clouds::Search chooses each request, and this class sends it. Parsing responses and
+// signing requests happen off the event loop.
 #pragma once
 
 #include <functional>

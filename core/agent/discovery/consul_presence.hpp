@@ -21,8 +21,8 @@ class ConsulPresence {
 
   /// Starts deregistering the services. Returns false if there is nothing to wait for.
   bool deregister(Turn& turn);
-  /// After deregister(), pass each event here instead of to the parts. Returns true once deregistration is complete or
-  /// Consul is unreachable.
+  /// After deregister(), pass each event to this function instead of to the agent's other parts. Returns true once
+  /// deregistration is complete or Consul is unreachable.
   bool continue_deregistering(Turn& turn, const world::Event& event);
 
   void on(Turn& turn, const Started& event);

@@ -65,9 +65,10 @@ void ConsulSearch::found_for_server(Turn& turn, consul::Discovery::Found& found)
   if (found.addresses.empty()) return;
   joiner_.join(turn, found.addresses, [](Turn& later, int count, const std::string& error) {
     if (count > 0)
-      later.log(world::LogLevel::info, "nomad", "joined servers found by Consul", {{"servers", std::to_string(count)}});
+      later.log(world::LogLevel::info, "nomad", "joined servers discovered through Consul",
+                {{"servers", std::to_string(count)}});
     else
-      later.log(world::LogLevel::warn, "nomad", "failed to join servers found by Consul", {{"error", error}});
+      later.log(world::LogLevel::warn, "nomad", "failed to join servers discovered through Consul", {{"error", error}});
   });
 }
 

@@ -29,7 +29,7 @@ bool is_name(const std::string& server) { return !Address::parse(server, default
 void Joiner::join(Turn& turn, const std::vector<std::string>& servers, Then then) {
   names_.resolve(turn, servers, default_serf_port, [this, then = std::move(then)](Turn& resolved, Names::Found& found) {
     if (found.addresses.empty()) return then(resolved, 0, found.error);
-    // Gossip has a timeout for each address.
+    // No timeout is needed here, because gossip applies its own to each address.
     server_.ask<server::Joined>(resolved, calls_, parts::Wait::without_limit("responses from the servers being joined"),
                                 server::JoinRequested{{}, std::move(found.addresses)},
                                 [then](Turn& later, OrRefused<server::Joined>& joined) {
@@ -129,7 +129,8 @@ void Joiner::rejoin(Turn& turn) {
   join(turn, config_.retry_join, look_again);
 }
 
-// A machine may start before its resolver does, and a name may mean another address once the servers have moved.
+// Resolves the client's server addresses. This can be needed more than once, because DNS may be unavailable at boot and
+// the servers may move to new addresses.
 void Joiner::find_servers(Turn& turn) {
   find_servers_at_ = Instant::never();
   std::vector<std::string> servers = config_.client_servers;

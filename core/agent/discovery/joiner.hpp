@@ -22,7 +22,7 @@ namespace core::agent {
 
 class Joiner {
  public:
-  /// `count` servers were reached, or found for the client.
+  /// The completion callback. `count` is the number of servers that were joined or, for a client, resolved.
   using Then = std::function<void(Turn&, int count, const std::string& error)>;
 
   Joiner(const Config& config, Calls& calls, ServerHalf& server, ClientHalf& client, Replies& replies, Names& names)

@@ -10,7 +10,7 @@
 namespace core::agent {
 namespace {
 
-// The system's resolver gives up earlier, unless it hangs.
+// A fallback in case the system resolver hangs. Its own timeout is normally shorter.
 constexpr Duration name_timeout = 2min;
 
 }  // namespace
@@ -52,7 +52,7 @@ void Names::look_up(Turn& turn, std::uint64_t id, const std::string& entry, std:
   else if (const auto name = host_port(entry, default_port))
     ask(turn, calls_, world::ResolveName{{}, name->host}, name_timeout, then(name->port));
   else
-    looked_up(turn, id, {}, default_port, "\"" + entry + "\" is not host[:port]");
+    looked_up(turn, id, {}, default_port, "\"" + entry + "\" is not a valid host[:port] address");
 }
 
 void Names::looked_up(Turn& turn, std::uint64_t id, const std::vector<Address>& addresses, std::uint16_t port,

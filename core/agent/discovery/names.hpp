@@ -1,4 +1,4 @@
-// Turns a list of servers, as operators write them, into addresses: "10.0.0.5", "host:port", or a discovery query.
+// Resolves a list of servers to addresses. Each entry is an IP address ("10.0.0.5"), "host:port" or a discovery query.
 #pragma once
 
 #include <cstddef>

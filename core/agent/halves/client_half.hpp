@@ -1,4 +1,5 @@
-// The agent's client, if it has one. Parts read it through `->`, and change it only by feed() and the two setters.
+// Wraps the agent's client, if client mode is enabled. Other parts of the agent read the client through `->`, and
+// modify it only through feed() and the two setters.
 //
 // Its calls to servers are queued for ClientCalls, and its exit is queued for Lifecycle. Responses to the agent's own
 // requests (task usage, metadata, volumes) are delivered before feed() returns.
@@ -21,15 +22,15 @@ class ClientHalf {
   ClientHalf(const Config& config, Rng& rng, Calls& calls);
 
   explicit operator bool() const { return client_.has_value(); }
-  /// Null without a client.
+  /// Returns null if client mode is disabled.
   const client::Client* get() const { return client_ ? &*client_ : nullptr; }
   const client::Client* operator->() const;
-  /// Null without a client, or if it has no such allocation.
+  /// Returns null if client mode is disabled or the client does not have this allocation.
   const model::Allocation* alloc(const std::string& id) const { return client_ ? client_->alloc(id) : nullptr; }
 
   /// Requires client mode.
   void feed(Turn& turn, const client::Event& event);
-  // These do nothing without a client.
+  // These setters do nothing if client mode is disabled.
   void set_api_tls(const world::ClientTls& tls);
   void set_configured_metadata(Now now, const std::map<std::string, std::string>& meta);
 

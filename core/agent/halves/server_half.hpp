@@ -1,4 +1,5 @@
-// The agent's server, if it has one. Parts read it through `->`, and change it only by feed() and ask().
+// Wraps the agent's server, if server mode is enabled. Other parts of the agent read the server through `->`, and
+// modify it only through feed() and ask().
 //
 // The server's outputs are queued so that it is never re-entered. ServerOutputs and ChangedRows drain the queues before
 // the turn ends.
@@ -16,7 +17,7 @@
 #include "core/base/queue.hpp"
 
 namespace core::agent {
-/// An output of the server that has a tag.
+/// The server's response to a request. The output's tag identifies the request.
 struct ServerAnswer {
   server::Output output;
 };
@@ -40,7 +41,7 @@ class ServerHalf {
   ServerHalf(const Config& config, Rng& rng, Calls& calls);
 
   explicit operator bool() const { return server_.has_value(); }
-  /// Null without a server.
+  /// Returns null if server mode is disabled.
   const server::Server* get() const { return server_ ? &*server_ : nullptr; }
   const server::Server* operator->() const;
   /// Returns nullopt if there is no local server or no known leader.

@@ -27,7 +27,7 @@ class TokenMap {
   /// Replaces the tokens in the effects that the component appended, starting at `from`. Drops an EndWork for finished
   /// work, because its token could match another call's ticket.
   void map(Turn& turn, std::size_t from);
-  /// Whether an open call of this component has that ticket.
+  /// Whether `ticket` belongs to a pending call of this component.
   bool owns(parts::Ticket ticket) const { return calls_.owns(ticket); }
 
  private:

@@ -61,7 +61,7 @@ std::string Rebuilt::take(const Chunk& chunk) {
   chunks_.push_back(chunk.bytes);
   if (chunks_.size() < coming_.chunks || (state_ && commit_.value == coming_.commit_index)) return {};
   auto opened = server::open_snapshot({{{coming_.commit_index}, {}, {}, {}}, chunks_});
-  if (!opened) return fmt::format("the state at index {}: {}", coming_.commit_index, opened.error());
+  if (!opened) return fmt::format("failed to load the state at index {}: {}", coming_.commit_index, opened.error());
   if (opened->hash() != coming_.state_hash)
     return fmt::format("the state at index {} has hash {:016x}, expected {:016x}", coming_.commit_index, opened->hash(),
                        coming_.state_hash);

@@ -121,7 +121,7 @@ SegmentWriter::~SegmentWriter() = default;
 void SegmentWriter::Free::operator()(ZSTD_CCtx_s* context) const { ZSTD_freeCCtx(context); }
 
 std::string SegmentWriter::begin(const wire::RecordingHeader& header) {
-  check(raw_.empty(), "a segment begins when the last block of the one before is finished");
+  check(raw_.empty(), "the previous segment's last block is finished before a new segment begins");
   ZSTD_CCtx_reset(zstd_.get(), ZSTD_reset_session_and_parameters);
   ZSTD_CCtx_setParameter(zstd_.get(), ZSTD_c_compressionLevel, compression_level);
   ZSTD_CCtx_setParameter(zstd_.get(), ZSTD_c_windowLog, window_log);
@@ -247,8 +247,8 @@ std::expected<std::optional<SegmentReader::Frame>, std::string> SegmentReader::n
   const auto what = length ? take_varint(rest) : std::nullopt;
   if (!what || *what > entry_frame) return damaged("invalid frame type");
   Event event;
-  if (*what == event_frame && !take_times(rest, event)) return damaged("it is truncated");
-  if (rest.size() < *length) return damaged("it is truncated");
+  if (*what == event_frame && !take_times(rest, event)) return damaged("the frame is truncated");
+  if (rest.size() < *length) return damaged("the frame is truncated");
   const std::string_view body = rest.substr(0, *length);
   at_ = raw_.size() - rest.size() + *length;
   const auto framed = [&](auto decoded) -> std::expected<std::optional<Frame>, std::string> {

@@ -43,7 +43,7 @@ class Computations {
                        const api::View& view, Now now, Rng rng);
   /// Returns false and leaves the request unchanged if the queue is full.
   bool enqueue(ApiRequest& request);
-  /// The Watchers class limits the number of groups.
+  /// Queues a group of watchers. There is no size check here, because the Watchers class limits the number of groups.
   void enqueue(Watchers::Ready group);
 
   struct Next {
@@ -62,13 +62,14 @@ class Computations {
   };
   struct Finished {
     std::string group;
-    std::uint64_t answer_steps = 0;  // the cost, if any caller gets a response
+    std::uint64_t answer_steps = 0;  // steps used, if any caller gets a response
     std::vector<Done> requests;      // excludes disconnected callers
   };
   /// `state_index` is the current index of the state.
   Finished finish(world::ComputeToken token, std::uint64_t state_index);
 
-  /// Rows that a command has changed. A blocking query that is being computed must not miss them.
+  /// Records the rows that a command changed, so that blocking queries being computed at the time do not miss the
+  /// change.
   void touched(const std::vector<state::Touched>& rows);
   void cancel(const CallersLeft& left);
 
@@ -80,7 +81,7 @@ class Computations {
     Lane lane;
     std::string group;
     std::vector<std::optional<ApiRequest>>
-        requests{};  // the work holds each `request`; nullopt if the caller disconnected
+        requests{};  // nullopt if the caller disconnected; each `request` field is moved into `work`
     std::shared_ptr<api::Computation> work{};
     std::uint64_t state_index = 0;
     std::optional<std::vector<state::Touched>> touched{};  // rows changed since the start, if tracked

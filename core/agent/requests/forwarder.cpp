@@ -28,14 +28,16 @@ wire::rpc::ApiForward forward_of(const ApiRequest& request, api::Waits waits) {
   return out;
 }
 
-// How long a node may legitimately take. Each plugin call has two minutes, and one request may make several calls.
+// Returns the extra time that a node may need for this request. Each plugin call may take two minutes, and one request
+// may make several calls.
 Duration time_at_node(const ApiRequest& request, api::Waits waits) {
   if (is_volume_call(request)) return 3min;
   if (waits == api::Waits::for_a_profile) return api::longest_profile;
   return waits == api::Waits::for_a_plugin ? 10min : Duration{};
 }
 
-// How long a server may legitimately take. Transport checks the peer's liveness in the meantime.
+// Returns the extra time that a server may need for this request. Transport checks that the server is alive in the
+// meantime.
 Duration time_at_server(const ApiRequest& request, api::Waits waits) {
   Duration time = time_at_node(request, waits);
   if (waits == api::Waits::for_the_state) time += longest_archive_call;
@@ -44,12 +46,14 @@ Duration time_at_server(const ApiRequest& request, api::Waits waits) {
   return request.region.empty() ? time : time + region_patience;
 }
 
-// The head of a large request is only checked. Volume calls are idempotent.
+// Whether the request is safe to send twice. If the body has not been sent yet (`body_follows`), the receiver only
+// checks the headers. Volume calls are idempotent.
 bool is_repeatable(const ApiRequest& request) {
   return request.request.method == "GET" || request.request.body_follows || is_volume_call(request);
 }
 
-// Any other failure is the server's own reply, so the server is alive.
+// Whether the failure means that the server did not respond. All other failure codes come from the server, so it is
+// alive.
 bool is_unanswered(const wire::rpc::Failure& failure) {
   using enum wire::rpc::FailureCode;
   return failure.code == not_sent || failure.code == timed_out || failure.code == unavailable;
@@ -168,7 +172,7 @@ void Forwarder::on(Turn& turn, const LeaderChanged&) {
   std::vector<wire::rpc::CallId> again;
   for (auto& [call, one] : forwarded_) {
     if (!one.leader || one.leader == leader || one.has_begun) continue;
-    // Saving and restoring take long, and Transport notices a server that has died meanwhile.
+    // Keep waiting for a snapshot save or restore, which can take a long time. Transport detects it if the server dies.
     if (one.is_sent && api::waits(one.request.request) == api::Waits::for_the_state) continue;
     if (!one.is_sent || is_repeatable(one.request))
       again.push_back(call);

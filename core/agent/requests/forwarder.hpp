@@ -17,7 +17,7 @@
 
 namespace core::agent {
 
-/// After this time no further server of another region is tried.
+/// How long a request for another region may keep trying further servers of that region.
 inline constexpr Duration region_patience = 10s;
 
 /// Whether the request is a volume call from the leader to a node (core/wire/rpc/volume_call.hpp).

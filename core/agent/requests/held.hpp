@@ -21,7 +21,7 @@ class Held {
   Held(const ServerHalf& server, Replies& replies) : server_(server), replies_(replies) {}
 
   bool is_full() const { return held_.size() >= max_waiting_requests; }
-  /// Only a server holds requests.
+  /// Whether the agent is a server, the queue has room and the request's hold timeout has not expired.
   bool can_hold(Now now, const ApiRequest& request) const {
     return server_ && !is_full() && now.instant < request.asked + timeout;
   }

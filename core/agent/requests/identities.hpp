@@ -45,7 +45,7 @@ class Identities {
     Instant until;
   };
 
-  /// The leader, if this server follows one and does not know the token.
+  /// Returns the leader's address if this server is a follower and does not have the token in its state.
   std::optional<Address> leader_to_ask(const std::string& secret) const;
   void ask(Turn& turn, const Address& server, Lookup lookup);
   void answered(Turn& turn, Lookup& lookup, const wire::rpc::Body& body);

@@ -67,7 +67,7 @@ void NextHop::failed(Turn& turn, ApiRequest& request, const wire::rpc::Failure& 
   // Do not reply "No path to node", because the caller would retry on another server.
   if (!may_send_again(request, failure)) return replies_.fail(turn, request.caller, 500, failure.message);
   const bool is_for_node = !request.node_id.empty();
-  // A leader that cannot be reached is soon replaced.
+  // Hold the request and retry, because a new leader is usually elected soon after the old one becomes unreachable.
   if (!is_for_node && held_.can_hold(turn.now, request))
     return held_.retry_after(turn.now, std::move(request), Held::retry_pause);
   if (const auto to = next < max_servers_tried ? known_servers_.at(next) : std::nullopt)

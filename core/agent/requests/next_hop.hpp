@@ -31,7 +31,7 @@ class NextHop {
   void on(Turn& turn, const Routed<api::ToServer>& routed);
 
  private:
-  /// `next` is the KnownServers attempt to use if this one fails.
+  /// `next` is the index in KnownServers of the server to try if this request fails.
   void send(Turn& turn, ApiRequest request, const Forwarder::Target& target, std::size_t next);
   void failed(Turn& turn, ApiRequest& request, const wire::rpc::Failure& failure, std::size_t next);
 

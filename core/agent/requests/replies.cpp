@@ -40,7 +40,7 @@ void Replies::no_path_to_node(Turn& turn, const Caller& caller) {
         wire::rpc::FailureCode::no_path_to_node});
 }
 
-// Other agents do not know a server's HTTP port.
+// The message assumes the default HTTP port, because this agent does not know the leader's.
 void Replies::too_large(Turn& turn, const Caller& caller, const char* what, std::size_t bytes, std::size_t limit) {
   const auto leader = server_.leader_address();
   const std::string where = leader ? fmt::format("with -address=http://{} if it uses the default HTTP port",

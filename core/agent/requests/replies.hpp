@@ -31,7 +31,7 @@ class Replies {
   void answer(Turn& turn, const Caller& caller, api::Answer answer, bool more = false);
   void stream(Turn& turn, const Caller& caller, std::string bytes, bool more);
   void fail(Turn& turn, const Caller& caller, std::uint16_t status, std::string text);
-  /// Status 500, with a code that lets a forwarding agent try another server.
+  /// Replies "No path to node" with status 500, and with a code that lets a forwarding agent try another server.
   void no_path_to_node(Turn& turn, const Caller& caller);
   /// Replies with status 413 if a message is too large to forward, and advises contacting the leader directly.
   void too_large(Turn& turn, const Caller& caller, const char* what, std::size_t bytes, std::size_t limit);

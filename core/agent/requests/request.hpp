@@ -1,4 +1,4 @@
-// An API request in flight, its caller, and the limits that several parts share.
+// Defines an in-flight API request, its caller, and the limits shared by the parts that handle requests.
 #pragma once
 
 #include <compare>
@@ -13,11 +13,11 @@
 namespace core::agent {
 
 inline constexpr std::size_t max_waiting_requests = 10'000;  // per queue
-inline constexpr std::uint32_t max_hops = 3;                 // how often a request may be forwarded
+inline constexpr std::uint32_t max_hops = 3;                 // maximum number of times a request is forwarded
 inline constexpr Duration longest_blocking_query = 10min;
 inline constexpr Duration longest_archive_call = 1h;  // timeout of a snapshot save or restore
-/// An agent-to-agent header. In a request, the forwarder offers to acknowledge each part of the response. In a
-/// response, it is required to.
+/// An agent-to-agent header for flow control. In a request, it means that the forwarding agent can acknowledge each
+/// part of the response. In a response, it means that each part must be acknowledged.
 inline constexpr const char* paced_header = "x-nomad-paced";
 /// Replaces PUT between agents when the request body has not been sent yet. Release 0.2.0 responds with 405.
 inline constexpr const char* admit_method = "ADMIT";
@@ -28,7 +28,7 @@ struct Caller {
   ConnectionId connection;
   wire::rpc::CallId call;
   parts::Ticket local{};  // a part of this agent (local_caller)
-  /// Local callers receive the complete response at once.
+  /// Whether the caller is inside this agent. Such callers receive the whole response in one piece.
   bool is_local() const { return local != parts::Ticket{}; }
   bool is_another_agent() const { return connection != ConnectionId{}; }
   friend auto operator<=>(const Caller&, const Caller&) = default;

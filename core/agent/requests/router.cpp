@@ -56,7 +56,8 @@ void Router::start(Turn& turn, Computations::Lane lane, std::string group, std::
       computations_.start({ticket.value}, lane, std::move(group), std::move(requests), view, turn.now, rng_.fork()));
 }
 
-// Each request is admitted again, because its token may have lost rights or this server may have lost leadership.
+// Starts computing a group of blocking queries. Each request goes through api::admit again, because its token may have
+// lost permissions or this server may have lost leadership.
 void Router::start_group(Turn& turn, Computations::Lane lane, const std::string& key) {
   const auto view = turn.view();
   std::vector<Computations::Admitted> together;

@@ -42,7 +42,7 @@ void ServerRequests::on(Turn& turn, const Routed<api::SetSchedulers>& routed) {
   replies_.answer(turn, routed.request.caller, std::move(routed.what.answer));
 }
 
-// Gossip ends the query at its own deadline.
+// No timeout is needed here, because the gossip query has its own.
 void ServerRequests::on(Turn& turn, const Routed<api::GossipKeys>& routed) {
   api::GossipKeys& what = routed.what;
   const Caller& caller = routed.request.caller;
@@ -69,7 +69,7 @@ void ServerRequests::on(Turn& turn, const Routed<api::TransferLeadership>& route
 void ServerRequests::on(Turn& turn, const Routed<api::SaveSnapshot>& routed) {
   const Caller& caller = routed.request.caller;
   ask<server::SnapshotSaved>(turn, caller, replies_.calls_for(caller),
-                             {"a snapshot of the state", longest_archive_call}, server::SnapshotRequested{},
+                             {"the snapshot to be saved", longest_archive_call}, server::SnapshotRequested{},
                              [reply = std::move(routed.what.answer)](server::SnapshotSaved& saved) {
                                return reply(std::move(saved.archive));
                              });
@@ -77,7 +77,7 @@ void ServerRequests::on(Turn& turn, const Routed<api::SaveSnapshot>& routed) {
 
 void ServerRequests::on(Turn& turn, const Routed<api::RestoreArchive>& routed) {
   ask<server::Committed>(
-      turn, routed.request.caller, calls_, parts::Wait::without_limit("the restore of a snapshot"),
+      turn, routed.request.caller, calls_, parts::Wait::without_limit("the snapshot to be restored"),
       server::RestoreRequested{{}, std::make_shared<const std::string>(std::move(routed.what.archive))},
       [](const server::Committed& done) {
         return api::Answer{200, {{"X-Nomad-Index", std::to_string(done.index)}}, ""};

@@ -6,7 +6,7 @@
 namespace core::agent {
 namespace {
 
-constexpr Duration rest_for_a_step = 30ns;  // three times the duration of a step
+constexpr Duration rest_for_a_step = 30ns;  // three times the duration of one budget step
 constexpr Duration shortest_rest = 2ms;     // shorter pauses are skipped
 
 }  // namespace
@@ -45,7 +45,7 @@ std::vector<ApiRequest> Watchers::take_members(const std::string& key) {
 void Watchers::done(const std::string& key, Instant now, std::uint64_t steps) {
   Group& group = groups_.at(key);
   const Duration rest = std::min(longest_rest, rest_for_a_step * static_cast<std::int64_t>(steps));
-  // Members that did not fit in the computation have not seen this change yet.
+  // Do not pause if some members did not fit in the computation, because they are still waiting for this change.
   if (rest < shortest_rest || group.has_left_some_out) return ready_.push_back(key);
   group.has_rested = true;
   rests_.emplace(now + rest, key);

@@ -8,7 +8,8 @@ namespace {
 
 constexpr std::uint32_t max_writes = 32;    // attempts per request when writes conflict
 constexpr Duration transfer_pause = 100ms;  // retry delay during a leadership transfer
-// Covers a leader whose own disk hangs. Raft rejects a read much earlier if it loses quorum.
+// This timeout matters when the leader's own disk hangs. If the leader loses quorum, Raft rejects the read much
+// earlier.
 constexpr Duration read_timeout = 1min;
 
 }  // namespace

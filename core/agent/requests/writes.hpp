@@ -1,4 +1,4 @@
-// Requests that go through Raft on the leader: writes, and reads that first confirm the leadership.
+// Handles requests that go through Raft on the leader: writes, and consistent reads, which first confirm leadership.
 //
 // A write has no timeout and continues if its caller disconnects. Only Raft knows the result, and it completes the
 // write at the latest when this server loses leadership.

@@ -30,7 +30,7 @@ class CertificateEnd {
   Instant look_at_{};
 };
 
-/// CertificateEnd as a part of the agent.
+/// Connects CertificateEnd to the agent's events and wake-ups.
 class Certificate {
  public:
   explicit Certificate(const Config& config) : end_(config.certificate_ends) {}

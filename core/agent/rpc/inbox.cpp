@@ -74,7 +74,7 @@ void Inbox::take_request(Turn& turn, const Caller& caller, wire::rpc::ApiForward
   turn.route(std::move(request));
 }
 
-// Only API requests and the ping cross regions.
+// Rejects an RPC from another region, and returns true if it did. Only API requests and pings may cross regions.
 bool Inbox::refuse_other_region(Turn& turn, const Transport::Asked& asked) {
   const std::string& region = rpc_.connections().region_of(asked.connection);
   if (region.empty() || region == config_.region) return false;

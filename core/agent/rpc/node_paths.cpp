@@ -32,7 +32,8 @@ void NodePaths::claimed(ConnectionId connection, const wire::rpc::Hello& hello) 
   by_node_[hello.node_id].push_back(connection);
 }
 
-// A server that forwards a client's call to the leader presents that client's secret, but has not claimed its ID.
+// Ignores credentials for nodes other than the one in the connection's Hello, which appear when a server forwards a
+// client's call to the leader.
 void NodePaths::heard(ConnectionId connection, const wire::rpc::Body& call, WallTime now) {
   const auto [node_id, shown] = credential_in(call);
   if (shown.empty() || shown.size() > crypto::longest_token) return;

@@ -1,5 +1,5 @@
-// Backoff for peers after either side rejected a connection. Without it, Raft would redial at every heartbeat. Each
-// consecutive rejection increases the delay, up to a limit.
+// Delays redialing a peer after either side rejected a connection. Otherwise Raft would redial at every heartbeat. Each
+// consecutive rejection doubles the delay, up to a limit.
 #pragma once
 
 #include <algorithm>

@@ -15,9 +15,9 @@
 
 namespace core::agent {
 
-/// Picks servers in another region round-robin. A server that failed recently is tried only as a first attempt, and
-/// only if there is no other. So few requests wait for a hung server, and each waits only once for a partitioned
-/// region.
+/// Picks servers in another region round-robin. A server that failed recently is used only for a request's first
+/// attempt, and only if there is no other server. As a result, few requests wait for a hung server, and a request to a
+/// partitioned region waits for only one timeout.
 class RegionServers {
  public:
   /// Returns the next server in `alive` that was not `tried`, or nullopt if no candidate is left.

@@ -30,7 +30,7 @@ wire::rpc::CallId Rpc::call(Turn& turn, const Address& to, Question question, Th
 }
 
 wire::rpc::CallId Rpc::call_back(Turn& turn, ConnectionId connection, Question question, Then then) {
-  check(transport_.is_open(connection), "a call back goes over an open connection");
+  check(transport_.is_open(connection), "call_back() requires an open connection");
   const auto id = transport_.call_back(turn.now, connection, std::move(question.body), question.wait, turn.out);
   enter(turn, id, std::string(question.what), question, std::move(then));
   return id;
@@ -46,7 +46,7 @@ void Rpc::enter(Turn& turn, wire::rpc::CallId call, std::string what, const Ques
 
 void Rpc::deliver(Turn& turn, RpcAnswer&& answer) {
   const auto found = open_.find(answer.call);
-  if (found == open_.end()) return;  // it was cancelled while its reply was queued
+  if (found == open_.end()) return;  // the call was cancelled while its reply was queued
   const parts::Ticket ticket = found->second.ticket;
   const bool stays_open = answer.more && found->second.in_parts;
   if (stays_open)

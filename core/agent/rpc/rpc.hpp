@@ -1,4 +1,4 @@
-// The agent's RPC connections (Transport), with each outgoing call entered in the table of calls.
+// Wraps Transport, the agent's RPC connections, and registers each outgoing call in the agent's table of pending calls.
 //
 // A call's continuation receives the reply or a Failure, always after call() has returned. Transport tracks the
 // deadlines, because a timeout on a silent connection also closes that connection. Incoming messages are queued for
@@ -28,7 +28,7 @@ using RpcAnswer = Transport::Answered;
 class Rpc {
  public:
   struct Question {
-    std::string_view what;  // completes "waiting for ...", before " at ADDRESS"
+    std::string_view what;  // shown as "waiting for WHAT at ADDRESS"
     wire::rpc::Body body;
     Duration wait{};        // how long the peer may block
     bool in_parts = false;  // deliver all parts of a streamed reply, not only the first
@@ -48,7 +48,7 @@ class Rpc {
   void tell(Turn& turn, const Address& to, wire::rpc::Body&& body);
   /// Does nothing if the connection is gone.
   void reply(Turn& turn, ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more = false);
-  /// Connects unless there is a connection, so that the other side can call this agent.
+  /// Opens a connection to `to` if there is none, so that the peer can call this agent.
   void open(Turn& turn, const Address& to) { transport_.open(to, next_stream_, turn.out); }
   void expect_region(const Address& to, const std::string& region) { transport_.expect_region(to, region); }
   const Transport& connections() const { return transport_; }

@@ -286,7 +286,7 @@ std::optional<Failure> Transport::send(ConnectionId id, const Envelope& envelope
   if (frame.size() > wire::rpc::max_frame_bytes) {
     // The other side would close a connection that others use as well.
     if (!envelope.reply)
-      return Failure{fmt::format("rpc error: the call is too large for one frame: {} bytes, the limit is {}",
+      return Failure{fmt::format("rpc error: the call is too large for one frame: {} bytes, the limit is {} bytes",
                                  frame.size(), wire::rpc::max_frame_bytes),
                      FailureCode::too_large};
     frame = encode_frame(Envelope{envelope.call, true, Failure{wire::rpc::too_large_text, FailureCode::too_large}});

@@ -1,5 +1,5 @@
-// RPC connections and the calls on them: one connection to each address, opened when first needed and kept;
-// either side of a connection may call the other.
+// Manages RPC connections and the calls on them. There is one outbound connection per address, which is opened on first
+// use and kept open. Either side of a connection may call the other.
 //
 // Invariant: every call ends exactly once, with a reply or a Failure (connection lost, timed out, or not sent). The
 // code is `not_sent` only if no byte of the call was sent.
@@ -104,13 +104,13 @@ class Transport {
   /// Calls the peer over an inbound connection, which must be open.
   wire::rpc::CallId call_back(Now now, ConnectionId connection, wire::rpc::Body body, Duration wait,
                               world::Effects& effects);
-  /// Makes a connection, unless there is one, so that the other side can call us.
+  /// Opens a connection to `to` if there is none, so that the peer can call this agent.
   void open(const Address& to, world::StreamId& next_stream, world::Effects& effects) {
     connection_to(to, next_stream, effects);
   }
   /// Sends a one-way message. The message is dropped if the peer recently rejected this agent.
   void tell(Now now, const Address& to, wire::rpc::Body&& body, world::StreamId& next_stream, world::Effects& effects);
-  /// Answers a call; nothing happens when the connection is gone.
+  /// Replies to a call. Does nothing if the connection is closed.
   void reply(ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more, world::Effects& effects);
   /// Sends an additional message on a streaming call.
   void add(wire::rpc::CallId call, wire::rpc::ApiMore more, world::Effects& effects);
@@ -122,7 +122,7 @@ class Transport {
   /// Returns metrics with Nomad's names, without the "nomad." prefix.
   std::vector<base::Metric> metrics() const;
 
-  /// Returns the value from the dialing side's Hello, or an empty string if there was none.
+  /// Returns the region in the dialing side's Hello, or an empty string if there was none.
   const std::string& region_of(ConnectionId connection) const;
   bool is_open(ConnectionId connection) const { return connections_.contains(connection); }
   /// Whether the connection is outbound.
@@ -144,7 +144,7 @@ class Transport {
     std::string waiting;  // to be sent once connected
     std::set<wire::rpc::CallId> calls;
     Instant last_heard{};
-    Instant last_sent{};                      // when a call was last made on it
+    Instant last_sent{};                      // when the last call was sent
     std::optional<wire::rpc::CallId> ping{};  // the outstanding ping
     bool tls = false;                         // TLS is in use or being negotiated
     Instant reach_by = Instant::never();      // connect deadline for another region's server
@@ -178,7 +178,7 @@ class Transport {
   std::string greet(ConnectionId id, Connection& connection, const wire::rpc::Envelope& first);
   void refuse(Now now, ConnectionId id, const std::string& why, std::vector<Output>& out, world::Effects& effects);
   Instant look_at(const Connection& connection) const;
-  /// Returns false only if no connection has a look_at() deadline.
+  /// Whether any connection may need a ping or a connect timeout (see look_at()).
   bool awaits_anybody() const { return !pending_.empty() || !regions_.empty(); }
   void ping_the_silent(Now now, std::vector<Output>& out, world::Effects& effects);
   bool is_in_another_region(const Connection& connection) const {

@@ -1,4 +1,4 @@
-// TLS and plaintext connections, and switching between them while calls are in flight.
+// Handles TLS and plaintext RPC connections, and switches between them while calls are in flight.
 #include <utility>
 
 #include <fmt/format.h>
@@ -47,7 +47,7 @@ bool Transport::secured(Now now, const world::StreamSecured& what, std::vector<O
   }
   if (!why.empty()) {
     if (!connection.accepted) refused_by_.refused(now, connection.peer, why);
-    // Send the peer the reason, so that it can log it, and nothing else.
+    // Send the peer only the reason for the rejection, so that the peer can log it.
     effects.push_back(
         world::SendStream{what.stream, (connection.accepted ? "" : std::string(1, wire::rpc::protocol_byte)) +
                                            encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});

@@ -38,7 +38,7 @@ bool EventFollows::refresh_rights(Now now, Follow& follow) {
   if (!identity) return false;
   follow.what.rights = identity->rights;
   follow.token_ends = Instant::never();
-  if (identity->workload) follow.token_ends = now.instant + event_heartbeat;  // also expires with its allocation
+  if (identity->workload) follow.token_ends = now.instant + event_heartbeat;  // recheck, as the allocation may end
   if (identity->token != nullptr && identity->token->expiration_time.is_set())
     follow.token_ends = now.instant + (identity->token->expiration_time - now.wall);
   return api::may_follow(follow.what);
@@ -79,12 +79,13 @@ void EventFollows::on(Turn&, const CallersLeft& left) {
   std::erase_if(follows_, [&](const auto& entry) { return left.includes(entry.first); });
 }
 
-// Readers see the end of the stream instead of a broken connection.
+// Closes the streams before exit, so that readers see a normal end of stream instead of a broken connection.
 void EventFollows::on(Turn& turn, const Exiting&) {
   for (const auto& [caller, follow] : std::exchange(follows_, {})) replies_.stream(turn, caller, "", false);
 }
 
-// A failed heartbeat detects a disconnected caller.
+// Closes streams whose tokens have expired, and sends heartbeats. A heartbeat that cannot be sent reveals that the
+// caller has disconnected.
 void EventFollows::wake(Turn& turn) {
   const Instant now = turn.now.instant;
   if (std::ranges::any_of(follows_, [&](const auto& one) { return one.second.token_ends <= now; }))

@@ -26,7 +26,7 @@ class EventFollows {
 
  private:
   struct Follow {
-    api::FollowEvents what;  // its index is the next event to send
+    api::FollowEvents what;  // `what.index` is the index of the next event to send
     Instant last_sent;
     Instant token_ends = Instant::never();
   };

@@ -28,7 +28,7 @@ void Inspections::on(Turn& turn, const Routed<api::ExportLogs>& routed) {
 
 void Inspections::start(Turn& turn, const world::InspectProcess& what, Duration limit, Open open) {
   if (open_.size() >= max_inspections)
-    return replies_.fail(turn, open.caller, 429, "too many profiles and log exports at once");
+    return replies_.fail(turn, open.caller, 429, "too many concurrent profiles and log exports");
   const parts::Ticket ticket =
       ask(turn, calls_, what, limit,
           [this](Turn& later, const world::ProcessInspected& result) { inspected(later, result); });

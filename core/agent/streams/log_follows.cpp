@@ -37,7 +37,7 @@ struct LogFile {
   std::uint64_t size = 0;
 };
 
-// The task's log files that exist, oldest first.
+// Returns the task's log files from the directory listing, oldest first.
 std::vector<LogFile> log_files(const api::FollowLog& what, const world::AllocDirListed& listed) {
   const std::string prefix = fmt::format("{}.{}.", what.task, what.type);
   std::vector<LogFile> out;
@@ -52,7 +52,7 @@ std::vector<LogFile> log_files(const api::FollowLog& what, const world::AllocDir
   return out;
 }
 
-// The number of the file, and the offset in it, at which the caller wants to begin.
+// Returns the log file number and the offset in that file at which the stream starts.
 std::pair<std::uint32_t, std::uint64_t> start_in(const std::vector<LogFile>& files, const api::FollowLog& what) {
   std::int64_t skip = what.offset;
   if (what.from_end) {
@@ -138,7 +138,7 @@ void LogFollows::first_read(Turn& turn, Follow& follow, const world::AllocFileRe
 }
 
 void LogFollows::chunk_read(Turn& turn, Follow& follow, const world::AllocFileRead& read) {
-  // A timeout says nothing about the file's size or its end.
+  // Retry later, because a timed-out read does not mean that the file was truncated or has ended.
   if (read.code == world::ErrorCode::timed_out) {
     follow.state = Paused{turn.now.instant + log_poll_interval};
     return;
@@ -170,7 +170,7 @@ void LogFollows::wait_for_more(Turn& turn, Follow& follow) {
   // Nothing is written after the tasks have exited, so one final poll is enough.
   if (has_ended && !std::exchange(follow.is_last_look, true)) return look(turn, follow);
   if (follow.is_last_look && (alloc == nullptr || follow.what.until_task_ends)) return end(turn, follow);
-  // A failed heartbeat detects a disconnected caller.
+  // Send a heartbeat. If it cannot be sent, the caller has disconnected.
   if (!follow.what.plain && turn.now.instant - follow.last_sent >= heartbeat_frame_interval) {
     follow.last_sent = turn.now.instant;
     replies_.stream(turn, follow.caller, "{}", true);

@@ -62,7 +62,7 @@ void Monitors::on(Turn&, const CallersLeft& left) {
   std::erase_if(monitors_, [&](const auto& entry) { return left.includes(entry.first); });
 }
 
-// Readers see the end of the stream instead of a broken connection.
+// Closes the streams before exit, so that readers see a normal end of stream instead of a broken connection.
 void Monitors::on(Turn& turn, const Exiting&) {
   for (const auto& [caller, monitor] : std::exchange(monitors_, {})) replies_.stream(turn, caller, "", false);
 }

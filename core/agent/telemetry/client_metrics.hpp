@@ -1,4 +1,4 @@
-// Client allocation metrics that need no measurement. They use Nomad's names.
+// Builds the client's allocation metrics that do not require measuring the host. They use Nomad's metric names.
 #pragma once
 
 #include <vector>

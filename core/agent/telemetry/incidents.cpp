@@ -15,7 +15,8 @@ void Incidents::on(Turn& turn, const world::ConnectionRefused& event) {
       turn, {world::LogLevel::error, modules.at(listener), "failed to accept a connection", std::move(fields)});
 }
 
-// A busy machine makes any event slow. That is counted, but it is not the agent's fault and gets no warning.
+// Counts every slow event, but warns only if the agent spent the time computing, because any event can be slow on an
+// overloaded machine.
 void Incidents::on(Turn& turn, const world::LoopWasSlow& event) {
   ++slow_events_;
   const bool warns = event.computed && next_slow_warning_at_ <= turn.now.instant;

@@ -17,7 +17,7 @@ class Publishing {
 
   /// The agent's uptime, which is the period that the counters cover.
   Duration age(Instant now) const { return now - began_; }
-  /// Null if no interval is kept, or none has ended yet.
+  /// Returns the last completed in-memory interval, or null if intervals are disabled or none has completed yet.
   const telemetry::Summary* last_interval() const;
 
   void on(Turn& turn, const Started& event);

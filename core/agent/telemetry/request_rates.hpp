@@ -1,4 +1,5 @@
-// The API requests that a server has served, counted as Nomad counts its RPCs: nomad.rpc.ENDPOINT.OPERATION.
+// Counts the API requests that a server has served, under the names of Nomad's RPC metrics:
+// nomad.rpc.ENDPOINT.OPERATION.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +16,7 @@ namespace core::agent {
 
 class RequestRates {
  public:
-  /// Beyond this many, new callers are counted under the identity "other".
+  /// The maximum number of metric series. Once it is reached, new callers are counted under the identity "other".
   static constexpr std::size_t max_series = 1024;
 
   /// Call after each routing. A request is counted when it is answered or written, not when it waits or is forwarded.

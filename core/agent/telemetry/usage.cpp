@@ -18,7 +18,7 @@ constexpr Duration max_between = 2min;  // older readings are stale
 template <class Measured>
 void Usage::Counters<Measured>::add(Instant at, const Measured& what) {
   if (now && at - now->first > max_between) now = before = std::nullopt;
-  // Readings that follow each other closely would otherwise never be far enough apart.
+  // Ignore a reading that comes too soon, so that the two stored readings stay far enough apart to compute a rate.
   if (now && at - now->first < min_between) return;
   before = std::exchange(now, std::pair{at, what});
 }

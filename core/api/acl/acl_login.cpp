@@ -135,7 +135,7 @@ Outcome create_login_token(Call& call, const model::AuthMethod& method, const js
                shows_token(token->accessor_id, call.query.pretty())};
 }
 
-// --- OpenID: the state, the nonce and the verifier of one login
+// The OIDC state, nonce and PKCE verifier of one login.
 
 struct Secrets {
   std::string state;
@@ -144,7 +144,7 @@ struct Secrets {
 };
 Secrets secrets_of(const Call& call, const std::string& client_nonce) {
   const auto made = [&](const char* label) { return call.view.new_secret(client_nonce + label); };
-  // A verifier has 43 characters at least (RFC 7636).
+  // A PKCE verifier must be at least 43 characters long (RFC 7636).
   return {made(" state"), made(" nonce"), made(" verifier") + made(" more")};
 }
 

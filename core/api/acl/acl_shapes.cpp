@@ -16,7 +16,7 @@ namespace {
 
 namespace json = boost::json;
 
-/// [{"Name": "a"}] for ["a"]
+/// Converts names to link objects: with the key "Name", ["a"] becomes [{"Name": "a"}].
 json::value links(const std::vector<std::string>& names, std::string_view key) {
   if (names.empty()) return nullptr;
   json::array out;

@@ -15,7 +15,7 @@
 
 namespace core::api {
 
-/// Lists omit long and secret fields.
+/// Selects the full JSON form or the list form, which omits long and secret fields.
 enum class Shown { whole, in_list };
 
 /// Replaces write-only secrets in responses.
@@ -25,7 +25,7 @@ boost::json::value policy_json(const model::AclPolicy& policy, Shown shown);
 boost::json::value role_json(const model::AclRole& role);
 /// Shows the token's roles with their current names.
 boost::json::value token_json(const state::State& state, const model::AclToken& token, Shown shown);
-/// The response to a token create or update.
+/// Returns the function that builds the response after a token is created or updated.
 WriteAnswer shows_token(std::string accessor_id, bool pretty);
 boost::json::value auth_method_json(const model::AuthMethod& method, Shown shown);
 boost::json::value binding_rule_json(const model::BindingRule& rule, Shown shown);

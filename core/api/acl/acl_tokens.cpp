@@ -242,7 +242,7 @@ Outcome acl_exchange_token(Call& call) {
                [shown = std::move(shown), pretty = call.query.pretty()](
                    std::uint64_t index, const state::Applied& applied, const state::State&) {
                  if (!applied.error.empty()) return failure(500, applied.error);
-                 if (applied.touched.empty()) return permission_denied();  // a concurrent request won
+                 if (applied.touched.empty()) return permission_denied();  // another request used the token first
                  return written({{"Token", shown}, {"Index", index}}, index, pretty);
                }};
 }

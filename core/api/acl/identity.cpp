@@ -12,7 +12,8 @@ namespace {
 // Each cache entry takes a few kilobytes.
 constexpr std::size_t max_kept = 512;
 constexpr std::string_view anonymous_policy = "anonymous";
-// What else a client may read depends on the allocations that it has (needs.cpp).
+// The policy that applies to every client. A client's other permissions depend on the allocations that it runs
+// (needs.cpp).
 constexpr const char* rules_for_nodes = R"(node { policy = "read" })";
 
 std::shared_ptr<const acl::Rights> rights_of_nodes() {

@@ -20,7 +20,7 @@ namespace core::api {
 struct ExpectedToken {
   std::vector<std::string> audiences;   // one must match; empty accepts any
   std::vector<std::string> issuers;     // one must match; empty accepts any
-  std::vector<std::string> algorithms;  // empty: RS256
+  std::vector<std::string> algorithms;  // defaults to RS256 if empty
   // Zero selects the default leeway, and a negative value disables it.
   Duration expiration_leeway{};
   Duration not_before_leeway{};

@@ -92,7 +92,7 @@ Outcome agent_join(Call& call) {
   auto addresses = call.query.all("address");
   if (addresses.empty()) return failure(400, "missing address to join");
   if (addresses.size() > max_join_addresses)
-    return failure(400, fmt::format("more than {} addresses to join", max_join_addresses));
+    return failure(400, fmt::format("too many addresses to join: the limit is {}", max_join_addresses));
   const bool pretty = call.query.pretty();
   return JoinServers{std::move(addresses), [pretty](int joined, const std::string& error) {
                        return json_answer(json::object{{"num_joined", joined}, {"error", error}}, pretty);
@@ -156,7 +156,7 @@ Outcome agent_use_servers(Call& call) {
   auto addresses = call.query.all("address");
   if (addresses.empty()) return failure(400, "missing server address");
   if (addresses.size() > max_join_addresses)
-    return failure(400, fmt::format("more than {} server addresses", max_join_addresses));
+    return failure(400, fmt::format("too many server addresses: the limit is {}", max_join_addresses));
   return UseServers{std::move(addresses), [](int found, const std::string& error) {
                       return found > 0 ? Answer{} : failure(500, "no usable server address: " + error);
                     }};

@@ -155,7 +155,7 @@ bool may_follow(const FollowEvents& wanted) {
     const std::string& topic = one.first;
     if (topic == "Node") return rights.on_nodes().may("read");
     if (topic == "NodePool") return rights.in_node_pool("*").may("read");
-    if (topic == "Variable") return true;  // as in the list of variables, each path is checked
+    if (topic == "Variable") return true;  // access is checked later for each variable's path
     if (topic == "Operator") return rights.as_operator().may("read");
     if (topic.starts_with("ACL")) return false;
     return rights.in_namespace(wanted.namespace_).may(capability_for(topic));
@@ -186,14 +186,14 @@ std::string line_of(const server::Changes& changes, const FollowEvents& wanted) 
            "\n";
   };
   if (changes.type != "EvaluationUpdated") return line(std::move(events));
-  // One command ends an evaluation and creates its follow-ups. Nomad writes them one by one, and its readers expect
-  // that.
+  // A single command completes an evaluation and creates its follow-up evaluations. Emit one line for each, because
+  // Nomad does and its clients expect that.
   std::string lines;
   for (const json::value& event : events) lines += line(json::array(1, event));
   return lines;
 }
 
-// topic=Node&topic=Allocation:web
+// Serves the event stream. Topics are selected with query parameters, such as topic=Node&topic=Allocation:web.
 Outcome event_stream(Call& call) {
   const auto index = call.query.number("index", 0);
   if (!index) return failure(400, fmt::format("Unable to parse index: \"{}\"", index.error()));

@@ -49,7 +49,8 @@ std::optional<Outcome> other_server(const Call& call, const std::string& wanted)
   return failure(500, "unknown Nomad server " + wanted);
 }
 
-// The agent may run as root, so reject patterns and the journals of other services.
+// Validates a systemd unit name, and returns an error or an empty string. The agent may run as root, so patterns and
+// other services' units are rejected.
 std::string problem_with_unit(const std::string& name) {
   constexpr std::size_t longest = 255;
   static const RE2 suffix(R"([^.]*|.*\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope))");
@@ -95,7 +96,7 @@ Outcome agent_profile(Call& call) {
 Outcome agent_host(Call& call) {
   if (!may_debug(call)) return permission_denied();
   if (auto there = other_agent(call)) return std::move(*there);
-  // As in Nomad, the report is wrapped only when an agent was named.
+  // As in Nomad, the response includes the agent's ID only if the request has `node_id` or `server_id`.
   std::string agent_id;
   if (!call.query.get("node_id").empty()) agent_id = stored_id(call.query.get("node_id"));
   if (!call.query.get("server_id").empty()) agent_id = call.view.node_name() + "." + call.view.region();

@@ -7,7 +7,7 @@
 namespace core::api {
 namespace {
 
-// Existing labels win, so that a job cannot impersonate another through its metadata.
+// Adds job metadata as labels. Existing labels are not overwritten, so that a job cannot impersonate another job.
 void add_metadata_labels(const std::map<std::string, std::string>& meta, const std::vector<std::string>& allowed,
                          base::Metric::Labels& labels) {
   for (const auto& [key, value] : meta) {

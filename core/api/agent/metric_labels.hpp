@@ -11,7 +11,7 @@
 namespace core::api {
 
 base::Metric::Labels node_labels(const model::Node& node);
-/// With the node's status and eligibility.
+/// Returns node_labels() plus the node's status and scheduling eligibility.
 base::Metric::Labels node_state_labels(const model::Node& node, bool eligible);
 base::Metric::Labels group_labels(const model::Job& job, const std::string& group);
 base::Metric::Labels task_labels(const model::Allocation& alloc, const std::string& task,

@@ -114,7 +114,8 @@ Outcome stream(Call& call, FollowLog what) {
   const auto until_end = call.query.boolean("until_end", false);
   if (!until_end) return not_boolean("until_end");
   if (auto there = other_client(call)) return std::move(*there);
-  // Nomad's client library reads frames, and its users do not expect the stream to close. Plain bytes go to a terminal.
+  // By default a framed stream stays open after the task ends, as users of Nomad's client library expect. A plain
+  // stream usually goes to a terminal, so it closes.
   what.until_task_ends = *plain || *until_end;
   what.offset = static_cast<std::int64_t>(*offset);
   what.from_end = origin == "end";

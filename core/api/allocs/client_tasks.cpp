@@ -32,7 +32,8 @@ std::optional<Answer> no_websocket(const Call& call) {
   return std::nullopt;
 }
 
-/// Exec into a task without driver isolation gives access to the host.
+/// Whether the caller may exec into the task. A raw_exec task also requires alloc-node-exec, because it gives access to
+/// the host.
 bool may_exec(const Call& call, const std::string& task) {
   const auto stored = call.view.state() != nullptr ? call.state().alloc(call.id) : nullptr;
   const model::Allocation* const alloc = stored != nullptr ? stored.get() : call.view.alloc(call.id);

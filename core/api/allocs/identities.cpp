@@ -19,7 +19,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration rsa_key_timeout = 10s;  // wait for RSA key generation, then sign with the other key
+constexpr Duration rsa_key_timeout = 10s;  // how long to wait for RSA key generation before using the non-RSA key
 
 const model::Task* task_named(const model::Allocation& alloc, const std::string& name) {
   if (alloc.job == nullptr) return nullptr;

@@ -7,7 +7,7 @@
 
 namespace core::api {
 
-/// Also true when another job has been registered under the same ID since.
+/// Whether the allocation's job was purged, even if a new job has since been registered under the same ID.
 inline bool is_of_purged_job(const state::State& state, const model::Allocation& alloc) {
   const auto job = state.job(alloc.namespace_, alloc.job_id);
   return job == nullptr || (alloc.job != nullptr && alloc.job->create_index != job->create_index);

@@ -30,7 +30,8 @@ struct Wanted {
   state::Ref<model::Job> job;
 };
 
-/// `done_to_it` is the verb in the error "can't ... terminal deployment".
+/// Looks up the request's deployment and its job, and fails if the deployment is not active. `done_to_it` is the verb
+/// for the error "can't ... terminal deployment".
 std::expected<Wanted, Answer> wanted(const Call& call, bool is_named, std::string_view done_to_it) {
   auto body = body_object(call.request, !is_named);
   if (!body) return std::unexpected(body.error());

@@ -5,8 +5,9 @@
 
 namespace core::api {
 
-/// Makes `job` the same as `stored` where they differ only in details without effect. Nomad does not store those, so an
-/// imported job lacks them, and a new version would run a batch job again. `stored` may be null.
+/// Makes `job` equal to `stored` if they differ only in details that have no effect. A job imported from Nomad lacks
+/// these details, so registering its unchanged file would otherwise create a new version and rerun a batch job.
+/// `stored` may be null.
 void keep_if_equivalent(model::Job& job, const model::Job* stored);
 
 }  // namespace core::api

@@ -18,7 +18,7 @@ using state::Table;
 
 constexpr std::size_t max_related_evals = 100;
 
-// Returns all evaluations reachable through the previous, next and blocked links.
+// Returns the evaluations reachable through the previous, next and blocked links, up to max_related_evals.
 json::array related_evals(const state::State& state, const model::Evaluation& of) {
   json::array out;
   std::set<std::string> seen{of.id};

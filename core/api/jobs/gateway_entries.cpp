@@ -10,7 +10,7 @@
 namespace core::api {
 namespace {
 
-constexpr std::size_t max_gateway_entries = 100;  // per job, which is parsed again after each write
+constexpr std::size_t max_gateway_entries = 100;  // per job; the job is parsed again after each write to Consul
 constexpr Duration gateway_entries_timeout = 30s;
 
 // Removes empty values, because older Consul releases reject unknown keys even if empty. Returns false if nothing
@@ -31,7 +31,8 @@ bool keep_what_is_set(boost::json::value& value) {
   return !value.get_object().empty();
 }
 
-// Gateway blocks use the same field names as Consul.
+// Builds the Consul config entry for an ingress or terminating gateway. The job's gateway block uses the same field
+// names as Consul.
 std::optional<std::string> gateway_entry_of(const model::Service& service) {
   const boost::json::object& gateway = service.connect.at("Gateway").as_object();
   for (const auto& [block, kind] :

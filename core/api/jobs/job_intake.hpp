@@ -1,4 +1,4 @@
-// Job admission and the registration response. Internal to this folder.
+// Validates jobs before registration, and builds the registration response. Internal to this folder.
 #pragma once
 
 #include <expected>
@@ -17,7 +17,8 @@ std::optional<Answer> refused_by_operators(const Call& call);
 /// this. Scaling, dispatch, periodic launches and automatic rollbacks reuse a specification that was already admitted.
 std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, const model::Job& job);
 
-/// The response to register, evaluate and scale: the evaluation and the job's resulting index.
+/// Builds the response to a register, evaluate or scale request, which contains the evaluation ID and the job's modify
+/// index.
 WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty);
 
 /// Sets `nomad_token_id` to the caller's token. An otherwise unchanged job keeps the stored value, so that a different

@@ -17,8 +17,9 @@ namespace core::api {
 std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const Call& call,
                                                                          const boost::json::object& body,
                                                                          std::vector<std::string>& warnings);
-/// Returns the source of `version`, or of a recent earlier version, that equals `job` apart from being stopped. A
-/// version created by a stop, start or rollback thus shares the source of its original. Returns null if there is none.
+/// Returns the source of `version`, or of a recent earlier version, if that version equals `job` except for the stop
+/// flag. This lets a version created by a stop, start or rollback reuse the original source. Returns null if no version
+/// matches.
 state::Ref<model::JobSource> source_of(const state::State& state, const model::Job& job, std::uint64_t version);
 
 }  // namespace core::api

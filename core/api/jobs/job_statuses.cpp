@@ -1,4 +1,4 @@
-// /v1/jobs/statuses: jobs with their allocations and latest deployment in one answer, for dashboards.
+// Implements /v1/jobs/statuses, which returns jobs with their allocations and latest deployment in one response.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -19,7 +19,7 @@ namespace json = boost::json;
 
 struct StatusSelection {
   std::string namespace_;
-  std::set<std::pair<std::string, std::string>> jobs;  // namespace and ID; empty: all
+  std::set<std::pair<std::string, std::string>> jobs;  // namespace and ID pairs; empty selects all jobs
   bool children = false;
 
   bool contains(const model::Job& job) const {
@@ -158,7 +158,7 @@ Outcome job_statuses(Call& call) {
   }
   return read(call, index, std::move(watched), [&] {
     const Page::Shapes shapes{made_once<make_job_status_shape>(), job_shape()};
-    std::string seen;  // jobs are ordered by namespace
+    std::string seen;  // the last namespace checked; jobs are ordered by namespace
     bool may_read = false;
     const auto scan = [&](const auto& offer) { state.scan_jobs(wanted->namespace_, "", offer); };
     read_ahead<model::Job>(scan, [&](const model::Job& job, state::Ref<model::Job> owner) {

@@ -40,7 +40,7 @@ Outcome list_jobs(Call& call, std::optional<std::string_view> pool) {
   return read(call, index, {std::move(jobs), everything(Table::job_summaries)}, [&] {
     const bool is_filtered = call.query.has("filter");
     const bool of_all = namespace_ == "*";
-    std::string seen;  // jobs are ordered by namespace
+    std::string seen;  // the last namespace checked; jobs are ordered by namespace
     const describe::JsonShape* filtered = &shown;
     const std::string from = of_all ? page->first_key() : state::job_key(namespace_, page->first_id());
     const auto scan = [&](const auto& offer) { state.scan_jobs(namespace_, call.query.get("prefix"), offer, from); };

@@ -1,4 +1,4 @@
-// Routes that stop, re-evaluate and revert existing jobs.
+// Routes that stop, re-evaluate and revert existing jobs, and mark job versions as stable or unstable.
 #include <optional>
 #include <utility>
 
@@ -17,7 +17,7 @@ namespace {
 
 namespace json = boost::json;
 
-// A parameter without a value is true. An invalid value is an error, not false.
+// Parses a boolean query parameter. A parameter without a value is true, and an invalid value is an error.
 std::expected<bool, Answer> switch_of(const Call& call, std::string_view name) {
   const auto said = call.query.boolean(name, call.query.has(name));
   if (said) return *said;

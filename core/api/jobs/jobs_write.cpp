@@ -41,8 +41,8 @@ struct Intake {
   std::vector<std::string> warnings;
 };
 
-// A job's JSON has hundreds of small values, so an arena frees them together. None may outlive the handler; assigning
-// one to a model value copies it.
+// Returns the size of the arena for parsing a job's JSON, which has hundreds of small values. Values in the arena must
+// not outlive the handler; assigning one to a model field makes a copy.
 std::size_t arena_bytes(const Request& request) {
   return std::min<std::size_t>(4096 + 4 * request.body.size(), 1 << 20);
 }
@@ -53,8 +53,8 @@ std::string first_named(std::string in_query, const std::string& in_request, con
   return !in_request.empty() ? in_request : in_job;
 }
 
-// These strings are copied into every nested block, as defaults or in messages, so a long one would multiply memory
-// use.
+// Rejects a job whose IDs, names or modes are too long. These strings are copied into nested blocks, as defaults or in
+// messages, so a long one would multiply memory use.
 std::optional<Answer> refusal_of_names(const model::Job& job) {
   constexpr std::size_t max_name_bytes = 1024;
   std::size_t longest = std::max({job.id.size(), job.name.size(), job.namespace_.size(), job.type.size(),
@@ -69,7 +69,7 @@ std::optional<Answer> refusal_of_names(const model::Job& job) {
     for (const model::Task& task : group.tasks) look_at(task);
   }
   if (longest <= max_name_bytes) return std::nullopt;
-  return failure(400, fmt::format("an ID, name or mode in the job has {} bytes, and the limit is {} bytes", longest,
+  return failure(400, fmt::format("an ID, name or mode in the job is {} bytes long, but the limit is {} bytes", longest,
                                   max_name_bytes));
 }
 
@@ -119,7 +119,8 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   return std::move(*job);
 }
 
-// Jobs also run without Consul, but their Consul services are then not registered.
+// Returns a warning if the job uses Consul but no client has it. The job still runs, but its Consul services are not
+// registered.
 std::optional<std::string> consul_warning(const model::Job& job, const state::State& state) {
   std::string groups;
   for (const model::TaskGroup& group : job.task_groups)
@@ -205,8 +206,8 @@ json::value metrics_json(const std::map<std::string, model::AllocMetric>& metric
   return out;
 }
 
-// Charges in advance, because the scheduler cannot be interrupted. Assumes that every group visits every node and every
-// placement is built.
+// Charges the budget for scheduling in advance, because the scheduler cannot be interrupted. Assumes the worst case:
+// every group is checked against every node, and every allocation is placed.
 bool spend_on_planning(const Call& call, const model::Job& job) {
   const std::uint64_t nodes = call.state().node_count();
   const bool on_all_nodes = job.type == "system" || job.type == "sysbatch";
@@ -221,7 +222,7 @@ bool spend_on_planning(const Call& call, const model::Job& job) {
   return true;
 }
 
-/// The allocations that the plan would evict to make room.
+/// Returns the allocations that the plan would preempt, as JSON.
 json::value preempted_json(const model::Plan& plan, const state::State& state) {
   json::array out;
   for (const model::Allocation& placed : plan.placements)
@@ -306,7 +307,7 @@ Outcome job_register(Call& call) {
   const auto stored = call.state().job(job.namespace_, job.id);
   if (stored != nullptr && stored->type != job.type)
     return failure(500, fmt::format("cannot update job from type \"{}\" to \"{}\"", stored->type, job.type));
-  // A registration that the state is going to refuse must not change Consul.
+  // Do not write to Consul if the enforced job index does not match, because the registration will be rejected.
   if (!enforced->has_value() || **enforced == (stored != nullptr ? stored->job_modify_index : 0))
     if (auto writing = write_gateway_entries(call, job)) return std::move(*writing);
   // Guard against concurrent registrations. They would make the preserved values stale, or could create the job with

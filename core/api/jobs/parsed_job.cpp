@@ -36,8 +36,9 @@ std::pair<std::string, json::value> new_block() {
   return {describe::type_of<Block>().name, describe::to_json(Block{})};
 }
 
-// In these blocks an omitted string, number or boolean is zero. Fields with a non-zero default stay null, because a
-// zero would override the default on registration.
+// Returns the JSON value for a field that the job file omits. In the blocks listed here, an omitted string, number or
+// boolean gets its zero value. Fields with a non-zero default stay null, because a zero would override the default on
+// registration.
 json::value unwritten(const describe::Type& type, const describe::Field& field) {
   static const auto& blocks = *new std::map<std::string, json::value>{
       new_block<model::Action>(), new_block<model::Constraint>(),      new_block<model::Affinity>(),
@@ -50,7 +51,8 @@ json::value unwritten(const describe::Type& type, const describe::Field& field) 
   return usual == nullptr || *usual == zero ? zero : json::value();
 }
 
-// The API matches field names case-insensitively, so adding a null under another spelling would erase the value.
+// Renames the field that matches `name` case-insensitively to exactly `name`. Otherwise a null added under `name` would
+// override the field, because the API ignores case.
 void respell(json::object& block, const std::string& name) {
   if (block.contains(name)) return;
   const json::value* const written = member(block, name);

@@ -1,5 +1,5 @@
-// The payload of a dispatched job is stored compressed. As in Nomad, the routes that read one job or one allocation
-// answer with its plain bytes.
+// The payload of a dispatched job is stored compressed. As in Nomad, the routes that read a single job or allocation
+// return it decompressed.
 #pragma once
 
 #include "core/model/job.hpp"

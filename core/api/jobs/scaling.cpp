@@ -26,7 +26,8 @@ namespace json = boost::json;
 namespace watch = state::watch;
 using state::Table;
 
-/// A policy is stored in its job, not in its own row. Its ID is derived from its target, so it is stable.
+/// Returns a stable ID for the group's scaling policy, derived from the policy's target. Policies are stored inside
+/// their jobs, not in their own table.
 std::string policy_id(const model::Job& job, const model::TaskGroup& group) {
   describe::Hasher hasher;
   for (const std::string_view part : {std::string_view(job.namespace_), std::string_view(job.id),

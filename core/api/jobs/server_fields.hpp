@@ -15,7 +15,8 @@ inline void reset_server_fields(model::Job& job, const model::Job* stored) {
   job.submit_time = 0;
   job.nomad_token_id = stored != nullptr ? stored->nomad_token_id : "";
   job.create_index = job.modify_index = job.job_modify_index = 0;
-  // The parent determines which identity and variables the tasks get, so a re-registered child keeps its stored origin.
+  // Keep the stored parent when a child job is registered again, because the parent determines which identity and
+  // variables the tasks get.
   job.parent_id = stored != nullptr ? stored->parent_id : "";
   job.dispatched = stored != nullptr && stored->dispatched;
   if (stored != nullptr && stored->dispatched) job.payload = stored->payload;

@@ -37,7 +37,8 @@ std::string warnings_text(const std::vector<std::string>& warnings) { return job
 
 std::expected<model::Job, std::string> job_of_text(const std::string& text, const std::string& variables, Rng& rng,
                                                    base::Budget& budget, boost::json::object* as_written) {
-  // Larger files are refused by the parser. Its tree takes up to 150 times the bytes (core/hcl/limits.hpp).
+  // The parser rejects files larger than max_source_bytes. The syntax tree uses up to 150 times the size of the source
+  // (core/hcl/limits.hpp).
   const std::uint64_t parsed =
       std::min(text.size(), hcl::max_source_bytes) + std::min(variables.size(), hcl::max_source_bytes);
   if (!budget.spend(30 * parsed, 100 * parsed)) return std::unexpected("");

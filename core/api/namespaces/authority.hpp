@@ -1,4 +1,5 @@
-// Global objects are written only in the authoritative region. Internal to this folder.
+// Helpers for global objects, which are written only in the authoritative region and replicated to the others. Internal
+// to this folder.
 #pragma once
 
 #include <string>

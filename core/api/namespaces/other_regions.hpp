@@ -11,10 +11,10 @@ namespace core::api {
 /// An object to delete, and the list queries that find its uses.
 struct Deletion {
   struct Use {
-    std::string what;  // "non-terminal jobs"
+    std::string what;  // for example "non-terminal jobs"
     std::string list;  // path and query; an empty result means unused
   };
-  std::string subject;  // `namespace "web"`
+  std::string subject;  // for example `namespace "web"`
   std::vector<Use> uses;
   Outcome (*carry_out)(Call&) = nullptr;  // deletes the object unless this region uses it
 };

@@ -40,7 +40,8 @@ std::string refusal_of(const model::NodePool& pool) {
   return {};
 }
 
-/// Includes the nodes table, because registering a node can create a pool.
+/// Returns the blocking query index for node pools. It includes the nodes table, because registering a node can create
+/// a pool.
 std::uint64_t index_of_pools(const state::State& state) {
   return std::max({std::uint64_t{1}, state.table_index(Table::node_pools), state.table_index(Table::nodes)});
 }

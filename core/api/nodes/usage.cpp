@@ -141,7 +141,8 @@ Processors processors_of(const model::Node* node) {
   return {static_cast<double>(cpu.cpu_shares), static_cast<double>(std::max<std::uint16_t>(1, cpu.total_cpu_cores))};
 }
 
-/// CPU time as Nomad counts it, in MHz times seconds. It has no count: see core/telemetry/deltas.hpp.
+/// Builds a counter of CPU time in Nomad's unit, MHz times seconds. Only the metric's sum is set, not its sample count
+/// (see core/telemetry/deltas.hpp).
 Metric ticks_counter(const std::string& family, double seconds, const Processors& cpus, Metric::Labels labels) {
   return {Metric::Kind::counter,
           family + "cpu.total_ticks_count",

@@ -1,4 +1,4 @@
-// Host and task resource usage as metrics with Nomad's names. Internal to this folder.
+// Converts host and task resource usage to metrics with Nomad's names. Internal to this folder.
 #pragma once
 
 #include <vector>

@@ -54,7 +54,7 @@ class Reader {
   void count(std::string_view name, std::uint64_t& into) {
     const json::value* value = next(name);
     if (value == nullptr) return;
-    if (!value->is_int64() || value->get_int64() < 0) return refuse(name, *value, "a whole number, 0 or more");
+    if (!value->is_int64() || value->get_int64() < 0) return refuse(name, *value, "a non-negative whole number");
     into = static_cast<std::uint64_t>(value->get_int64());
   }
   // "200ms"; or nanoseconds, as Go's own encoder writes them.

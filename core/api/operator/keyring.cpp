@@ -20,7 +20,7 @@ constexpr Duration shortest_cached = 15min;
 constexpr Duration first_key_within = 1s;
 constexpr std::uint64_t entries_of_a_beginning = 16;
 
-// Omits the key material.
+// Returns a root key's metadata as JSON, without the key material.
 json::object shown_key(const model::RootKey& key) {
   return {{"Algorithm", key.algorithm},
           {"CreateIndex", key.create_index},
@@ -34,7 +34,7 @@ json::object shown_key(const model::RootKey& key) {
 }  // namespace
 
 Outcome root_keys_list(Call& call) {
-  // A new region creates its first key shortly after it starts.
+  // A new region creates its first key shortly after it starts, so wait briefly instead of returning an empty list.
   const std::uint64_t began = call.state().table_index(Table::cluster_meta);
   const Instant soon = call.first_asked + first_key_within;
   if (began > 0 && call.state().table_index(Table::root_keys) == 0 &&
@@ -76,7 +76,8 @@ Outcome root_key_rotate(Call& call) {
                }};
 }
 
-// With `force`, variables are re-encrypted first. Nomad would lose them.
+// Deletes a root key. With `force`, variables that use the key are re-encrypted first; in Nomad they would become
+// unreadable.
 Outcome root_key_delete(Call& call) {
   const auto force = call.query.boolean("force", false);
   if (!force) return failure(422, "invalid force parameter");

@@ -17,7 +17,8 @@ bool lacks_vault_identity(const model::Task& task) {
          });
 }
 
-/// Clients log in to Vault with workload identities from version 1.7 on.
+/// Whether the node runs a version before 1.7, the first in which clients log in to Vault with workload identities. An
+/// unknown version counts as older.
 bool predates_vault_identities(const model::Node& node) {
   const auto version = node.attributes.find("nomad.version");
   if (version == node.attributes.end()) return true;

@@ -36,7 +36,7 @@ void ActivityFeed::add(const model::Job& job) {
               &job});
     return spend_on_row(call_.budget);
   });
-  // One line for all of a job's failures, so that a crash loop does not push everything else out.
+  // Report all of a job's failures in one entry, so that a crash loop does not fill the feed.
   const auto summary = state.job_summary(job.namespace_, job.id);
   const auto has_failures = [](const auto& group) { return group.second.failed + group.second.lost > 0; };
   if (summary == nullptr || std::ranges::none_of(summary->summary, has_failures)) return;

@@ -20,7 +20,7 @@ class ActivityFeed {
   /// Add only objects that the API caller may see.
   void add(const model::Job& job);
   void add(const model::Node& node);
-  /// Newest first.
+  /// Returns the entries as JSON, newest first.
   boost::json::value json() const;
 
  private:

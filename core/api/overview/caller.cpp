@@ -19,7 +19,7 @@ boost::json::array capability_names(acl::Allowed<Capability> allowed, std::span<
   return out;
 }
 
-/// Whether a policy of the caller lets it write some path.
+/// Whether the caller may write variables under at least one path.
 bool may_write_some_variable(const Call& call) {
   if (call.identity.rights->is_management()) return true;
   const auto holder = holder_of(call.state(), secret_of(call.request), call.now.wall);

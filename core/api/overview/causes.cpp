@@ -19,7 +19,7 @@ std::string filter_reason(const model::TaskGroup& group, const std::string& cons
     for (const model::Task& task : group.tasks) drivers.insert(task.driver);
     return fmt::format("a driver ({}) is missing or unhealthy", fmt::join(drivers, ", "));
   }
-  if (constraint.starts_with("missing ")) return fmt::format("there are no {}", constraint.substr(8));
+  if (constraint.starts_with("missing ")) return fmt::format("the scheduler found no {}", constraint.substr(8));
   return fmt::format("the constraint \"{}\" is not met", constraint);
 }
 
@@ -73,7 +73,8 @@ std::optional<TaskCause> exit_cause(const std::string& task, const model::TaskSt
                    exit.time};
 }
 
-/// `missing` is the template engine's list: "nomad.var.block(PATH@NAMESPACE.REGION), kv.block(KEY)".
+/// Describes the data that a template is waiting for. `missing` is the template engine's list of dependencies, such as
+/// "nomad.var.block(PATH@NAMESPACE.REGION), kv.block(KEY)".
 std::string template_need(const std::string& missing) {
   constexpr std::string_view variable = "nomad.var.block(";
   if (!missing.starts_with(variable) || missing.contains(", "))

@@ -1,4 +1,4 @@
-// Turns what the scheduler and the clients have recorded into one sentence that names the cause.
+// Explains placement and task failures in one sentence, based on scheduler metrics and task events.
 #pragma once
 
 #include <cstdint>
@@ -10,10 +10,10 @@
 
 namespace core::api {
 
-/// "1 node", "3 nodes".
+/// Formats a count with its noun, such as "1 node" or "3 nodes".
 std::string counted(std::int64_t count, std::string_view noun);
 
-/// Why the scheduler found no node for this group.
+/// Explains why the scheduler found no node for this group.
 std::string placement_cause(const model::Job& job, const model::TaskGroup& group, const model::AllocMetric& metric);
 
 struct TaskCause {

@@ -170,7 +170,8 @@ class Diagnosis {
   void find_unplaced() {
     const auto summary = call_.state().job_summary(job_.namespace_, job_.id);
     if (summary == nullptr) return;
-    // A system job queues nothing for the nodes that its constraints exclude, even if those are all nodes.
+    // A system job has no queued allocations for nodes that its constraints exclude, so a job that matches no node
+    // needs a separate check.
     const bool runs_nowhere = is_system_job(job_) && out_.running + out_.starting + out_.failing + out_.complete == 0;
     for (const model::TaskGroup& group : job_.task_groups) {
       const auto counts = summary->summary.find(group.name);
@@ -232,7 +233,8 @@ class Diagnosis {
   JobHealth out_;
 };
 
-// Only the latest finished child counts, so a success clears an earlier failure.
+// Returns the health of a periodic or parameterized job, based on its children. Of the finished children only the
+// latest counts, so a success clears an earlier failure.
 JobHealth parent_health(const Call& call, const model::Job& parent) {
   JobHealth out;
   const auto add_child = [&](const model::Job& child) {

@@ -1,5 +1,5 @@
-// The health of a job and its problems, from the state alone. The results of checks are on the clients, so a failing
-// check shows here only as an allocation that does not become healthy.
+// Computes a job's health and problems from the server state. Check results are stored only on clients, so a failing
+// check appears here only as an allocation that does not become healthy.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace core::api {
 struct Problem {
   std::string_view kind;
   std::string_view title;
-  bool is_critical = true;  // otherwise it is a warning
+  bool is_critical = true;  // false for a warning
   std::string cause;
   std::int64_t time = 0;   // Unix nanoseconds
   std::int64_t count = 1;  // number of affected allocations

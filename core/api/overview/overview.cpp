@@ -1,4 +1,4 @@
-// /v1/overview, /v1/jobs/health and /v1/status/index.
+// Implements /v1/overview, /v1/jobs/health and /v1/status/index.
 #include <algorithm>
 #include <map>
 #include <tuple>
@@ -18,7 +18,7 @@ namespace json = boost::json;
 
 constexpr std::size_t max_problems_shown = 50;
 
-/// A read that waits for a change of any table.
+/// Serves a blocking query that wakes when any table changes.
 Outcome read_whole_state(const Call& call, const std::function<Answer(std::uint64_t index)>& make) {
   std::uint64_t index = 0;
   std::vector<state::Touched> watched;
@@ -40,7 +40,7 @@ std::string_view node_condition(const model::Node& node) {
 std::optional<Problem> node_problem(const model::Node& node) {
   const bool is_down = node.status == model::NodeStatus::down;
   if (!is_down && node.status != model::NodeStatus::disconnected) return std::nullopt;
-  // Operators drain a node before they turn it off on purpose.
+  // Ignore ineligible nodes, because operators drain a node before a planned shutdown.
   if (node.scheduling_eligibility != model::Eligibility::eligible) return std::nullopt;
   return Problem{.kind = is_down ? "node-down" : "node-disconnected",
                  .title = is_down ? "Node is down" : "Node is disconnected",
@@ -187,7 +187,8 @@ Outcome jobs_health(Call& call) {
     call.state().jobs_from(
         call.namespace_(), selection.id_prefix(),
         [&](const state::Ref<model::Job>& job) {
-          // The separator sorts before every character of a namespace's name, so keys are in the order of the table.
+          // A comma sorts before every character allowed in a namespace name, so the page keys have the same order as
+          // the jobs table.
           if (!call.is_listed(job->namespace_) || !selection.contains(*job)) return !call.budget.is_used_up();
           return page->add(*job, job->namespace_ + "," + job->id, job->create_index,
                            [&call, job] { return job_health_json(call, *job); });

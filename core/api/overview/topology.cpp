@@ -1,4 +1,4 @@
-// /v1/nodes/topology: each node's capacity, and the jobs that use it.
+// Implements /v1/nodes/topology, which returns each node's capacity and the jobs that use it.
 #include <algorithm>
 #include <map>
 #include <utility>

@@ -71,7 +71,7 @@ class Evaluation {
 
   Judgement evaluate(const Filter::Expression& one, const Binding* bindings) const {
     using Kind = Filter::Expression::Kind;
-    // Names are hashed and looked up among the bindings.
+    // Charge for the length of the names, because they are hashed and compared with the bound variables.
     std::uint64_t name_bytes = one.key_name.size() + one.value_name.size();
     for (const std::string& part : one.selector) name_bytes += 16 + part.size();
     if (!budget_.spend(8 + name_bytes / 4)) return Error(too_expensive);
@@ -111,7 +111,8 @@ class Evaluation {
     return one.kind == Filter::Expression::Kind::every;
   }
 
-  // A shape may have a name twice, if one of the two is always left out.
+  // Looks up the object member that a selector part names. A shape may have two members with the same name, provided
+  // that only one is present in any given row.
   describe::JsonView member_named(const Filter::Expression& one, std::size_t part, describe::JsonView object,
                                   describe::JsonScratch& scratch) const {
     const std::vector<describe::JsonShape>& members = object.shape->parts;
@@ -146,7 +147,8 @@ class Evaluation {
     return found;
   }
 
-  // A described map is always iterated to the end, even if `visit` returns false.
+  // Charges the budget for all members and then visits them. A map in a model row is iterated to the end even if
+  // `visit` returns false.
   void each_member(const FilterValue& value,
                    base::FunctionRef<bool(std::string_view, describe::JsonView)> visit) const {
     const describe::JsonView view = value.view();

@@ -98,7 +98,7 @@ class FilterParser {
     return match();
   }
 
-  // any TaskStates as name, state { state.Failed == true }
+  // Parses an `any` or `all` expression, such as `any TaskStates as name, state { state.Failed == true }`.
   std::optional<Expression> over_elements(int depth) {
     Expression out;
     if (word("any"))
@@ -202,7 +202,7 @@ class FilterParser {
     return false;
   }
 
-  // Name, Meta.owner, Meta["the owner"], TaskGroups.0.Name, "/Meta/owner"
+  // Parses a selector, such as Name, Meta.owner, Meta["the owner"], TaskGroups.0.Name or "/Meta/owner".
   std::optional<std::vector<std::string>> selector() {
     if (at_ < text_.size() && text_[at_] == '"') return pointer();
     auto first = identifier();

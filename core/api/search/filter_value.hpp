@@ -29,7 +29,7 @@ class FilterValue {
   /// Whether the value is an object or a map.
   bool has_keys() const;
   std::optional<std::string_view> text() const;
-  /// Go's name for its type.
+  /// Returns the Go name of the value's type, for error messages.
   std::string_view type_name() const;
 
   /// The length of a list.

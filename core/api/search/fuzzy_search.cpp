@@ -73,7 +73,7 @@ class FuzzySearch {
       }
     }
   }
-  // These contexts always have a list in the response, even an empty one.
+  // Adds the results of an ID prefix search. The context gets a list in the response even if `ids` is empty.
   void take_ids(std::string_view kind, std::vector<std::string> ids) {
     std::vector<Match>& found = found_[std::string(kind)];
     for (std::string& id : ids) found.push_back({0, std::move(id), {}});

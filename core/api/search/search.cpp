@@ -25,7 +25,7 @@ struct Context {
   void (*each)(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit);
 };
 
-// A context's rows in this namespace, by UUID.
+// Visits the IDs that start with `prefix`, skipping rows outside the listed namespaces.
 template <auto visit_rows>
 void each_row(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
   (call.state().*visit_rows)(stored_id(prefix), [&](const auto& row) {

@@ -17,7 +17,7 @@ namespace json = boost::json;
 using model::VariableChange;
 using state::Variables;
 
-constexpr std::size_t largest_variable = 65'536;  // names and values together
+constexpr std::size_t largest_variable = 65'536;  // total bytes of item names and values
 constexpr Duration default_lock_time = 15s;       // default for both the TTL and the lock delay
 constexpr Duration shortest_lock = 10s;
 constexpr Duration longest_lock = 24h;
@@ -156,7 +156,7 @@ Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange 
     written.create_time = before != nullptr ? before->create_time : time;
     written.modify_index = index;
     written.modify_time = time;
-    // Another change may have come since.
+    // Use the stored variable only if no later write has changed it.
     if (now != nullptr && now->modify_index == index) written = *now;
     Answer out = json_answer(with_items(variable_stub(written), items), pretty);
     out.headers["X-Nomad-Index"] = std::to_string(written.modify_index);

@@ -1,4 +1,4 @@
-// Creating, registering, updating and expanding CSI volumes. The volumes of one request are stored one after the other.
+// Routes that create, register, update and expand CSI volumes. The volumes in a request are stored one at a time.
 #include <fmt/format.h>
 #include <algorithm>
 #include <utility>
@@ -13,7 +13,7 @@ namespace {
 namespace csi = wire::csi;
 using model::CsiVolume;
 
-/// A request and its progress.
+/// The volumes of one request. `at` is the index of the volume being processed.
 struct Batch {
   bool creates = false;
   std::vector<CsiVolume> volumes;

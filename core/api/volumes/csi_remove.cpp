@@ -1,4 +1,4 @@
-// Deleting, deregistering and detaching CSI volumes.
+// Routes that delete, deregister and detach CSI volumes.
 #include <fmt/format.h>
 #include "core/api/volumes/routes.hpp"
 #include "core/api/volumes/steps.hpp"
@@ -31,8 +31,9 @@ Outcome csi_delete(Call& call) {
                                           [](Call& later, const wire::csi::Empty&) { return csi_deregister(later); });
 }
 
-// The leader releases claims in the background, so this only waits. If there are no claims, it calls the controller in
-// case there is an attachment that the state does not record.
+// Detaches a volume from a node. The leader releases claims in the background, so the handler only waits for that. If
+// there are no claims, the handler calls the controller plugin, in case there is an attachment that the state does not
+// record.
 Outcome csi_detach(Call& call) {
   if (!may_read_plugins(call)) return permission_denied();
   const std::string node_id = stored_id(call.query.get("node"));

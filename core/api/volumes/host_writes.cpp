@@ -1,6 +1,6 @@
-// Creating, registering and deleting dynamic host volumes. Each takes three steps: the volume is stored as `changing`,
-// so that it has its name and nothing is placed on it; its node does the work; the result is stored, or the change
-// undone.
+// Routes that create, register and delete dynamic host volumes. Each operation has three steps. First the volume is
+// stored as `changing`, which reserves its name and prevents placements on it. Then its node performs the operation.
+// Finally the result is stored, or the change is rolled back.
 #include <fmt/format.h>
 #include <algorithm>
 #include <array>
@@ -19,7 +19,8 @@ using model::DynamicHostVolume;
 using wire::rpc::VolumeOperation;
 using Stored = state::Ref<DynamicHostVolume>;
 
-/// How long a deletion waits for the tasks of purged jobs to end. It is above a client's default `max_kill_timeout`.
+/// How long a deletion waits for the tasks of purged jobs to exit. This is longer than a client's default
+/// `max_kill_timeout`.
 constexpr Duration purge_timeout = 45s;
 
 std::string why_invalid(const DynamicHostVolume& volume) {
@@ -222,7 +223,8 @@ Outcome host_delete(Call& call) {
   if (!force) return failure(400, "invalid force value");
   const Stored volume = call.state().row<state::HostVolumes>(state::pair_key(call.namespace_(), call.id));
   if (volume == nullptr) return failure(500, "no such volume: " + call.id);
-  // Nomad deletes the data while such tasks still run. They are about to exit, so waiting gives the same result safely.
+  // If only tasks of purged jobs use the volume, wait for them to exit. Nomad deletes the data while they are still
+  // running.
   const Instant until = call.first_asked + purge_timeout;
   if (!call.timed_out && call.now.instant < until && is_used_only_by_purged_jobs(call.state(), *volume))
     return Wait{{state::watch::node_allocs(volume->node_id)}, until};

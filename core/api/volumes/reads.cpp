@@ -1,4 +1,4 @@
-// Reading volumes, claims and plugins.
+// Routes that read volumes, claims and plugins.
 #include <fmt/format.h>
 #include <algorithm>
 #include <set>
@@ -30,7 +30,7 @@ Outcome read_tables(const Call& call, std::initializer_list<Table> tables, const
   return read(call, index, std::move(watched), make);
 }
 
-/// A page of the table's rows that the caller may see and that are `wanted`.
+/// Returns a page of the rows that are visible to the caller and satisfy the predicate `wanted`.
 template <class Of, class Wanted, class Show>
 Answer page_of(const Call& call, const Wanted& wanted, const Show& show) {
   auto page = Page::of(call);

@@ -1,4 +1,4 @@
-// The routes of volumes and CSI plugins.
+// API routes for volumes and CSI plugins.
 #pragma once
 
 #include <span>

@@ -1,4 +1,4 @@
-// Volumes and plugins in JSON, without their allocations.
+// Converts volumes and plugins to JSON, without their allocations.
 #pragma once
 
 #include <boost/json/value.hpp>

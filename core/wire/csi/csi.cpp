@@ -16,7 +16,8 @@ std::int32_t number_of(std::string_view access_mode) {
   return found == modes.end() ? 0 : static_cast<std::int32_t>(found - modes.begin()) + 1;
 }
 
-// `flags` are in the order of the specification's numbers, from 1.
+// Sets each flag if the plugin reports the matching capability. `flags` must be in the order of the CSI specification's
+// capability numbers, starting at 1.
 void set_flags(const Capabilities& from, std::initializer_list<bool*> flags) {
   std::int32_t number = 0;
   for (bool* const flag : flags) {

@@ -19,7 +19,7 @@ void read_features(const Capabilities& from, model::CsiInfo& plugin);
 void read_features(const Capabilities& from, model::CsiControllerInfo& controller);
 void read_features(const Capabilities& from, model::CsiNodeInfo& node);
 
-/// The call succeeded, or the plugin does not know the volume: there is nothing left to undo.
+/// Whether a cleanup call is complete: it either succeeded, or the plugin reported that the volume was not found.
 bool is_undone(const rpc::VolumeResult& result);
 
 template <class Request>

@@ -1,5 +1,5 @@
-// The messages of the Container Storage Interface (csi.v1), as far as we use them. Messages that are alike on the wire
-// are one struct, and enums are numbers, so that a newer plugin's values are not refused.
+// Defines the Container Storage Interface (csi.v1) messages that the agent uses. Messages with the same wire format
+// share one struct. Enums are plain numbers, so that values from newer plugins are accepted.
 #pragma once
 
 #include <cstdint>
@@ -48,7 +48,7 @@ struct PluginInfo {
 };
 BOOST_DESCRIBE_STRUCT(PluginInfo, (), (name, vendor_version))
 
-/// A plugin that leaves `ready` out is ready.
+/// If `ready` is omitted, the plugin is considered ready.
 struct ProbeResponse {
   std::optional<BoolValue> ready;
 };

@@ -166,7 +166,7 @@ class Builder {
   }
 
   void fill_field(FieldPlan& field, const ContractField& found, const ContractMessage& contract) {
-    require(found.number <= max_field_number, contract, field.name, "numbers are small");
+    require(found.number <= max_field_number, contract, field.name, "field numbers do not exceed max_field_number");
     require(found.oneof.empty(), contract, field.name, "a oneof is a std::variant");
     field.contract = &found;
     field.level = found.level;
@@ -186,13 +186,13 @@ class Builder {
         field.code != Code::message && (field.shape == Shape::optional || field.shape == Shape::shared ||
                                         (field.shape == Shape::plain && field.code == Code::wall_time));
     require(found.optional == presence || field.code == Code::message, contract, field.name,
-            "std::optional numbers and texts, and times, are `optional`, nothing else is");
+            "a field is `optional` exactly if it is a time or a std::optional number or string");
   }
 
   void fill_item(FieldPlan& field, const Type& item, const ContractField& found, const ContractMessage& contract) {
     field.item = &item;
     field.code = code_of(item);
-    require(fits(field.code, found.type), contract, field.name, "the type fits");
+    require(fits(field.code, found.type), contract, field.name, "the C++ type matches the .proto type");
     field.tag = make_tag(found.number, wire_of(field.code));
     field.contract = &found;
     field.has_newer_words = !found.newer_words.empty();
@@ -224,7 +224,7 @@ class Builder {
       const ContractField* found = contract.field(name);
       require(found != nullptr && found->oneof == oneof && found->message != nullptr, contract, name,
               "every alternative of a std::variant is a message in the oneof");
-      require(found->number <= max_field_number, contract, name, "numbers are small");
+      require(found->number <= max_field_number, contract, name, "field numbers do not exceed max_field_number");
       FieldPlan field;
       field.name = found->name;
       field.type = &alternative();

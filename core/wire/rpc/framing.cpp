@@ -60,8 +60,8 @@ std::expected<void, std::string> FrameReader::read(std::string_view bytes, std::
     if (length > max_bytes_)
       return std::unexpected(length == http_length
                                  ? "the peer is an HTTP server: use the server's RPC port (4647 by default)"
-                                 : fmt::format("frame of {} bytes exceeds the limit of {}. Check that the address uses "
-                                               "the RPC port (4647 by default)",
+                                 : fmt::format("frame of {} bytes exceeds the limit of {} bytes. Check that the "
+                                               "address uses the RPC port (4647 by default)",
                                                length, max_bytes_));
     if (bytes.size() - length_bytes < length) break;
     const auto decoded = protobuf::codec_of<Envelope>().decode(bytes.substr(length_bytes, length), &out.emplace_back());

@@ -28,18 +28,18 @@ struct VolumeCall {
   std::shared_ptr<const model::CsiVolume> csi_volume{};
   std::string alloc_id{};
   std::string plugin_id{};
-  std::string method{};  // "Controller/CreateVolume"
+  std::string method{};  // for example "Controller/CreateVolume"
   Bytes request{};
 };
 BOOST_DESCRIBE_STRUCT(VolumeCall, (), (operation, host_volume, csi_volume, alloc_id, plugin_id, method, request))
 
-/// The bytes of the answer, or why the call failed.
+/// The response bytes, or an error message if the call failed.
 using VolumeResult = std::expected<std::string, std::string>;
 
 /// No route matches this target, so users cannot send it to a node.
 inline constexpr std::string_view volume_call_target = "volume-call";
 
-/// The call, signed with the node's secret, which only the node and the servers know.
+/// Encodes the call as an ApiForward and signs it with the node's secret, which only the node and the servers know.
 ApiForward wrap(const VolumeCall& call, const model::Node& node);
 std::expected<VolumeCall, std::string> unwrap(std::string_view body, const model::Node& node);
 /// Extracts the result from the response to a wrapped call, which is an ApiReply or a Failure.

@@ -1,4 +1,4 @@
-# Cloud auto-join: asks a program, DNS or a cloud's API where the servers are.
+# Cloud auto-join: discovers server addresses through a program, DNS or a cloud provider's API.
 add_library(core_agent_clouds STATIC)
 target_sources(core_agent_clouds
   PRIVATE aws.cpp aws_signature.cpp azure.cpp digitalocean.cpp gce.cpp program.cpp requests.cpp search.cpp srv.cpp xml.cpp

@@ -1,4 +1,4 @@
-// provider=aws: running EC2 instances with a tag.
+// Implements provider=aws, which finds the running EC2 instances that have a given tag.
 #include <optional>
 #include <utility>
 

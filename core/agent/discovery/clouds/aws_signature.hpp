@@ -1,4 +1,4 @@
-// AWS Signature Version 4.
+// Signs requests with AWS Signature Version 4.
 #pragma once
 
 #include <string>

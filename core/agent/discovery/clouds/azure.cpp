@@ -1,4 +1,4 @@
-// provider=azure: network interfaces with a tag, or those of a scale set.
+// Implements provider=azure, which finds the network interfaces that have a given tag or belong to a scale set.
 #include <utility>
 
 #include <fmt/format.h>
@@ -41,8 +41,7 @@ class Azure final : public Provider {
     const std::string subscription = query.get("subscription_id", settings_.variable("ARM_SUBSCRIPTION_ID"));
     if (subscription.empty()) return Failed{"subscription_id is required"};
     const bool by_set = !query.get("resource_group").empty() && !query.get("vm_scale_set").empty();
-    if (by_tag() == by_set)
-      return Failed{"either tag_name and tag_value, or resource_group and vm_scale_set are required"};
+    if (by_tag() == by_set) return Failed{"set either tag_name and tag_value, or resource_group and vm_scale_set"};
     const std::string endpoint = query.get("endpoint", "https://management.azure.com");
     const std::string owner =
         by_set

@@ -1,4 +1,4 @@
-// provider=digitalocean: the private addresses of droplets with a tag.
+// Implements provider=digitalocean, which finds the private addresses of the droplets that have a given tag.
 #include <utility>
 
 #include "core/agent/discovery/clouds/provider.hpp"

@@ -1,4 +1,4 @@
-// provider=gce: instances of Google Compute Engine with a network tag or a label.
+// Implements provider=gce, which finds the Google Compute Engine instances that have a given network tag or label.
 #include <algorithm>
 #include <utility>
 
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::uint64_t max_key_file_bytes = 1 << 20;
 
-// RFC 7523: a token that the account has signed is exchanged for an access token.
+// Signs a JWT with the service account's key and exchanges it for an access token (RFC 7523).
 Next exchange_of_key(WallTime now, const std::string& path, const Text& file) {
   if (!file) return Failed{file.error()};
   const boost::json::value account = json_of(file).value_or(nullptr);
@@ -51,7 +51,7 @@ class Gce final : public Provider {
 
   Next begin(WallTime /*now*/) override {
     if (settings_.query.get("tag_value").empty() && settings_.query.get("label_key").empty())
-      return Failed{"tag_value, or label_key and label_value, are required"};
+      return Failed{"set either tag_value or both label_key and label_value"};
     if (const auto valid = templates::regex_match(zones(), ""); !valid) return Failed{"zone_pattern: " + valid.error()};
     return project_.empty() ? ask_metadata(Asked::project, "project/project-id") : ask_for_credentials();
   }

@@ -1,4 +1,4 @@
-// exec=PROGRAM ARGUMENTS: it prints addresses, separated by white space. No shell is involved.
+// Implements exec=PROGRAM ARGUMENTS. The program runs without a shell and prints addresses separated by whitespace.
 #include <algorithm>
 #include <utility>
 

@@ -45,10 +45,12 @@ struct Settings {
   }
 };
 
-/// The body of an answer with status 200, the output of a program that succeeded, or a file; or the error.
+/// The result of a request: the body of a 200 response, a successful program's output or a file's contents. On failure
+/// it holds the error message.
 using Text = std::expected<std::string, std::string>;
 
-/// IP addresses or host names, with or without a port. Empty strings are skipped: machines without such an address.
+/// IP addresses or host names, with or without a port. An empty string stands for a machine without a suitable address,
+/// and is skipped.
 struct Listed {
   std::vector<std::string> hosts;
 };

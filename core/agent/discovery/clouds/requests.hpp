@@ -23,7 +23,7 @@ world::CallHttp form_post(std::string url, const std::map<std::string, std::stri
 world::CallHttp metadata_get(std::string url, Headers headers);
 
 std::expected<boost::json::value, std::string> json_of(const Text& answer);
-/// The `access_token` of an OAuth 2 answer.
+/// Returns the `access_token` field of an OAuth 2 response.
 Text access_token_of(const Text& answer);
 
 /// Looks up a JSON pointer such as "/properties/name". The result is empty if the value is missing or has another type.

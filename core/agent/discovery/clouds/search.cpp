@@ -107,7 +107,7 @@ Search::Action Search::resolve_next() {
     const auto with_port = Address::parse("0.0.0.0" + host.substr(colon), 0);
     // The system resolver would treat a bare number as an IPv4 address.
     if (!with_port || host.find_first_not_of("0123456789.") >= colon) {
-      last_error_ = fmt::format("\"{:.64}\" is not host[:port]", host);
+      last_error_ = fmt::format("\"{:.64}\" is not a valid host[:port] address", host);
       continue;
     }
     asked_ = host.substr(0, colon);

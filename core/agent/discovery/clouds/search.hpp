@@ -1,4 +1,4 @@
-// One search for servers by an entry of `retry_join`, such as "provider=aws tag_key=role tag_value=server".
+// Runs one server discovery query from `retry_join`, such as "provider=aws tag_key=role tag_value=server".
 //
 //   Search search(query, environment);
 //   Search::Action action = search.begin(now.wall);   // set the request's token and send it
@@ -32,7 +32,7 @@ class Search {
   Search(std::string query, Environment environment);
 
   Action begin(WallTime now);
-  // These three parse answers of any size and may sign with an RSA key: call them off the loop.
+  // The next three overloads parse responses of any size and may sign with an RSA key, so call them off the event loop.
   Action on(WallTime now, const world::HttpAnswered& answer);
   Action on(WallTime now, const world::ProgramRan& ran);
   Action on(WallTime now, const world::TaskFileRead& read);
@@ -52,7 +52,7 @@ class Search {
   std::deque<std::string> hosts_;  // hosts from the provider that are not resolved yet
   std::uint16_t port_ = 0;         // port of the host being resolved
   std::vector<Address> addresses_;
-  std::string last_error_ = "no servers were found";  // one bad entry does not hide the others
+  std::string last_error_ = "no servers were found";  // reported only if no address is found
 };
 
 }  // namespace core::agent::clouds

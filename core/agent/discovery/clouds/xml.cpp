@@ -24,7 +24,7 @@ std::string without_entities(std::string_view text) {
 std::optional<std::vector<std::string>> xml_texts(std::string_view document, std::string_view path) {
   const std::string wanted = '/' + std::string(path);
   std::vector<std::string> texts;
-  std::string open;  // "/list/item"
+  std::string open;  // path of the current element, such as "/list/item"
   bool has_root = false;
   for (std::size_t start = 0; (start = document.find('<')) != std::string_view::npos;) {
     if (open == wanted) texts.back() += without_entities(document.substr(0, start));
