@@ -35,7 +35,7 @@ class BesideVault : public Rig {
       one.once = once;
     }
     run(2s);
-    forget_history();  // the rig has listed its one program output as a provider
+    forget_history();  // provider discovery got `program_output_`, too, and may have logged it
     place("a1", Rig::job_of({task}));
   }
   void restart_agent() {
@@ -103,6 +103,17 @@ TEST(AgentRestart, WritesNoFileAndRestartsNoTask) {
     EXPECT_EQ(rig.writes(), 0U);
     EXPECT_EQ(rig.starts(), 1U);
     EXPECT_EQ(rig.renewals, restart) << "the lease goes on";
+  }
+}
+
+TEST(AgentRestart, KeepsTheTasksEditOfATemplateWithoutInputs) {
+  BesideVault rig({R"(name = {{ env "NOMAD_TASK_NAME" }})"});
+  rig.run(30s);
+  rig.files_.at({"a1", "t/secrets/1"}) = "edited";
+  for (int restart = 0; restart < 2; ++restart) {
+    rig.restart_agent();
+    EXPECT_EQ(rig.writes(), 0U);
+    EXPECT_EQ(rig.starts(), 1U);
   }
 }
 

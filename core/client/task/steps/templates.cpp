@@ -320,6 +320,11 @@ class Templates final : public Step {
 
   void take(StepTurn& turn, One& one, TemplateRendering::Result result) {
     const Instant now = turn.now.instant;
+    // A template without inputs has only one output, so a different file was edited by the task, and is left alone.
+    // With inputs, it could also be an output that the previous agent wrote just before it stopped.
+    const bool is_constant = result.text && result.asked.empty() && one.spec(turn).source_path.empty();
+    if (is_constant && result.found && !result.found->empty() && one.state.stored() == result.digest)
+      result.found = result.digest;
     if (result.found) one.state.found(*result.found, now, turn.rng);
     note_missing(turn, one, std::move(result.missing));
     if (!result.text) {
