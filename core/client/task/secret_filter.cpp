@@ -132,11 +132,13 @@ void SecretFilter::add(std::string_view value) {
   }
   const std::string_view head = value.substr(0, max_form_bytes);
   add_form(std::string(head));
-  // Match only complete three-byte groups in base64, because the encoding of a final partial group depends on the data
-  // that follows the secret.
-  const std::string_view groups = head.substr(0, head.size() / 3 * 3);
-  add_form(base::to_base64(groups));
-  add_form(base::to_base64url(groups));
+  // Base64 encodes groups of three bytes, and the secret may begin at any place in a group. Match only its complete
+  // groups, because the others depend on the surrounding data.
+  for (std::size_t skipped = 0; skipped < 3 && skipped + min_length <= head.size(); ++skipped) {
+    const std::string_view groups = head.substr(skipped, (head.size() - skipped) / 3 * 3);
+    add_form(base::to_base64(groups));
+    add_form(base::to_base64url(groups));
+  }
   std::string hex;
   for (const char byte : head) hex += fmt::format("{:02x}", static_cast<unsigned char>(byte));
   add_form(std::move(hex));

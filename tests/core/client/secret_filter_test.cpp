@@ -28,6 +28,14 @@ TEST(SecretFilter, FindsEachEncoding) {
   }
 }
 
+TEST(SecretFilter, FindsBase64AtEveryAlignment) {
+  SecretFilter filter;
+  filter.add("Marker12345");
+  EXPECT_EQ(filter.apply(base::to_base64("me:Marker12345")), "bWU6*****NDU=");
+  EXPECT_EQ(filter.apply(base::to_base64("you:Marker12345")), "eW91Ok1h*****");
+  EXPECT_EQ(filter.apply(base::to_base64("user:Marker12345")), "dXNlcjpN*****NQ==");
+}
+
 TEST(SecretFilter, FindsTheEscapesOfGoAndHtmlAndAValueThatIsCutOff) {
   SecretFilter filter;
   filter.add("a<b>&\xc3\xa4 secret");
