@@ -143,7 +143,7 @@ struct RunProgram {
   Duration timeout{};
   std::uint64_t output_limit = 0;  // stdout and stderr are each truncated to this size
   bool inherits_env = false;       // also passes the agent's whole environment
-  bool ends_at_limit = false;      // host only: kills the program when stdout reaches the limit
+  bool ends_at_limit = false;      // host only: kills the program when stdout or stderr reaches the limit
 };
 /// The path of the agent's own binary, for use with RunProgram (see volume_program.hpp).
 inline constexpr const char* own_program = "/proc/self/exe";

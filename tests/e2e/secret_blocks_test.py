@@ -26,6 +26,8 @@ echo "$2" >> "$0.calls"
 case $2 in
   fails) echo '{"result": {"a": "hidden-output"}}'; echo the store is locked >&2; exit 3 ;;
   refuses) echo '{"error": "no such thing"}' ;;
+  floods) exec /usr/bin/yes ;;
+  floods-stderr) exec /usr/bin/yes >&2 ;;
   garbles) echo hidden-output ;;
   *) seen="$CPI_OPERATION $NOMAD_JOB_ID $TOKEN $HOME"
      echo "{\"result\": {\"password\": \"hidden-own\", \"label\": \"$2\", \"env\": \"$seen\"}}" ;;
@@ -118,6 +120,8 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
             "fails": (secret("s", "own", "fails"), 'failed executing plugin "own" for secret "s": exit status 3'),
             "refuses": (secret("s", "own", "refuses"), 'response contained error: "no such thing"'),
             "garbles": (secret("s", "own", "garbles"), "output is not a JSON object"),
+            "floods": (secret("s", "own", "floods"), "output exceeds 1048576 bytes"),
+            "floods-stderr": (secret("s", "own", "floods-stderr"), "standard error exceeds 1048576 bytes"),
             "braces": (secret("s", "nomad", "a/${NOMAD_JOB_ID}"), "path cannot contain template delimiters"),
             "artifact": (secret("s", "own", "x") + 'artifact { source = "nothing::${secret.s.password}/${secret.s.password}" }',
                          "Failed Artifact Download"),

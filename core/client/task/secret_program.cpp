@@ -22,6 +22,8 @@ std::expected<boost::json::object, std::string> provider_answer(const world::Pro
   if (!ran.error.empty()) return std::unexpected(ran.error);
   if (ran.output.size() > max_secret_bytes)
     return std::unexpected(fmt::format("output exceeds {} bytes", max_secret_bytes));
+  if (ran.errors.size() > max_secret_bytes)
+    return std::unexpected(fmt::format("standard error exceeds {} bytes", max_secret_bytes));
   if (ran.exit_code != 0) return std::unexpected(fmt::format("exit status {}", ran.exit_code));
   boost::system::error_code error;
   boost::json::value answer = boost::json::parse(ran.output, error);

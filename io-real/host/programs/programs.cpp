@@ -86,7 +86,7 @@ void Programs::read_on(const std::shared_ptr<Running>& program, Stream& stream) 
                            const auto running = error ? nullptr : weak.lock();
                            if (!running) return;
                            const bool is_open = stream.drain();
-                           if (running->ends_at_limit && running->output.bytes.size() >= running->output.limit)
+                           if (running->ends_at_limit && stream.bytes.size() >= stream.limit)
                              kill_program(running->pid);
                            else if (is_open)
                              read_on(running, stream);
