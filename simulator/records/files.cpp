@@ -4,7 +4,6 @@
 #include <charconv>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 
 #include <fmt/format.h>
 
@@ -12,6 +11,16 @@ namespace simulator::records {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr std::uint64_t max_header_bytes = 16 << 20;
+
+// Appends from `in` until `bytes` has `size` bytes or the file ends.
+void read_up_to(std::istream& in, std::string& bytes, std::size_t size) {
+  const std::size_t before = bytes.size();
+  bytes.resize(size);
+  in.read(bytes.data() + before, static_cast<std::streamsize>(size - before));
+  bytes.resize(before + static_cast<std::size_t>(in.gcount()));
+}
 
 // The numbers of the segments beside the file, oldest first.
 std::vector<std::uint32_t> older_segments(const fs::path& path) {
@@ -48,15 +57,21 @@ std::expected<Life, std::string> read_life(const std::string& path) {
     if (!is_file || !in)
       return std::unexpected(
           fmt::format("{}: cannot read the file; expected a recording from nomad agent -record", file));
-    bytes += fs::file_size(file, error);
-    if (bytes > most_bytes)
+    const std::uint64_t size = fs::file_size(file, error);
+    bytes += size;
+    if (size > most_bytes || bytes > most_bytes)
       return std::unexpected(fmt::format("{}: the recording exceeds the limit of {} bytes", path, most_bytes));
-    out.segments.emplace_back(std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>());
+    // Check the header before reading the rest, because a wrong file may be large.
+    std::string& segment = out.segments.emplace_back();
+    read_up_to(in, segment, std::min(size, max_header_bytes));
+    if (out.segments.size() == 1) {
+      const auto first = core::agent::SegmentReader::open(segment);
+      if (!first) return std::unexpected(fmt::format("{}: {}", file, first.error()));
+      out.header = first->header();
+      out.agent = first->config().node_name;
+    }
+    read_up_to(in, segment, size);
   }
-  const auto first = core::agent::SegmentReader::open(out.segments.front());
-  if (!first) return std::unexpected(fmt::format("{}: {}", files.front(), first.error()));
-  out.header = first->header();
-  out.agent = first->config().node_name;
   return out;
 }
 

@@ -122,6 +122,21 @@ class Input(support.TestCase):
                     self.assertIn(words, said)
                     self.assertLess(memory, usual + 100 * MIB)
 
+    def test_a_large_file_that_is_not_a_recording_is_refused_with_little_memory(self):
+        image = self.write_bytes("disk.img", b"")
+        usual = self.measured(support.SIMULATOR, "replay", image)[1]
+        os.truncate(image, 500 * MIB)
+        said, memory = self.measured(support.SIMULATOR, "replay", image)
+        self.assertIn("not a recording", said)
+        self.assertLess(memory, usual + 100 * MIB)
+
+    def test_scale_and_revert_print_the_warnings_of_the_server(self):
+        agent = self.dev_agent()
+        self.run_job(agent, "once", kind="sysbatch")
+        for command, warns in (("scale", "3"), True), (("scale", "1"), False), (("revert", "1"), True):
+            code, _, errors = agent.nomad("job", command[0], "-detach", "once", command[1])
+            self.assertEqual((code, "Job Warnings" in errors), (0, warns), errors)
+
     def test_a_server_refuses_a_damaged_archive_with_little_memory(self):
         agent = self.dev_agent()
 

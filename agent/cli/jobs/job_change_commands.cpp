@@ -38,6 +38,11 @@ std::expected<std::string, std::string> group_of(const Json& scale, const std::s
   return std::unexpected(fmt::format("Group {} not found within job", wanted));
 }
 
+// Nomad prints no warnings for these commands, so scripts do not expect them on standard output.
+void print_warnings_to_stderr(Call& call, const Json& answer) {
+  if (const std::string warnings = text(answer, "Warnings"); !warnings.empty()) call.warn("Job Warnings:\n" + warnings);
+}
+
 }  // namespace
 
 int job_revert(Call& call) {
@@ -53,6 +58,7 @@ int job_revert(Call& call) {
   const Json body = boost::json::object{{"JobID", *job}, {"JobVersion", *version}};
   auto answer = call.api().put("/v1/job/" + url_escaped(*job) + "/revert", {}, &body);
   if (!answer) return call.fail("Error retrieving job versions: " + answer.error().text);
+  print_warnings_to_stderr(call, *answer);
   const auto eval = text(*answer, "EvalID");
   if (eval.empty()) return 0;
   if (!detach) return monitor_evaluation(call, eval, verbose);
@@ -84,6 +90,7 @@ int job_scale(Call& call) {
                                         {"JobModifyIndex", check_index}};
   auto answer = call.api().put(path, {}, &body);
   if (!answer) return call.fail("Error submitting scaling request: " + answer.error().text);
+  print_warnings_to_stderr(call, *answer);
   const auto eval = text(*answer, "EvalID");
   if (!detach && !eval.empty()) return monitor_evaluation(call, eval, verbose);
   call.output("Job scale successful");
