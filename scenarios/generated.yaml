@@ -1,4 +1,4 @@
-# A generated workload runs on healthy servers. Every rule in the job reference must hold, and progress must not stall.
+# A generated workload runs on healthy servers. Every rule in the manual must hold, and progress must not stall.
 name: generated
 about: >
   Handwritten scenarios find only the bugs that their author anticipated. Here each seed generates jobs, task behaviour,

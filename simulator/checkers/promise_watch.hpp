@@ -1,4 +1,4 @@
-// Checks the rules of the job reference (promises/) in a full simulation. Only the first region is checked.
+// Checks the rules of the manual (promises/) in a full simulation. Only the first region is checked.
 #pragma once
 
 #include <cstdint>

@@ -74,7 +74,7 @@ int jobs(const Invocation& invocation) {
   JobHunt hunt;
   Options options("jobs [options]",
                   "Generate random jobs, operator commands and node events, run them against the server logic "
-                  "with\nmodel clients, and check the rules of the job reference. A failing history is minimised to a "
+                  "with\nmodel clients, and check the rules of the manual. A failing history is minimised to a "
                   "few\nsteps. The scenario key `workload` runs the same workloads on full agents, with faults.");
   declare(options, hunt);
   const auto others = options.parse(invocation.arguments);

@@ -1,4 +1,4 @@
-# Builds the checkers for the rules in the job reference. They link neither the scheduler nor the server.
+# Builds the checkers for the rules in the manual. They link neither the scheduler nor the server.
 add_library(simulator_promises STATIC)
 target_sources(simulator_promises
   PRIVATE deployments.cpp disconnects.cpp drains.cpp fit.cpp garbage.cpp handover.cpp health.cpp instances.cpp

@@ -1,4 +1,4 @@
-// The interface of a checker for one promise (rule) of the job reference (docs/jobs).
+// The interface of a checker for one promise (rule) of the manual (docs/jobs).
 //
 // A checker sees only what an operator could see: the objects that the API returns, operator requests, and host
 // processes. It does not see commands, plans or the leader's memory, and never calls the scheduler.

@@ -1,4 +1,4 @@
-// Checks all rules (promises) of the job reference in one region.
+// Checks all rules (promises) of the manual in one region.
 //
 // The owner reports each committed command, operator request and process event, and calls look() every few seconds.
 // Commands are applied to a private copy of the state, so the checkers see the rows before and after each command.

@@ -1,4 +1,4 @@
-// Predicates on jobs, allocations and nodes for the checkers. They are derived from the job reference and share no code
+// Predicates on jobs, allocations and nodes for the checkers. They are derived from the manual and share no code
 // with the scheduler.
 #pragma once
 
@@ -80,7 +80,7 @@ bool may_be_rescheduled(const model::TaskGroup& group);
 
 /// How a new job version affects a group's running tasks.
 enum class Update {
-  in_place,     // only settings that need no restart differ, according to the job reference
+  in_place,     // only settings that need no restart differ, according to the manual
   destructive,  // a task's driver, configuration, environment, resources or files differ, or the group's ports or disks
   either,       // other settings differ, so both kinds of update are accepted
 };

@@ -1,4 +1,4 @@
-// SCORES: a placement compares as many nodes as the job reference specifies, and their bin packing, anti-affinity and
+// SCORES: a placement compares as many nodes as the manual specifies, and their bin packing, anti-affinity and
 // spread scores are correct. An allocation with a sticky disk stays on its node if it fits. Only plans without
 // concurrent changes are checked, because only their input state is known exactly.
 #include <algorithm>

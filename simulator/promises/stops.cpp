@@ -1,4 +1,4 @@
-// STOP: the servers stop a running allocation only for a reason listed in the job reference, and stop every allocation
+// STOP: the servers stop a running allocation only for a reason listed in the manual, and stop every allocation
 // that is no longer needed. In-place updates replace nothing, and destructive updates are not applied in place. A
 // stopped allocation stays stopped.
 #include <algorithm>

@@ -75,7 +75,7 @@ std::optional<bool> is_in_ranges(const std::string& version, const std::string& 
   for (std::string comparison, text; re2::RE2::Consume(&rest, range, &comparison, &text);) {
     const auto bound = release_of(text);
     if (!bound) return std::nullopt;
-    // The job reference does not say how "beta" and "beta.2" are ordered.
+    // The manual does not say how "beta" and "beta.2" are ordered.
     const std::size_t ours = release->prerelease.size();
     const std::size_t theirs = bound->prerelease.size();
     if (ours != theirs && std::min(ours, theirs) > 0) return std::nullopt;

@@ -242,7 +242,7 @@ struct RegisterPlan {
   Duration from{3'000'000'000};
 };
 
-/// Generated jobs and operators (generated/steps.hpp). With it the promises of the job reference are checked.
+/// Generated jobs and operators (generated/steps.hpp). With it the promises of the manual are checked.
 struct WorkloadPlan {
   Count jobs{1, 3};
   Count steps{4, 20};

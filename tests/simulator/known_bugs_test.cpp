@@ -68,7 +68,7 @@ INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug, testing::ValuesIn(mutants::hunts_i
                            return name;
                          });
 
-// Scheduler and leader bugs that violate a guarantee in the job reference.
+// Scheduler and leader bugs that violate a guarantee in the manual.
 class KnownBugOfJobs : public testing::TestWithParam<std::string> {};
 
 TEST_P(KnownBugOfJobs, IsFoundInGeneratedHistories) {
