@@ -138,7 +138,7 @@ class StateReader {
   void note_unknown_fields(const std::string& title) {
     for (const std::string& field : reading_.unknown)
       if (std::ranges::none_of(derived_fields, [&](std::string_view derived) { return field.ends_with(derived); }))
-        out_.left_behind.push_back(fmt::format("{}: the field {} is not supported", title, base::valid_utf8(field)));
+        out_.left_behind.push_back(fmt::format("{}: its field {} does not exist here", title, base::valid_utf8(field)));
   }
 
   /// Finishes converting a decoded record, for example by unwrapping a root key. Returns why the row cannot be

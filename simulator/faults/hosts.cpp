@@ -92,7 +92,7 @@ void Director::act(const Doing& doing, const EngineHang& hang) {
   tell(fmt::format("the container engine of {} hangs", names(who)));
   for (const NodeId node : who) cluster_.world().host(node).engine().freeze();
   undo(doing, [this, who] {
-    tell(fmt::format("the container engine of {} responds again", names(who)));
+    tell(fmt::format("the container engine of {} answers again", names(who)));
     for (const NodeId node : who) cluster_.world().host(node).engine().thaw();
   });
 }

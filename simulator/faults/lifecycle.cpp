@@ -125,7 +125,7 @@ void Director::act(const Doing& doing, const VaultTrouble& trouble) {
   tell(fmt::format("Vault is {}", trouble.what));
   undo(doing, [this, vault] {
     vault->set(Trouble::none);
-    tell("Vault is available again");
+    tell("Vault answers again");
   });
 }
 

@@ -31,7 +31,7 @@ void Director::act(const Doing& doing, const Partition& partition) {
                        : partition.sides.form == Form::star   ? "one central node"
                                                               : "some");
   } else {
-    text = partition.sides.one_way ? "the network drops all traffic from" : "a partition separates";
+    text = partition.sides.one_way ? "nothing gets through from" : "a partition separates";
     for (std::size_t i = 0; i < sides.size(); ++i)
       text += fmt::format("{} {}",
                           i == 0                    ? ""
