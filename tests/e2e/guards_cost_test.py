@@ -69,8 +69,8 @@ class CostTest(advisories.TestCase):
         def periodic(specs: list[str]) -> dict[str, Any]:
             return batch_job("periodic", 0, Periodic={"SpecType": "cron", "Specs": specs})
         never = "0 0 30 2 *"
-        for specs, refusal in (([never] * 257, "Too many cron specs: 257, and the limit is 256"),
-                               ([never] * 20_000, "Too many cron specs: 20000, and the limit is 256"),
+        for specs, refusal in (([never] * 257, "Too many cron specs: found 257, but the limit is 256"),
+                               ([never] * 20_000, "Too many cron specs: found 20000, but the limit is 256"),
                                (["0," * 600 + never], "the limit is 1024 bytes")):
             answer = self.server.request("PUT", "/v1/jobs", periodic(specs))
             self.assertIn(refusal, answer.text())

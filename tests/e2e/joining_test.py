@@ -93,7 +93,8 @@ class JoiningTest(HostsTest):
         servers = [server.start() for server in self.servers(f"exec=cat {listed}")]
         wait_until(lambda: "cat exited with code 1: " in servers[0].output(), "its failure is in the log")
         self.write("servers", "404")
-        wait_until(lambda: "is not host[:port]" in servers[0].output(), "so is what it prints in place of addresses")
+        wait_until(lambda: "is not a valid host[:port] address" in servers[0].output(),
+                   "so is what it prints in place of addresses")
         self.write("servers", 'gone.test "third.test:4648"\r\n')
         wait_until(lambda: len(peers_of(servers[0])) == 3, "they are one cluster")
         mark = os.path.join(self.folder, "mark")

@@ -70,19 +70,20 @@ class Stories(Rehearsing):
         self.assertIn("HELD: web >= 2", said)
         said = self.rehearse(4, "-kill", "big", "-for", "1s", "-expect", "room")
         self.assertIn("The rehearsal ends before the servers react to big", said)
-        self.assertIn("FAILED: counts: web.work falls to 1 of 2", self.rehearse(1, "-drain", "small", "-expect", "counts"))
+        self.assertIn("FAILED: counts: web.work drops to 1 of 2 instances",
+                      self.rehearse(1, "-drain", "small", "-expect", "counts"))
 
     def servers(self):
         said = self.rehearse(0, "-kill", "leader", "-expect", "leader")
         self.assertIn(f"{self.server.name}.global loses power", said)
-        self.assertIn("A leader remains, after", said)
+        self.assertIn("A leader remains, but the cluster had no leader for", said)
         self.assertIn("No leader remains", self.rehearse(1, "-kill", "server0,server1", "-expect", "leader"))
 
     def partition(self):
         outcome, groups = self.outcome("-partition", "dc1 | dc2")
         self.assertEqual((groups["web"]["Lost"], groups["web"]["After"], outcome["RunsWithoutLeader"]), (2, 2, 0))
         self.assertEqual(groups["web"]["Lowest"], 0, "however fast the replacements start")
-        self.refused("small is on two sides", "-partition", "dc2 | small")
+        self.refused("small is on more than one side of the partition", "-partition", "dc2 | small")
 
     def additions(self):
         outcome, _ = self.outcome("-kill", "big", "-add", "1", "-like", "big", "-expect", "recovered")

@@ -68,7 +68,7 @@ TEST_F(SearchProgram, AFailureIsCutDownSavedAndReplayed) {
   fs::remove_all(folder_ + "/scenarios");
   const Output replay = sim("replay bad-EXPECT-1.replay");
   EXPECT_EQ(replay.code, 1) << replay.text;
-  EXPECT_NE(replay.text.find("2 running, expected 3"), std::string::npos) << replay.text;
+  EXPECT_NE(replay.text.find("2 running allocations, expected 3"), std::string::npos) << replay.text;
   EXPECT_EQ(replay.text.find("crash"), std::string::npos) << "the crashes have nothing to do with it: " << replay.text;
   const Output until = sim("replay bad-EXPECT-1.replay --until 6s --trace");
   EXPECT_EQ(until.code, 0) << until.text;

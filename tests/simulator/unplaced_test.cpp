@@ -86,7 +86,7 @@ TEST_F(Unproven, AJobThatNoServerAcceptsIsNamedWithTheirAnswer) {
   write("elsewhere.nomad",
         "job \"elsewhere\" {\nnamespace = \"prod\"\n" + job_group("plain", "raw_exec", "command = \"/bin/a\"") + "}\n");
   const Output run = with("{at: 32s, run: elsewhere.nomad}");
-  EXPECT_TRUE(ends(run, 4, "the job of elsewhere.nomad was never registered: "));
+  EXPECT_TRUE(ends(run, 4, "the job in elsewhere.nomad was never registered: "));
   EXPECT_TRUE(says(run.text, "nonexistent namespace"));
 }
 

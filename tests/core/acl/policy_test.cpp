@@ -108,12 +108,11 @@ TEST(AclPolicy, RefusalsTellThePlaceAndTheCause) {
        "line 1, column 28: Invalid operator capability \"read\": must be one of deny, "
        "snapshot-save, license-read, keyring-rotate, keyring-read, keyring-delete"},
       {"namespace \"de fault\" { policy = \"read\" }",
-       "line 1, column 11: Invalid namespace name \"de fault\": it must have 1 to 128 characters out of letters, "
-       "digits, - "
-       "and *"},
+       "line 1, column 11: Invalid namespace name \"de fault\": it must be 1 to 128 characters long and contain only "
+       "letters, digits, - and *"},
       {"node_pool \"a b\" {}",
-       "line 1, column 11: Invalid node pool name \"a b\": it must have 1 to 128 characters out of letters, digits, _, "
-       "- and *"},
+       "line 1, column 11: Invalid node pool name \"a b\": it must be 1 to 128 characters long and contain only "
+       "letters, digits, _, - and *"},
       {"namespace \"a\" { variables {} }",
        "line 1, column 17: Invalid variable policy: no variable paths in namespace a"},
       {"namespace \"a\" { variables { path \"/x\" { capabilities = [\"read\"] } } }",

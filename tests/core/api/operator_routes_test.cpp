@@ -95,7 +95,7 @@ TEST_F(OperatorRoutes, AutopilotsSettingsThatAreWrongAreNamed) {
             "400 Error parsing autopilot config: LastContactThreshold: found \"soon\", expected a non-negative "
             "duration such as \"200ms\"");
   EXPECT_EQ(refusal(R"({"MinQuorum":-1})"),
-            "400 Error parsing autopilot config: MinQuorum: found -1, expected a whole number, 0 or more");
+            "400 Error parsing autopilot config: MinQuorum: found -1, expected a non-negative whole number");
   EXPECT_EQ(refusal(R"({"CleanupDeadServers":"yes"})"),
             "400 Error parsing autopilot config: CleanupDeadServers: found \"yes\", expected true or false");
   EXPECT_EQ(refusal(R"({"CleanDeadServers":true})"),

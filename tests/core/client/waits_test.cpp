@@ -43,7 +43,7 @@ TEST(Waits, AStartThatHangsIsLoggedAndNotRepeated) {
   rig.host_holds_starts_ = true;
   rig.place("a");
   rig.run(6min);
-  const std::string what = "the driver raw_exec to start task \"t\" of allocation a";
+  const std::string what = "the raw_exec driver to start task \"t\" of allocation a";
   EXPECT_TRUE(is_waiting_for(rig, what));
   EXPECT_TRUE(has_line(rig.log_lines("still waiting"), what));
   ASSERT_EQ(rig.processes_.at({"a", "t"}).size(), 1U);

@@ -193,7 +193,7 @@ TEST(NomadArchive, OfVersion19HasOtherRecordsAndFields) {
   const NomadState read = read_nomad_state(shop_with(1, as_in_19, more)).value();
   EXPECT_EQ(read.left_behind,
             std::vector<std::string>{
-                "VaultAccessor (1): Vault tokens that Nomad's servers have derived are not revoked here"});
+                "VaultAccessor (1): Vault tokens that Nomad's servers derived will not be revoked after the import"});
   EXPECT_TRUE(describe::equal(*read.state.job("default", "web"), *shop().job("default", "web")));
 }
 

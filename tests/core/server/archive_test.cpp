@@ -152,12 +152,12 @@ TEST(Archive, ThatPromisesTooMuchIsNotUnpacked) {
   tar.replace(148, 7, fmt::format("{:07o}", core::server::tar_header_sum(tar)));
   const auto opened = open_archive(packed(tar + std::string(1 << 20, 'x')));
   ASSERT_FALSE(opened);
-  EXPECT_EQ(opened.error(), "the archive holds more than 1073741824 bytes");
+  EXPECT_EQ(opened.error(), "the archive exceeds the limit of 1073741824 bytes");
 }
 
 TEST(Archive, LimitsItsSmallFilesAndTheirNumber) {
   EXPECT_EQ(open_archive(gzipped(make_tar({{"meta.json", std::string((1 << 20) + 1, ' ')}}, {}))).error(),
-            "meta.json has 1048577 bytes, expected at most 1048576");
+            "meta.json is 1048577 bytes long, but the limit is 1048576 bytes");
   EXPECT_EQ(open_archive(gzipped(make_tar(std::vector<TarFile>(101, {"a", ""}), {}))).error(),
             "the archive contains more than 100 files, expected three");
 }

@@ -83,7 +83,7 @@ TEST(RowLimits, TheMessageAndTheMetadataOfAScalingEventShareOneLimit) {
   auto event = scaling_event_of(std::string(state::max_scaling_event_bytes, 'x'));
   EXPECT_EQ(refusal_of_event(event), "");
   event.meta = boost::json::object{};
-  EXPECT_TRUE(names_limit(refusal_of_event(event), "the message and the metadata", state::max_scaling_event_bytes));
+  EXPECT_TRUE(names_limit(refusal_of_event(event), "the message and metadata", state::max_scaling_event_bytes));
 }
 
 // The state keeps 20 events of each group, so only many groups fill the row.

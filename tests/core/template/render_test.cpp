@@ -131,12 +131,11 @@ TEST(Template, KeepsVariablesOutOfMessages) {
 TEST(Template, SaysWhichFunctionNeedsWhatIsNotHere) {
   EXPECT_EQ(render_text("a\n{{ key \"x\" }}"),
             "error: template: :2:3: executing \"\" at <key \"x\">: error calling key: the function \"key\" needs "
-            "Consul, which "
-            "is not set up for this task");
+            "access to Consul, which is not set up for this task");
   // The error is reported even if another dependency is missing.
   const Known nothing;
   EXPECT_TRUE(render_text("{{ file \"x\" }}{{ secret \"y\" }}", &nothing)
-                  .ends_with("needs Vault, which is not set up for this task"));
+                  .ends_with("needs access to Vault, which is not set up for this task"));
 }
 
 TEST(Template, DeniedFunctions) {

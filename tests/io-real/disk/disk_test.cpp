@@ -209,8 +209,8 @@ TYPED_TEST(DiskContract, NoPathLeavesTheRoot) {
     EXPECT_EQ(this->batch({world::Rename{path, "a"}}), "path " + path + leaves);
     EXPECT_EQ(this->listing(path), "path " + path + leaves);
   }
-  EXPECT_EQ(this->batch({world::WriteAt{"a//b", 0, "1"}}), "path a//b: malformed");
-  EXPECT_EQ(this->batch({world::WriteAt{"./b", 0, "1"}}), "path ./b: malformed");
+  EXPECT_EQ(this->batch({world::WriteAt{"a//b", 0, "1"}}), "path a//b: not a valid path");
+  EXPECT_EQ(this->batch({world::WriteAt{"./b", 0, "1"}}), "path ./b: not a valid path");
   EXPECT_EQ(this->batch({world::Remove{""}}), "unlink : Device or resource busy");
 }
 
@@ -260,7 +260,7 @@ TEST(FileDisk, TwoAgentsDoNotShareADataDirectory) {
   ASSERT_TRUE(first) << first.error();
   const auto second = FileDisk::open(folder.path().string(), [](world::Event) {});
   ASSERT_FALSE(second);
-  EXPECT_EQ(second.error(), "lock " + folder.path().string() + ": another agent uses this data directory");
+  EXPECT_EQ(second.error(), "lock " + folder.path().string() + ": another agent is using this data directory");
 }
 
 TEST(FileDisk, ARootThatCannotBeIsRefused) {

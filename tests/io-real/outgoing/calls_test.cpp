@@ -118,7 +118,7 @@ TEST(ServiceCalls, GoThroughTheProxyAlsoAfterARedirect) {
   EXPECT_EQ(
       ask({.url = "https://a.test/", .tls = {.server_name = "b.test"}, .timeout = 10s, .to_service = true}, proxies)
           .error,
-      "proxyconnect tcp: the proxy answered with status 403");
+      "proxyconnect tcp: the proxy returned HTTP status 403");
   EXPECT_TRUE(proxy.requests().at(1).starts_with("GET http://active.test/v1/x ")) << proxy.requests().at(1);
   EXPECT_TRUE(proxy.requests().at(2).starts_with("CONNECT a.test:443 ")) << proxy.requests().at(2);
 }

@@ -62,11 +62,13 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"AnothersKey",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 5s, crash: leader, by: 1s}\n",
               "a.yaml:4:29: found \"by\" with \"crash\", expected this key only with slow or disk_slow"},
-        Wrong{"WithoutItsKey", "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 5s, slow: leader}\n",
-              "a.yaml:4:6: found the action slow without \"by\", expected \"by:\" with a duration such as 30s, or an "
-              "ascending range such as 1s..5s, up to 1000h"},
+        Wrong{
+            "WithoutItsKey", "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 5s, slow: leader}\n",
+            "a.yaml:4:6: found the \"slow\" action without \"by\", expected \"by:\" with a duration such as 30s, or an "
+            "ascending range such as 1s..5s, up to 1000h"},
         Wrong{"NoTime", "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {crash: leader}\n",
-              "a.yaml:4:6: found no time, expected \"at: 30s\", \"at: 10s..60s\" (random), \"every: 5s\" or \"after: "
+              "a.yaml:4:6: found a timeline entry without a time, expected \"at: 30s\", \"at: 10s..60s\" (random), "
+              "\"every: 5s\" or \"after: "
               "leader elected\""},
         Wrong{"TwoTimes",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 5s, every: 5s, crash: leader}\n",
@@ -79,9 +81,9 @@ INSTANTIATE_TEST_SUITE_P(
               "a.yaml:4:19: found \"" + tests::source_dir() +
                   "/scenarios/jobs/fleet.nomad\", a job for dc1, expected a datacenter that has clients: dc9"},
         Wrong{"NoRoomInAPacket", "cluster: {servers: 3}\nuntil: 1m\nnetwork: {mtu: 0}\n",
-              "a.yaml:3:16: found packets of 0 bytes, expected 68 or more"},
+              "a.yaml:3:16: found packets of 0 bytes, expected at least 68 bytes"},
         Wrong{"NoRoomBetweenRacks", "cluster: {servers: 3}\nuntil: 1m\nnetwork: {same_rack: {mtu: 20}}\n",
-              "a.yaml:3:28: found packets of 20 bytes, expected 68 or more"},
+              "a.yaml:3:28: found packets of 20 bytes, expected at least 68 bytes"},
         Wrong{"OneExpectsMoreThanThereAre",
               "cluster:\n  servers: 3\n  nodes:\n    server-1: {config: {server: {bootstrap_expect: 9}}}\nuntil: 1m\n",
               "a.yaml:4:16: found bootstrap_expect 9 with 3 servers in its region, expected at most the number of "
@@ -120,7 +122,7 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"BothSides",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 5s, partition: server-1 + server-2 | "
               "server-2}\n",
-              "a.yaml:4:47: found server-2 on both sides, expected each node on one side"},
+              "a.yaml:4:47: found server-2 on both sides, expected each node on only one side of the partition"},
         Wrong{"NoSuchJobFile",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 5s, run: nowhere.nomad}\n",
               "a.yaml:4:19: found \"nowhere.nomad\", which is not a readable file relative to the scenario, expected "
@@ -137,7 +139,8 @@ INSTANTIATE_TEST_SUITE_P(
               "start: server-2}\n",
               "a.yaml:5:6: found start of server-2 at the same time as its crash (line 4), expected different times"},
         Wrong{"NothingToHeal", "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 5s, heal: network}\n",
-              "a.yaml:4:6: found heal without a network fault, expected a partition, flaky or loss before it"},
+              "a.yaml:4:6: found a \"heal\" action without a network fault, expected an earlier \"partition\", "
+              "\"flaky\" or \"loss\" action"},
         Wrong{"AlwaysAndNever",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\nexpect:\n  - {always: leaders <= 1}\n  - {never: leaders "
               "<= 1}\n",
@@ -247,7 +250,7 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"NoClientsOfRegisters", "cluster: {servers: 3}\nuntil: 1m\nregisters: {clients: 0}\n",
               "a.yaml:3:22: found 0 register clients, expected 1 or more"},
         Wrong{"NoDisks", "cluster: {servers: 3}\nuntil: 1m\ndisks: {capacity: 0}\n",
-              "a.yaml:3:19: found a disk capacity of 0, expected a size of 1 or more"},
+              "a.yaml:3:19: found a disk capacity of 0, expected at least 1 byte"},
         Wrong{"NoEndByDial", "cluster: {servers: 3}\nuntil: 1m\nswarm: {draw: {until: [0s]}}\n",
               "a.yaml:3:24: found an end time of 0s, expected a duration longer than 0s"},
         Wrong{"AJobFileThatIsNone", "cluster: {servers: 3}\nuntil: 1m\ntimeline:\n  - {at: 5s, run: a.yaml}\n",

@@ -43,7 +43,7 @@ TEST_F(SearchTest, RefusesAnIncompleteQueryWithoutAskingAnybody) {
            {"provider=aws", "discover-aws: tag_key and tag_value are required"},
            {"provider=azure", "discover-azure: subscription_id is required"},
            {"provider=digitalocean tag_name=a", "discover-digitalocean: tag_name and api_token are required"},
-           {"provider=gce", "discover-gce: tag_value, or label_key and label_value, are required"},
+           {"provider=gce", "discover-gce: set either tag_value or both label_key and label_value"},
            {"provider=srv domain=a", "discover-srv: service and domain are required"}}) {
     begin(query);
     EXPECT_EQ(found(), error);
