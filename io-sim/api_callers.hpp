@@ -26,7 +26,7 @@ class ApiCallers {
   void on(core::world::ApiAnswered& answered);
   /// Returns true if the caller consumed a chunk, which must be acknowledged to the agent.
   bool on(const core::world::ApiStreamed& streamed);
-  /// Returns false if the request was already answered.
+  /// Stops tracking the request. Returns false if it is no longer open.
   bool remove(core::world::RequestId request) { return open_.erase(request) > 0; }
   void agent_ended();
 

@@ -46,8 +46,8 @@ class Consul {
   const boost::json::object& checks() const { return checks_; }
   /// Returns the number of changes to this agent's services or their health.
   std::uint64_t changes() const { return changes_; }
-  /// Runs the HTTP and TCP checks that are due. A check keeps its initial status for half an interval, and each result
-  /// for a full interval. `passes` receives an address such as "10.1.0.1:8080".
+  /// Runs the HTTP and TCP checks that are due. A check first runs after half an interval, and then once per interval.
+  /// `passes` decides the result for an address such as "10.1.0.1:8080".
   void run_checks(core::Instant now, const std::function<bool(const std::string&)>& passes);
 
  private:
@@ -68,7 +68,7 @@ class Consul {
   boost::json::object services_;
   boost::json::object checks_;
   std::map<std::string, Schedule> schedules_;  // keyed by check ID
-  // sidecars registered since the last restart; only these are removed with their service
+  // The sidecars registered since the last restart. Only these are removed together with their service.
   std::set<std::string> new_sidecars_;
   std::optional<ConsulAcl> acl_;
   std::set<std::string> config_entries_;

@@ -25,7 +25,7 @@ class Engine {
     core::Duration pulls_in{2'000'000'000};
     bool registry_is_up = true;
     bool live_restore = false;
-    core::Duration starts_in{};  // delay after boot
+    core::Duration starts_in{};  // how long the engine takes to start after the machine boots
   };
   using Container = engine::Container;
   /// Decides how a starting container behaves.
@@ -56,7 +56,7 @@ class Engine {
 
   /// Drops all open calls because the agent has exited.
   void hang_up();
-  /// These stop and restart the engine's process.
+  /// stop() and start() simulate stopping and restarting the engine's process.
   void stop(TrueTime now, Ending how = Ending::killed);
   void start(TrueTime now);
   bool is_up() const { return up_; }
@@ -86,7 +86,8 @@ class Engine {
   Traits traits_;
   Script script_;
   bool up_ = true;
-  std::uint64_t runs_ = 1;  // counts engine runs; Docker recreates its default network after stopping its containers
+  // The ID of the default network. As in Docker, it changes whenever the engine stops without live restore.
+  std::uint64_t runs_ = 1;
   std::map<std::string, Container> containers_;
   engine::Images images_;
   engine::Execs execs_;

@@ -59,7 +59,7 @@ void FileContent::write(std::uint64_t offset, std::string_view bytes) {
     const std::size_t from = offset % block_bytes;
     const std::string_view part = bytes.substr(0, block_bytes - from);
     std::string& block = bytes_to_change(offset / block_bytes);
-    // Allocate up to the file size, because a log will fill its preallocated space.
+    // Reserve memory up to the end of the block or file, because a log will fill its preallocated space.
     if (block.capacity() < from + part.size())
       block.reserve(std::min<std::uint64_t>(block_bytes, size_ - offset + from));
     if (block.size() < from) block.resize(from, '\0');

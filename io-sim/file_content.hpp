@@ -25,7 +25,7 @@ class FileContent {
   void apply(const core::world::DiskOp& op);
   void write(std::uint64_t offset, std::string_view bytes);
   void grow_to(std::uint64_t size);
-  /// `bit` must be within written_size().
+  /// Inverts one bit of the file. The bit must be in the first written_size() bytes.
   void flip(std::uint64_t bit);
 
   /// Compresses the blocks without changing their contents. A write decompresses the affected block.

@@ -1,5 +1,5 @@
-// The wake-up times of nodes. Each node has at most one and changes it on nearly every event, so this heap updates
-// entries in place.
+// A heap of the nodes' wake-up times. Each node has at most one wake-up time, which changes on nearly every event, so
+// the heap updates entries in place.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-# Servers fail permanently, one at a time. Autopilot removes each in time, and the rest keep their quorum.
+# Servers fail one at a time and stay down for minutes. Autopilot removes each in time, and the rest keep their quorum.
 name: autopilot-cleanup
 about: >
   nomad#1026: a dead server that stays a voter counts against the quorum, but removing servers too eagerly can lose the

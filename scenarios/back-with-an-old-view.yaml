@@ -1,4 +1,4 @@
-# A server is paused while a second leaves and a third restarts. After it resumes, half of the messages to it are lost.
+# A server is paused while a second leaves and a third restarts. The paused server's links also drop 20-40% of traffic.
 name: back-with-an-old-view
 about: >
   serf#510, memberlist#311: a returning server has a stale member list and receives only some updates. It must neither

@@ -1,4 +1,4 @@
-# A third of the batch tasks fail, and clients crash. Each instance that succeeds is counted once.
+# Batch tasks fail 30% of the time, and a client and the leader crash. Each instance that succeeds is counted once.
 name: batch-retries
 about: >
   nomad#2419, #1269: batch jobs ran too many or too few instances. An instance that was lost and rerun counts once.

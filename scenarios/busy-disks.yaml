@@ -1,4 +1,4 @@
-# Disks are busy: a sync takes much of an election timeout, and a snapshot is due before the previous one is stored.
+# Disks are slow: a sync can last most of an election timeout, and a snapshot is due before the last one is stored.
 name: busy-disks
 about: >
   The next term begins while a vote is still being written, and entries, votes and two snapshots queue behind each

@@ -1,4 +1,4 @@
-# Container engines restart, hang and start late, the registry is slow or down, and machines reboot or fill up.
+# Container engines restart, hang or start late, the registry is slow or down, machines reboot, and disks fill up.
 name: containers
 about: >
   nomad#19962, #23962: tasks stayed dead or ran twice after the Docker daemon had restarted. Whatever the engine does, each

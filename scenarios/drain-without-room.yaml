@@ -1,4 +1,4 @@
-# A client is drained, and there is no capacity for its allocations until another client joins.
+# Clients are drained while the other clients have no capacity for their allocations.
 name: drain-without-room
 about: >
   Services keep running on the draining node until a replacement can be placed or the drain deadline passes

@@ -40,7 +40,7 @@ images:
 timeline:
   - {at: 55s, run: jobs/driver-options.nomad}
   - {at: 55s, run: jobs/wrong-options.nomad}
-  # Docker is missing, because TLS to the engine is not supported.
+  # The docker driver is not listed, because TLS connections to the container engine are not supported.
   - {at: 60s, operator: node status -self, on: client-3, says: "= exec,java,qemu,raw_exec"}
   - {at: 220s, restart: clients}
   - {at: 240s, reboot: client-1}

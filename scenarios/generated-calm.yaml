@@ -1,4 +1,4 @@
-# A generated workload runs without machine failures. Nothing may be delayed, and nothing alarming may be logged.
+# A generated workload runs without machine failures. Progress must be prompt, and no unexpected warning may be logged.
 name: generated-calm
 about: >
   Retries and timeouts hide bugs: a lost wake-up or an unanswered call only slows the cluster and fills its log. Without

@@ -1,4 +1,4 @@
-# Nomad and Consul checks restart groups. Services stay registered during a migration or a sidecar's restart delay.
+# Failing Nomad and Consul checks restart task groups that have a slow migration task and a crashing sidecar.
 name: group-checks
 about: >
   nomad#25318: a group's check killed a migration task before the checked task had started. nomad#25289: restarts

@@ -17,7 +17,7 @@ timeline:
   - {at: 14100ms..14500ms, operator: operator raft remove-peer -peer-address=10.0.0.2:4647, "on": leader}
   - {at: 29s, partition: "leader | rest", for: 3s..5s}
   - {at: 29100ms..29500ms, operator: operator raft remove-peer -peer-address=10.0.0.3:4647, "on": leader}
-  # The next leader may be the server that was partitioned.
+  # Force more elections, so that the previously partitioned server may become leader again.
   - {every: 4s..8s, from: 19s, to: 28s, chance: 70%, partition: "leader + 1 random server | rest", for: 1500ms..4s}
   - {every: 4s..8s, from: 34s, to: 43s, chance: 70%, partition: "leader + 1 random server | rest", for: 1500ms..4s}
   - {every: 3s..9s, from: 18s, to: 50s, chance: 50%, pause: leader, for: 1500ms..3s}

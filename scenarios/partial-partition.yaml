@@ -1,4 +1,4 @@
-# One follower cannot reach the leader, but all other servers reach both. The follower must not depose the leader.
+# One follower cannot reach the leader, but the third server reaches both. The follower must not depose the leader.
 name: partial-partition
 about: >
   Cloudflare, November 2020: a switch that let some packets through made an etcd member depose healthy leaders again and

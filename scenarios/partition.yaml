@@ -1,5 +1,6 @@
 # The leader is partitioned with a minority while machines crash, restart and leave. The majority must elect a new
-# leader and keep the job running. The minority must not commit or acknowledge writes. All must agree after the heal.
+# leader and keep the job running. The minority must not commit or acknowledge writes. All servers must agree after the
+# partition heals.
 name: partition
 about: >
   Based on outage reports for etcd and Consul (Raft thesis 9.6; consul#54): a server in the minority keeps acting as

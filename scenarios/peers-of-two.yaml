@@ -6,7 +6,7 @@ about: >
 cluster: {servers: 2, clients: 2}
 timeline:
   - {at: 8s, run: jobs/fleet.nomad, count: 4}
-  # The server may not have rejoined since the last removal.
+  # The command may fail, because the server may not have rejoined since the last removal.
   - {every: 9s..15s, from: 14s, to: 70s, operator: operator raft remove-peer -peer-address=10.0.0.2:4647, may_fail: true}
   - {every: 5s..9s, from: 16s, to: 70s, chance: 50%, crash: 1 random server, for: 200ms..2s}
   - {every: 2s..4s, from: 10s, to: 70s, run: jobs/fleet.nomad, id: "w*", count: 0}

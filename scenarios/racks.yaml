@@ -1,4 +1,4 @@
-# A switch fails in a cluster with two rooms, four racks and two machine types. The lost allocations are rescheduled.
+# A switch fails in a cluster with four racks and two machine types. The lost allocations are rescheduled.
 name: racks
 about: >
   As in FoundationDB and Google's Borg, whole racks fail, not only single machines. Node classes, node pools and

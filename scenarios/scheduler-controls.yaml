@@ -1,4 +1,4 @@
-# An operator plans jobs, inspects a blocked job, pauses the scheduler, deletes queued evaluations and resumes it.
+# An operator plans jobs, inspects a blocked job, and pauses the scheduler to delete queued evaluations.
 name: scheduler-controls
 about: >
   Follows the runbook for a flood of evaluations. The output of `job plan` must match what happens, and placement

@@ -1,4 +1,4 @@
-# Machines and engines shut down while running batch tasks that exit with 0 when stopped. Core reservations change.
+# Machines and container engines shut down under batch tasks that exit with 0 when stopped. Some tasks reserve cores.
 name: shutdowns
 about: >
   An exit caused by a shutdown is not the task's result. The task runs again without using up an attempt (INTERRUPTED).

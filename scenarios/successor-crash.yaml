@@ -1,4 +1,4 @@
-# The leader of two servers leaves, and its successor immediately crashes and restarts. It must then lead alone.
+# In a two-server cluster, the leader leaves and its successor crashes. After restarting, the successor leads alone.
 name: successor-crash
 about: >
   A leader that leaves transfers leadership first, and the new leader removes it from the peers. If the leaving server is

@@ -126,7 +126,8 @@ def result_of(case: ElementTree.Element) -> Result:
         status = Status.PASSED
     elif case.get("status") == "disabled":
         status, output = Status.SKIPPED, "SKIPPED [] the test is disabled"
-    # ctest also writes <skipped> for a program that it cannot find. GoogleTest skips the cases of a suite whose set-up failed.
+    # Two kinds of <skipped> count as failures: ctest could not find the program, or GoogleTest skipped a case because
+    # its suite's set-up failed.
     elif skipped is not None and skipped.get("message", "").startswith("SKIP_") and "[  FAILED  ]" not in output:
         status = Status.SKIPPED
     return Result(case.attrib["name"], status, output)
@@ -217,7 +218,7 @@ def main(build: pathlib.Path, arguments: list[str], needs_programs: bool = True)
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"  # C++ tests start Python, too, and must not write to the checkout
     if needs_programs:
         provide_programs(build.parent / "programs")
-    # Many tests spend most of their time waiting for their processes.
+    # Run two tests per CPU, because many tests spend most of their time waiting for child processes.
     code, first = run_ctest(build, "results.xml", ["-j", str(2 * len(os.sched_getaffinity(0))), *arguments])
     failures = [result for result in first if result.status is Status.FAILED]
     if code != 0 and not failures:

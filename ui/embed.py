@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Bundles the web UI and writes it, compressed, as the C++ source that defines agent/daemon/ui_files.hpp."""
+"""Bundles and compresses the web UI, and generates the C++ source file that implements agent/daemon/ui_files.hpp."""
 import argparse
 import gzip
 import hashlib

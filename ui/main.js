@@ -1,4 +1,5 @@
-// Starts the UI: signs in if the URL asks for it, draws the page of the current path, and keeps it up to date.
+// Starts the UI: completes any sign-in from the URL's parameters, renders the page for the current path, and keeps the
+// page up to date.
 import { token } from './lib/api.js';
 import { render } from './lib/dom.js';
 import { followChanges } from './lib/live.js';
@@ -36,7 +37,7 @@ async function start() {
     scrollTo(0, 0);
     return document.getElementById('main')?.focus({ preventScroll: true });
   });
-  // Another tab has signed in or out.
+  // Another tab has changed the theme, or has signed in or out.
   addEventListener('storage', event => event.key === 'nomadTheme' ? applyTheme() : forgetAll());
   interceptLinks();
   listenForShortcuts();

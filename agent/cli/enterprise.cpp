@@ -1,5 +1,5 @@
-// Nomad Enterprise commands: license, quota, recommendation, sentinel and operator utilization. They fail as in Nomad
-// Community Edition.
+// Implements the Nomad Enterprise commands: license, quota, recommendation, sentinel and operator utilization. All
+// except `quota init` fail as they do in Nomad Community Edition.
 #include <algorithm>
 #include <iterator>
 

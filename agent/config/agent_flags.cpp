@@ -117,7 +117,7 @@ const std::vector<FlagKey>& flag_keys() {
        "Servers to register with, separated by commas."},
       {"client-intro-token", path_of(&ClientConfig::intro_token), Form::text, "token",
        "Introduction token for the client's first registration."},
-      {"meta", path_of(&ClientConfig::meta), Form::pairs, "key=value", "Metadata of the node; may be repeated."},
+      {"meta", path_of(&ClientConfig::meta), Form::pairs, "key=value", "Node metadata to set. Can be repeated."},
       {"network-interface", path_of(&ClientConfig::network_interface), Form::text, "name",
        "Network interface for task ports."},
       {"network-speed", path_of(&ClientConfig::network_speed), Form::integer, "mbits",
@@ -264,7 +264,7 @@ Flags agent_flags(AgentFlags& into) {
   flags.add("dev-connect", into.dev_connect,
             "Like -dev, but listen on all addresses, so that tasks in bridge networks can reach the host.");
   flags.add("dev-consul", into.dev_consul, "Same as -dev, which uses the local Consul agent if one is running.");
-  flags.add("dev-vault", into.dev_vault, "Like -dev, with tasks logging in to Vault at http://localhost:8200.");
+  flags.add("dev-vault", into.dev_vault, "Like -dev, but tasks also log in to Vault at http://localhost:8200.");
   flags.add("record", into.record.file, "Record all of the agent's events to a file for `nomad-sim replay`.", "file");
   const auto number = [&into](std::int32_t& slot, std::int32_t most) {
     return [&into, &slot, most](std::string_view value) -> Result {
@@ -277,8 +277,9 @@ Flags agent_flags(AgentFlags& into) {
   };
   flags.add("record-size", "MiB",
             "Maximum size of the recording. Default 1024. The recording is split into segments, each an eighth of this "
-            "size, and the oldest segment is deleted at the limit. After that, the recording cannot be replayed, but "
-            "its state changes can still be inspected. The newest two segments are kept regardless of size.",
+            "size, and the oldest segment is deleted when the limit is reached. Once a segment has been deleted, the "
+            "recording cannot be replayed, but its state changes can still be inspected. The newest two segments are "
+            "kept regardless of size.",
             number(into.record.most_mb, 1 << 20));
   flags.add("record-minutes", "number",
             "Approximate number of minutes of the recording to keep. By default only -record-size limits it.",

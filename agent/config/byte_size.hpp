@@ -7,7 +7,7 @@
 
 namespace agent::config {
 
-/// Returns nullopt if the text is invalid or the size is 2^63 bytes or more.
+/// Returns the size in bytes, or nullopt if the text is invalid or the size exceeds 9.2e18 bytes (just under 2^63).
 std::optional<std::uint64_t> parse_byte_size(std::string_view text);
 
 }  // namespace agent::config

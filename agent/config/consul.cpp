@@ -32,7 +32,7 @@ class Reader {
   Reader(const AgentConfig& config, const Environment& environment)
       : config_(config.consul), environment_(environment), is_client_(config.client.enabled) {}
 
-  // Returns the configured value, or the environment variable if it is unset.
+  // Returns `configured` if it is not empty, and otherwise the value of the environment variable.
   std::string text(const std::string& configured, const char* variable) const {
     const auto found = environment_.find(variable);
     return !configured.empty() || found == environment_.end() ? configured : found->second;
@@ -104,7 +104,7 @@ class Reader {
   bool is_client_;
 };
 
-// A wildcard listener is reached locally through the loopback address.
+// Replaces a wildcard bind address with 127.0.0.1, so that the local Consul agent can connect to it.
 core::Address reachable(core::Address address) {
   if (address.is_unspecified()) address = *core::Address::parse("127.0.0.1", address.port);
   return address;
@@ -146,7 +146,7 @@ class OwnServices {
     return config_.consul.checks_use_advertise ? advertised : reachable(bind_address);
   }
   consul::Check http_check(const std::string& name, const char* half) const {
-    // The HTTP API requires a client certificate, which Consul's check does not have, so use a TCP check.
+    // Use a TCP check if the HTTP API requires a client certificate, because Consul's HTTP check does not have one.
     if (config_.tls.http && config_.tls.verify_https_client)
       return tcp_check(name, addresses_.bind_http.front(), addresses_.advertise_http);
     consul::Check out;

@@ -22,7 +22,7 @@ struct HostValue {
 
 std::vector<HostValue> host_values(AgentConfig& config) {
   using enum HostValue::Holds;
-  // Nomad accepts a URL here, and operators rely on that.
+  // Nomad accepts a URL in `advertise.http`, and operators rely on that.
   if (std::string& http = config.advertise.http; http.starts_with("http://") || http.starts_with("https://")) {
     http.erase(0, http.find("://") + 3);
     if (http.ends_with('/')) http.pop_back();
@@ -112,7 +112,8 @@ Problems fill_in_host_values(AgentConfig& config, const Interfaces& host, const 
     std::string error = fill_in_template(one, host);
     if (error.empty()) error = fill_in_names(one, look_up);
     if (error.empty()) continue;
-    // Only warn about advertise.http: often only users' machines can resolve this name, and agents do not depend on it.
+    // An error in advertise.http is only a warning. Often only users' machines can resolve that name, and agents do not
+    // depend on it.
     if (one.key == "advertise.http") {
       out.warnings.push_back(fmt::format("WARNING: {} is left at its default: {}", one.key, error));
       one.value.clear();

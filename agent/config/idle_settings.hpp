@@ -1,6 +1,6 @@
 // Nomad settings that have no effect in this agent. The agent logs a warning for each one and starts normally.
 //
-// These keys need no field in AgentConfig. To implement one, add a field and a row in settings.cpp.
+// These keys need no field in AgentConfig. To implement one, add a field to AgentConfig and a row to settings.cpp.
 #pragma once
 
 #include <span>
@@ -19,12 +19,13 @@ struct IdleSettings {
 std::span<const IdleSettings> idle_settings();
 
 struct IdleSetting {
-  std::string_view why;  // empty if the key is not an ignored setting
+  std::string_view why;  // why the key has no effect; empty if the key is not an ignored setting
   std::string_view true_value;
 };
 IdleSetting find_idle_setting(std::string_view key);
 
-/// Returns the ignored keys directly in a block ("" or "server."), without the block prefix. '*' is a wildcard.
+/// Returns the ignored keys that are direct children of `block`, which is a prefix such as "" or "server.". The
+/// returned keys omit that prefix and may contain the wildcard '*'.
 std::vector<std::string_view> idle_keys_in(std::string_view block);
 
 }  // namespace agent::config

@@ -88,7 +88,7 @@ std::expected<std::vector<std::string>, std::string> files_of(const std::string&
   }
   if (code) return std::unexpected(failure(directory, code.value()));
   for (const std::string& path : skipped)
-    warnings.push_back(fmt::format("WARNING: {} is not read: its name must end in .hcl or .json, in lower case", path));
+    warnings.push_back(fmt::format("WARNING: {} is ignored: its name must end in .hcl or .json, in lower case", path));
   std::ranges::sort(files);
   return files;
 }

@@ -16,7 +16,8 @@ struct OtherName {
   enum class Form { same, list_of_one, list_of_named } form = Form::same;
 };
 
-// A block's fields must come before the block itself, because the block is copied.
+// In this table, a block's fields must come before the block itself, so that the copy of the block includes their Nomad
+// names.
 constexpr OtherName other_names[] = {
     {"Client", "CPUTotalCompute", "CpuCompute"},
     {"Client", "CniConfigDir", "CNIConfigDir"},

@@ -1,5 +1,5 @@
-// `/v1/agent/self` derives setting names from configuration keys. Nomad uses its Go field names for some settings, and
-// API clients depend on them.
+// `/v1/agent/self` derives setting names from configuration keys. Nomad reports some settings under different names
+// (its Go field names). API clients depend on those names, so the response includes them too.
 #pragma once
 
 #include <boost/json/value.hpp>

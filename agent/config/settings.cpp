@@ -36,8 +36,8 @@ constexpr Setting rows[] = {
 
     {"server.enabled", "Runs the agent as a server."},
     {"server.authoritative_region",
-     "Region from which namespaces, node pools and ACLs are replicated, and in which they are written. Requires ACLs. "
-     "Default: the agent's region."},
+     "Region that handles writes of namespaces, node pools and ACLs. Other regions replicate them from it. Requires "
+     "ACLs. Default: the agent's region."},
     {"server.bootstrap_expect",
      "Number of servers to wait for before electing the first leader: 1, 3 or 5. Use the same value on all servers. If "
      "unset, the server only joins an existing cluster."},
@@ -84,7 +84,8 @@ constexpr Setting rows[] = {
     {"server.default_scheduler_config.preemption_config.service_scheduler_enabled",
      "In a new region, enables preemption for service jobs."},
     {"server.plan_rejection_tracker.enabled",
-     "Marks a node ineligible if its plans are rejected repeatedly. An operator must mark it eligible again."},
+     "Marks a node ineligible if plans for that node are rejected repeatedly. An operator must mark it eligible "
+     "again."},
     {"server.plan_rejection_tracker.node_threshold",
      "Number of plan rejections within `node_window` after which a node is marked ineligible."},
     {"server.plan_rejection_tracker.node_window", "Time window for counting plan rejections."},
@@ -175,14 +176,15 @@ constexpr Setting rows[] = {
     {"client.reserved.disk", "Disk space reserved for the host, in MB."},
     {"client.reserved.reserved_ports", "Ports reserved for the host, such as `22,80,8000-8100`."},
     {"client.gc_max_allocs",
-     "Number of allocation directories to keep, including running allocations. Above this limit, the oldest terminal "
-     "allocations are removed with their logs."},
+     "Maximum number of allocation directories, including those of running allocations. Above this limit, the oldest "
+     "terminal allocations are removed with their logs."},
     {"client.gc_interval", "How often the client checks disk usage for garbage collection."},
     {"client.gc_disk_usage_threshold",
      "Disk usage percentage above which the directories of terminal allocations are removed, oldest first."},
     {"client.gc_inode_usage_threshold", "Like `gc_disk_usage_threshold`, for inode usage."},
     {"client.drain_on_shutdown.deadline",
-     "Deadline of the drain when the client leaves; `1m` if not set. Remaining allocations are then stopped."},
+     "Drain deadline when the client leaves the cluster; `1m` if not set. Allocations still running at the deadline "
+     "are stopped."},
     {"client.drain_on_shutdown.force",
      "Stops all allocations immediately, ignoring their `migrate` blocks. Enabled by default only if this block is "
      "empty."},
@@ -216,8 +218,8 @@ constexpr Setting rows[] = {
     {"client.disable_remote_exec", "Disables `nomad alloc exec` on this client."},
     {"client.nomad_service_discovery", "Allows this client to run jobs with services that use the `nomad` provider."},
     {"client.cni_path",
-     "Directories of CNI plugins, separated by colons. The default also searches `/usr/lib/cni` and "
-     "`/usr/libexec/cni`."},
+     "Directories of CNI plugins, separated by colons. With the default value, the client also searches `/usr/lib/cni` "
+     "and `/usr/libexec/cni`."},
     {"client.cni_config_dir",
      "Directory of CNI network configurations. A network called `NAME` is available as mode `cni/NAME`."},
     {"client.bridge_network_name", "Name of the bridge for the `bridge` network mode."},
@@ -257,7 +259,8 @@ constexpr Setting rows[] = {
     {"plugin.config", "Driver-specific settings."},
 
     {"autopilot.cleanup_dead_servers", "Lets the leader remove dead servers from the Raft configuration."},
-    {"autopilot.last_contact_threshold", "Maximum time without contact with the leader before a server is unhealthy."},
+    {"autopilot.last_contact_threshold",
+     "How long a server can be out of contact with the leader before it is considered unhealthy."},
     {"autopilot.max_trailing_logs", "Maximum number of log entries that a healthy server may lag behind the leader."},
     {"autopilot.min_quorum", "Minimum number of voters to keep when removing dead servers."},
     {"autopilot.server_stabilization_time",

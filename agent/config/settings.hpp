@@ -1,6 +1,6 @@
 // Descriptions of the settings. tests/docs generates the manual's tables from them.
 //
-// A test checks that every described key of AgentConfig is listed here or in idle_settings.hpp.
+// A test checks that every configuration key of AgentConfig is listed in settings.cpp or idle_settings.cpp.
 #pragma once
 
 #include <span>

@@ -69,8 +69,8 @@ class Sifter {
  public:
   explicit Sifter(FileNotes& notes) : notes_(notes) {}
 
-  /// `type` is null for free-form blocks such as `meta` or a plugin's `config`. `path` is a prefix such as "" or
-  /// "server.". `of_texts` means that all free-form values are strings.
+  /// Returns the normalized copy of `body`. `type` is null for free-form blocks such as `meta` or a plugin's `config`.
+  /// `path` is the block's key prefix, such as "" or "server.". `of_texts` means that all free-form values are strings.
   std::shared_ptr<const hcl::Body> sift(const hcl::Body& body, const Type* type, const std::string& path,
                                         bool of_texts = false) {
     std::vector<hcl::Attribute> attributes;
@@ -122,7 +122,8 @@ class Sifter {
     warnings_.emplace_back(range.start.byte, warning_at(range, text));
   }
 
-  // Converts `name` to lower case and returns whether to pass the key to the decoder.
+  // Converts `name` to lower case, records the key's position, and warns if the key has no effect. Returns true if the
+  // key should be passed to the decoder.
   bool admit(const Type& type, const std::string& path, std::string& name, const hcl::Range& range,
              std::string_view value) {
     name = core::templates::lower(name);
@@ -140,8 +141,8 @@ class Sifter {
     return false;
   }
 
-  // Converts an attribute such as `meta = { ... }`, or a JSON block, to blocks. Returns false if it does not represent
-  // a block.
+  // Converts an attribute such as `meta = { ... }`, or a JSON object, to blocks and appends them to `blocks`. Returns
+  // false if the attribute does not represent a block.
   static bool add_as_blocks(const hcl::Attribute& attribute, const Field* field, std::vector<hcl::Block>& blocks) {
     if (field == nullptr) return false;
     const bool is_map = field->type().kind == Kind::map;
@@ -210,7 +211,7 @@ class Sifter {
   }
 
   FileNotes& notes_;
-  std::vector<std::pair<std::size_t, std::string>> warnings_;  // paired with their position in the file
+  std::vector<std::pair<std::size_t, std::string>> warnings_;  // each warning with its byte offset in the file
 };
 
 }  // namespace

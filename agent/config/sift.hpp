@@ -14,7 +14,7 @@
 namespace agent::config {
 
 struct FileNotes {
-  std::vector<std::string> warnings;  // "WARNING: agent.hcl:3:5: rpc has no effect: ..."
+  std::vector<std::string> warnings;  // for example, "WARNING: agent.hcl:3:5: rpc has no effect: ..."
   // Maps each key, such as "server.encrypt", to the position where it was last set, such as "agent.hcl:7:3".
   std::map<std::string, std::string> places;
 };

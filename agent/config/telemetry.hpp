@@ -12,7 +12,7 @@ namespace agent::config {
 /// Returns the block's validation errors. Each error names its key.
 std::vector<std::string> telemetry_errors(const TelemetryConfig& block);
 
-/// The block must be valid. The daemon later adds the host name and enables process metrics.
+/// Converts the block, which must be valid. The daemon later adds the host name and enables process metrics.
 core::telemetry::Config telemetry_config(const TelemetryConfig& block);
 
 }  // namespace agent::config

@@ -31,7 +31,7 @@ std::expected<std::string, std::string> read_small_file(const std::string& path)
   ::close(file);
   if (count < 0) return std::unexpected(failed(error));
   if (text.size() > core::hcl::max_source_bytes)
-    return std::unexpected(fmt::format("{}: larger than {} bytes", path, core::hcl::max_source_bytes));
+    return std::unexpected(fmt::format("{}: file is larger than {} bytes", path, core::hcl::max_source_bytes));
   return text;
 }
 

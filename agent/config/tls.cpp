@@ -11,7 +11,7 @@ std::vector<std::string> check_tls(const TlsConfig& tls) {
     if (!why.empty()) out.push_back("tls: " + std::move(why));
   if (!tls.http && !tls.rpc) return out;
   if (tls.cert_file.empty() || tls.key_file.empty())
-    out.emplace_back("tls.http and tls.rpc need a certificate and its key: tls.cert_file and tls.key_file");
+    out.emplace_back("tls.http and tls.rpc require a certificate and its key: set tls.cert_file and tls.key_file");
   if (tls.ca_file.empty() && (tls.rpc || tls.verify_https_client))
     out.emplace_back("tls.rpc and tls.verify_https_client require a CA certificate: set tls.ca_file");
   return out;

@@ -15,7 +15,7 @@ bool is_set_to(const core::hcl::Block& block, std::string_view name, std::string
 }  // namespace
 
 void refuse_unenforced(const core::hcl::Body& file, core::hcl::Diagnostics& out) {
-  core::hcl::Diagnostics malformed;  // discarded; malformed blocks are warned about elsewhere
+  core::hcl::Diagnostics malformed;  // discarded, because other code warns about malformed blocks
   for (const core::hcl::Block& block : core::hcl::find_blocks(file, "audit", 0, malformed))
     if (is_set_to(block, "enabled", "true"))
       core::hcl::report_error(out, block.header, "Unsupported security setting",

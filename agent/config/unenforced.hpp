@@ -1,5 +1,5 @@
-// Nomad security settings that this agent cannot enforce. Operators rely on them, so setting one is an error. Other
-// unsupported settings only cause a warning (idle_settings.hpp).
+// Rejects Nomad security settings that this agent cannot enforce, because an operator who enables one relies on its
+// protection. Other unsupported settings only cause a warning (idle_settings.hpp).
 #pragma once
 
 #include "core/hcl/body.hpp"

@@ -255,7 +255,7 @@ void check_client(const ClientConfig& client, Texts& out) {
     out.push_back("client.preferred_address_family must be ipv4 or ipv6, got " + family);
   for (const TemplateWait& wait : {client.template_.wait, client.template_.wait_bounds})
     if (wait.min < Duration{} || (wait.max != Duration{} && wait.max < wait.min))
-      out.emplace_back("client.template: min must be between 0 and max in wait and wait_bounds");
+      out.emplace_back("client.template: in the wait and wait_bounds blocks, min must be between 0 and max");
   for (const TemplateRetry& retry :
        {client.template_.consul_retry, client.template_.nomad_retry, client.template_.vault_retry})
     if (retry.attempts.value_or(0) < 0 || retry.backoff.value_or(Duration{}) < Duration{} ||

@@ -1,5 +1,5 @@
-// Converts the `vault` blocks to core settings. Clients use them to log tasks in, and servers to add identities to
-// jobs.
+// Validates the `vault` blocks and converts them to core settings. Clients use the settings to get Vault tokens for
+// tasks. Servers use them to add identities to jobs.
 #pragma once
 
 #include <map>

@@ -15,7 +15,8 @@
 namespace agent::daemon {
 namespace {
 
-// Ignores write errors, so that the agent keeps running if stdout is closed. fmt::print would throw.
+// Ignores write errors, so that the agent keeps running if stdout is closed. fmt::print is not used because it throws
+// on such errors.
 void print_now(const std::string& text) {
   std::fwrite(text.data(), 1, text.size(), stdout);
   std::fflush(stdout);

@@ -7,7 +7,7 @@
 
 namespace agent::daemon {
 
-/// Prints "==> text".
+/// Prints "==> text", or a JSON log line if `log_json` is set.
 void announce(const config::AgentConfig& config, const std::string& text);
 void print_banner(const config::AgentConfig& config, const config::Addresses& addresses);
 

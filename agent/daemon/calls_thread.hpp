@@ -1,4 +1,4 @@
-// A thread that makes HTTP requests, runs programs and reads files for an agent without a client.
+// A thread that makes HTTP requests and TCP connections, runs programs and reads files for an agent without a client.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@ namespace agent::daemon {
 
 class CallsThread final : public io_real::loop::HostCarrier {
  public:
-  /// `deliver` is called on this thread.
+  /// `deliver` is called on the new thread with the result of each effect.
   explicit CallsThread(std::function<void(core::world::Event)> deliver);
   ~CallsThread() override;
   void carry_out(io_real::loop::WorkEffect effect) override;

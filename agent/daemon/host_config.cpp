@@ -49,7 +49,7 @@ config::Interfaces host_interfaces() {
     if (!address) continue;
     std::size_t prefix = 0;
     for (const char byte : ip_bytes(one->ifa_netmask)) prefix += std::popcount(static_cast<unsigned char>(byte));
-    const std::string label = one->ifa_name;  // such as "eth0:1" for an alias
+    const std::string label = one->ifa_name;  // the interface name, or an alias such as "eth0:1"
     const std::string name = label.substr(0, label.find(':'));
     out.push_back({name, *address, std::min(prefix, address->ip.size() * 8),
                    io_real::host::interface_flag_names(one->ifa_flags), name == default_interface});

@@ -15,14 +15,14 @@ std::string host_name();
 
 struct HostConfig {
   config::AgentSetup setup;
-  config::AgentConfig as_written;  // before address templates and host names were resolved
+  config::AgentConfig as_written;  // the configuration before address templates and host names were resolved
   config::Addresses addresses;
   config::Problems problems;  // if this contains an error, the other fields are invalid
 };
 HostConfig read_host_config(const config::AgentFlags& flags);
 
-/// Reloads the files of a running agent and logs the changes that need a restart. Does no DNS lookups, so it never
-/// blocks on the network.
+/// Rereads a running agent's configuration files and logs the changes that need a restart. Does no DNS lookups, so it
+/// never blocks on the network.
 std::expected<io_real::loop::Reread, std::string> reread_config(const config::AgentFlags& flags,
                                                                 const HostConfig& running, io_real::loop::Loop& loop);
 

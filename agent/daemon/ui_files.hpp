@@ -7,7 +7,7 @@
 namespace agent::daemon {
 
 struct UiFile {
-  std::string_view name;  // "index.html", "app.js"
+  std::string_view name;  // file name, such as "index.html" or "app.js"
   std::string_view content_type;
   std::string_view etag;  // includes the quotes
   std::string_view gzipped;

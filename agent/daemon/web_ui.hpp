@@ -6,8 +6,8 @@
 
 namespace agent::daemon {
 
-/// Returns the handler for the UI's files, or null if the UI is disabled. In that case `core/api` serves a page that
-/// says so.
+/// Returns the handler for the UI's files, or null if the UI is disabled. In that case, `core/api` serves a page
+/// explaining that the UI is disabled.
 io_real::net::http::StaticFiles web_ui(const config::UiConfig& config);
 
 }  // namespace agent::daemon

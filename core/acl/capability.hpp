@@ -65,7 +65,8 @@ inline constexpr auto variable_capabilities =
     std::to_array<std::string_view>({"deny", "list", "read", "write", "destroy"});
 inline constexpr auto operator_capabilities = std::to_array<std::string_view>(
     {"deny", "snapshot-save", "license-read", "keyring-rotate", "keyring-read", "keyring-delete", "read", "write"});
-/// The last two capabilities can only be granted through `policy = "..."`.
+/// The number of operator capabilities that a policy can list by name. The last two, "read" and "write", can only be
+/// granted through `policy = "..."`.
 inline constexpr std::size_t written_operator_capabilities = operator_capabilities.size() - 2;
 inline constexpr auto sentinel_capabilities =
     std::to_array<std::string_view>({"deny", "sentinel-read", "sentinel-submit", "sentinel-delete"});
@@ -109,8 +110,8 @@ using VariableCapability = Capability<variable_capabilities>;
 using OperatorCapability = Capability<operator_capabilities>;
 using GeneralCapability = Capability<general_capabilities>;
 
-/// The capabilities granted on one resource: `rights.in_namespace("default").may("read-job")`. A deny overrides all of
-/// them.
+/// The capabilities granted on one resource, used as in `rights.in_namespace("default").may("read-job")`. Adding "deny"
+/// overrides every other capability.
 template <class C>
 class Allowed {
  public:

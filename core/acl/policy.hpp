@@ -29,8 +29,8 @@ BOOST_DESCRIBE_STRUCT(PathRules, (), (paths))
 
 struct NamespaceRule {
   std::string name;    // `*` is a wildcard
-  std::string policy;  // read, write, scale, deny, or none
-  /// The explicit capabilities, followed by the ones that they and `policy` imply.
+  std::string policy;  // "read", "write", "scale", "deny", or empty if not set
+  /// The capabilities listed in the rule, followed by the capabilities implied by that list and by `policy`.
   std::vector<std::string> capabilities;
   std::optional<PathRules> variables;
 };
@@ -67,7 +67,7 @@ struct Policy {
   std::optional<GeneralRule> quota;
   std::optional<GeneralRule> plugin;
   std::string raw;                          // the source text
-  std::vector<std::string> extra_keys_hcl;  // always empty; present in Nomad's response
+  std::vector<std::string> extra_keys_hcl;  // always empty; included because Nomad's response has this field
 };
 BOOST_DESCRIBE_STRUCT(Policy, (),
                       (namespaces, node_pools, host_volumes, agent, node, operator_, sentinel, quota, plugin, raw,

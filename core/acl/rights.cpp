@@ -10,8 +10,8 @@ struct Implied {
   NamespaceCapability also;
 };
 
-// Nomad's routes accept some capabilities in place of others. Expanding them here lets each route check only one.
-// "submit-job" predates the finer capabilities that were split from it.
+// Nomad's routes accept some broad capabilities in place of narrower ones. This table adds the narrower ones, so each
+// route checks a single capability. "submit-job" implies the capabilities that were later split from it.
 constexpr auto implied = std::to_array<Implied>({
     {"submit-job", "parse-job"},
     {"submit-job", "register-job"},
@@ -68,7 +68,7 @@ void add_level(Allowed<GeneralCapability>& allowed, const std::optional<GeneralR
   if (const auto capability = GeneralCapability::find(rule->policy)) allowed.add(*capability);
 }
 
-// The separator cannot occur in a namespace or a path, so one pattern can match both.
+// Joins the namespace and the path with a NUL byte, which cannot occur in either, so that one pattern can match both.
 std::string variable_key(std::string_view name_space, std::string_view path) {
   std::string key(name_space);
   key += '\0';

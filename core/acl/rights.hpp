@@ -4,8 +4,8 @@
 //   if (!rights.in_namespace(job.namespace_).may("read-job")) ...
 //
 // Each lookup returns the capabilities on one resource as a 64-bit mask, so filtering a long list needs one lookup per
-// namespace. If several rules match, an exact name wins, and otherwise the most specific pattern. A deny in one policy
-// overrides all other policies.
+// namespace. If several rules match, an exact name takes precedence, followed by the most specific pattern. A deny
+// overrides anything that other policies grant for the same name or pattern.
 #pragma once
 
 #include <optional>

@@ -25,7 +25,8 @@ class RuleBook {
     const auto found = names_.find(name);
     return found == names_.end() ? nullptr : &found->second;
   }
-  /// Returns the exact rule or else the closest pattern's rule. Allows nothing if no rule matches.
+  /// Returns the rule with exactly this name, or else the matching pattern with the most literal characters. The result
+  /// allows nothing if no rule matches.
   Allowed<C> match(std::string_view name) const {
     if (const Allowed<C>* rule = find(name)) return *rule;
     Allowed<C> closest;

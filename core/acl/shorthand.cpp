@@ -8,7 +8,7 @@ namespace {
 
 constexpr auto deny = std::to_array<std::string_view>({"deny"});
 
-// The first nine capabilities make up "read".
+// `policy = "write"` grants all of these capabilities, and `policy = "read"` grants the first nine.
 constexpr auto write_namespace = std::to_array<std::string_view>({"list-jobs",
                                                                   "parse-job",
                                                                   "read-job",

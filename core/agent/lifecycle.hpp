@@ -37,8 +37,8 @@ class Lifecycle {
  private:
   struct Fresh {};
   struct Running {};
-  struct EndingTasks {};  // in dev mode, where tasks do not outlive the agent
-  struct Leaving {};      // the client first, then the server
+  struct EndingTasks {};  // dev mode only: the agent stops its tasks before it exits
+  struct Leaving {};      // the client leaves the cluster first, then the server
   struct Deregistering {
     ExitWanted exit;
     Instant until;

@@ -29,8 +29,8 @@ void Settings::on(Turn& turn, const world::Reloaded& event) {
 
 void Settings::replace(Turn& turn, const world::ReloadedSettings& settings) {
   client_.set_configured_metadata(turn.now, settings.client_meta);
-  // Apply only if the files changed this setting, so that a certificate reload does not undo a value set through the
-  // API.
+  // Apply the scheduler settings only if they changed in the configuration files, so that reloading a certificate does
+  // not undo a value set through the API.
   const server::SchedulerWorkers schedulers{settings.scheduler_count, settings.enabled_schedulers};
   if (server_ && !describe::equal(schedulers, schedulers_.value_or(config_.server->schedulers))) {
     schedulers_ = schedulers;

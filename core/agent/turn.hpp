@@ -26,7 +26,7 @@ struct ExitWanted {
   std::int32_t code = 0;
   std::string reason;
 };
-/// The last chance to emit effects before the process exits.
+/// The process is about to exit. Parts must emit any final effects now.
 struct Exiting {};
 /// A caller disconnected, or a connection with all its callers was lost. Parts drop their pending work for these
 /// callers.
@@ -62,8 +62,8 @@ struct NoticeKinds
                          NoServerAnswers, NodeIdChanged, CallTimedOut, world::SessionOutput, world::SessionEnded> {};
 using Notice = base::Variant<NoticeKinds>;
 
-/// An api::Outcome with its request. Exactly one part handles each kind. That part may move from both, and must reply
-/// to the caller.
+/// An api::Outcome and its request. Exactly one part handles each kind of outcome. That part may move from both fields,
+/// and is responsible for replying to the caller.
 template <class Outcome>
 struct Routed {
   ApiRequest& request;
@@ -75,7 +75,7 @@ struct Turn;
 /// The interface through which a part reaches the others. All methods are synchronous.
 class Dispatcher {
  public:
-  /// Delivers the notice, in list order, to each part that handles it.
+  /// Delivers the notice to each part that handles it, in the order in which agent.cpp lists the parts.
   virtual void notify(Turn& turn, const Notice& notice) = 0;
   /// Routes a request through the API, initially or after a wait, and dispatches the outcome.
   virtual void route(Turn& turn, ApiRequest request, bool timed_out) = 0;
@@ -113,7 +113,8 @@ struct Turn {
 
 using Calls = parts::Calls<Turn>;
 
-/// The CallKind for calls that the table never times out, because their executor always completes them.
+/// The CallKind for calls that have no timeout in the call table, because the component that executes them always
+/// completes them.
 template <class Answer>
 struct EndedByCallee {
   static Answer timed_out(parts::Ticket, const std::string&) {

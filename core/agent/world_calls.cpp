@@ -5,7 +5,7 @@
 namespace core::agent {
 namespace {
 
-// Strips the user, password, path and query, which may contain secrets.
+// Returns the host and port of `url`. The user, password, path and query are removed because they may contain secrets.
 std::string host_in_url(std::string_view url) {
   if (const auto scheme = url.find("://"); scheme != std::string_view::npos) url.remove_prefix(scheme + 3);
   url = url.substr(0, url.find_first_of("/?#"));
@@ -17,7 +17,7 @@ std::string task_text(const world::TaskKey& key) { return "task " + key.task + "
 
 }  // namespace
 
-// This is on Raft's hot path, so the text must fit the small-string buffer.
+// This runs on Raft's hot path, so the text must fit std::string's inline buffer to avoid a memory allocation.
 Awaits<world::DiskBatchDone> awaits(const world::DiskBatch&) { return {"a write to disk"}; }
 Awaits<world::DirectoryRead> awaits(const world::ReadDirectory& effect) {
   return {"a read of the directory " + effect.path};

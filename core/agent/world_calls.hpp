@@ -3,8 +3,8 @@
 //
 //   ask(turn, calls_, world::ReloadConfig{}, 1min, [this](Turn& later, const world::ReloadEnded& ended) { ... });
 //
-// The descriptions are visible with agent:read, so they must not contain secrets: no arguments, and only the host of a
-// URL.
+// Anyone with agent:read can see the descriptions, so they must not contain secrets. Omit program arguments, and
+// include only the host part of a URL.
 #pragma once
 
 #include <string>

@@ -56,7 +56,7 @@ Outcome serve(const View& view, const Request& request, const Admitted& admitted
 /// answer_key(). Each request gets its own outcome, but the response is built once.
 class Computation final : public world::Work {
  public:
-  /// `limit` applies per request.
+  /// `limit` is the maximum cost of each request.
   Computation(const View& view, Request request, Admitted admitted, Occasion occasion, Rng rng, base::Cost limit);
   /// Adds a request. Call before run().
   void add(Request request, Admitted admitted, Occasion occasion);

@@ -10,10 +10,10 @@ namespace core::api {
 
 struct KnownRoute {
   struct Method {
-    std::string name;        // PUT also covers POST
+    std::string name;        // the HTTP method; "PUT" also stands for POST
     std::string capability;  // the required ACL capability
   };
-  std::string path;  // "/v1/job/:id/plan"
+  std::string path;  // for example "/v1/job/:id/plan"
   std::vector<Method> methods;
 };
 std::vector<KnownRoute> known_routes();

@@ -9,7 +9,8 @@
 namespace core::api {
 namespace {
 
-// limits the copies of a shared response under the small budget
+// A computation may copy a shared response up to this many bytes in total, or up to half of its memory budget if that
+// is more.
 constexpr std::uint64_t max_copied_bytes = std::uint64_t{64} << 20;
 
 // A point-in-time copy of the data that computed routes read. Routes that need anything else are marked `on_loop()` in
@@ -127,7 +128,7 @@ void Computation::run() {
   base::Cost spent;
   std::optional<Answer> shared;
   for (Served& one : served_) {
-    // answer_key() contains only the policy names, so also check that the callers have the same rights.
+    // answer_key() identifies the caller's rights only by policy names, so also check that the rights are the same.
     const bool shares = served_.size() > 1 && one.admitted.identity.rights == first.admitted.identity.rights;
     one.outcome.emplace(
         serve(*view_, one.request, one.admitted, one.occasion, rng_, one.budget, shares ? &shared : nullptr));

@@ -12,9 +12,9 @@
 namespace core::api {
 namespace {
 
-constexpr base::Cost body_byte{1, 4};  // the text, its value, the model and the encoded row
+constexpr base::Cost body_byte{1, 4};  // four copies: the request text, the JSON value, the model and the encoded row
 constexpr base::Cost body_value{60, 128};
-constexpr base::Cost body_object_cost{400, 4096};  // "{}" may become a whole task
+constexpr base::Cost body_object_cost{400, 4096};  // even "{}" may be decoded into a whole model::Task
 constexpr base::Cost built_value{12, 48};
 
 struct JsonSize {
@@ -42,7 +42,8 @@ struct BodyCount {
   std::uint64_t objects = 0;
 };
 
-// Uses a lookup table, because branches on string boundaries predict poorly.
+// Estimates the number of JSON values and objects in `body` without parsing it. A lookup table avoids branching on
+// quotes, which the CPU would often mispredict.
 BodyCount count_values(std::string_view body) {
   static constexpr auto marks = [] {
     std::array<std::uint8_t, 256> out{};
@@ -87,8 +88,8 @@ bool spend_on_json(base::Budget& budget, const boost::json::value& value, bool k
 
 Answer over_budget(const base::Budget& budget) {
   const bool of_memory = budget.spent().bytes > budget.limit().bytes;
-  return failure(400, fmt::format("request is too expensive: the limit is {} {} for one request. Ask for less, for "
-                                  "example with per_page, a prefix or a simpler filter",
+  return failure(400, fmt::format("request is too expensive: the limit is {} {} for one request. Request less data, "
+                                  "for example with per_page, a prefix or a simpler filter",
                                   of_memory ? budget.limit().bytes : budget.limit().steps,
                                   of_memory ? "bytes of memory" : "steps of work"));
 }

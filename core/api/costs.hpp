@@ -1,6 +1,6 @@
-// The cost of request work, in base::Budget steps and bytes. Internal to this folder.
+// Functions that charge the work of a request to its base::Budget, in steps and bytes. Internal to this folder.
 //
-// The functions return false when the work must stop.
+// The functions with a bool result return false when the work must stop.
 #pragma once
 
 #include <optional>
@@ -14,13 +14,14 @@
 namespace core::api {
 
 /// Charges in advance for parsing a body and for building and validating its objects. Returns an error if the body has
-/// too many values.
+/// too many values or exceeds the budget.
 std::optional<Answer> spend_on_body(base::Budget& budget, std::string_view body);
 
 /// Charges the budget for building a JSON value. Set `kept` if the value stays in memory until the response is sent.
 bool spend_on_json(base::Budget& budget, const boost::json::value& value, bool kept);
 
-/// Charges for JSON text written directly from rows. A growing string needs twice its size.
+/// Charges for JSON text written directly from rows. The memory charge is doubled, because a growing string can
+/// allocate twice its length.
 inline bool spend_on_text(base::Budget& budget, std::size_t bytes) { return budget.spend(bytes / 5, 2 * bytes); }
 
 /// Charges for visiting one table row.

@@ -29,7 +29,7 @@ std::string_view host_of(std::string_view origin) {
 
 bool is_cross_site(const Request& request, std::string_view allowed_origin) {
   const std::string_view origin = header_of(request, "origin");
-  // Prefer the browser's own classification, which proxies do not affect.
+  // Prefer the browser's Sec-Fetch-Site header to comparing hosts, because a proxy may rewrite Host.
   const std::string_view site = header_of(request, "sec-fetch-site");
   if (site == "same-origin" || site == "none") return false;
   if (site.empty() && origin.empty()) return false;

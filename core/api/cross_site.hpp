@@ -8,8 +8,8 @@
 
 namespace core::api {
 
-/// Whether the request comes from a page on another site. Non-browser clients send none of the relevant headers and
-/// pass, as does `allowed_origin` ("*" allows all).
+/// Returns true if the request comes from a web page on another site. Returns false for `allowed_origin` ("*" allows
+/// every origin) and for non-browser clients, which send neither Origin nor Sec-Fetch-Site.
 bool is_cross_site(const Request& request, std::string_view allowed_origin);
 
 /// Returns an error for a cross-site write, or nullopt. Requests with a token pass, because browsers never add one

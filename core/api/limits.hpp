@@ -11,8 +11,8 @@ namespace core::api {
 inline constexpr std::size_t max_body_bytes = std::size_t{32} << 20;
 /// The body limit for requests served on the event loop.
 inline constexpr std::size_t max_loop_body_bytes = std::size_t{256} << 10;
-/// The body limit for routes that need no capability. No more than this is read of any body before the caller is
-/// authenticated.
+/// The body limit for routes that need no capability. On every route, the agent reads at most this many body bytes
+/// before it authenticates the caller.
 inline constexpr std::size_t max_open_body_bytes = std::size_t{64} << 10;
 inline constexpr std::size_t max_body_depth = 64;
 inline constexpr std::size_t max_body_values = 500'000;

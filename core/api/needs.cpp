@@ -10,8 +10,8 @@ namespace {
 
 using acl::Rights;
 
-/// Returns the namespace in which to check a capability. A missing object uses the query's namespace, so that
-/// unauthorized callers do not learn that it is missing.
+/// Returns the namespace in which to check a capability. If the object does not exist, returns the query's namespace,
+/// so that unauthorized callers do not learn that the object is missing.
 std::string namespace_in(Of of, const Call& call) {
   const state::State* const state = call.view.state();
   const auto of_row = [&](const auto& row) { return row != nullptr ? row->namespace_ : call.namespace_(); };

@@ -23,7 +23,7 @@ enum class Of {
 
 namespace needs {
 
-struct Nothing {};     // no check
+struct Nothing {};     // no token is required or checked
 struct AnyToken {};    // a token is optional, but must be valid if present
 struct Management {};  // requires a management token
 struct InNamespace {
@@ -77,7 +77,8 @@ consteval Needs as_operator(acl::OperatorCapability capability) { return needs::
 std::string name_of(const Needs& needs);
 /// Whether the caller is authorized. If the object does not exist, the query's namespace is checked.
 bool are_met(const Needs& needs, const Call& call);
-/// Whether a task, or its client, may read the services of the namespace that the query names.
+/// Returns true if the caller is a task, or a client that runs an allocation in the query's namespace. These callers
+/// may read the namespace's services.
 bool is_for_own_tasks(const Call& call);
 
 }  // namespace core::api

@@ -4,8 +4,8 @@
 //     state.nodes("", [&](const auto& node) { return page->add(*node, node->id, node->create_index, shapes); });
 //     return page->answer(call);
 //
-// A page stores no more rows than it returns. In key order it writes each row immediately and stops when full. In other
-// orders it visits every row and keeps the ones that sort first.
+// A Page holds at most one row more than it returns. In ascending key order it writes each row immediately and stops
+// when full. In other orders it visits every row and keeps the rows that sort first.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,8 @@ namespace core::api {
 
 struct Call;
 
-/// A list response, written row by row and charged to the request's budget. Getters receive the state as their context.
+/// A list response that is written row by row and charged to the request's budget. The getters of a row's JsonShape
+/// receive the state as their context.
 class JsonList {
  public:
   explicit JsonList(const Call& call);
@@ -50,7 +51,7 @@ class Page {
   /// Selects which of the caller's visible namespaces are listed.
   enum class From { any_namespace, the_query };
 
-  /// The "id" or "namespace.id" in a page token. It points into the row.
+  /// A row's key, which a page token shows as "id" or "namespace.id". The string views point into the row.
   struct Key {
     Key(const std::string& of) : id(of) {}  // NOLINT(google-explicit-constructor)
     Key(std::string_view in, std::string_view of) : namespace_(in), id(of) {}
@@ -65,8 +66,9 @@ class Page {
   /// Returns an error response if the parameters are invalid.
   static std::expected<Page, Answer> of(const Call& call, Order order = Order::by_key, From from = From::any_namespace);
 
-  /// Returns the key at which a scan may start, or an empty key to start at the first row. There is one variant for
-  /// rows ordered by ID, and one for rows ordered by namespace and ID, which `separator` joins in the token.
+  /// These return the key at which a scan may start, or an empty string to start at the first row. Use first_id() for
+  /// rows ordered by ID, and first_key() for rows ordered by namespace and ID. `separator` is the character between the
+  /// namespace and the ID in the page token.
   std::string first_id() const;
   std::string first_key(char separator = '.') const;
 
@@ -139,13 +141,14 @@ class Page {
   std::uint64_t per_page_ = 0;  // 0 means no limit
   bool reverse_ = false;
   std::optional<RowFilter> filter_;
-  std::map<std::string, bool, std::less<>> visible_;  // by namespace
+  std::map<std::string, bool, std::less<>> visible_;  // caches whether each namespace is listed
 
   bool skips_ = false;  // whether rows before the token are being skipped
   std::uint64_t token_index_ = 0;
   std::string token_key_;
 
-  /// At most one page plus one row. If `per_page_` is set, this is a heap with the last row on top.
+  /// The rows to sort: at most one page plus one row. If `per_page_` is set, this is a heap whose top is the row that
+  /// sorts last.
   std::vector<Entry> kept_;
   /// The first row on which the filter failed. The error is reported only if the page reaches that row.
   std::optional<Entry> failed_;

@@ -25,16 +25,16 @@ enum class By {
 
 struct Route {
   Method method;
-  /// ":id" matches any text, including slashes, and so does a second parameter after it. ":uuid" matches an ID, also in
-  /// upper case or without hyphens. The first matching path wins, so list longer paths first.
+  /// ":id" matches any text, including slashes. A second parameter after ":id" also matches any text. ":uuid" matches a
+  /// UUID, which may be in upper case or lack hyphens. The first matching path wins, so list longer paths first.
   std::string_view path;
   By by;
   Needs needs;
   Outcome (*handler)(Call& call);
   Waits waits = Waits::no;
   std::size_t max_body = 0;  // 0 selects the default (limits.hpp)
-  /// Whether the handler runs off the event loop on a copy of the state. This is the default for routes that the leader
-  /// serves.
+  /// Whether the handler runs off the event loop on a copy of the state. This is the default for `follower`, `leader`
+  /// and `authority` routes.
   bool is_computed = by == By::follower || by == By::leader || by == By::authority;
 
   /// Makes the handler run on the event loop, where it can read live agent data. The handler must be cheap for every

@@ -81,7 +81,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/allocation/:uuid/services", By::follower, in_namespace("read-job", Of::the_allocation),
      allocation_services, Waits::for_a_change},
     Route{Method::put, "/v1/allocation/:uuid/identities", By::leader, Nothing{}, task_identities}
-        .on_loop(),  // only for the allocation's client
+        .on_loop(),  // the handler checks that the caller is the allocation's client
     {Method::get, "/v1/allocation/:uuid", By::follower, in_allocation_or_successor("read-job"), allocation_read,
      Waits::for_a_change},
     {Method::get, "/v1/services", By::follower, in_namespace_or_task("read-job"), services_list, Waits::for_a_change},
@@ -266,7 +266,7 @@ constexpr Route table[] = {
     {Method::get, "/ui/:id", By::agent, Nothing{}, ui_page},
 };
 
-// Checked before the route table, so that a path suffix ("/v1/job/x/dispatch") is not parsed as part of the ID.
+// Path prefixes of the Nomad routes that are not implemented. The router responds to them with status 501.
 constexpr std::array not_here{
     MissingRoute{"/v1/operator/utilization", "", of_enterprise},
     MissingRoute{"/v1/quota", "", of_enterprise},

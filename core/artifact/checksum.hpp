@@ -13,11 +13,13 @@ struct Checksum {
   friend bool operator==(const Checksum&, const Checksum&) = default;
 };
 
-/// Accepts "sha256:HEX" or a bare "HEX", whose length determines the type.
+/// Parses a checksum written as "TYPE:HEX", such as "sha256:HEX". If the type is omitted, it is inferred from the
+/// number of digits.
 std::expected<Checksum, std::string> parse_checksum(std::string_view text);
 
-/// Finds the checksum of the URL path `path` in the checksum file downloaded from `list_path`. Accepts the output of
-/// sha256sum, shasum or BSD md5, or a single bare checksum.
+/// Returns the checksum for the file with the URL path `path`. `list` is the content of a checksum file, and
+/// `list_path` is that file's URL path. `list` may be the output of sha256sum, shasum or BSD md5, or a single checksum
+/// without a file name.
 std::expected<Checksum, std::string> find_checksum(std::string_view list, std::string_view list_path,
                                                    std::string_view path);
 

@@ -66,7 +66,8 @@ std::expected<void, std::string> detect_forge(RawSource& written, std::string_vi
   return {};
 }
 
-// Detects the scp-style form "git@host:path".
+// Rewrites an scp-style source, such as "git@host:path", to an ssh:// URL. Returns false if the source has another
+// form.
 bool detect_scp(RawSource& written) {
   const auto at = written.place.find('@');
   const auto colon = written.place.find(':');
@@ -165,7 +166,8 @@ std::expected<void, std::string> set_git(Source& source) {
   return {};
 }
 
-// An HTTP source is a single file. Checks that the mode and options are consistent with that.
+// Checks that the mode and options are valid for an HTTP source, which is always a single file or archive. Also chooses
+// the name of the downloaded file.
 std::expected<void, std::string> check_file(Source& source, std::string_view mode, const std::string& path) {
   if (!source.archive.empty()) return {};
   if (!source.subdir.empty())

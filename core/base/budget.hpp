@@ -1,7 +1,7 @@
 // Limits the CPU steps and memory of one piece of work. Work whose size depends on user input spends from the budget as
 // it runs, and stops when the budget is exhausted.
 //
-// The count depends on the input alone, never on a clock, so the same request always ends in the same way.
+// The cost depends only on the input and never on a clock, so the same request always has the same result.
 #pragma once
 
 #include <algorithm>

@@ -16,9 +16,10 @@
 namespace core::base {
 
 struct Retry {
-  /// Maximum number of retries; 0 means unlimited. If unset, a read gives up only when it is persistently refused.
+  /// Maximum number of retries; 0 means unlimited. If unset, a read is abandoned only after it has been refused
+  /// continuously for Failures::refusal_timeout.
   std::optional<std::int64_t> attempts{};
-  // doubles after each failure; the actual wait is a random 50-100 % of this
+  // The first retry delay, which doubles after each failure. The actual wait is a random 50-100 % of the delay.
   Duration backoff = std::chrono::seconds(6);
   Duration max_backoff = std::chrono::seconds(6);
 };
@@ -27,8 +28,8 @@ BOOST_DESCRIBE_STRUCT(Retry, (), (attempts, backoff, max_backoff))
 /// The failures of one read since its last success.
 class Failures {
  public:
-  /// How long a read may be refused before it gives up. This is longer than a client takes to replace a token that the
-  /// servers refuse.
+  /// A read is abandoned after it has been refused for this long. This leaves the client enough time to replace a token
+  /// that the servers reject.
   static constexpr Duration refusal_timeout = std::chrono::minutes(6);
 
   /// Records a failure and returns the time of the next retry. Callers may keep retrying after is_given_up().

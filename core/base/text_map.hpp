@@ -43,7 +43,7 @@ class TextMap {
   /// Throws std::out_of_range if the key is missing, as std::map does.
   const std::string& at(std::string_view key) const;
 
-  /// Do not copy the map while the reference is in use: the copy would see the change.
+  /// Do not copy the map while the returned reference is in use, because a write through it would also change the copy.
   std::string& operator[](std::string_view key);
   /// Does nothing if the key exists.
   void insert(const value_type& entry);

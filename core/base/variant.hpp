@@ -155,7 +155,8 @@ class Variant {
   std::uint8_t index_;
 };
 
-// Defined outside the class, so that `extern template` keeps them out of other sources.
+// These members are defined outside the class, so that `extern template` prevents other source files from instantiating
+// them.
 
 template <class List, Copies copies>
 Variant<List, copies>::Variant() : index_(0) {

@@ -6,10 +6,10 @@
 //                             [this](Turn& next, const world::HttpAnswered& answer) { ... });
 //
 // A call's timeout depends on its effect:
-// - If the effect has a timeout, the call fails shortly after it, in case the host did not enforce it. The error
-//   describes the call.
+// - If the effect has a timeout, the call fails `timeout_margin` after that timeout, in case the host did not
+//   enforce it. The error says what the call was waiting for.
 // - Other calls (disk writes, fingerprints, computations) never time out, because neither success nor failure can be
-//   assumed safely. They are logged at increasing intervals.
+//   assumed safely. A warning is logged at increasing intervals while they are pending.
 #pragma once
 
 #include <string>
@@ -89,8 +89,8 @@ parts::Wait wait_for(const Effect& effect, std::string what) {
 template <class Answer>
 concept CanTimeOut = requires(Answer answer) { answer.error; };
 
-/// Assigns a token to `effect` without sending it. `then(Turn&, const Answer&)` receives the response. `what` completes
-/// the message "waiting for ...".
+/// Registers a call and stores its token in `effect`, but does not send the effect. `then(Turn&, const Answer&)`
+/// receives the response. `what` describes the call in messages, after the words "waiting for".
 template <class Answer, class Effect, class Then>
 parts::Ticket open_call(Turn& turn, Calls::Owner& owner, Effect& effect, std::string what, Then then) {
   parts::Wait wait = wait_for(effect, std::move(what));

@@ -19,7 +19,7 @@ struct TaskCounts {
 };
 
 struct AllocCounts {
-  bool blocked = false;    // waiting for the previous allocation
+  bool blocked = false;    // waiting for other allocations to end
   bool migrating = false;  // copying the previous allocation's data
   std::map<std::string, TaskCounts> tasks;
 };

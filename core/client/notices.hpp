@@ -1,6 +1,6 @@
-// Notifications between client parts. A part calls only earlier parts in the list in client.cpp, and reaches the others
-// by emitting a notice with Turn::tell. After the sender returns, every part with a matching `on` overload receives the
-// notice, in list order.
+// Defines the notices that the client's parts send to each other. client.cpp lists the parts in order. A part may call
+// an earlier part directly, but must use Turn::tell to notify a later one. After the sender returns, every part with a
+// matching `on` overload receives the notice, in list order.
 #pragma once
 
 #include <cstdint>
@@ -61,7 +61,7 @@ struct AllocProgressed {
 struct AllocChanged {
   std::string alloc_id;
 };
-/// The servers' status for the allocation differs from the one they acknowledged earlier.
+/// The servers have an outdated status for the allocation, so the client must report it again.
 struct AllocReportLost {
   std::string alloc_id;
 };

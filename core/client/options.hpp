@@ -21,9 +21,9 @@ bool may_run_as(const Options& options, std::string_view driver, std::string_vie
 /// Returns `driver.raw_exec.private_folders`, which denies other users access to an allocation directory even if a task
 /// runs as root.
 bool has_private_folders(const Options& options);
-/// True if a `secret` block's `env` may set this variable for a provider, which runs as the agent's user. If
-/// `secrets.env.allowlist` is set, the name must be listed. Otherwise all variables are allowed except those that
-/// select code, configuration files or proxies.
+/// True if the `env` of a `secret` block may pass this variable to a provider. This is restricted because providers run
+/// as the agent's user. If `secrets.env.allowlist` is set, the name must match one of its patterns. Otherwise any
+/// variable is allowed unless it controls which code, configuration files, certificates or proxies are used.
 bool may_set_for_provider(const Options& options, std::string_view name);
 
 }  // namespace core::client

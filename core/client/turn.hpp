@@ -1,5 +1,5 @@
-// The context passed to every part with an event: the time, the random generator, and the outputs for effects and
-// notices. It holds no state of any part.
+// The context that each client part receives along with an event: the time, the random generator, and the outputs for
+// effects and notices. It does not hold any part's state.
 #pragma once
 
 #include <string>

@@ -1,12 +1,12 @@
 // A client for one Consul agent: tracks its availability, syncs services and runs template queries.
 //
-//     Consul consul(config, Asker::client);
-//     consul.want("web.1", {service});          // whenever the services change
-//     News news = consul.handle(now, answered); // for each HttpAnswered whose token it owns()
-//     if (consul.deadline() <= now) consul.wake(now, effects);
+//     Consul consul(config, Asker::client, rng);
+//     consul.want(now, "web.1", {service});               // whenever the services change
+//     News news = consul.handle(now, answered, effects);  // for each HttpAnswered whose token it owns()
+//     if (consul.deadline() <= now.instant) consul.wake(now, effects);
 //
-// No request is sent before the first wake(). An unavailable Consul is probed periodically, less often if it is not
-// explicitly configured. When it returns, all services are synced again.
+// No request is sent before the first wake(). While Consul is unavailable it is probed periodically, less often if it
+// is neither explicitly configured nor in use. When Consul becomes available again, all services are synced.
 #pragma once
 
 #include <map>
@@ -28,7 +28,7 @@ class Consul {
     std::optional<std::map<std::string, std::string>> attributes{};
     /// Tasks whose query results have changed.
     std::vector<world::TaskKey> heard{};
-    /// True if results() was updated.
+    /// True if Registry::results() was updated.
     bool results = false;
   };
 
@@ -45,9 +45,9 @@ class Consul {
 
   /// While `watched` is true, check results are polled more often.
   void watch_results(Now now, bool watched);
-  /// True if Consul responded to the last request.
+  /// True if the last probe or sync of the Consul agent succeeded.
   bool is_there() const { return is_there_; }
-  /// True if Consul is reachable and has changes waiting to be synced.
+  /// True if Consul is reachable and a round is in progress or changes are waiting to be synced.
   bool is_behind() const { return is_there_ && (registry_.under_way() || registry_.needs_round()); }
 
  private:

@@ -82,7 +82,7 @@ class HeldQuestions {
   /// Stores a result and returns the tasks to notify, or none if the result is unchanged.
   static std::vector<world::TaskKey> take(Question& question, std::uint64_t index, boost::json::value value) {
     question.failures = {};
-    // A lower index means that the servers restored an older snapshot, so start over.
+    // A lower index means that the servers restored an older snapshot, so reset the index to 0.
     question.index = index < question.index ? 0 : index;
     if (question.answer != nullptr && *question.answer == value) return {};
     question.answer = std::make_shared<const boost::json::value>(std::move(value));

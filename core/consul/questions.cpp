@@ -16,7 +16,7 @@ constexpr Duration min_query_interval = 1s;  // minimum interval between repeats
 constexpr Duration poll_interval = 15s;      // poll interval for endpoints that do not block
 constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t status_not_found = 404;
-constexpr char secret_separator = ' ';  // cannot occur in a path
+constexpr char secret_separator = ' ';  // separates the path from the ACL token in a query; cannot occur in a path
 
 std::string path_of(const std::string& question) { return question.substr(0, question.find(secret_separator)); }
 

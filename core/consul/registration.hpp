@@ -1,4 +1,5 @@
-// A Consul service registration with its checks, and its comparison with the Consul agent's copy.
+// Defines a Consul service registration with its checks, compares it with the Consul agent's copy, and provides
+// accessors for Consul's JSON responses.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +15,8 @@
 
 namespace core::consul {
 
-/// Exactly one of `http`, `tcp`, `grpc` and `ttl` is set. Consul runs the first three kinds itself. For `ttl`, a result
-/// must be reported at least that often.
+/// Exactly one of `http`, `tcp`, `grpc` and `ttl` is set. Consul runs HTTP, TCP and gRPC checks itself. The result of a
+/// TTL check must be reported to Consul at least once per `ttl`.
 struct Check {
   std::string id;
   std::string name;
@@ -79,7 +80,8 @@ std::string check_id(const std::string& service_id, const Check& check);
 
 /// Returns the request body for `/v1/agent/service/register`.
 std::string body_of(const Registration& service);
-/// True if `there`, an entry of `/v1/agent/services`, matches `wanted`. The registry compares checks separately.
+/// True if `there`, an entry of `/v1/agent/services`, matches `wanted`. Tags are compared only if `tags_count` is true.
+/// The registry compares checks separately.
 bool is_same(const Registration& wanted, const boost::json::object& there, bool tags_count);
 
 // Accessors for Consul responses. A missing field yields an empty value, because fields vary between releases.

@@ -1,7 +1,8 @@
 // Holds the desired Consul services and syncs them to the Consul agent in rounds.
 //
 // A round reads the Consul agent's services, registers missing or changed ones together with their checks, and
-// deregisters obsolete ones. It does not rely on earlier rounds, so it repairs lost state on either side.
+// deregisters obsolete ones. Each round compares the full state, so it also repairs the registrations after Consul or
+// this agent has lost state.
 //
 // Invariant: only this agent's own services are deregistered: services that this process registered earlier, and
 // services whose `nomad-node` meta value has this agent's node ID or address.
@@ -45,7 +46,7 @@ class Registry {
     not_ours,
     going_on,
     done,    // Consul is in sync, except for changes that it rejected
-    failed,  // Consul did not respond
+    failed,  // Consul did not respond, or its services or checks could not be read
   };
   Answer answered(const world::HttpAnswered& answer, Connection& connection, world::Effects& effects);
   /// Returns the error of the last failed sync round.

@@ -41,7 +41,8 @@ std::map<std::string, std::string> attributes_of(std::string_view self, bool by_
   if (version.empty()) return {};
   const bool enterprise = version.find("+ent") != std::string::npos;
   const std::string license = text_in(object_in(object_in(root, "Stats"), "license"), "features");
-  const bool has_tls_port = by_tls && settings.contains("GRPCTLSPort");  // since Consul 1.14
+  // Consul has a separate gRPC TLS port since 1.14
+  const bool has_tls_port = by_tls && settings.contains("GRPCTLSPort");
   std::map<std::string, std::string> out{
       {"consul.server", truth_in(config, "Server")},
       {"consul.version", version},

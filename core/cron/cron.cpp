@@ -19,7 +19,7 @@ constexpr int last_year = 2099;
 struct Field {
   const char* name;
   int first, last;
-  std::string_view words;  // three-letter names for the values, starting at `first`
+  std::string_view words;  // concatenated three-letter names of the values, starting at `first`
 };
 constexpr Field second_field{"second", 0, 59, ""};
 constexpr Field minute_field{"minute", 0, 59, ""};
@@ -63,7 +63,7 @@ std::optional<int> whole_number(std::string_view text) {
   return out;
 }
 
-/// Parses a number or a three-letter name.
+/// Parses a number, or a month or weekday name, either in full or as three letters.
 std::optional<int> value_of(const Field& field, std::string_view text) {
   if (const auto number = whole_number(text))
     return *number >= field.first && *number <= field.last ? number : std::nullopt;
@@ -77,10 +77,11 @@ std::optional<int> value_of(const Field& field, std::string_view text) {
 
 struct Span {
   int first, last, step;
-  bool all;  // true if the entry is just "*"
+  bool all;  // true for "*" or "?" without a step
 };
 
-/// Parses "*", "5" or "5-20", with an optional step such as "/2". Returns nullopt for anything else.
+/// Parses "*", "?", a value or a range such as "5-20", with an optional step such as "/2". Returns nullopt for anything
+/// else.
 std::optional<Span> span_of(const Field& field, std::string_view text) {
   Span out{field.first, field.last, 1, false};
   const auto slash = text.find('/');
@@ -109,7 +110,8 @@ std::optional<Span> span_of(const Field& field, std::string_view text) {
   return out;
 }
 
-/// Adds the field's values to `set`. Entries that are not ranges are passed to `special`.
+/// Adds the field's values to `set`. Entries that span_of() cannot parse are passed to `special`. Returns true if the
+/// field is restricted, meaning that no entry is a plain "*" or "?".
 template <class Set, class Special>
 std::expected<bool, std::string> read(const Field& field, std::string_view text, int shift, Set& set,
                                       const Special& special) {
@@ -262,7 +264,8 @@ std::optional<std::int64_t> Cron::next(std::int64_t after, const Zone& zone) con
     for (const std::int64_t ahead : offsets) {
       const auto holds = [&](std::int64_t second) { return zone.offset_at(midnight + second - ahead) == ahead; };
       auto time = next_of_day(std::max<std::int64_t>(0, minimum + ahead - midnight));
-      // Clocks change at most once a day, so the offset either takes effect later that day or not at all.
+      // Clocks change at most once a day. If this offset does not apply at `time`, search for the point later in the
+      // day at which it takes effect, if any.
       if (time && !holds(*time)) {
         const auto later = std::views::iota(*time, seconds_a_day);
         const auto from = std::ranges::partition_point(later, [&](std::int64_t second) { return !holds(second); });

@@ -18,7 +18,7 @@ struct ZonePeriod {
 BOOST_DESCRIBE_STRUCT(ZonePeriod, (), (until, offset))
 
 struct ZoneData {
-  std::vector<ZonePeriod> periods;  // in order of time
+  std::vector<ZonePeriod> periods;  // in chronological order
   std::string rule;                 // applies after the last period: "CET-1CEST,M3.5.0,M10.5.0/3"
 };
 BOOST_DESCRIBE_STRUCT(ZoneData, (), (periods, rule))

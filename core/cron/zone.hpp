@@ -33,13 +33,13 @@ class Zone {
   struct Change {
     int month = 1, week = 1, weekday = 0;
     std::int64_t second = 7200;
-    std::int64_t in_year(int year) const;  // local seconds since 1970
+    std::int64_t in_year(int year) const;  // the local time of the change in `year`, in seconds since 1970
   };
   struct Summer {
     std::int64_t offset = 0;
     Change begins, ends;
   };
-  std::vector<ZonePeriod> periods_;  // these apply before the rule takes effect
+  std::vector<ZonePeriod> periods_;  // the offsets that apply before the rule takes effect
   std::int64_t standard_ = 0;
   std::optional<Summer> summer_;
 };

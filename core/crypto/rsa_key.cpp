@@ -83,8 +83,8 @@ bool is_prime(const BIGNUM* candidate, std::string_view secret, BN_CTX* scratch)
   return true;
 }
 
-// Returns the first prime from a starting point derived from the secret. The top two bits are set so that the modulus
-// has its full length.
+// Searches upwards for a suitable prime, starting at a number derived from the secret. The top two bits are set so that
+// the RSA modulus has its full length.
 BigNumber prime_of(std::string_view secret, std::size_t prime_bytes, BN_CTX* scratch) {
   std::string start = derive(secret, "prime", "", prime_bytes);
   start.front() = static_cast<char>(start.front() | '\xc0');

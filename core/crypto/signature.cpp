@@ -65,7 +65,7 @@ std::string raw_public_key(const Key& key) {
   return raw;
 }
 
-// In OpenSSL 3.0, choosing a decoder takes longer than signing, so try the common key type by name first.
+// In OpenSSL 3.0, detecting the key type takes longer than signing, so RSA keys are decoded with an explicit type.
 Key read_rsa(std::string_view der) {
   EVP_PKEY* key = nullptr;
   const std::unique_ptr<OSSL_DECODER_CTX, Release<OSSL_DECODER_CTX_free>> decoder(

@@ -40,8 +40,8 @@ std::string ed25519_key(std::string_view secret);
 std::optional<PublicKey> public_key(std::string_view private_key);
 std::optional<PublicKey> public_key_of_pem(std::string_view pem);
 
-/// Returns "" if the key cannot be used for signing. Signatures must be deterministic, so ES256 is supported for
-/// verification only.
+/// Returns "" if the key cannot be used for signing. Signatures must be deterministic, so ECDSA keys are supported only
+/// for verification.
 std::string sign(std::string_view private_key, std::string_view text);
 bool is_signature(const PublicKey& key, std::string_view text, std::string_view signature);
 /// Verifies a third-party token, which may use an RSA key with any RSA algorithm. Returns false if the key type does

@@ -1,5 +1,5 @@
-// The JSON layout of a described type, as a table that is built once. Members can be added, removed or computed. JSON
-// is written, and members are looked up, directly from the value.
+// The JSON layout of a described type, as a table that is built once. Members can be added, removed or computed. With
+// this table, callers can write JSON and look up members without first converting the C++ value to a JSON tree.
 //
 //     JsonShape shape = shape_of(type_of<Node>());
 //     shape.remove("ReportLife");
@@ -80,11 +80,12 @@ struct JsonView {
   const void* at = nullptr;
 };
 JsonView view_of(const boost::json::value& tree);
-/// Dereferences `held` views. Returns a view of the contained value, or of a null tree if there is none.
+/// Follows optionals and shared pointers (`held` views) to the value they contain. Returns a view of JSON null if one
+/// of them is empty.
 JsonView unwrapped(JsonView view);
 /// Returns an unwrapped view of an object's member. The view may point into `scratch`.
 JsonView member_view(const JsonShape& member, const void* object, JsonScratch& scratch);
-/// The view's form must be `list` or `pointers`.
+/// Both functions require a view whose form is `list` or `pointers`.
 std::size_t list_size(JsonView list);
 JsonView list_item(JsonView list, std::size_t index);
 /// Returns the name of an enum value, or null if the value is unnamed or the type is not an enum.

@@ -69,7 +69,7 @@ std::string wanted(const Type& type) {
   }
 }
 
-// Decodes JSON into the value at `at`. If `at` is null, the input is only validated.
+// Decodes JSON into the value that `at` points to. If `at` is null, the input is only validated.
 class Reader {
  public:
   std::expected<void, std::string> read_struct(const Type& type, const json::object& object, void* at,

@@ -15,8 +15,8 @@
 
 namespace core::drivers {
 
-/// Decodes `config`, an object or null, into the value at `at`, keeping fields that it does not set. Errors name the
-/// key.
+/// Decodes `config`, which must be an object or null, into the struct that `at` points to. Fields that `config` omits
+/// keep their values. Errors name the invalid key.
 std::expected<void, std::string> read_config(const describe::Type& type, const boost::json::value& config, void* at);
 
 /// Validates an uninterpolated `config` like read_config(), but accepts `${...}` for any scalar.

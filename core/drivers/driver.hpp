@@ -31,7 +31,7 @@ namespace core::drivers {
 enum class Files {
   host,   // no isolation; task directories have their host paths
   root,   // a chroot built from host directories, with /alloc, /local and /secrets
-  image,  // a container image with the same paths; the agent's environment is not inherited
+  image,  // a container image, with /alloc, /local and /secrets; the agent's environment is not inherited
 };
 
 struct Abilities {
@@ -40,7 +40,7 @@ struct Abilities {
   /// True if the driver's tasks can join only a container's network. The driver then owns the group's network
   /// namespace, and creates `bridge` networks itself if the host has no CNI plugins.
   bool group_networks = false;
-  /// Without `kill_signal`, the driver chooses the stop signal, and signal() receives an empty name.
+  /// True if the driver chooses the stop signal of a task without `kill_signal`. signal() then receives an empty name.
   bool own_stop_signal = false;
   /// The user for tasks without `user`. If empty, the agent's user or the image's default applies.
   std::string_view default_user{};
@@ -94,7 +94,7 @@ struct TaskOrder {
   world::TaskStop stop{};
 };
 
-/// A request to hold a network namespace for an allocation.
+/// Asks the driver to create an allocation's network namespace and keep it alive.
 struct NetworkOrder {
   const model::Allocation& alloc;
   std::string hostname;
@@ -129,7 +129,7 @@ struct Found {
   bool detected = false;  // false if the driver is not available on this host
   bool healthy = false;
   std::string health_description;
-  std::map<std::string, std::string> attributes;  // "driver.docker.version"
+  std::map<std::string, std::string> attributes;  // node attributes, such as "driver.docker.version"
 };
 /// Events that a driver reports to the client, in addition to those that come directly from the host.
 struct NewsKinds : base::Alternatives<Found, Said, NotStarted, world::TaskStarted, world::TaskExited, world::TaskLost,
@@ -154,8 +154,8 @@ class Driver {
   /// Called once with the host fingerprint, before any task. The driver emits Found, either now or later.
   virtual void begin(Now now, const world::HostFingerprinted& host, Out& out) = 0;
 
-  /// True if a task with this `config` cannot start for now because its engine is unreachable. The driver emits Found
-  /// when that changes.
+  /// True if a task with this `config` cannot start because its container engine is unreachable. The driver emits Found
+  /// when the engine is reachable again.
   virtual bool is_away(const boost::json::value& /*config*/) const { return false; }
   /// Starts a task, resulting in TaskStarted or NotStarted. Never called while the task is starting or running.
   virtual void start(Now now, TaskOrder order, Out& out) = 0;
@@ -208,7 +208,7 @@ struct Row {
   const describe::Type& (*task_config)();    // the schema of a task's `config`
   const describe::Type& (*plugin_config)();  // the schema of `plugin "NAME" { config { } }`
   std::unique_ptr<Driver> (*make)(const Setup& setup);
-  /// Reads the options from an interpolated `config`. Null if the driver has none.
+  /// Reads the NetworkOptions from a task's interpolated `config`. Null if the driver has no network options.
   NetworkOptions (*network_options)(const boost::json::value& config) = nullptr;
   /// The name of the equivalent external Nomad plugin, also accepted as the `plugin` block's label. A driver with this
   /// name set is disabled unless the agent configuration has its block.

@@ -28,7 +28,8 @@ class ProcessDriver : public Driver {
   virtual Found judge(const world::HostFingerprinted& host) = 0;
   /// Sets the driver-specific fields of `start`: command, arguments and isolation. The other fields come from `order`.
   virtual std::expected<void, Refused> prepare(const TaskOrder& order, world::StartTask& start) = 0;
-  /// Removes the variables that the task must not see. `config` is null for a program that runs alongside the task.
+  /// Removes the environment variables that the task must not see. `config` is null when the environment is for an
+  /// additional program, such as a script check.
   virtual void hide_variables(const boost::json::value& /*config*/, std::map<std::string, std::string>& /*env*/) const {
   }
 

@@ -49,8 +49,7 @@ class AttributeAsBlocks {
     const auto* object = std::get_if<ObjectCons>(&value.node);
     if (!object) {
       report_error(out_, value.range, "Incorrect block value",
-                   fmt::format("The value of \"{}\" must be an object, or a list of objects, that gives the "
-                               "block's contents.",
+                   fmt::format("The value of \"{}\" must be an object or a list of objects with the block's contents.",
                                attribute_.name));
       return;
     }

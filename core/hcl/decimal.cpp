@@ -83,7 +83,7 @@ std::string Decimal::general(std::optional<int> count) const {
     ++cut.exponent;
   }
   const int power = cut.digits == "0" ? 0 : cut.exponent + static_cast<int>(cut.digits.size()) - 1;
-  // Without a precision, Go chooses the notation as if it were 6.
+  // If no precision is given, Go uses a precision of 6 to choose between plain and scientific notation.
   const int there = static_cast<int>(cut.digits.size());
   const int limit = !count ? 6 : wanted > there && there > power ? there : wanted;
   if (power >= -4 && power < limit) return cut.plain();

@@ -62,7 +62,7 @@ std::vector<Cells> lines_of(Pieces pieces) {
 }
 
 void indent_lines(std::span<Cells> lines) {
-  // For each indentation level, the number of brackets still open from the line that started the level.
+  // Holds one entry per indentation level: the number of unclosed brackets on the line that started that level.
   std::vector<int> opened;
   for (const Cells& line : lines) {
     if (line.lead[0].is(TokenKind::newline)) continue;
@@ -78,7 +78,7 @@ void indent_lines(std::span<Cells> lines) {
   }
 }
 
-/// Whether a minus after `before` is a unary sign rather than a subtraction.
+/// Returns true if a minus that follows `before` is a unary sign rather than a subtraction.
 bool is_sign(const Piece* before) {
   using enum TokenKind;
   return before == nullptr ||
@@ -92,8 +92,8 @@ bool is_of_string(const Piece& left, const Piece& right) {
          right.role == Role::literal || right.role == Role::quote_end || right.role == Role::heredoc_end;
 }
 
-/// Whether to put a space between `left` and `right`. `before` precedes `left` and may be null. The first matching rule
-/// wins.
+/// Returns true if a space belongs between `left` and `right`. `before` is the piece that precedes `left`, and may be
+/// null. The first matching rule applies.
 bool needs_space(const Piece* before, const Piece& left, const Piece& right) {
   using enum TokenKind;
   if (right.is(newline)) return false;
@@ -127,7 +127,8 @@ std::size_t width(Pieces cell) {
   return out;
 }
 
-/// Aligns `cell` across consecutive lines that have it, after the cells given by `before`.
+/// Aligns one column across consecutive lines that have it. `cell` returns a line's pieces in that column, and `before`
+/// returns the width of the text to their left.
 template <class Cell, class Before>
 void align(std::span<Cells> lines, const Cell& cell, const Before& before) {
   for (std::size_t from = 0; from < lines.size(); ++from) {

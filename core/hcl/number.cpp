@@ -23,8 +23,7 @@ Integer integer_power(unsigned base, int exponent) {
   return boost::multiprecision::pow(Integer(base), static_cast<unsigned>(exponent));
 }
 
-// Maximum number of digits in a parsed number. More digits could not affect the 512-bit mantissa of a number within the
-// exponent limits.
+// Maximum number of digits in a parsed number. This is far more than the 512-bit mantissa can hold.
 constexpr std::size_t max_digits = 4000;
 constexpr int max_decimal_exponent = Number::max_binary_exponent * 3 / 10 + 10;
 
@@ -36,7 +35,8 @@ struct Number::Parts {
   int exponent = 0;
   bool negative = false;
 
-  /// Rounds to at most `bits` bits, half to even. `more` is the sticky bit: the exact value is slightly larger.
+  /// Rounds to at most `bits` bits, half to even. Set `more` (the sticky bit) if the exact magnitude is slightly larger
+  /// than the stored one.
   void round(unsigned bits, bool more = false) {
     const int surplus = bit_length(mantissa) - static_cast<int>(bits);
     if (surplus <= 0) return;
@@ -123,10 +123,10 @@ std::optional<Number> Number::parse(std::string_view text) {
   if (point != std::string::npos) digits.erase(point, 1);
   if (digits.empty() || digits.size() > max_digits || digits.find_first_not_of("0123456789") != std::string::npos)
     return std::nullopt;
-  digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));  // a leading 0 would make it octal
+  digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));  // Boost reads a leading 0 as octal
   Parts parts{Integer(digits), 0, negative};
   if (parts.mantissa.is_zero()) return Number(0, written_precision);
-  // Reject early if the digit count alone puts the number out of range.
+  // Reject the number early if its exponent and digit count show that it is out of range.
   const std::int64_t places =
       std::int64_t{exponent} - static_cast<std::int64_t>(behind) + static_cast<std::int64_t>(digits.size());
   if (std::abs(places) > max_decimal_exponent) return std::nullopt;
@@ -186,7 +186,7 @@ Number Number::floor() const {
   Parts whole{large_->whole(), 0, large_->negative};
   if (whole.negative) ++whole.mantissa;
   whole.round(precision_);
-  return *made(std::move(whole), precision_);  // cannot fail: the result is no larger than the input
+  return *made(std::move(whole), precision_);  // cannot fail: a rounded fraction stays within range
 }
 
 Number Number::ceiling() const {
@@ -202,8 +202,8 @@ std::string Number::text() const {
   return shortest().plain();
 }
 
-// Finds the shortest decimal within half an ULP of the number: the nearest multiple of the largest power of ten that
-// has a multiple in that interval.
+// Finds the shortest decimal in the interval of half an ULP (unit in the last place) on either side of the number. It
+// picks the largest power of ten that has a multiple in the interval, then the multiple nearest to the number.
 Decimal Number::shortest() const {
   Parts exact = parts();
   exact.normalize();
@@ -218,7 +218,8 @@ Decimal Number::shortest() const {
   const Integer high = (middle + 1) * scale - (even ? 0 : 1);
   const Integer width = high - low;
 
-  // `unit` is the largest power of ten guaranteed to have a multiple in the interval. The next power has at most one.
+  // `unit` is the largest power of ten that is guaranteed to have a multiple in the interval. The next higher power has
+  // at most one multiple there.
   int zeros = (bit_length(width) - 1) * 3 / 10;
   Integer unit = integer_power(10, zeros);
   for (; unit * 10 <= width; unit *= 10) ++zeros;

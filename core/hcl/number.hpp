@@ -1,4 +1,4 @@
-// Numbers compatible with go-cty: binary floating point with a precision per value.
+// Numbers compatible with go-cty. They use binary floating point, and each value has its own precision.
 #pragma once
 
 #include <compare>
@@ -18,7 +18,7 @@ namespace core::hcl {
 /// nullopt if the exponent exceeds `max_binary_exponent`.
 class Number {
  public:
-  static constexpr int max_binary_exponent = 4096;  // about 1,200 decimal digits in either direction
+  static constexpr int max_binary_exponent = 4096;  // allows magnitudes from about 1e-1200 to 1e1200
   static constexpr unsigned written_precision = 512;
   static constexpr unsigned counted_precision = 64;
   static constexpr unsigned double_precision = 53;
@@ -30,7 +30,7 @@ class Number {
   static std::optional<Number> from_double(double number);
   /// Parses decimal digits with an optional sign, point and exponent.
   static std::optional<Number> parse(std::string_view text);
-  /// Parses an integer in base 2 to 62. Above base 36, lowercase letters come before uppercase.
+  /// Parses an integer in base 2 to 62. Above base 36, a-z are the digits 10 to 35 and A-Z are the digits 36 to 61.
   static std::optional<Number> parse_whole(std::string_view text, int base);
 
   /// Returns nullopt unless the number is an integer that fits in 64 bits.
@@ -51,7 +51,8 @@ class Number {
   std::string text() const;
   /// Formats an integer in base 2, 8, 10 or 16.
   std::string whole_text(int base) const;
-  /// Formats like Go's %e, %f and %g. Without a precision, %g uses the fewest digits and the others use six.
+  /// Formats like Go's %e, %f and %g. Without a precision, %g uses as few digits as needed, and %e and %f use six
+  /// decimal places.
   std::string formatted(char verb, std::optional<int> precision) const;
 
   friend std::optional<Number> add(const Number& a, const Number& b);

@@ -76,7 +76,7 @@ class PieceReader {
   }
 
   static bool begins_template(std::string_view text) { return text.starts_with("${") || text.starts_with("%{"); }
-  /// "$${" and "%%{" are escapes for literal text.
+  /// Returns true if the text starts with "$${" or "%%{", the escapes for a literal "${" and "%{".
   static bool is_escaped(std::string_view text) { return text.starts_with("$${") || text.starts_with("%%{"); }
 
   void read_template() {

@@ -1,5 +1,5 @@
-// Splits a whole source into pieces for the formatter, including comments and template contents. The parser instead
-// reads one token at a time.
+// Splits a whole source file, including comments and template contents, into pieces for the formatter. The parser does
+// not use this code; it reads one token at a time.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +27,8 @@ struct Piece {
   std::size_t spaces = 0;  // number of spaces to write before the piece
 
   bool is(TokenKind wanted) const { return role == Role::token && kind == wanted; }
-  /// Returns 1 for an opening bracket and -1 for a closing one.
+  /// Returns 1 for an opening bracket or the start of a template sequence, -1 for their closing counterparts, and 0
+  /// otherwise.
   int depth() const;
   bool ends_line() const;
 };

@@ -87,7 +87,7 @@ std::expected<std::string, EncodingError> decode_file(std::string bytes) {
   const std::size_t bad = std::min(text.find('\0'), find_invalid_utf8(text).value_or(std::string::npos));
   if (bad == std::string::npos) return text;
   return std::unexpected(EncodingError{
-      place_in(text, bad), is_utf16 ? "a character that is not UTF-16"
+      place_in(text, bad), is_utf16 ? "an invalid UTF-16 character"
                                     : fmt::format("the byte 0x{:02x}", static_cast<unsigned char>(text[bad]))});
 }
 

@@ -11,8 +11,8 @@
 
 namespace core::jobspec {
 
-/// Maximum number of Connect services per group. Each proxy uses two loopback ports, one numbered from 19000 and one
-/// from 19100.
+/// Maximum number of Connect services per group. Each proxy uses two loopback ports, from ranges that start at 19000
+/// and 19100. With more services, the ranges would overlap.
 inline constexpr std::size_t max_connect_services = 100;
 
 /// Returns the rules that map job file keys to the Connect types.
@@ -25,9 +25,11 @@ std::expected<void, std::string> complete_connect(model::Job& job);
 /// native tasks, as Nomad's servers do. Idempotent. Skips anything that validate() rejects.
 void add_proxies(model::Job& job);
 
-/// Returns the service's port inside its group for an exposed check, or 0 if the port is not fixed.
+/// Returns the service's static or numeric port, to which the proxy forwards exposed checks. Returns 0 if the service
+/// has no such port.
 std::int32_t fixed_port_of(const model::Service& service, const model::TaskGroup& group);
-/// Whether this is an HTTP or gRPC check with a path that is exposed through the sidecar.
+/// Returns true if the check is exposed through the sidecar: it is an HTTP or gRPC check that sets `expose` and has an
+/// absolute path.
 bool is_exposed(const model::ServiceCheck& check);
 
 /// Whether the service is a gateway, for which the server adds a task.

@@ -18,8 +18,8 @@
 namespace core::jobspec {
 namespace {
 
-// A port's `to` value that maps the host port to the same port inside the network namespace. It also marks a gateway
-// port that the client assigns.
+// As a port's `to` value, -1 maps the host port to the same port inside the network namespace. In a gateway's bind
+// address, it means that the client fills in the port.
 constexpr std::int32_t same_port_inside = -1;
 constexpr std::size_t longest_service_name = 4096;
 
@@ -29,7 +29,8 @@ std::string short_digest(std::string_view text) {
   return fmt::format("{:02x}{:02x}{:02x}", byte(0), byte(1), byte(2));
 }
 
-// Resolves the task environment variables that depend only on the job.
+// Returns the value of a task environment variable that is known before placement, or nullopt for any other variable.
+// NOMAD_ALLOC_INDEX is always "0".
 std::optional<std::string> job_variable(std::string_view name, const model::Job& job, const model::TaskGroup& group) {
   constexpr std::string_view of_meta = "NOMAD_META_";
   if (name == "NOMAD_JOB_ID") return job.id;
@@ -48,7 +49,8 @@ std::optional<std::string> job_variable(std::string_view name, const model::Job&
   return std::nullopt;
 }
 
-// The task and port names derive from the service name, so it is interpolated here instead of on the client.
+// Interpolates job variables in a service name. This cannot be left to the client, because the proxy's task name and
+// port label are derived from the service name.
 std::string name_with_job_variables(std::string_view name, const model::Job& job, const model::TaskGroup& group) {
   std::string out;
   while (out.size() <= longest_service_name) {
@@ -76,7 +78,8 @@ model::Task envoy_task(const model::TaskGroup& group, const model::Service& serv
   const bool is_sidecar = role == model::sidecar_role;
   model::Task task;
   task.name = fmt::format("{}-{}", role, service.name);
-  // Nomad uses a random suffix. Ours is deterministic, so that the same file produces the same job.
+  // If the name is taken, add a suffix. Nomad's suffix is random. Ours is deterministic, so that the same file always
+  // produces the same job.
   if (is_sidecar && group.find_task(task.name) != nullptr) task.name += '-' + short_digest(task.name);
   task.kind = fmt::format("{}:{}", role, service.name);
   task.driver = uses("podman") && !uses("docker") ? "podman" : "docker";
@@ -135,7 +138,8 @@ void merge_sidecar_task(const model::ConnectSidecarTask& wanted, model::Task& ta
   }
 }
 
-// Inside a network namespace, Envoy cannot bind to the service's address, which belongs to the host.
+// Sets the gateway's default proxy settings. In a network namespace, the gateway binds to 0.0.0.0 by default, because
+// the service's address belongs to the host and Envoy cannot bind to it.
 void bind_gateway(model::ConnectGateway& gateway, const std::string& mode) {
   if (!gateway.proxy) gateway.proxy.emplace().connect_timeout = Duration(5s);
   model::ConnectGatewayProxy& proxy = *gateway.proxy;
@@ -178,7 +182,8 @@ void add_proxy(model::TaskGroup& group, model::Service& service, model::Connect&
     task.constraints.push_back({"${attr.consul.version}", ">= 1.11.2", "semver"});
 }
 
-// The label contains the same check hash as in Nomad. A different label would change the port and replace allocations.
+// Returns the port label for an exposed check. It contains the same hash of the check as in Nomad, because a different
+// label would count as a port change and cause allocations to be replaced.
 std::string exposed_port_label(const model::Service& service, std::size_t index) {
   const model::ServiceCheck& check = service.checks[index];
   std::vector<std::string> headers;
@@ -218,7 +223,8 @@ void expose_checks(model::TaskGroup& group, model::Service& service, model::Conn
   }
 }
 
-// Returns false if the group does not use Connect.
+// Adds the group's proxy tasks and ports. Returns false and changes nothing if the group has no Connect services, too
+// many of them, or no network.
 bool add_proxies_of(model::TaskGroup& group, const model::Job& job) {
   std::vector<std::pair<model::Service*, model::Connect>> all;
   for (model::Service& service : group.services)
@@ -234,7 +240,7 @@ bool add_proxies_of(model::TaskGroup& group, const model::Job& job) {
       add_proxy(group, *service, connect);
     }
   }
-  // Check ports are added after all proxy ports.
+  // The ports for exposed checks are added after all proxy ports.
   for (auto& [service, connect] : all) {
     if (connect.sidecar_service) expose_checks(group, *service, *connect.sidecar_service);
     service->connect = describe::to_json(connect);

@@ -54,7 +54,7 @@ bool has_transparent_proxy(const model::Service& service) {
   return block != nullptr && !block->is_null();
 }
 
-// An explicit constraint on the same attribute takes precedence.
+// Adds a semver constraint on `target`, unless `all` already has a constraint on that attribute.
 void add_version_constraint(Constraints& all, std::string_view target, std::string_view versions) {
   if (std::ranges::find(all, target, &model::Constraint::l_target) == all.end())
     all.push_back({std::string(target), std::string(versions), "semver"});
@@ -72,7 +72,8 @@ bool add_partition_constraint(const std::optional<model::Consul>& block, Constra
   return true;
 }
 
-// Removes the implied constraints that Nomad writes or orders differently, and adds the signals constraint.
+// Removes the implied constraints that Nomad expresses or orders differently (signals, CNI plugins and the Consul
+// preference). Then adds one combined constraint for all signals.
 void reword_implied(Constraints& all, std::size_t written) {
   std::set<std::string> signals;
   const auto is_reworded = [&](const model::Constraint& one) {

@@ -21,7 +21,7 @@ namespace {
 /// A constraint that Nomad's servers add.
 struct NomadImplies {
   model::Constraint constraint;
-  bool yields = true;  // skipped if another constraint uses the same attribute
+  bool yields = true;  // if true, the constraint is skipped when another one uses the same attribute
 };
 using NomadImplications = std::vector<NomadImplies>;
 
@@ -114,7 +114,7 @@ void add_as_nomad_does(std::vector<model::Constraint>& to, const NomadImplicatio
   }
 }
 
-/// Keeps only the constraints from the job file.
+/// Removes the constraints that our servers or Nomad's add, leaving those from the job file.
 void drop_implied_constraints(model::Job& job) {
   model::Job bare = job;
   for (model::TaskGroup& group : bare.task_groups) group.constraints.clear();
@@ -145,7 +145,7 @@ void drop_empty_mesh_gateways(boost::json::value& connect) {
 
 /// `task` is empty for a service of a group.
 void to_own_form(model::Service& service, const std::string& task) {
-  service.check_restart.reset();  // already copied to its checks
+  service.check_restart.reset();  // already copied to the service's checks
   for (model::ServiceCheck& check : service.checks)
     if (check.task_name == (service.task_name.empty() ? task : service.task_name)) check.task_name.clear();
   if (service.task_name == task) service.task_name.clear();
@@ -198,7 +198,7 @@ void to_nomad_form(model::Task& task, const model::Job& job) {
 }  // namespace
 
 model::Job in_own_form(model::Job job) {
-  // Nomad keeps only two fields of the job's `update` block. The groups have the full block.
+  // Nomad stores only `max_parallel` and `stagger` from the job's `update` block. The groups store the full block.
   const model::UpdateStrategy written = job.update.value_or(model::UpdateStrategy{});
   job.update.reset();
   if (written.max_parallel > 0 || job.type == "service" || job.type == "system") {

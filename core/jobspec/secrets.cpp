@@ -28,7 +28,8 @@ void add_secret_constraints(model::TaskGroup& group, std::size_t written, const 
   const auto after_vault =
       std::stable_partition(all.begin() + static_cast<std::ptrdiff_t>(written), all.end(), is_for_vault);
   all.insert(after_vault, added.begin(), added.end());
-  // Nomad puts this constraint last if a task has additional identities, such as one for Vault.
+  // If a task has additional identities, such as one for Vault, Nomad appends a constraint on the Nomad version after
+  // all others.
   const auto has_identities = [](const model::Task& task) { return task.vault || !task.identities.empty(); };
   const model::Constraint for_identities{"${attr.nomad.version}", ">= 1.7.0-a", "semver"};
   if (std::ranges::any_of(group.tasks, has_identities) &&

@@ -9,7 +9,8 @@
 
 namespace core::jobspec {
 
-/// Validation enforces this limit, because every group gets one constraint per provider in the job.
+/// Maximum number of secret providers per job, enforced by validation. The limit is needed because every group gets one
+/// constraint per provider in the job.
 inline constexpr std::size_t max_secret_providers = 64;
 
 /// Returns the secret providers that the job's tasks use, in order of first use. Returns at most max_secret_providers +

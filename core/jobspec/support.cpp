@@ -91,7 +91,7 @@ constexpr UsedFields used_rows[] = {
 };
 
 constexpr IgnoredField ignored_rows[] = {
-    {"Job", "multiregion", "multiregion jobs are refused"},
+    {"Job", "multiregion", "multiregion jobs are not supported"},
     {"Job", "consul_token", "consul_token has no effect"},
     {"Job", "consul_namespace", "the Consul namespace has no effect"},
     {"Job", "vault_token", "vault_token has no effect"},
@@ -109,9 +109,9 @@ constexpr IgnoredField ignored_rows[] = {
     {"ServiceCheck", "advertise", "the advertised address of a check has no effect"},
     {"Vault", "policies", "policies have no effect: a task's Vault token gets its policies from the Vault role"},
     {"Task", "scaling_policies", "scaling policies of tasks have no effect"},
-    {"Task", "schedule", "the schedule of a task has no effect: it runs all the time"},
+    {"Task", "schedule", "the schedule block has no effect: the task runs continuously"},
     {"Resources", "disk_mb",
-     "disk in the resources of a task has no effect: set the size of the group's ephemeral_disk instead"},
+     "disk in a task's resources block has no effect: set the size of the group's ephemeral_disk instead"},
     {"Resources", "iops", "IOPS has been deprecated as of Nomad 0.9.0. Please remove IOPS from resource block."},
     {"Resources", "devices", "devices are not supported: a group that requests one cannot be placed"},
     {"Template", "vault_grace",
@@ -126,7 +126,7 @@ const IgnoredField* ignored_row(const Type& type, const Field& field) {
   return found == std::end(ignored_rows) ? nullptr : &*found;
 }
 
-// A field that is ignored or contains an ignored field. Other fields are not visited.
+// A field that is ignored or that contains an ignored field. IgnoredFinder visits only these fields.
 struct IgnoredWithin {
   const Field* field = nullptr;
   const IgnoredField* row = nullptr;   // null if only nested fields are ignored
@@ -152,7 +152,8 @@ class IgnoredFinder {
   std::vector<std::string> find(const model::Job& job) {
     static const auto& of_jobs = *new Wanted(ignored_within(describe::type_of<model::Job>()));
     visit(describe::type_of<model::Job>(), &job, of_jobs);
-    // Several ignored fields can share one warning, which is reported once with their locations.
+    // Several ignored fields can share one warning. Each warning is reported once, with the groups and tasks that
+    // caused it.
     std::vector<std::string> out;
     for (const auto& [words, places] : found_) {
       std::vector<std::string> shown(places.begin(), places.begin() + std::min(max_shown, std::ssize(places)));

@@ -71,7 +71,8 @@ void check_transparent_proxy(const model::ConnectTransparentProxy& proxy, const 
 
 void check_sidecar(const model::Service& service, const model::TaskGroup& group, Errors& out) {
   check_proxy_network(group, "sidecar", false, out);
-  // A name with references is checked only after the servers have interpolated it and added the proxy task.
+  // A service name that contains `${...}` is checked only after the servers have interpolated it and added the proxy
+  // task.
   if (has_capitals(service.name) && (!service.name.contains("${") || model::proxy_of(group, service) != nullptr))
     out.push_back(
         fmt::format("Consul Connect service name \"{}\" in group \"{}\" must not contain uppercase characters",
@@ -85,8 +86,8 @@ void check_sidecar(const model::Service& service, const model::TaskGroup& group,
       out.push_back(fmt::format("Check {} invalid: tcp checks are not valid for Connect enabled services", check.name));
     if (is_exposed(check) && !has_fixed_port)
       out.push_back(
-          fmt::format("unable to determine local service port for service check {}->{}->{}: the service needs a "
-                      "number or a static port",
+          fmt::format("unable to determine local service port for service check {}->{}->{}: the service's port must be "
+                      "a number or the label of a static port",
                       group.name, service.name, check.name));
   }
 }
@@ -147,7 +148,8 @@ void check_gateway(const model::ConnectGateway& gateway, const model::Service& s
   }
 }
 
-// `listeners` maps each address or socket path in use to its service.
+// Reports upstreams that listen on the same address or socket path. `listeners` maps each address or path seen so far
+// to the service that uses it.
 void check_upstreams(const model::ConnectProxy& proxy, const model::Service& service, const model::TaskGroup& group,
                      std::map<std::string, std::string>& listeners, Errors& out) {
   for (const model::ConnectUpstream& upstream : proxy.upstreams) {

@@ -13,8 +13,9 @@ namespace {
 
 constexpr std::int32_t highest_port = 65535;
 
-// Detects duplicate port labels and static ports. Labels in a legacy task network are scoped to the task, but must not
-// repeat a group label. Static ports are shared by the whole node.
+// Validates ports and detects duplicate labels and static ports. Labels in a legacy task network are scoped to the
+// task, but must not repeat a group label. A static port must be unique per host network across the group and its
+// tasks.
 class Ports {
  public:
   explicit Ports(Errors& out) : out_(out) {}
@@ -68,7 +69,7 @@ class Ports {
   std::map<std::pair<std::string, std::int32_t>, std::string> numbers_;
 };
 
-// CNI_ARGS is a single string of "key=value" pairs separated by semicolons.
+// Keys and values must not contain semicolons, because CNI_ARGS uses semicolons to separate its "key=value" pairs.
 void check_cni(const model::NetworkResource& network, Errors& out) {
   if (!network.cni) return;
   for (const auto& [key, value] : network.cni->args) {
@@ -112,7 +113,7 @@ void networks(const model::TaskGroup& group, Errors& out) {
     if (!network.mode.contains("${") && !RE2::FullMatch(network.mode, mode))
       inner.push_back(fmt::format("Invalid network mode \"{}\"", network.mode));
     if (!network.hostname.empty() && (network.mode.empty() || network.mode == "host"))
-      inner.emplace_back("hostname is not allowed in network mode host");
+      inner.emplace_back("hostname is not allowed in host network mode");
     check_cni(network, inner);
     ports.add_group(network);
   }

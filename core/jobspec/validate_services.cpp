@@ -103,7 +103,8 @@ void check_check(const model::ServiceCheck& check, const model::Service& service
   if (nomad) check_of_nomad(check, out);
 }
 
-// The client interpolates `${...}` later, so validate the name with a placeholder.
+// Replaces each `${...}` with a placeholder so that the name can be validated. The client fills in the real values
+// later.
 std::string without_references(std::string name) {
   RE2::GlobalReplace(&name, R"(\$\{[^}]*\})", "x");
   return name;
@@ -191,8 +192,8 @@ void check_place(const model::Service& service, const model::TaskGroup& group, c
   }
 }
 
-// Ports used by task services must exist. Ports of group services may contain references and are resolved at runtime,
-// so an unknown label causes only a warning.
+// Checks that the port labels used by a task's services exist. Group services are checked separately: their ports are
+// resolved at runtime, so an unknown label causes only a warning.
 void check_ports(const model::Task& task, const std::set<std::string>& of_group, Errors& out) {
   const std::set<std::string> own = task.resources ? labels_of(task.resources->networks) : std::set<std::string>{};
   for (const model::Service& service : task.services) {

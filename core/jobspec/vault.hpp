@@ -13,9 +13,11 @@
 namespace core::jobspec {
 
 struct VaultCluster {
-  /// Used for tasks that define no Vault identity. Its name derives from the cluster name.
+  /// The identity for tasks that do not define their own Vault identity. It is named after the cluster; see
+  /// vault_identity_name().
   std::optional<model::WorkloadIdentity> default_identity;
-  /// Added to every Vault identity token, including identities that the task defines. Not stored in jobs.
+  /// Claims added to every Vault identity token, even if the task defines the identity itself. They are not stored in
+  /// jobs.
   std::map<std::string, std::string> extra_claims;
 };
 BOOST_DESCRIBE_STRUCT(VaultCluster, (), (default_identity, extra_claims))

@@ -35,7 +35,8 @@ void warn_of_deprecated(const model::TaskGroup& group, Errors& out) {
           "via group network block.");
 }
 
-// A task with an unknown driver is never placed, and the scheduler reports only missing drivers.
+// Warns about unknown drivers. A task with such a driver is never placed, and the scheduler reports only "missing
+// drivers".
 void warn_of_driver(const model::TaskGroup& group, Errors& out) {
   const std::vector<std::string> known(std::begin(known_drivers), std::end(known_drivers));
   for (const model::Task& task : group.tasks) {
@@ -48,7 +49,8 @@ void warn_of_driver(const model::TaskGroup& group, Errors& out) {
   }
 }
 
-// An unknown engine is treated as KV version 1, which leaves the task's secret references unresolved.
+// Warns about unknown Vault secret engines. They are treated as KV version 1, which can leave the task's secret
+// references unresolved.
 void warn_of_secret_engines(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
     for (const model::Secret& secret : task.secrets) {
@@ -61,7 +63,8 @@ void warn_of_secret_engines(const model::TaskGroup& group, Errors& out) {
     }
 }
 
-// Warn at submission, because otherwise the error appears only when the task starts.
+// Warns at job submission about unsupported template functions. Otherwise the error would appear only when the task
+// starts.
 void warn_of_template_functions(const model::TaskGroup& group, Errors& out) {
   for (const model::Task& task : group.tasks)
     for (const model::Template& one : task.templates)

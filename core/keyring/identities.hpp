@@ -71,7 +71,7 @@ boost::json::object introduction_claims(const std::string& node_name, const std:
 /// Whether `token` is a valid, unexpired introduction token for this node.
 bool introduces(const state::State& state, std::string_view token, const model::Node& node, WallTime now);
 
-/// Returns the public keys of all valid root keys in JWKS format.
+/// Returns the public keys, in JWK format, of all root keys that are not deprecated.
 boost::json::array public_keys(const state::State& state);
 
 }  // namespace core::keyring

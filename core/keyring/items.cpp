@@ -33,7 +33,7 @@ bool seal_items(const state::State& state, const Items& items, Rng& rng, model::
 }
 
 std::optional<Items> open_items(const state::State& state, const model::Variable& variable) {
-  if (variable.data.data.empty()) return Items{};  // a lock without items
+  if (variable.data.data.empty()) return Items{};  // a variable that is only used as a lock has no items
   const auto root = state.row<state::RootKeys>(variable.key_id);
   const auto key = root != nullptr ? sealing_key(*root) : std::nullopt;
   const auto text = key ? crypto::open(*key, variable.data.data, context_of(variable, variable.key_id)) : std::nullopt;

@@ -26,7 +26,7 @@ state::PutRows rotation(const state::State& state, model::RootKey next, bool ful
 /// Wraps a key in a state row, for a command that writes or deletes it.
 state::SnapshotEntry row_of(model::RootKey key);
 
-/// These unwrap the key material. They return nullopt if the stored key is corrupt.
+/// These two functions unwrap the encryption key and the signing key. They return nullopt if the stored key is corrupt.
 std::optional<std::string> sealing_key(const model::RootKey& key);
 std::optional<std::string> signing_key(const model::RootKey& key);
 /// Returns the signing key in its stored, wrapped form.

@@ -14,7 +14,7 @@
 
 namespace core::keyring {
 
-/// Signatures that need no verification, because they were made or verified in this process.
+/// A cache of signatures that need no verification, because they were made or verified in this process.
 class KnownSignatures {
  public:
   virtual ~KnownSignatures() = default;
@@ -41,7 +41,7 @@ class Signer {
   const crypto::SigningKey* open(const model::RootKey& root, const describe::Bytes& wrapped);
 
   KnownSignatures* known_;
-  std::map<std::string, Opened> opened_;  // by the wrapped key
+  std::map<std::string, Opened> opened_;  // keyed by the wrapped signing key
 };
 
 }  // namespace core::keyring

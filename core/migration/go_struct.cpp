@@ -22,9 +22,9 @@ using describe::Kind;
 using describe::Type;
 
 constexpr std::int64_t nanoseconds_a_second = 1'000'000'000;
-constexpr std::int64_t seconds_before_1970 = 62'135'596'800;  // since the year 1
-constexpr std::size_t go_time_bytes = 15;                     // version, seconds, nanoseconds, zone
-constexpr std::size_t map_node_bytes = 64;                    // estimated size of a map entry and its key
+constexpr std::int64_t seconds_before_1970 = 62'135'596'800;  // seconds from Go's epoch (year 1) to the Unix epoch
+constexpr std::size_t go_time_bytes = 15;   // Go's binary time format: version, seconds, nanoseconds and zone offset
+constexpr std::size_t map_node_bytes = 64;  // estimated size of a map entry and its key
 // Nomad stores the times of these types as integers.
 constexpr std::array<std::string_view, 3> with_plain_times{"RootKey", "ScalingEvent", "Variable"};
 
@@ -58,7 +58,7 @@ json::string go_time(WallTime time) {
   std::string out = "\x01";
   append_big_endian(out, is_set ? time.unix_ns / nanoseconds_a_second + seconds_before_1970 : 0, 8);
   append_big_endian(out, is_set ? time.unix_ns % nanoseconds_a_second : 0, 4);
-  return json::string(out + "\xff\xff");  // UTC
+  return json::string(out + "\xff\xff");  // a zone offset of -1 means UTC
 }
 
 void for_each_child(json::value& tree, void (*visit)(json::value&)) {

@@ -87,7 +87,9 @@ class HandOver {
     model::JobChildrenSummary children{};  // non-terminal child jobs
   };
 
-  void add(const state::Record& record) { check(restore_.add(record).has_value(), "a state's records are restored"); }
+  void add(const state::Record& record) {
+    check(restore_.add(record).has_value(), "every converted record can be restored");
+  }
 
   template <class Row>
   static std::shared_ptr<Row> copy_of(const state::Ref<Row>& row) {
@@ -176,8 +178,9 @@ class HandOver {
         job->namespace_, job->id, job->version));
   }
 
-  // Nomad would create a deployment for a service without allocations. It would fail if the nodes return slowly, and
-  // Nomad places nothing after a failed deployment. An unfinished, cancelled deployment prevents this.
+  // Adds a cancelled, unfinished deployment so that Nomad does not create a new one for a service job without
+  // allocations. A new deployment would fail if the nodes return slowly, and Nomad places nothing after a failed
+  // deployment.
   void add_cancelled_deployment(const model::Job& job) {
     model::Deployment deployment;
     for (const model::TaskGroup& group : job.task_groups)
@@ -275,7 +278,8 @@ class HandOver {
   void add_rows_of(const Job& moved) {
     const model::Job& job = *moved.job;
     add(state::JobSummaryRecord{std::make_shared<const model::JobSummary>(summary_of(moved))});
-    // Every new Nomad leader requires this row, and launches the job immediately if it is old.
+    // Every new Nomad leader requires a periodic job's last launch time, and launches the job immediately if that time
+    // is too old.
     if (job.is_periodic() && destination_ == Destination::nomad)
       add(state::PeriodicLaunchRecord{std::make_shared<const model::PeriodicLaunch>(
           model::PeriodicLaunch{job.namespace_, job.id, now_, job.create_index, running_.index()})});

@@ -13,8 +13,8 @@
 namespace core::migration {
 
 enum class Destination {
-  here,   // this implementation, which holds the jobs that are unsafe to run twice
-  nomad,  // Nomad has no holds, so periodic jobs are disabled and the others stopped
+  here,   // this implementation, which puts jobs on hold if they are unsafe to run twice
+  nomad,  // Nomad cannot put jobs on hold, so unsafe jobs are disabled (if periodic) or stopped
 };
 
 struct WaitingJob {

@@ -115,7 +115,8 @@ class StateReader {
     return reading_.spend(kept) ? Read() : std::unexpected(too_much_memory);
   }
 
-  /// Extracts an allocation's job and returns its number. A job shared by many allocations is decoded once.
+  /// Extracts an allocation's job and returns its number among the embedded jobs, or 0 if the job is missing or too
+  /// large. A job shared by many allocations is decoded once.
   std::expected<std::uint64_t, std::string> take_job_of(json::object& alloc) {
     const json::value tree = std::move(alloc["Job"]);
     alloc.erase("Job");

@@ -14,7 +14,7 @@
 
 namespace core::migration {
 
-/// The records of one kind in an archive.
+/// The number and total size of an archive's records of one kind.
 struct Tally {
   std::string name;
   std::size_t count = 0;
@@ -22,8 +22,8 @@ struct Tally {
 };
 
 struct NomadState {
-  /// The cluster as saved, with nodes up and allocations running, so it is not ready to be restored. Jobs have our
-  /// defaults filled in, and keys and variables are re-encrypted in our format.
+  /// The cluster's state as it was saved. Its nodes are still up and its allocations running, so call hand_over()
+  /// before restoring it. Jobs have our defaults filled in, and keys and variables are re-encrypted in our format.
   state::State state;
   /// The objects that were not imported, formatted as "object: reason".
   std::vector<std::string> left_behind;

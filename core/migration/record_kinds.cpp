@@ -17,7 +17,8 @@ namespace {
 
 namespace json = boost::json;
 
-// Avoids operator[], which may move the members of `row` even if the key exists.
+// Returns the items of the array at `key`, if any. Avoids operator[], which may move the members of `row` even if the
+// key exists.
 std::span<json::value> items_at(json::object& row, std::string_view key) {
   json::value* const member = row.if_contains(key);
   json::array* const items = member != nullptr ? member->if_array() : nullptr;
@@ -48,8 +49,8 @@ void eval_to_ours(json::object& row) {
   if (row["TriggeredBy"] == "alloc-reschedule") row["TriggeredBy"] = "alloc-stop";
 }
 
-// Sets "Field" in each AllocStates entry. Nomad identifies the field by number and we do by name; it is always the
-// client status.
+// Sets "Field" in each AllocStates entry. The changed field is always the client status, which Nomad identifies by
+// number and we identify by name.
 void set_changed_field(json::object& alloc, const json::value& field) {
   for (json::value& change : items_at(alloc, "AllocStates"))
     if (change.is_object()) change.get_object()["Field"] = field;

@@ -29,8 +29,8 @@ struct RecordKind {
   std::uint8_t type;
   std::string_view name;      // as Nomad's `operator snapshot inspect` prints it
   std::string_view table{};   // the Nomad table whose index an export sets
-  std::string_view record{};  // our record; empty if it is derived or not needed
-  bool is_history = false;    // unknown fields are dropped silently
+  std::string_view record{};  // the name of our record type; empty if the data is derived or not needed
+  bool is_history = false;    // if true, unknown fields are dropped without a report
   void (*to_ours)(boost::json::object&){};
   void (*to_nomad)(boost::json::object&){};
   std::string_view loss{};  // the consequence of dropping such records
@@ -45,7 +45,7 @@ const RecordKind* kind_of_record(const state::Record& record);
 /// Returns a title such as "Job billing/ledger", or only the kind if the record has no ID.
 std::string title_of(const RecordKind& kind, const boost::json::value& tree);
 
-/// The row in a record of a plain table.
+/// The type and address of the row that a record contains.
 struct RowAt {
   const describe::Type& type;
   const void* at;

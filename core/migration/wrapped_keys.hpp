@@ -17,9 +17,9 @@ std::expected<void, std::string> unwrap_into(model::RootKey& key, const boost::j
 /// Returns the `WrappedKeys` member for the key's record, or nullopt if the key is redacted or corrupt.
 std::optional<boost::json::value> wrapped_for_nomad(const model::RootKey& key);
 
-/// Returns nullopt if the bytes were not encrypted with `key`.
+/// Decrypts a variable's items from Nomad's format. Returns nullopt if they cannot be decrypted with `key`.
 std::optional<keyring::Items> open_as_nomad(const model::RootKey& key, const Bytes& sealed);
-/// Returns nullopt if the key is redacted or corrupt.
+/// Encrypts a variable's items in Nomad's format. Returns nullopt if the key is redacted or corrupt.
 std::optional<Bytes> seal_as_nomad(const model::RootKey& key, const keyring::Items& items);
 
 }  // namespace core::migration

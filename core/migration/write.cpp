@@ -49,8 +49,8 @@ model::Job exported(const model::Job& stored) {
   return job;
 }
 
-// Nomad's job diff distinguishes `meta_optional = []` from an omitted field. Here only the job source preserves the
-// difference.
+// Builds the `parameterized` block for export. Nomad's job diff distinguishes `meta_optional = []` from an omitted
+// field. Our model does not, so the difference is read from the job source.
 json::value parameterized_block_of(const model::Job& job, const model::JobSource& source) {
   json::value out = write_go(job).at("ParameterizedJob");
   const hcl::ParseResult parsed = hcl::parse_any("job", source.source);
@@ -148,7 +148,9 @@ class StateWriter {
 
   void write_key(const state::RootKeyRecord& record) {
     const auto wrapped = wrapped_for_nomad(*record.key);
-    if (!wrapped) return left_behind_.push_back(fmt::format("Root key {}: it is redacted", record.key->key_id));
+    if (!wrapped)
+      return left_behind_.push_back(
+          fmt::format("Root key {}: the key material is redacted or corrupt", record.key->key_id));
     auto key = std::make_shared<model::RootKey>(*record.key);
     key->wrapping_key = key->wrapped_key = key->wrapped_signer = key->wrapped_rsa = {};
     write_row(state::RootKeyRecord{std::move(key)}, {{"WrappedKeys", *wrapped}});

@@ -40,7 +40,7 @@ struct AclRole {
   std::string id;
   std::string name;
   std::string description;
-  std::vector<std::string> policies;  // by name
+  std::vector<std::string> policies;  // policy names
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
 };
@@ -54,8 +54,8 @@ struct AclToken {
   std::string secret_id;    // the bearer secret
   std::string name;
   std::string type;                   // management (unrestricted) or client (limited by policies)
-  std::vector<std::string> policies;  // by name
-  std::vector<std::string> roles;     // by id
+  std::vector<std::string> policies;  // policy names
+  std::vector<std::string> roles;     // role IDs
   bool global = false;                // replicated to all regions
   WallTime create_time;
   WallTime expiration_time;  // unset if the token never expires
@@ -78,7 +78,7 @@ inline std::string secret_of_node(const std::string& node_id, const std::string&
   return node_id + "/" + secret_id;
 }
 
-/// Can be exchanged once for the ACL token that created it.
+/// A token that can be exchanged once for the ACL token that created it.
 struct OneTimeToken {
   std::string one_time_secret_id;
   std::string accessor_id;

@@ -223,7 +223,7 @@ std::string_view role_of(const Task& task);
 bool is_proxy(const Task& task);
 /// Returns the group service named in the task's `kind`, or null if there is none.
 const Service* service_of(const TaskGroup& group, const Task& task);
-/// Returns the service's proxy task. Null for jobs stored by earlier releases, which added no proxy tasks.
+/// Returns the service's proxy task, or null if it has none. Jobs stored by earlier releases have no proxy tasks.
 const Task* proxy_of(const TaskGroup& group, const Service& service);
 std::string sidecar_port_label(const Service& service, const ConnectSidecarService& sidecar);
 /// The label of the port on which a mesh gateway listens for its own datacenter.

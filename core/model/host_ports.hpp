@@ -1,4 +1,5 @@
-// The host ports that an allocation holds. Schedulers check them to place an allocation, and clients to start one.
+// Lists and compares the host ports of allocations. Schedulers check for port collisions before placing an allocation,
+// and clients check before starting one.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ struct HostPort {
 /// Returns the group's ports, followed by the ports of legacy task `network` blocks.
 std::vector<HostPort> host_ports_of(const AllocatedResources& resources);
 
-/// Whether both have the same port number and address.
+/// Whether both ports have the same number and address. An empty address matches every address.
 bool is_same_port(const HostPort& one, const HostPort& other);
 /// Whether two allocations cannot have these ports at the same time.
 bool collide(const HostPort& one, const HostPort& other);

@@ -22,12 +22,12 @@ BOOST_DESCRIBE_STRUCT(PreemptionConfig, (),
                        service_scheduler_enabled))
 
 struct SchedulerConfig {
-  std::string scheduler_algorithm = "binpack";  // or "spread"
+  std::string scheduler_algorithm = "binpack";  // "binpack" or "spread"
   PreemptionConfig preemption_config;
   bool memory_oversubscription_enabled = true;  // tasks may use their memory_max
   bool reject_job_registration = false;
   bool pause_eval_broker = false;                       // no evaluations are processed
-  std::uint64_t node_limit_for_feasibility_checks = 0;  // applies with affinities or spreads; 0 means 100
+  std::uint64_t node_limit_for_feasibility_checks = 0;  // node limit for groups with affinities or spreads; 0 means 100
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
 };

@@ -1,7 +1,7 @@
 // The scores that the scheduler gave a node, by name: "binpack", "node-affinity".
 //
-// Every stored allocation keeps the scores of five nodes. To save memory this is one array sorted by name, and the
-// built-in names are shared. It reads like a std::map, but any change invalidates iterators and references.
+// Every stored allocation keeps the scores of up to five nodes. To save memory, Scores is one array sorted by name, and
+// the built-in names are shared. Its interface resembles std::map, but any change invalidates iterators and references.
 #pragma once
 
 #include <cstddef>

@@ -204,7 +204,7 @@ struct Task {
   std::vector<ScalingPolicy> scaling_policies;
   std::string kill_signal;
   std::string kind;
-  std::optional<WorkloadIdentity> identity;  // the one named "default", or without a name
+  std::optional<WorkloadIdentity> identity;  // the default identity, which is unnamed or named "default"
   std::vector<WorkloadIdentity> identities;  // additional named identities
   std::optional<Consul> consul;
   std::vector<Secret> secrets;

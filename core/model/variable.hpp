@@ -17,8 +17,8 @@ namespace core::model {
 struct VariableLock {
   std::string id;  // empty if unlocked
   Duration ttl{};
-  Duration lock_delay{};  // wait after expiry before the lock can be acquired again
-  WallTime free_at;       // when an expired lock is released; it can no longer be renewed
+  Duration lock_delay{};  // how long an expired lock stays unavailable
+  WallTime free_at;       // when an expired lock is released; an expired lock cannot be renewed
 };
 BOOST_DESCRIBE_STRUCT(VariableLock, (), (id, ttl, lock_delay, free_at))
 
@@ -54,8 +54,8 @@ BOOST_DESCRIBE_ENUM(VariableChange, set, cas, remove, remove_cas, acquire_lock, 
 enum class RootKeyState { inactive, active, rekeying, prepublished, deprecated };
 BOOST_DESCRIBE_ENUM(RootKeyState, inactive, active, rekeying, prepublished, deprecated)
 
-/// Encrypts variables and signs workload identities. It is stored wrapped by a key encryption key that `provider`
-/// holds.
+/// A key that encrypts variables and signs workload identities. It is stored wrapped by a key encryption key that
+/// `provider` holds.
 struct RootKey {
   std::string key_id;
   std::string algorithm;  // "aes256-gcm"
@@ -65,7 +65,7 @@ struct RootKey {
   std::string provider;     // with "aead", the wrapping key is stored in this row
   std::string provider_id;  // the provider's name, if several are configured
   Bytes wrapping_key;
-  Bytes wrapped_key;     // for variables
+  Bytes wrapped_key;     // the key that encrypts variables
   Bytes wrapped_signer;  // the private key for identities
   Bytes wrapped_rsa;     // RSA key; slow to generate, and used instead of wrapped_signer once set
   std::uint64_t create_index = 0;

@@ -22,7 +22,8 @@ BOOST_DESCRIBE_STRUCT(VolumeCapability, (), (attachment_mode, access_mode))
 enum class HostVolumeState { pending, ready, unavailable };
 BOOST_DESCRIBE_ENUM(HostVolumeState, pending, ready, unavailable)
 
-/// A host volume that was created or registered through the API. Its node lists it among `host_volumes`, with its ID.
+/// A host volume that was created or registered through the API. The volume and its ID also appear in the node's
+/// `host_volumes`.
 struct DynamicHostVolume {
   std::string namespace_;
   std::string id;
@@ -37,8 +38,8 @@ struct DynamicHostVolume {
   std::vector<VolumeCapability> requested_capabilities;
   std::map<std::string, std::string> parameters;
   std::string host_path;
-  HostVolumeState state = HostVolumeState::pending;  // the state store derives it from the node
-  bool changing = false;                             // stays pending while the node creates, updates or deletes it
+  HostVolumeState state = HostVolumeState::pending;  // computed by the state store from the node's record
+  bool changing = false;  // keeps `state` pending while the node creates, updates or deletes the volume
   std::uint64_t create_index = 0;
   std::int64_t create_time = 0;  // Unix nanoseconds
   std::uint64_t modify_index = 0;
@@ -71,8 +72,8 @@ BOOST_DESCRIBE_STRUCT(HostVolumeClaim, (),
 enum class CsiClaimState {
   taken,      // the controller may have attached the volume to the node
   attached,   // the node may now mount the volume
-  unmounted,  // the node has unmounted it, or is down
-  released,   // the controller has detached it; such a claim is not stored
+  unmounted,  // the node has unmounted the volume, or the node is down
+  released,   // the volume is detached; released claims are not stored
 };
 BOOST_DESCRIBE_ENUM(CsiClaimState, taken, attached, unmounted, released)
 
@@ -85,7 +86,7 @@ struct CsiClaim {
   bool read_only = false;
   bool needs_controller = false;  // a controller attaches and detaches the volume
   CsiClaimState state = CsiClaimState::taken;
-  std::map<std::string, std::string> publish_context;  // from the controller, for the node plugin
+  std::map<std::string, std::string> publish_context;  // returned by the controller and passed to the node plugin
 };
 BOOST_DESCRIBE_STRUCT(CsiClaim, (),
                       (alloc_id, node_id, external_node_id, mode, read_only, needs_controller, state, publish_context))

@@ -15,15 +15,17 @@ namespace core::model {
 /// "data", or "data[3]" with `per_alloc`.
 std::string volume_source(const VolumeRequest& request, std::string_view alloc_name);
 
-/// Volume requests by volume name or ID. If several refer to one volume, the strictest writer wins.
+/// Volume requests, keyed by volume name or ID. If several requests refer to one volume, the map keeps the one with the
+/// most exclusive write access.
 using VolumeUses = std::map<std::string, const VolumeRequest*>;
 
 /// `type` is "host" or "csi". The result points into the group.
 VolumeUses volume_uses(const TaskGroup& group, std::string_view alloc_name, std::string_view type);
-/// Uses `job` if the allocation has none, as in a plan.
+/// Returns the allocation's volume requests. Uses `job` if the allocation has no job attached, as is the case in a
+/// plan.
 VolumeUses volume_uses(const Allocation& alloc, std::string_view type, const Job* job = nullptr);
 
-/// Whether both write to the same dynamic host volume, and one requires exclusive write access.
+/// Whether `one` and `other` write to the same dynamic host volume, and either requires exclusive write access.
 bool writers_conflict(const Node& node, const VolumeUses& one, const VolumeUses& other);
 
 /// Creates a CSI claim with the request's access and attachment modes.

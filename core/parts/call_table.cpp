@@ -23,7 +23,8 @@ CallTable::Call CallTable::close(std::map<Ticket, Call>::iterator call) {
   return std::move(open_.extract(call).mapped());
 }
 
-// The continuation runs from a copy, because it may open or cancel calls, or destroy its owner.
+// The continuation is copied or moved out of the table before it runs, because it may open or cancel calls, or destroy
+// its owner.
 bool CallTable::deliver(void* turn, Ticket ticket, const Kind& kind, void* answer, bool more) {
   const auto found = open_.find(ticket);
   if (found == open_.end() || found->second.kind != &kind) return false;

@@ -28,10 +28,11 @@ struct Wait {
 
   /// For a call that may wait forever, such as for a container's exit or the next line of a stream.
   static Wait without_limit(std::string what) { return {std::move(what), Duration::max()}; }
-  /// For a call whose timeout is enforced by the code that executes it. The table only displays the deadline.
+  /// For a call whose timeout is enforced by the code that executes the call. The table keeps the deadline only for
+  /// display.
   static Wait limited_elsewhere(std::string what, Duration limit) { return {std::move(what), limit, false}; }
-  /// For a call whose outcome must not be assumed, such as a disk write. It never times out. It is reported as overdue
-  /// after `warn_after`, and again each time the wait doubles.
+  /// For a call that must not be treated as failed while it may still succeed, such as a disk write. The call never
+  /// times out. It is reported as overdue after `warn_after`, and again each time the wait doubles.
   static Wait until_answered(std::string what, Duration warn_after) {
     return {std::move(what), warn_after, true, false};
   }

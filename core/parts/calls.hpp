@@ -45,7 +45,8 @@ struct CallKind {
 template <class Turn>
 class Calls {
  public:
-  /// Each part that makes calls holds an Owner. Destroying it cancels its calls. The table must outlive it.
+  /// Each part that makes calls holds an Owner. Destroying the Owner cancels the part's calls. The Calls object must
+  /// outlive all of its Owners.
   class Owner {
    public:
     explicit Owner(Calls& calls) : table_(&calls.table_), id_(table_->new_owner()) {}
@@ -86,8 +87,8 @@ class Calls {
     CallTable::OwnerId id_;
   };
 
-  /// Delivers an answer to its owner. With `more`, the call stays open. Returns false if the call is not open, which is
-  /// normal after a timeout or a cancellation.
+  /// Delivers an answer to the call's continuation. If `more` is true, the call stays open. Returns false if no open
+  /// call has this ticket and answer type, which is normal after a timeout or a cancellation.
   template <class Answer>
   bool deliver(Turn& turn, Ticket ticket, Answer answer, bool more = false) {
     return table_.deliver(&turn, ticket, kind<Answer>, &answer, more);

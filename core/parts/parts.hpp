@@ -32,7 +32,7 @@ struct Wired : Part {
   explicit Wired([[maybe_unused]] Context& context) : Part(context.template get<Uses>()...) {}
 };
 
-// Uses base classes because std::tuple's construction order is unspecified.
+// The parts are stored in base classes, because std::tuple constructs its elements in an unspecified order.
 template <class... Each>
 class Parts : Slot<Each>... {
  public:

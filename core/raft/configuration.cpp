@@ -186,10 +186,10 @@ std::expected<Configuration, ChangeError> changed(const Configuration& from, con
 std::string why_invalid(const Configuration& configuration) {
   const auto& servers = configuration.servers;
   if (servers.size() > Configuration::max_servers) return fmt::format("too many servers: {}", servers.size());
-  if (configuration.voters() == 0) return "no server is a voter";
+  if (configuration.voters() == 0) return "the configuration has no voters";
   if (configuration.cluster.size() > Configuration::max_text) return "the cluster's name is too long";
   for (std::size_t i = 0; i < servers.size(); ++i) {
-    if (bad_text(servers[i].id)) return "a server's id is empty or too long";
+    if (bad_text(servers[i].id)) return "a server's ID is empty or too long";
     if (bad_text(servers[i].address)) return "the address of server " + servers[i].id + " is empty or too long";
     for (std::size_t other = 0; other < i; ++other)
       if (servers[other].id == servers[i].id) return "server " + servers[i].id + " is listed twice";

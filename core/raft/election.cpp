@@ -167,7 +167,7 @@ void Raft::overtaken(Step& step, Term term) { become_follower(step, term); }
 
 /// To follow `leader` in `term`, or to wait for whoever will lead it.
 void Raft::become_follower(Step& step, Term term, const ServerId* leader) {
-  check(term >= hard_.term, "terms never go back");
+  check(term >= hard_.term, "the term never decreases");
   if (term > hard_.term) {
     hard_ = {term, {}};
     draft_.hard_state = true;

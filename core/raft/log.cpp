@@ -45,7 +45,7 @@ Index Log::last_not_after(Term term) const {
 }
 
 void Log::append(Entry entry) {
-  check(entry.index == last_index().next(), "an entry goes to the end of the log");
+  check(entry.index == last_index().next(), "an appended entry directly follows the last entry");
   check(entry.term >= last_term(), "terms never decrease along the log");
   weight_ += entry.weight();
   block_->push_back(std::move(entry));

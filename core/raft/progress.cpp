@@ -17,7 +17,7 @@ void Progress::sent(Index last, std::size_t bytes) {
     probe_sent_ = true;
     return;
   }
-  check(last >= next_, "only requests with entries are counted as under way");
+  check(last >= next_, "only requests with entries are counted as in flight");
   next_ = last.next();
   in_flight_.push_back({last, bytes});
   bytes_in_flight_ += bytes;

@@ -61,7 +61,7 @@ Raft::Raft(Config config, Restored restored, Rng rng, Instant now)
   for (Entry& entry : restored.entries) {
     if (entry.kind == EntryKind::configuration && entry.index > snapshot_.configuration_index) {
       auto configuration = decode_configuration(entry.bytes());
-      check(configuration.has_value(), "only configurations that can be read get into the log");
+      check(configuration.has_value(), "every configuration in the log can be decoded");
       configurations_.push_back({entry.index, std::move(*configuration)});
     }
     log_.append(std::move(entry));

@@ -32,7 +32,7 @@ SnapshotMeta Raft::snapshot_meta() const {
 // ---- compaction
 
 void Raft::on(Step& step, const SnapshotTaken& event) {
-  check(event.meta.index <= commit_index_, "a snapshot holds only what is committed");
+  check(event.meta.index <= commit_index_, "a snapshot contains only committed entries");
   if (event.meta.index <= snapshot_.index) return;
   snapshot_ = event.meta;
   compact(step);

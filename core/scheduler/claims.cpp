@@ -51,7 +51,8 @@ void Classifier::classify_live(Claim& claim) const {
   if (alloc.desired_transition.migrate.value_or(false)) classify_migrating(claim, *node);
 }
 
-// Use the group from the allocation's own job version, because the client acts on that version.
+// Classifies an allocation whose node is disconnected, down or unknown. Uses the group from the allocation's own job
+// version, because the client acts on that version.
 void Classifier::classify_silent(Claim& claim, bool node_is_gone) const {
   const Allocation& alloc = *claim.alloc;
   claim.standing = Standing::lost;
@@ -78,9 +79,9 @@ void Classifier::classify_migrating(Claim& claim, const model::Node& node) const
   claim.standing = Standing::migrating;
   claim.replace_at.reset();
   if (job_.type != "batch" || is_older(alloc, job_)) return;
-  if (alloc.desired_transition.reschedule.value_or(false))
-    reschedule(claim, next_attempt(alloc, now_));
-  else if (ends_batch_work(node, now_) && alloc.next_allocation.empty())  // not already replaced
+  if (alloc.desired_transition.reschedule.value_or(false)) reschedule(claim, next_attempt(alloc, now_));
+  // an allocation that already has a replacement does not count as done
+  else if (ends_batch_work(node, now_) && alloc.next_allocation.empty())
     claim.standing = Standing::done;
 }
 

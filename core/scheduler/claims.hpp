@@ -12,12 +12,12 @@ namespace core::scheduler {
 enum class Standing {
   running,    // running or starting on a connected node
   unheard,    // the node reconnected, but has not reported the allocation yet
-  migrating,  // a drain or an operator wants it replaced
+  migrating,  // a drain or an operator has requested a replacement
   away,       // the node is disconnected, and `lost_after` has not passed
   cut_off,    // the node is lost, but may not have stopped the allocation yet (`stop_on_client_after`)
   lost,       // the node is lost
   failed,     // failed, or batch work that an operator stopped for rescheduling
-  done,       // batch work that is not run again, or that a drain ends now
+  done,       // batch work that must not run again, or that a drain now stops permanently
   vacated,    // terminal, and the instance needs a new allocation; no claim
   over,       // terminal and no longer relevant; no claim
 };

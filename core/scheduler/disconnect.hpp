@@ -18,7 +18,8 @@ std::optional<Duration> lost_after(const model::TaskGroup& group);
 std::optional<Duration> client_stop_time(const model::TaskGroup& group);
 /// Whether disconnected allocations are replaced.
 bool replaces_the_away(const model::TaskGroup& group);
-/// When the allocation became disconnected. Returns nullopt if it never did, or if its reconnect has been reconciled.
+/// Returns when the allocation became disconnected, or nullopt if it never did or the scheduler has already handled its
+/// reconnection.
 std::optional<WallTime> away_since(const model::Allocation& alloc);
 /// When the heartbeat of a down or disconnected node timed out.
 WallTime silent_since(const model::Node& node);

@@ -21,7 +21,8 @@ class Exclusions {
   using Id = std::uint32_t;
   static constexpr Id none = 0;
 
-  /// Never returns `none`. The node must outlive this object.
+  /// Returns the ID for this kind, reason and node class, which is never `none`. The string that `node_class` refers to
+  /// must outlive this object.
   Id id_of(Kind kind, std::string_view reason, std::string_view node_class);
   void count(Id id) {
     if (counters_[id].times++ == 0) counted_.push_back(id);
@@ -38,7 +39,7 @@ class Exclusions {
     std::int32_t times = 0;
   };
 
-  std::vector<Counter> counters_{Counter{}};  // by ID
+  std::vector<Counter> counters_{Counter{}};  // indexed by Id
   std::map<std::tuple<Kind, std::string, std::string_view>, Id, std::less<>> ids_;
   Id last_id_ = none;        // the last result of id_of(), which usually repeats
   std::vector<Id> counted_;  // the IDs counted in this search

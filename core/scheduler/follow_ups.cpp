@@ -36,8 +36,8 @@ void FollowUps::arrange(std::vector<Later> later, const model::Job& job, Rng& rn
   }
 }
 
-// Whether the allocation already has a suitable pending follow-up evaluation. One that runs too early is sufficient,
-// because it creates another.
+// Whether the allocation already has a suitable pending follow-up evaluation. An evaluation that runs too early is
+// sufficient, because it will create another follow-up.
 bool FollowUps::has_follow_up(const Later& later) const {
   const model::Allocation& alloc = *later.alloc;
   if (later.reason == Later::Reason::silent && alloc.client_status != model::ClientStatus::unknown) return false;
@@ -75,7 +75,7 @@ const std::string& FollowUps::evaluation_for(const Later& later, const model::Jo
 void FollowUps::note(const Later& later, const std::string& eval_id) {
   const model::Allocation& alloc = *later.alloc;
   if (later.reason == Later::Reason::stopped) {
-    // The plan applier accepts only another stop for a stopped allocation.
+    // The plan applier rejects updates to a stopped allocation, so record the evaluation ID in a stop.
     if (const auto stop = stop_of_.find(alloc.id); stop != stop_of_.end())
       out_.plan.stops[stop->second].followup_eval_id = eval_id;
     else

@@ -35,7 +35,7 @@ class FollowUps {
   const model::Evaluation& eval_;
   Scheduled& out_;
   std::map<std::string, std::size_t> stop_of_;  // allocation ID to index in the plan's stops
-  std::set<std::string> needed_;                // evaluations of earlier passes
+  std::set<std::string> needed_;                // IDs of existing follow-up evaluations that are still needed
   WallTime first_of_last_;                      // the earliest time covered by the newest evaluation
 };
 

@@ -25,7 +25,7 @@ int rank_of(const Claim& claim) {
   return claim.standing == Standing::migrating ? 2 : 3;
 }
 
-/// Decides between two allocations that claim the same instance.
+/// Whether `later` is preferred over `earlier` when both claim the same instance.
 bool later_one_wins(const model::TaskGroup& group, const Claim& earlier, const Claim& later) {
   const bool later_is_newer = has_older_version(earlier, later);
   if (later_is_newer && was_replaced(earlier)) return true;

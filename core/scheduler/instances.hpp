@@ -17,7 +17,7 @@ class Instances {
  public:
   struct Surplus {
     Claim claim;
-    std::string_view why;  // the desired description for the stop
+    std::string_view why;  // the `desired_description` to set when the allocation is stopped
   };
 
   /// Assigns each index to its best claim.
@@ -25,13 +25,15 @@ class Instances {
 
   /// Marks claims with an index outside 0..count-1 as surplus.
   void limit_to(std::int32_t count);
-  /// Assigns running surplus allocations to instances without a running allocation, even though their index differs.
-  /// Scaling down must not stop working allocations and keep broken ones. The next update corrects their names.
+  /// Assigns running surplus allocations to empty or failed instances, even though their indexes differ, so that
+  /// scaling down does not stop working allocations and keep broken ones. The next update corrects the names of the
+  /// reassigned allocations.
   void fill_from_surplus(std::int32_t count, const model::Job& job, const Rollout& rollout);
 
   /// The holders, keyed by instance index.
   const std::map<std::int32_t, Claim>& holders() const { return holders_; }
-  /// Allocations that were replaced while disconnected. They compete with their replacement if they reconnect.
+  /// Allocations that were replaced while disconnected. If one reconnects, the scheduler keeps either it or its
+  /// replacement.
   const std::vector<Claim>& standbys() const { return standbys_; }
   const std::vector<Surplus>& surplus() const { return surplus_; }
 

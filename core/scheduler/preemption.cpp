@@ -24,7 +24,8 @@ double distance(const Capacity& ask, const Capacity& held) {
 
 }  // namespace
 
-// Sorts by lowest priority, then by the closest match to the requested resources.
+// Returns the node's allocations that may be preempted, sorted by lowest priority and then by the closest match to the
+// requested resources.
 Preemption::Victims Preemption::candidates(const model::TaskGroup& group, SlotIndex slot) const {
   Victims out;
   snapshot_->live_allocs_of_node(cluster_->node(slot).id, [&](const state::Ref<model::Allocation>& alloc) {

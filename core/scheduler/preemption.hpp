@@ -1,7 +1,7 @@
 // Preemption: evicts allocations of lower-priority jobs to make room on full nodes.
 //
-// Nothing is preempted for capacity that stopping allocations are about to free. If that capacity is needed, the
-// placement fails, and its blocked evaluation runs again once they have stopped.
+// No allocation is preempted to gain capacity that stopping allocations are about to free. A placement that needs that
+// capacity fails, and its blocked evaluation runs again once those allocations have stopped.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ class Preemption {
   /// Returns the allocations to evict from this node and marks them as stopped in the cluster. Returns nullopt if
   /// preemption does not help.
   std::optional<Victims> make_room(Selector& selector, const model::TaskGroup& group, SlotIndex slot);
-  /// Like make_room(), but picks the node with the lowest-priority and fewest victims.
+  /// Like make_room(), but also picks the node. Prefers victims of lower priority, and then fewer victims.
   std::optional<std::pair<SlotIndex, Victims>> make_room_anywhere(Selector& selector, const model::TaskGroup& group);
 
  private:

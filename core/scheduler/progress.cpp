@@ -19,8 +19,9 @@ Progress::Progress(std::string_view deployment_id, std::span<const model::Alloca
   if (deployment_id.empty()) return;
   for (const model::Allocation* alloc : allocs) {
     if (alloc->deployment_id != deployment_id || !was_healthy(*alloc)) continue;
-    if (has_canary_mark(*alloc) && alloc->terminal()) continue;  // never replaced an old allocation
-    if (alloc->desired_description == not_needed) continue;      // made surplus by a promotion
+    // this canary ended before it replaced an old allocation
+    if (has_canary_mark(*alloc) && alloc->terminal()) continue;
+    if (alloc->desired_description == not_needed) continue;  // a promotion made this allocation surplus
     proven_.insert(alloc->index());
     if (has_canary_mark(*alloc) && alloc->serves()) ++healthy_canaries_;
   }

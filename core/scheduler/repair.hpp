@@ -23,7 +23,8 @@ class Repair {
          Reconciled& out)
       : snapshot_(snapshot), job_(job), group_(group), now_(now), out_(out), counts_(out.updates[group.name]) {}
 
-  /// Stops surplus allocations and schedules the next check of standbys.
+  /// Stops surplus allocations, and schedules the next check of standbys (allocations that were replaced while
+  /// disconnected).
   void clear_away(const Instances& instances);
   /// Replaces an instance's allocation if that is due, and schedules its next check. Returns true if it was replaced.
   bool mend(std::int32_t index, const Claim& holder, const Version& version, bool canary);

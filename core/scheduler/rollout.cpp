@@ -11,8 +11,8 @@ namespace {
 using model::DeploymentStatus;
 namespace text = model::deployment_text;
 
-// Returns the final status of a completed deployment. It is cancelled if no allocation became healthy, as when a system
-// job loses all its nodes, because success would mark an untested version as stable.
+// Returns the final status of a completed deployment. If no allocation became healthy, as when a system job loses all
+// its nodes, the deployment is cancelled, because success would mark an untested version as stable.
 model::DeploymentChange end_of(const model::Deployment& complete) {
   if (std::ranges::all_of(complete.task_groups, [](const auto& group) { return group.second.healthy_allocs == 0; }))
     return {complete.id, DeploymentStatus::cancelled, "Cancelled because no node can run the job"};
@@ -84,7 +84,7 @@ std::int32_t Rollout::may_change(const model::TaskGroup& group, const Part& part
   for (const model::Allocation* alloc : kept) {
     if (alloc->deployment_id != current_->id) continue;
     const auto healthy = alloc->deployment_status ? alloc->deployment_status->healthy : std::nullopt;
-    if (healthy && !*healthy) return 0;  // repair unhealthy allocations first
+    if (healthy && !*healthy) return 0;  // replace nothing while the deployment has an unhealthy allocation
     if (!healthy) --left;
   }
   return std::max(0, left);
@@ -109,7 +109,7 @@ void Rollout::settle(const model::TaskGroup& group, Part part, bool begins, bool
   if (part.known || !begins || !governs(group) || state.desired_total == 0) return;
   complete_ = false;
   if (begun_ == nullptr) {
-    // The group joins a deployment that another group started, possibly in an earlier evaluation.
+    // Create a deployment, or copy the one that another group started in an earlier evaluation.
     begun_ =
         current_ != nullptr ? std::make_shared<model::Deployment>(*current_) : std::make_shared<model::Deployment>();
     begun_->namespace_ = job_->namespace_;

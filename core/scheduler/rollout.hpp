@@ -16,7 +16,8 @@
 
 namespace core::scheduler {
 
-/// Whether the allocation is running and is not known or suspected to be unhealthy.
+/// Whether the allocation is running and healthy. Without a health result, it counts as healthy only if it is not part
+/// of a deployment.
 bool is_well(const model::Allocation& alloc);
 
 class Rollout {
@@ -55,12 +56,13 @@ class Rollout {
   std::int32_t may_change(const model::TaskGroup& group, const Part& part,
                           const std::vector<const model::Allocation*>& kept, bool anything_to_replace) const;
 
-  /// Sorts unhealthy allocations first, and returns how many to replace now, at most `allowed`. A healthy allocation is
-  /// kept while `max_parallel` others in the group are unhealthy.
+  /// Moves the unhealthy allocations to the front of `replaced`, and returns how many allocations to replace now, at
+  /// most `allowed`. No healthy allocation is replaced while `max_parallel` others in the group are unhealthy.
   std::size_t first_to_go(const model::TaskGroup& group, const std::vector<const model::Allocation*>& kept,
                           std::vector<const model::Allocation*>& replaced, std::int32_t allowed) const;
 
-  /// Records the result of the pass over a group. `open` means that work remains.
+  /// Records the result of scheduling a group. `begins` means that the group needs a deployment, and `open` that work
+  /// remains.
   void settle(const model::TaskGroup& group, Part part, bool begins, bool open);
 
   struct Result {
@@ -69,7 +71,7 @@ class Rollout {
     /// The deployment that new allocations belong to, unless `begun` is set. May be null.
     state::Ref<model::Deployment> current;
   };
-  /// Call after all groups are settled.
+  /// Returns the deployment changes for the plan. Call it after settle() has been called for every group.
   Result finish();
 
  private:

@@ -49,7 +49,7 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
   out.eval.modify_time = now.unix_ns;
   if (!is_known_type(eval.type)) {
     out.eval.status = model::EvalStatus::failed;
-    out.eval.status_description = fmt::format("scheduler type \"{}\" is not known", eval.type);
+    out.eval.status_description = fmt::format("unknown scheduler type \"{}\"", eval.type);
     return out;
   }
   state::Ref<model::Job> job = snapshot.job(eval.namespace_, eval.job_id);

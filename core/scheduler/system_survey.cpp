@@ -32,7 +32,7 @@ class SystemSurvey {
   }
 
  private:
-  /// One group on one node.
+  /// The state of one group on one node.
   struct Place {
     bool is_taken = false;                    // has a live allocation
     bool is_done = false;                     // sysbatch only: the current version has ended here
@@ -41,7 +41,7 @@ class SystemSurvey {
   struct Group {
     const model::TaskGroup* spec;
     SystemGroup found;
-    std::vector<Place> places;  // by slot
+    std::vector<Place> places;  // indexed by the node's slot
   };
 
   model::DesiredUpdates& updates(const model::Allocation& alloc) {

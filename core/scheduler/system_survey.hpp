@@ -15,7 +15,7 @@ namespace core::scheduler {
 
 struct SystemGroup {
   using Allocs = std::vector<const model::Allocation*>;
-  /// A node that can run the group and has no allocation of it.
+  /// A node that can run the group but has no live allocation of that group.
   struct Vacancy {
     SlotIndex slot = no_slot;
     const model::Allocation* previous = nullptr;  // the node's last allocation, which may still be stopping

@@ -15,8 +15,8 @@ enum class UpdateKind {
   destructive,  // its tasks have changed, or the current version may not run on its node
 };
 
-/// While this object exists, departing allocations are removed from the selector, so do not place anything. The
-/// arguments must outlive it.
+/// Do not place allocations while this object exists, because it temporarily removes the allocations that will be
+/// stopped from the selector. The constructor's arguments must outlive this object.
 class UpdateRule {
  public:
   UpdateRule(const state::State& snapshot, const model::Job& job, Cluster& cluster, Selector& selector)
@@ -27,7 +27,8 @@ class UpdateRule {
 
   /// Excludes an allocation that will be stopped from `distinct_hosts` and `distinct_property` checks.
   void discount(const model::Allocation& alloc);
-  /// Call once per allocation. If two allocations exclude each other, the one checked first must move.
+  /// Returns the kind of update that the allocation needs. Call once per allocation. If two allocations conflict, the
+  /// one that is checked first needs a destructive update.
   UpdateKind kind_of(const model::Allocation& alloc, const model::TaskGroup& group);
 
  private:

@@ -38,7 +38,7 @@ void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
 }
 
 void Updates::replace(const Rollout& rollout, const Rollout::Part& part, std::int32_t starting, Reconciled& out) {
-  // Allocations that were disconnected during a successful deployment are updated without a new one.
+  // Allocations that were disconnected during a successful deployment are updated without a new deployment.
   std::size_t going = to_replace_.size();
   if (!rollout.has_succeeded()) {
     const std::int32_t allowed = rollout.may_change(group_, part, staying_, !to_replace_.empty()) - starting;

@@ -12,7 +12,8 @@ namespace core::scheduler {
 
 class Updates {
  public:
-  /// Classifies each holder with `rule`. The other arguments must outlive this object.
+  /// Uses `rule` to determine the kind of update for each holder (the allocation assigned to an instance). The other
+  /// arguments must outlive this object.
   Updates(const model::Job& job, const model::TaskGroup& group, const Instances& instances, UpdateRule& rule);
 
   /// The instances whose holders need a destructive update.
@@ -34,7 +35,8 @@ class Updates {
   std::set<std::int32_t> in_place_;
   std::vector<const model::Allocation*> staying_;
   std::vector<const model::Allocation*> to_replace_;
-  std::map<std::string_view, std::int32_t> instance_of_;  // keyed by the allocation IDs in `to_replace_`
+  // the instance index of each allocation in `to_replace_`, by allocation ID
+  std::map<std::string_view, std::int32_t> instance_of_;
   std::int32_t count_ = 0;
 };
 

@@ -26,7 +26,7 @@ class VolumePlan {
   std::string refuses(const model::Node& node, const Stopped& stopped);
   /// Records that the plan places or keeps an allocation on the node. `group` must outlive this object.
   void place(const std::string& node_id, const model::TaskGroup& group, std::string_view alloc_name);
-  /// Whether the node runs the plugins of the group's CSI volumes: system jobs leave out nodes that do not.
+  /// Whether the node runs the plugins for the group's CSI volumes. System jobs skip nodes that lack these plugins.
   bool has_plugins(const model::TaskGroup& group, const model::Node& node) const;
 
  private:
@@ -50,7 +50,7 @@ class VolumePlan {
   std::string job_namespace_;
   std::string job_id_;
   User wanted_;
-  // By volume name: the IDs of the sticky volumes that the group has claimed, and that none of its allocations uses.
+  // The IDs of the sticky volumes that the group has claimed but none of its allocations uses, keyed by volume name.
   std::map<std::string, std::set<std::string>> vacant_claims_;
   std::map<std::string, std::vector<User>> placed_;                 // by node ID
   std::optional<std::map<std::string, state::CsiPlugin>> plugins_;  // read when first needed

@@ -36,7 +36,7 @@ class AllocWaits {
 
  private:
   std::map<std::string, std::vector<Wait>> by_node_;
-  // One entry for each call.
+  // Each of these two indexes has one entry per blocked call.
   std::multiset<std::pair<Instant, std::string>> by_time_;
   std::multiset<std::pair<world::StreamId, std::string>> by_connection_;
 };

@@ -71,7 +71,7 @@ void OpenArchive::run() {
         held += bytes;
         return "";
       });
-  check(read.has_value(), "data that decoded once decodes again");
+  check(read.has_value(), "a verified snapshot can be decoded again");
   close(true);
   commands_ = std::move(commands);
 }

@@ -30,7 +30,7 @@ constexpr std::string_view sums_name = "SHA256SUMS";
 constexpr std::string_view state_magic = "NOMADSNP";
 constexpr std::string_view empty_msgpack_map = "\x80";
 constexpr std::string_view gzip_magic = "\x1f\x8b";
-constexpr std::size_t max_small_file_bytes = 1 << 20;  // meta.json, SHA256SUMS
+constexpr std::size_t max_small_file_bytes = 1 << 20;  // size limit for meta.json and SHA256SUMS
 constexpr std::size_t max_tar_entries = 100;
 
 std::string hex(std::string_view bytes) {
@@ -123,7 +123,7 @@ std::expected<Files, std::string> files_in(const PackedBytes& packed) {
 }
 
 std::string error_of_second_pass(const GzipReader& in) {
-  return in.error().empty() ? "the archive changed while it was read" : in.error();
+  return in.error().empty() ? "the archive changed while it was being read" : in.error();
 }
 
 std::expected<Archive, std::string> archive_of_snapshot(const ArchiveMeta& meta,

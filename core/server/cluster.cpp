@@ -1,6 +1,6 @@
-// A log belongs permanently to the cluster that created it. The first leader stores the cluster name in the Raft
-// configuration, so the log, snapshots and peers.json include it. Raft messages and gossip advertise it (README.md,
-// "Clusters").
+// A Raft log belongs permanently to the cluster that created it. The first leader stores the cluster name in the Raft
+// configuration, so the log, snapshots and peers.json all include the name. Raft messages and gossip also carry it (see
+// "Clusters" in README.md).
 #include <algorithm>
 #include <string>
 
@@ -13,8 +13,9 @@ const std::string& Server::Impl::own_cluster() const {
   return consensus_ && consensus_->raft() != nullptr ? consensus_->raft()->configuration().cluster : none;
 }
 
-// Whether the member belongs to another cluster. A voter in our Raft configuration does not, even if it advertises
-// another cluster name: it is a former leader whose name was never committed, and replication will correct it.
+// Whether the member belongs to another cluster. Returns false for a voter in our Raft configuration, even if it
+// advertises another cluster name. Such a voter is a former leader whose cluster name was never committed, and
+// replication will correct the name.
 bool Server::Impl::is_stranger(const ServerMember& member) const {
   return !member.cluster.empty() && !own_cluster().empty() && member.cluster != own_cluster() &&
          !consensus_->raft()->configuration().is_voter(member.id);

@@ -1,13 +1,13 @@
-// Detects that a server's data directory was restored from an older copy, so that it lost entries it had acknowledged.
-// Raft trusts every disk and cannot detect this.
+// Detects a server that lost acknowledged log entries because its data directory was restored from an older copy. Raft
+// assumes that synced data is never lost, so it cannot detect this.
 //
 // There are four signs, none of which can occur while all disks keep their synced data:
-// - A heartbeat's commit index is beyond this server's log. Leaders never send more than the follower has acknowledged,
-//   so this server is the older copy.
-// - A leader overwrites committed entries. It was elected with the vote of an older copy.
-// - A second server leads the term of those entries. The older copy voted twice in that term.
+// - A heartbeat's commit index is beyond this server's log. A leader never sends a commit index above what the
+//   follower has acknowledged, so this server was restored.
+// - A leader overwrites committed entries, so it was elected with the vote of a restored server.
+// - The term of a committed entry has a second leader, so a restored server voted twice in that term.
 // - A peer's vote messages show a committed entry that a candidate lacks. A correct majority never elects that
-//   candidate (Raft §5.4.1), so withholding the vote is harmless and stops an older copy.
+//   candidate (Raft §5.4.1), so withholding the vote is harmless, and keeps a restored server from electing it.
 //
 // Raft does not persist the commit index, so the last committed entry and its leader are written to a small mark file,
 // without a sync. The file is only evidence and never causes a commit.
@@ -47,7 +47,7 @@ class CommitWitness {
   void look(Instant now, const raft::Raft& raft);
   Instant deadline() const { return note_at_; }
 
-  /// Vote messages carry the sender's own() mark, which the receiver records.
+  /// Whether this is a vote message that carries the sender's own() mark. The receiver passes the mark to peer_holds().
   static bool is_about_votes(const raft::Message& message);
   void peer_holds(CommitMark mark) { floor_ = std::max(floor_, mark); }
   /// Whether the message would help elect a server that lacks a peer's committed entry. Such a message must be dropped.
@@ -55,16 +55,16 @@ class CommitWitness {
   CommitMark floor() const { return floor_; }
 
   static bool proves_own_rollback(const raft::Raft& raft, const raft::Message& message);
-  /// Creates `older_copy_file`.
+  /// Returns the disk operations that create `older_copy_file`.
   std::vector<world::DiskOp> mark_as_older_copy(const std::string& text) const;
 
   struct Loss {
-    raft::Index first;                      // the leader's log differs from here on, or earlier
-    raft::Index last;                       // this server knows entries up to here to be committed
+    raft::Index first;                      // the leader's log diverges at this index or earlier
+    raft::Index last;                       // the highest index that this server knows to be committed
     bool is_applied;                        // the entries were applied to this server's state
     bool is_same_term;                      // the leader's entries have the same term, so Raft cannot replace them
     std::string file;                       // relative to the data directory
-    std::vector<world::DiskOp> keep_aside;  // must be durable before the log is truncated
+    std::vector<world::DiskOp> keep_aside;  // saves the lost entries; must be durable before the log is truncated
   };
   /// Returns the committed entries that a leader's message would overwrite, and stops treating them as committed.
   std::optional<Loss> take_loss(const raft::Raft& raft, const raft::ServerId& from, const raft::Message& message);

@@ -38,7 +38,7 @@ class CsiClaims {
 
   void look_at(Now now, const state::Ref<model::CsiVolume>& volume);
   void look_at_all(Now now);
-  /// Returns false if there is nothing to do.
+  /// Starts the next attach, unmount or detach step for a volume and node. Returns false if there is nothing to do.
   bool take_step(Now now, const Key& key, Effects& effects);
   void attach(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim, Effects& effects);
   void unmount(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim, Effects& effects);

@@ -15,7 +15,7 @@ namespace {
 namespace text = model::deployment_text;
 
 // Returns the allocation's deployment health. A failed allocation without a health status counts as unhealthy, because
-// clients report none if it failed during an in-place update.
+// clients report no health for an allocation that fails during an in-place update.
 std::optional<bool> health_of(const model::Allocation& alloc) {
   if (alloc.deployment_status && alloc.deployment_status->healthy) return alloc.deployment_status->healthy;
   return scheduler::counts_as_failed(alloc) ? std::optional(false) : std::nullopt;
@@ -51,7 +51,8 @@ struct Deployments::Sight {
   bool fails = false;
   bool rolls_back = false;
   std::vector<std::string> to_replace;  // unhealthy allocations that may be rescheduled
-  std::uint64_t healthy_since = 0;      // the latest index at which an allocation became healthy or ran again
+  // the latest index at which an allocation became healthy or recovered from a restart
+  std::uint64_t healthy_since = 0;
 };
 
 void Deployments::begin(Now now, Effects&) {
@@ -192,9 +193,9 @@ Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deplo
         sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
       return true;
     }
-    if (alloc->server_terminal()) return true;  // already replaced
-    // Without a progress deadline, the first failure fails the deployment. With one, the allocation is rescheduled
-    // while its policy allows.
+    if (alloc->server_terminal()) return true;  // the allocation is already being stopped
+    // Without a progress deadline, one unhealthy allocation fails the deployment. With a deadline, the allocation is
+    // rescheduled for as long as its reschedule policy allows.
     if (group->second.progress_deadline <= Duration{} || !scheduler::has_attempts_left(*alloc, now.wall)) {
       sight.fails = true;
       sight.rolls_back |= group->second.auto_revert;
@@ -234,7 +235,8 @@ void Deployments::fail(Now now, const model::Deployment& deployment, std::string
   propose(now, deployment.id, std::move(command), effects);
 }
 
-// Checks the deployment again whether or not the proposal succeeds, because the state may have changed.
+// Proposes the command, and then checks the deployment again even if the proposal failed, because the state may have
+// changed.
 void Deployments::propose(Now now, const std::string& id, state::Command command, Effects& effects) {
   if (!leader_.knows(level_of_deployments)) return look_at(id, now.instant + longest_wait);
   proposing_.insert(id);

@@ -38,7 +38,7 @@ class Deployments {
   /// The new progress deadlines of groups that had enough healthy allocations and then lost some, keyed by deployment
   /// ID and group name.
   std::map<std::string, std::map<std::string, WallTime>> setbacks_;
-  std::map<std::string, WallTime> released_at_;  // by active deployment: when its job was last released from a hold
+  std::map<std::string, WallTime> released_at_;  // when each active deployment's job was last released from a hold
 };
 
 }  // namespace core::server

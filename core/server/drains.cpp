@@ -24,7 +24,8 @@ void Drains::Moves::add(const model::Allocation& alloc) {
   if (alloc.job != nullptr) jobs.emplace(JobKey{alloc.namespace_, alloc.job_id}, alloc.job);
 }
 
-// An allocation that is already marked for migration waits for capacity. At the deadline it is evaluated again.
+// Marks the allocation for migration. If it is already marked, it is waiting for capacity, and is evaluated once more
+// when the drain deadline passes.
 void Drains::move(const model::Allocation& alloc, bool late, Moves& moves) {
   if (alloc.server_terminal()) return;
   const bool waits = is_marked_to_move(alloc);

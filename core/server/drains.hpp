@@ -42,7 +42,7 @@ class Drains {
   std::set<std::string> draining_;  // node IDs
   std::set<std::string> forced_;    // allocations forced off at the deadline
   Instant look_at_ = Instant::never();
-  int proposing_ = 0;  // pending proposals to wait for
+  int proposing_ = 0;  // number of pending proposals; the next check waits for them
 };
 
 }  // namespace core::server

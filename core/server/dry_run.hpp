@@ -1,4 +1,5 @@
-// Runs the scheduler without registering the job, for `nomad job plan`. Pure functions of a state.
+// Computes scheduler settings, and runs the scheduler without registering the job for `nomad job plan`. These functions
+// do not change the caller's state.
 #pragma once
 
 #include <expected>

@@ -57,8 +57,8 @@ using Continuation = std::function<void(Now, const Outcome&, Effects&)>;
 
 struct Proposal {
   Continuation then{};
-  /// Callers that get a reply on failure, at the latest when leadership ends. If `then` is empty, they also get one on
-  /// success.
+  /// The callers waiting for this proposal. If it fails, they get an error, at the latest when leadership ends. If it
+  /// succeeds, they get an automatic reply only if `then` is empty.
   std::vector<Caller> owed{};
   /// Marks a part of a snapshot restore. The last part blocks other proposals until it is applied.
   bool restores = false;
@@ -70,8 +70,8 @@ class Leader {
   virtual const Config& config() const = 0;
   virtual const state::State& state() const = 0;
   virtual Rng& rng() = 0;
-  /// Separate random number generators for frequent operations, so that those do not shift the sequence that other code
-  /// sees. They are kept across leadership terms.
+  /// Frequent operations have their own random number generators, so that they do not change the random sequence that
+  /// other code gets. The generators are kept across leadership terms.
   struct Chances {
     Rng heartbeats, twins, identities;
   };
@@ -88,7 +88,7 @@ class Leader {
   virtual void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) = 0;
   /// Returns a token for a computation, which completes with world::Computed.
   virtual world::ComputeToken next_computation() = 0;
-  /// Records metrics, which outlive a leadership term.
+  /// Adds `more` to a counter metric. Counters are kept across leadership terms.
   virtual void count(const char* metric, std::uint64_t more) = 0;
 
  protected:

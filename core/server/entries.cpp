@@ -42,7 +42,7 @@ raft::Payload in_a_newer_entry(std::string bytes, std::uint8_t level, const std:
 }
 
 std::expected<DecodedCommand, Unreadable> decode_bytes(std::string_view bytes) {
-  // Start with a small command, because decoding overwrites it.
+  // Initialize the entry with a command that is cheap to construct, because decoding overwrites it.
   auto decoded = std::make_shared<state::LogEntry>(state::Command(state::DeleteEvals{}));
   const auto read = wire::protobuf::codec_of<state::LogEntry>().decode(bytes, decoded.get());
   if (!read) return std::unexpected(Unreadable{read.error().text()});

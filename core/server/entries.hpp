@@ -34,8 +34,8 @@ struct EncodedCommand {
   std::vector<std::string> left_out;  // fields that older servers do not know
 };
 
-/// Encodes the entry for servers at level `known`. The error is the path of the first unsupported field that cannot be
-/// omitted: "job.task_groups[0].count".
+/// Encodes the entry for servers at feature level `known`. On failure, returns the path of the first unsupported field
+/// that cannot be omitted, such as "job.task_groups[0].count".
 std::expected<EncodedCommand, std::string> encode_command(const state::LogEntry& entry, std::uint32_t known, Wish wish,
                                                           const std::string& version);
 

@@ -218,7 +218,7 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
     if (touched.table == state::Table::nodes) {
       add(state.node(key));
     } else if (touched.table == state::Table::node_pools) {
-      if (changes.rows.empty()) add(state.node_pool(key));  // a deleted pool was already added
+      if (changes.rows.empty()) add(state.node_pool(key));  // skip a deleted pool, which is already in `changes`
     } else if (touched.table == state::Table::variables) {
       add(state.row<state::Variables>(key));
     } else if (touched.table == state::Table::jobs) {

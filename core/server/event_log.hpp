@@ -29,7 +29,7 @@ struct VolumeOfPlugin {
   state::CsiPlugin plugin;
 };
 
-/// A row after a command was applied.
+/// A row that a command changed or deleted.
 struct Change {
   struct RowKinds
       : base::Alternatives<state::Ref<model::Node>, state::Ref<model::Job>, state::Ref<model::Evaluation>,

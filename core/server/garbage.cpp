@@ -21,7 +21,8 @@ bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime unti
   if (!alloc.client_terminal() || alloc.modify_time > until.unix_ns) return false;
   if (job == nullptr || job->stop || job->status == model::JobStatus::dead) return true;
   if (alloc.server_terminal() || !scheduler::counts_as_failed(alloc)) return true;
-  if (job->type == "batch" && scheduler::is_older(alloc, *job)) return true;  // its version is never rescheduled
+  // allocations of old batch versions are never rescheduled
+  if (job->type == "batch" && scheduler::is_older(alloc, *job)) return true;
   const model::ReschedulePolicy* const policy = scheduler::reschedule_policy(alloc);
   if (policy == nullptr || (!policy->unlimited && policy->attempts <= 0) || !alloc.next_allocation.empty()) return true;
   if (policy->unlimited || !alloc.reschedule_tracker || alloc.reschedule_tracker->events.empty()) return false;
@@ -40,8 +41,8 @@ bool is_needed(const state::State& state, const model::Allocation& alloc, const 
   return deployment != nullptr && deployment->active();
 }
 
-/// Whether the allocation prevents collecting its node, because the scheduler has not handled it yet or must never
-/// replace it. Other unknown allocations become lost when their node is collected.
+/// Whether the allocation prevents garbage collection of its node, because the scheduler has not handled the allocation
+/// yet or must never replace it. Other allocations with status `unknown` become lost when their node is collected.
 bool holds_its_node(const model::Allocation& alloc) {
   if (alloc.terminal()) return false;
   if (alloc.client_status != model::ClientStatus::unknown || alloc.job == nullptr) return true;
@@ -137,7 +138,8 @@ class Collector {
     return true;
   }
 
-  /// An evaluation is kept as long as any of its allocations is.
+  /// Collects an old terminal evaluation and its allocations. The evaluation is kept if any of its allocations must be
+  /// kept.
   void look_at(const model::Evaluation& eval) {
     const WallTime until = evals_until(eval.type);
     if (!eval.terminal() || eval.modify_time > until.unix_ns || taken_.contains(eval.id)) return;
@@ -160,7 +162,8 @@ class Collector {
   void look_at(const model::Deployment& deployment) {
     const WallTime until = before(now_, config_.deployments);
     if (deployment.active() || deployment.modify_time > until.unix_ns) return;
-    // Keep the failed deployment, or the failed version would be rolled out again.
+    // Keep a failed deployment of the job's current version. Without it, the scheduler would roll out that version
+    // again.
     const auto job = state_.job(deployment.namespace_, deployment.job_id);
     if (deployment.status == model::DeploymentStatus::failed && job != nullptr &&
         job->version == deployment.job_version && job->create_index == deployment.job_create_index)

@@ -1,5 +1,5 @@
-// Selects objects for garbage collection: old terminal evaluations, allocations and deployments, dead jobs, and nodes
-// that have been down for a day. Pure functions of the state.
+// Selects objects for garbage collection: old terminal evaluations, allocations and deployments, dead jobs, nodes that
+// have long been down, and expired ACL tokens. These functions do not change the state.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,8 @@ BOOST_DESCRIBE_STRUCT(GarbageConfig, (), (interval, jobs, evals, batch_evals, de
 
 inline constexpr std::size_t max_garbage_an_entry = 7281;  // IDs per log entry (about 256 KiB), as in Nomad
 
-/// Returns up to max_garbage_an_entry objects to delete. Call again if the limit was reached.
+/// Returns objects to delete, and stops collecting once it has max_garbage_an_entry of them. Call again if that limit
+/// was reached.
 state::DeleteEvals garbage_of(const state::State& state, WallTime now, const GarbageConfig& config);
 
 /// Returns the ACL tokens that expired at least `tokens` ago. `all` includes global tokens, which only the

@@ -35,7 +35,7 @@ struct PackedBytes {
 
 class GzipReader {
  public:
-  /// `packed` must outlive the reader. More than `max_bytes` unpacked bytes are an error.
+  /// `packed` must outlive the reader. Reading fails if the decompressed data exceeds `max_bytes`.
   GzipReader(const PackedBytes& packed, std::uint64_t max_bytes);
   ~GzipReader();
   GzipReader(const GzipReader&) = delete;
@@ -44,7 +44,7 @@ class GzipReader {
   /// Returns up to `length` decompressed bytes, which stay valid until the next call. The result is empty at the end of
   /// the input and after an error.
   std::string_view read_some(std::uint64_t length);
-  /// These consume `length` bytes, or fewer at the end of the input.
+  /// append_to() and skip() consume `length` bytes, or fewer at the end of the input or after an error.
   void append_to(std::string& out, std::uint64_t length);
   void skip(std::uint64_t length);
 

@@ -13,8 +13,8 @@ namespace core::server {
 struct JobLimits {
   std::int32_t default_priority = 50;
   std::int32_t max_priority = 100;
-  std::uint64_t max_source_bytes = 1'000'000;  // the job source, including variables
-  std::int64_t max_count = 50'000;             // total count across a job's groups
+  std::uint64_t max_source_bytes = 1'000'000;  // maximum size of the job source, including variables
+  std::int64_t max_count = 50'000;             // maximum sum of the counts of a job's groups
   /// The host's time zones, for periodic jobs. If null, only built-in zones are available.
   std::shared_ptr<const cron::TimeZones> time_zones{};
 };

@@ -106,7 +106,8 @@ void Keyring::look(Now now, Effects& effects) {
   }
 }
 
-// Generates one RSA key at a time. It is added to the key's latest row, so concurrent changes are kept.
+// Starts generating an RSA key for an active or prepublished root key that lacks one. Only one is generated at a time.
+// The result is added to the root key's latest row, so concurrent changes are kept.
 void Keyring::add_rsa(Effects& effects) {
   if (making_) return;
   state::Ref<model::RootKey> wanted;
@@ -136,7 +137,8 @@ bool Keyring::computed(Now now, world::ComputeToken token, Effects& effects) {
   return true;
 }
 
-// The next key is published half a rotation before it becomes active, so that caches of public keys have it by then.
+// Prepublishes or activates the next key when that is due, and returns true if it proposed a change. A key is published
+// half a rotation period before it becomes active, so that public key caches have it in time.
 bool Keyring::rotate(Now now, Effects& effects) {
   const auto active = keyring::active_key(leader_.state());
   state::Ref<model::RootKey> next;

@@ -67,8 +67,8 @@ void Launches::begin(Now now, Effects&) {
   plan_next_look(now);
 }
 
-// Schedules from the last launch or the registration time. A time far in the future came from a wrong clock and is
-// ignored.
+// Schedules the job's next launch, counting from its last launch or its registration, whichever is later. A launch time
+// far in the future came from an incorrect clock, so the current time is used instead.
 void Launches::take(Now now, const model::Job& job) {
   WallTime last = std::min(WallTime{job.submit_time}, now.wall);
   if (const auto launch = leader_.state().periodic_launch(job.namespace_, job.id))

@@ -35,7 +35,8 @@ bool Server::Impl::hears(Now now, const std::string& server_id) const {
   });
 }
 
-// Whether the responsive peers form a quorum without this server. Only the leader can determine this.
+// Whether the responsive peers form a quorum without this server. Only the leader can determine this, so other servers
+// return true.
 bool Server::Impl::others_can_decide(Now now) const {
   const raft::Configuration& peers = consensus_->raft()->configuration();
   if (!consensus_->is_leader() || !peers.is_voter(id_) || peers.voters() == 1) return true;
@@ -84,8 +85,8 @@ void Server::Impl::continue_leave(Now now, Effects& effects) {
       leadership.get<PeerSet>().change(now, raft::RemoveServer{id_}, effects);
     });
   if (!removed && !alone && leave_step_ends_ > now.instant) return;
-  // If a live leader has not removed this server yet, the removal would cost it its quorum, because another peer is
-  // dead. Keep waiting.
+  // If a live leader has not removed this server yet, another peer is dead and the removal would break quorum. Keep
+  // waiting.
   if (!removed && !alone && !leads && consensus_->raft()->leader() && leave_gives_up_ > now.instant) {
     if (!std::exchange(leave_waits_, true))
       log(effects, world::LogLevel::warn, "nomad",

@@ -30,8 +30,8 @@ RegionLevel Server::Impl::region_level() const {
 
 void Server::Impl::look_at_levels(Effects& effects) { consensus_->know(region_level(), effects.world); }
 
-// Whether the message needs a higher feature level than a server of the first release supports. Such a message is not
-// sent, because that release closes the connection when it cannot decode a message.
+// Whether `to` runs the first release and the message needs a higher feature level. Such a message is not sent, because
+// that release closes the connection when it cannot decode a message.
 bool Server::Impl::is_beyond(const raft::ServerId& to, const raft::Message& message, Effects& effects) {
   const ServerMember* const member = membership_->find(to);
   if (member == nullptr || member->level > 1 || known_level(config_.level) == 1) return false;

@@ -2,8 +2,8 @@
 // creates them afterwards:
 //
 // - for system and sysbatch jobs registered while the node command was in flight,
-// - for such jobs that are blocked, when a node they may be waiting for stops accepting allocations,
-// - for jobs with allocations on a garbage-collected node, so that these become lost.
+// - for blocked system and sysbatch jobs, when a node they may be waiting for stops accepting allocations,
+// - for jobs with allocations on a garbage-collected node, so that those allocations are marked lost.
 #pragma once
 
 #include <string>

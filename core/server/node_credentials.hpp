@@ -1,5 +1,5 @@
-// Authenticates a node's client. It presents either the node secret, as older releases do, or a node identity signed by
-// a leader.
+// Authenticates a node's client. The client presents either the node secret, as older releases do, or a node identity
+// signed by a leader.
 //
 // Each node's last identity is cached, so a signature is verified once and a heartbeat costs only a string comparison.
 #pragma once

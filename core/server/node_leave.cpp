@@ -19,7 +19,7 @@ std::string leave_detail(const model::NodeEvent& event, const char* name) {
 }
 
 // Returns the node's "Node is leaving" event if that leave can still be reverted, or else null. A leave recorded by an
-// earlier release cannot, because it lacks the node's previous state.
+// earlier release cannot be reverted, because its event lacks the node's previous state.
 const model::NodeEvent* open_leave(const model::Node& node) {
   if (node.scheduling_eligibility == model::Eligibility::eligible) return nullptr;
   for (auto event = node.events.rbegin(); event != node.events.rend(); ++event) {

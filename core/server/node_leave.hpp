@@ -1,4 +1,4 @@
-// Drains a node when its client leaves, and reverts that when the agent restarts.
+// Drains a node when its client leaves, and restores the node's previous eligibility when the agent restarts.
 //
 // The node event "Node is leaving" records which agent process left and the node's previous state. Any later
 // eligibility or drain event cancels the automatic revert, so that an operator's decision is kept.

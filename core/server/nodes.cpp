@@ -157,7 +157,7 @@ bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRe
   std::string why =
       shows_one ? "the introduction token is not valid for this node" : "the node has no introduction token";
   if (known || identity != nullptr)
-    why += fmt::format(". It needs a new one to move from the pool \"{}\" to \"{}\"",
+    why += fmt::format(". The node needs a new introduction token to move from the pool \"{}\" to \"{}\"",
                        model::pool_named(known ? known->node_pool : identity->node_pool),
                        model::pool_named(node.node_pool));
   // Nomad's line, level and keys: alerts look for them before an operator moves from `warn` to `strict`.

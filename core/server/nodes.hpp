@@ -1,5 +1,5 @@
 // The leader's handling of client registrations, heartbeats, allocation updates and leaves. A client that misses its
-// heartbeat is marked down.
+// heartbeat is marked down or disconnected.
 #pragma once
 
 #include <cstdint>
@@ -46,9 +46,9 @@ class Nodes {
   bool is_second_agent(const Caller& caller, const std::string& node_id, Twins::Verdict verdict, Effects& effects);
   /// Rejects the call and returns false unless the caller is the node's client.
   bool is_client_of(Now now, const Caller& caller, const model::Node& node, std::string_view shown, Effects& effects);
-  /// Whether to issue a node identity, because the client requested one or its current one needs renewal.
+  /// Whether to issue a node identity, because the client requested it or the current identity needs renewal.
   bool is_identity_due(Now now, const model::Node& node, std::string_view shown, bool is_wanted);
-  /// Rate-limits signing. Counts one signature if it is allowed.
+  /// Whether the rate limit allows signing an identity now. If so, counts the signature against the limit.
   bool may_sign(Instant now);
   std::string sign_identity(Now now, const model::Node& node);
   Proposal then_heard(const Caller& caller, const std::string& node_id, bool with_identity);
@@ -60,11 +60,11 @@ class Nodes {
   Heartbeats heartbeats_;
   base::Samples invalidations_;
   Twins twins_;
-  Instant signed_until_{};  // when the signatures so far would finish at the allowed rate
+  Instant signed_until_{};  // rate limiter state; each signature advances this time
 
   // Client updates waiting to be batched.
   std::map<std::string, model::Allocation> updates_;  // the newest update per allocation
-  // the newest update's sequence stamp, by node ID
+  // The sequence stamp of each node's newest update, keyed by node ID.
   std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> update_stamps_;
   std::vector<Caller> update_calls_;
   Instant flush_updates_at_ = Instant::never();

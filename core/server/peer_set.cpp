@@ -10,7 +10,7 @@ namespace {
 
 constexpr Duration reconcile_interval = 60s;
 constexpr Duration third_voter_interval = 100ms;  // poll interval while a promotion is imminent
-constexpr std::uint32_t level_of_names = 2;       // the first release would lose the cluster's name
+constexpr std::uint32_t level_of_names = 2;       // the first feature level that can store the cluster name
 
 }  // namespace
 
@@ -75,7 +75,8 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
     return member == nullptr || !member->alive();
   });
   std::optional<raft::ConfigurationChange> change;
-  // Name the cluster before any peer change, so that a later leader would name the same set of servers.
+  // Name the cluster before any peer change. If the name is not committed, the next leader then names a cluster with
+  // the same servers.
   if (peers.cluster.empty() && server_.knows(level_of_names)) change = raft::NameCluster{server_.rng_.uuid()};
   std::optional<raft::ConfigurationChange> swapped;  // if two live servers swapped addresses, remove one first
   for (const auto& [id, member] : server_.membership_->region_servers()) {
@@ -83,7 +84,7 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
     const auto peer =
         std::find_if(peers.servers.begin(), peers.servers.end(), [&](const auto& p) { return p.id == id; });
     const bool present = peer != peers.servers.end();
-    // Includes our own entry, because a single server whose address changed has no peer to correct it.
+    // This server's own address is checked too, because a lone server whose address changed has no peer to correct it.
     const bool stranger = server_.is_stranger(member);
     const bool wrong = present ? peer->address != member.rpc.text() : id != server_.id_;
     const auto removed = removed_by_hand_.find(id);
@@ -117,8 +118,9 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
   return change ? change : swapped;
 }
 
-// Whether another live server advertises the address of `member`, which indicates a copied configuration. A server that
-// lost its disk is alive only under its new ID, and one that moved is first reported at its new address.
+// Whether the peer `by_id`, which Raft lists at the address of `member`, is still alive. If both advertise that
+// address, a configuration was copied and an error is logged. Otherwise the peer has moved. A server that lost its disk
+// does not count, because it is alive only under its new ID.
 bool PeerSet::is_taken(const std::string& by_id, const ServerMember& member, Effects& effects) {
   const ServerMember* const by = server_.membership_->find(by_id);
   if (by == nullptr || !by->alive()) return false;
@@ -132,7 +134,7 @@ bool PeerSet::is_taken(const std::string& by_id, const ServerMember& member, Eff
   return true;
 }
 
-// Removes peers that gossip has pruned or reaped.
+// Returns a change that removes a peer that gossip has pruned or reaped, or nullopt if there is no such peer.
 std::optional<raft::ConfigurationChange> PeerSet::next_reaped() {
   const raft::Configuration& peers = server_.consensus_->raft()->configuration();
   std::erase_if(server_.reaped_, [&](const std::string& id) {
@@ -146,8 +148,8 @@ std::optional<raft::ConfigurationChange> PeerSet::next_reaped() {
 Autopilot::Sight PeerSet::sight_of_servers(Now now) const {
   const raft::Raft& raft = *server_.consensus_->raft();
   Autopilot::Sight sight;
-  // Heartbeats are sent every tenth of the timeout. With a large raft_multiplier, that would exceed the last-contact
-  // threshold.
+  // The heartbeat interval is a tenth of the timeout, which with a large raft_multiplier would exceed the last-contact
+  // threshold. So the threshold is at least two intervals.
   sight.least_contact = raft.config().heartbeat_timeout / 5;
   sight.answer_patience = raft.config().election_timeout;
   for (const raft::Server& peer : raft.configuration().servers) {

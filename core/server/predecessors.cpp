@@ -5,7 +5,7 @@
 namespace core::server {
 namespace {
 
-constexpr int max_predecessors = 64;  // longest chain of allocations replaced before they started
+constexpr int max_predecessors = 64;  // how far back a chain of previous allocations is followed
 
 bool has_started_a_task(const model::Allocation& alloc) {
   return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });

@@ -30,7 +30,8 @@ class PureResults : public keyring::KnownSignatures {
   virtual raft::Payload shared(raft::Payload bytes) = 0;
   /// A cached decode_command().
   virtual std::expected<DecodedCommand, Unreadable> decode(const raft::Entry& entry, std::uint32_t known) = 0;
-  /// A cached State::apply() for any command, not only the one last decoded. Advances `origin` with the state.
+  /// A cached State::apply(). It accepts any command, not only the most recently decoded one, and updates `origin` to
+  /// identify the new state.
   virtual state::Applied apply(state::State& state, Origin& origin, std::uint64_t log_index,
                                const std::shared_ptr<const state::Command>& command) = 0;
   /// Returns the verified snapshot that another server built for this origin, or null.

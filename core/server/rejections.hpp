@@ -15,7 +15,7 @@ namespace core::server {
 
 struct RejectionConfig {
   bool enabled = false;
-  std::uint32_t threshold = 100;              // rejections per node
+  std::uint32_t threshold = 100;              // rejections that make a node ineligible
   Duration window = std::chrono::minutes(5);  // the period over which rejections are counted
 };
 BOOST_DESCRIBE_STRUCT(RejectionConfig, (), (enabled, threshold, window))
@@ -29,7 +29,7 @@ class Rejections {
 
  private:
   RejectionConfig config_;
-  std::map<std::string, std::deque<Instant>> times_;  // by node
+  std::map<std::string, std::deque<Instant>> times_;  // rejection times by node ID
   std::deque<Instant> marked_ineligible_at_;          // times at which nodes were marked ineligible
 };
 

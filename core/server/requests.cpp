@@ -20,7 +20,8 @@ constexpr Duration max_wait_allowed = 10min;
 constexpr std::size_t max_allocs_a_request = 4096;
 constexpr std::size_t few_allocs = 4;  // requests up to this size skip the frame size check
 constexpr std::size_t max_waiting_nodes = 200'000;
-constexpr std::size_t max_waits_of_a_node = 8;  // normally one; waits from dead connections expire soon
+// a node normally has one blocking call; calls from dead connections expire soon
+constexpr std::size_t max_waits_of_a_node = 8;
 
 /// Visits the ID and alloc_modify_index of each allocation on the node.
 void each_alloc_index(const state::State& state, std::string_view node_id,
@@ -77,8 +78,9 @@ void Server::Impl::ask_new_leader(Now now, Effects& effects) {
   for (const Asked& one : again) asked(now, one, effects);
 }
 
-// Returns true if the client has seen a newer state, so this server must not respond until it catches up. A confirmed
-// leader responds anyway, because an operator must have restored an older state.
+// Returns true, after forwarding, holding or failing the call, if the client has seen a newer state than this server
+// has. A leader with a valid lease returns false, because the client can be ahead of it only if an operator restored an
+// older state.
 bool Server::Impl::lags(Now now, const Asked& asked, std::uint64_t min_index, Duration wait, Effects& effects) {
   if (min_index <= consensus_->state().index()) return false;
   if (is_established() && consensus_->raft()->lease_valid(now.instant)) return false;
@@ -130,7 +132,7 @@ void Server::Impl::serve(Now now, const Asked& asked, Effects& effects) {
           peers.candidates = candidates_;
           reply(asked, std::move(peers), effects);
         } else if constexpr (std::same_as<T, wire::rpc::Cancel>) {
-          // The caller has disconnected. Its wait expires by itself.
+          // The caller has cancelled the call. No action is needed, because a blocking call times out.
         } else {
           fail(asked, FailureCode::unavailable, "rpc error: not a request", effects);
         }

@@ -24,7 +24,7 @@ class Restoring {
   Instant deadline() const { return look_again_at_; }
   void end(const wire::rpc::Failure& why, Effects& effects);
 
-  /// The result is a Committed or Refused output.
+  /// Starts a restore. The result is reported as a Committed or Refused output.
   void restore(Now now, const RestoreRequested& request, Effects& effects);
   /// Returns true if the computation belongs to this duty.
   bool computed(Now now, world::ComputeToken token, Effects& effects);

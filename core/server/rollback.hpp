@@ -14,7 +14,7 @@ struct Rollback {
   std::string description;                // the deployment's status description, including the action taken
   std::shared_ptr<const model::Job> job;  // the version to register; null if there is no rollback
 };
-/// `wanted` is true if an affected group has auto_revert.
+/// Chooses the job version to roll back to, if any. `wanted` is true if an affected group has auto_revert.
 Rollback rollback_of(const state::State& state, const model::Deployment& deployment, std::string_view why, bool wanted,
                      WallTime now);
 

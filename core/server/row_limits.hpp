@@ -19,8 +19,8 @@ std::string refusal_of_row(const model::Allocation& alloc);
 std::string refusal_of_event(const model::ScalingEvent& event);
 /// Returns how many old events must be dropped to fit `next` within the row limits.
 std::uint64_t events_to_drop(const model::JobScalingEvents& row, const model::ScalingEvent& next);
-/// Truncates scaling event messages to the current limit and drops oversized metadata. Release 0.2.0 accepted events of
-/// any size.
+/// Truncates the messages of oversized scaling events and removes their metadata, then drops old events that do not fit
+/// in the row. This is needed because release 0.2.0 accepted events of any size.
 model::JobScalingEvents shortened(model::JobScalingEvents row);
 
 }  // namespace core::server

@@ -10,15 +10,15 @@ void Server::Impl::on(Now now, const SnapshotRequested& request, Effects& effect
   const raft::Raft& raft = *consensus_->raft();
   if (raft.commit_index() == raft::Index{})
     return effects.outputs.push_back(
-        Refused{request.tag, "there is nothing to save yet: no entry of the log is committed"});
+        Refused{request.tag, "there is nothing to save yet: no log entry has been committed"});
   if (save_next_.size() >= max_waiting_saves)
     return effects.outputs.push_back(Refused{request.tag, "too many snapshot save requests are waiting"});
   save_next_.push_back(request.tag);
   save_next(now, effects);
 }
 
-// Builds one snapshot at a time. Requests that arrive in the meantime share the next one, because the current one may
-// lack writes acknowledged since it started.
+// Builds one snapshot at a time. Requests that arrive during a build share the next snapshot, because the snapshot in
+// progress may lack recently acknowledged writes.
 void Server::Impl::save_next(Now now, Effects& effects) {
   if (saving_ || save_next_.empty()) return;
   const world::ComputeToken token = next_computation();

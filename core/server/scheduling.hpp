@@ -88,7 +88,8 @@ class Scheduling {
   static constexpr std::size_t max_idle_views = 4;
   std::vector<scheduler::NodeView> idle_views_;
 
-  std::set<std::tuple<std::int32_t, std::uint64_t, std::uint64_t>> plan_queue_;  // descending priority, order, run
+  // (priority, arrival order, run ID), highest priority first
+  std::set<std::tuple<std::int32_t, std::uint64_t, std::uint64_t>> plan_queue_;
   std::uint64_t plan_order_ = 0;
   bool applying_plan_ = false;
 };

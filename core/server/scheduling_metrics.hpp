@@ -16,7 +16,8 @@ namespace core::server {
 
 class SchedulingTimes {
  public:
-  /// The limit on broker timer series, which are labeled by job. The least recently used is evicted.
+  /// The maximum number of broker timer series, which are labeled by job. At the limit, the least recently used series
+  /// is evicted.
   static constexpr std::size_t max_series = 128;
 
   /// Records that an evaluation was acknowledged.

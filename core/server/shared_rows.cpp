@@ -19,7 +19,7 @@ namespace core::server {
 namespace {
 
 constexpr std::size_t size_bytes = 4;                 // length prefix of each record
-constexpr std::size_t max_command_bytes = 256 << 10;  // a command always holds at least one row
+constexpr std::size_t max_command_bytes = 256 << 10;  // a larger row gets a command of its own
 
 /// Calls visit(table, index) for each table in SharedTables.
 template <class Visit>

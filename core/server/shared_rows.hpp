@@ -30,7 +30,7 @@ SharedIndexes shared_indexes(const state::State& state);
 std::string text_of(const SharedIndexes& indexes);
 std::optional<SharedIndexes> shared_indexes_in(std::string_view text);
 
-/// Encodes in full each table that changed since `seen`, or all tables if `seen` is unset.
+/// Encodes all shared rows of the tables that changed since `seen`, or of all tables if `seen` is unset.
 std::string write_shared(const state::State& state, const std::optional<SharedIndexes>& seen);
 
 struct SharedRows {
@@ -47,7 +47,7 @@ std::expected<SharedRows, std::string> read_shared(std::string_view bytes, std::
 struct SharedChanges {
   std::vector<state::Command> commands;  // to be applied one after the other
   std::size_t rows = 0;                  // number of rows changed
-  std::vector<std::string> in_use;       // deleted upstream, but kept until their local jobs end
+  std::vector<std::string> in_use;       // namespaces deleted upstream, but kept until their local jobs end
 };
 /// Returns the commands that make `own` match `wanted`, for the tables that changed since `seen`.
 SharedChanges changes_to(const state::State& own, const SharedRows& wanted, const std::optional<SharedIndexes>& seen,

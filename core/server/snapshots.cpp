@@ -57,7 +57,7 @@ std::expected<state::State, std::string> restored_from(const raft::Snapshot& sna
   if (!read) return std::unexpected(read.error());
   auto state = std::move(restore).finish();
   if (state && state->log_index() > snapshot.meta.index.value)
-    return std::unexpected("its state is newer than its last entry");
+    return std::unexpected("the snapshot's state is newer than its last log entry");
   return state;
 }
 
@@ -133,7 +133,7 @@ state::SnapshotLevel level_of(const raft::Snapshot& snapshot) {
   // It is the first record, or there is none.
   static_cast<void>(for_each_record(snapshot, [&](const state::SnapshotEntry& entry, std::size_t) -> std::string {
     if (const auto* level = std::get_if<state::SnapshotLevel>(&entry.record)) out = *level;
-    return "enough is known";
+    return "stop after the first record";
   }));
   return out;
 }

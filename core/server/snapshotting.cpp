@@ -65,7 +65,7 @@ Instant Snapshotting::deadline() const {
 
 world::Compute Snapshotting::build(Instant now, state::State state, raft::SnapshotMeta meta, world::ComputeToken token,
                                    PureResults* shared, Origin origin) {
-  check(meta.index == applied_, "a snapshot is of the state with every committed entry applied");
+  check(meta.index == applied_, "every committed entry is applied before a snapshot is built");
   begun_at_ = meta.index;
   bytes_since_ = 0;
   wait_again(now);

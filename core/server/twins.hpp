@@ -2,8 +2,8 @@
 //
 // Copying a client's data directory makes two machines run the same node's work. Each agent process sends a number
 // (`life`) that changes on restart, so the leader notices when a new process registers. Usually the previous process
-// has exited. To check, the leader replies to that process with a fresh token (`stamp`). Only a live agent can echo it;
-// a delayed message from a dead one cannot.
+// has exited. If a heartbeat still arrives from it, the leader replies with a fresh token (`stamp`). Only a live agent
+// can echo the token; a delayed message from a dead agent cannot contain it.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ class Twins {
   explicit Twins(Rng& rng) : rng_(rng) {}
 
   /// In the methods below, `life` identifies the calling agent process, and `stamp` is the last stamp that it received.
-  enum class Verdict { fine, found, second };  // found: the other agent is a duplicate; second: the caller is
+  enum class Verdict { fine, found, second };  // the duplicate is the other agent (found) or the caller (second)
   Verdict registers(Instant now, const std::string& node_id, std::uint64_t life);
   Verdict beats(Instant now, const std::string& node_id, std::uint64_t life, std::uint64_t stamp);
 
@@ -38,12 +38,12 @@ class Twins {
   struct Node {
     std::uint64_t life = 0;  // the agent process that owns the node
     std::uint64_t second = 0;
-    std::uint64_t stamp = 0;  // sent to another process after `life` registered
+    std::uint64_t stamp = 0;  // token sent to an earlier process to test whether it is still alive
     Instant settled{};        // a previous process that is still alive sends a heartbeat by this time
   };
 
   Rng& rng_;
-  std::unordered_map<std::string, Node> nodes_;  // never iterated
+  std::unordered_map<std::string, Node> nodes_;  // never iterated, so its order cannot affect determinism
 };
 
 }  // namespace core::server

@@ -9,7 +9,7 @@ namespace {
 
 using model::VariableChange;
 
-constexpr Duration until_committed = 5s;  // wait before proposing again
+constexpr Duration until_committed = 5s;  // how long to wait for a commit before proposing again
 
 }  // namespace
 

@@ -27,7 +27,7 @@ enum class Aging : char { whole_job, batch_evals, other_evals };
 
 class ColdTables {
  public:
-  // Compiled once, in cold_tables.cpp.
+  // These members are defined in cold_tables.cpp so that they are compiled only once.
   ColdTables();
   ColdTables(const ColdTables& other);
   ColdTables(ColdTables&& other) noexcept;
@@ -42,7 +42,7 @@ class ColdTables {
   /// Removes a job, which must be present, and returns its rows.
   JobRows take(std::string_view job_key);
 
-  /// Uses the same keys as the hot tables.
+  /// The maps of jobs, evaluations and allocations use the same keys as the hot tables.
   const PersistentMap<Ref<PackedJob>>& jobs() const { return jobs_; }
   const PersistentMap<PackedRow>& evals() const { return evals_; }
   const PersistentMap<PackedRow>& allocs() const { return allocs_; }

@@ -125,7 +125,7 @@ void Cooling::after(const std::vector<Touched>& touched, std::uint64_t log_index
   }
   if (dead_.empty() || log_index < entries_until_packed) return;
   const std::string due = sortable(log_index - entries_until_packed);
-  // Scale the work with the command's size, so that packing keeps up with jobs ending.
+  // Pack more rows after a larger command, so that jobs are packed as fast as they end.
   for (std::size_t rows = 0; rows < min_rows_packed + touched.size() && !dead_.empty(); ++rows) {
     if (dead_.begin()->key.compare(0, due.size(), due) > 0) return;
     const std::string entry = dead_.begin()->key;

@@ -16,7 +16,7 @@ void add_instance(CsiPlugin& plugin, const Ref<model::Node>& node, const model::
   plugin.provider = info.provider;
   plugin.version = info.provider_version;
   note_change(plugin, node->modify_index, info.update_time.is_set() ? info.update_time.unix_ns : 0);
-  // A controller whose node is down is still required.
+  // The plugin still requires a controller even if the controller's node is down.
   if (info.controller_info) plugin.controller_required = info.requires_controller_plugin;
   if (node->status == model::NodeStatus::down) return;
 

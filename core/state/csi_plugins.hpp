@@ -13,9 +13,9 @@ namespace core::state {
 struct CsiPlugin {
   /// The plugin's instances of one type: either controllers or node plugins.
   struct Instances {
-    std::map<std::string, Ref<model::CsiInfo>> by_node;  // on nodes that are not down
+    std::map<std::string, Ref<model::CsiInfo>> by_node;  // excludes nodes that are down
     std::int64_t healthy = 0;
-    std::int64_t expected = 0;  // the count expected from the plugin's jobs
+    std::int64_t expected = 0;  // the number of instances that the plugin's jobs should run
   };
 
   std::string id;

@@ -34,8 +34,8 @@ Apply::Error Apply::check_deployment(const std::string& id) const {
 }
 
 void Apply::begin_deployment(const model::Deployment& deployment) {
-  // A new group joins an existing deployment. Keep the stored state of the other groups, which may be newer than the
-  // plan.
+  // If the deployment exists, add only the groups that it lacks. The stored state of the other groups may be newer than
+  // the plan.
   if (model::Deployment* const known = deployment_of(deployment.id)) {
     for (const auto& [name, group] : deployment.task_groups) known->task_groups.try_emplace(name, group);
     known->status_description = deployment.status_description;
@@ -83,7 +83,8 @@ void Apply::mark_changed(model::Deployment& deployment) {
   deployments_.at(deployment.id).changed = true;
 }
 
-// Updates the group's counters for an allocation change, and extends its progress deadline.
+// Updates the group's counters for an allocation change. The first placement starts the group's progress deadline, and
+// each allocation that becomes healthy extends it.
 void Apply::count_in_deployment(const model::Allocation* before, const model::Allocation& alloc) {
   if (alloc.deployment_id.empty()) return;
   const bool placed = before == nullptr || before->deployment_id != alloc.deployment_id;

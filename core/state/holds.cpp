@@ -39,7 +39,7 @@ Apply::Error Apply::on(const HoldJob& command) {
   if (command.held) {
     if (job.is_parameterized()) return fmt::format("job \"{}\" runs only when it is dispatched", job.id);
     if (job.status == model::JobStatus::dead) return fmt::format("job \"{}\" is dead", job.id);
-    // The scheduler could not replace or migrate the allocations of a held job.
+    // Reject the hold, because the scheduler cannot replace or migrate the allocations of a held job.
     if (tables_.job_use(key).live_allocs > 0) return fmt::format("job \"{}\" has running allocations", job.id);
     for (auto& [name, group] : summary->summary) group.queued = 0;
   } else if (job.is_periodic()) {

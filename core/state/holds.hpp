@@ -17,7 +17,7 @@ inline constexpr std::string_view node_not_moved = "Its client has not moved to 
 /// lost in this cluster.
 inline constexpr std::string_view alloc_not_moved = "It was running in the cluster that this one was imported from";
 
-/// Whether the allocation may still run in the old cluster, which keeps its identities valid.
+/// Whether the allocation may still be running in the old cluster. If so, its workload identities remain valid.
 bool may_run_elsewhere(const State& state, const model::Allocation& alloc);
 
 }  // namespace core::state

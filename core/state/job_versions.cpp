@@ -58,7 +58,7 @@ void Apply::drop_source(const std::string& version) {
   touch(watch::row<JobSources>(version));
 }
 
-// The version must exist. Changing the latest version also changes the job's own row.
+// Applies `change` to a job version, which must exist. If it is the latest version, the job's own row changes too.
 void Apply::change_version(const std::string& key, std::uint64_t version,
                            const std::function<void(model::Job&)>& change) {
   model::Job job = *tables_.rows<JobVersions>().find(version_key(key, version))->value;

@@ -19,7 +19,7 @@ using Ref = std::shared_ptr<const T>;
 struct JobRows {
   Ref<model::Job> job;
   std::vector<Ref<model::Job>> versions;      // newest first
-  std::vector<Ref<model::Evaluation>> evals;  // by id
+  std::vector<Ref<model::Evaluation>> evals;  // sorted by ID
   std::vector<Ref<model::Allocation>> allocs;
 };
 
@@ -42,8 +42,8 @@ class PackedJob {
   Range allocs() const { return {first_alloc_, ends_.size()}; }
 
   Ref<model::Job> job() const;
-  /// Returns the job if it is kept unpacked for fast listing, which is the case if it has not ended permanently or
-  /// never ran. Otherwise returns null; use job() instead.
+  /// Returns the job if it is kept unpacked for fast listing. That applies to jobs that never ran and jobs that have
+  /// not ended permanently. For other jobs this returns null; use job() instead.
   const model::Job* kept_job() const { return kept_job_.get(); }
   /// Unpacks a job row, which is either a job version or an allocation's copy of the job.
   Ref<model::Job> job_at(std::size_t row) const;
@@ -62,7 +62,7 @@ class PackedJob {
   std::uint32_t versions_ = 0;
   std::uint32_t first_eval_ = 0;
   std::uint32_t first_alloc_ = 0;
-  // Unless it is kept unpacked, the job is rebuilt from this row with this modify index and status dead.
+  // If `kept_job_` is null, job() unpacks `job_row_`, then sets the modify index and marks the job as dead.
   std::uint32_t job_row_ = 0;
   std::uint64_t job_modify_index_ = 0;
   Ref<model::Job> kept_job_;

@@ -25,7 +25,7 @@ std::string_view unpack_text(std::string_view& in) {
   return text;
 }
 
-// Avoids JSON text, which does not round-trip every double.
+// Packs a JSON value in binary form, because converting to JSON text and back can change a double.
 void pack_json(std::string& out, const json::value& value) {
   pack_number(out, static_cast<std::uint64_t>(value.kind()));
   switch (value.kind()) {

@@ -60,7 +60,7 @@ NodePtr::~NodePtr() {
 }
 
 Node& NodePtr::own() {
-  // Acquire ordering makes the former holders' reads happen before our writes.
+  // Acquire ordering ensures that threads that released this node have finished reading it before it is modified.
   if (node_->references.load(std::memory_order_acquire) == 1) return *node_;
   NodePtr made = Node::make(node_->height, *node_->type);
   Node& copy = *made.node_;

@@ -102,7 +102,7 @@ std::optional<Split> open_below(NodePtr& place, const SoughtKey& key, Tree::Slot
     adopt(node, at, std::move(*below));
     return std::nullopt;
   }
-  // The separator between the halves goes up, to the parent.
+  // The separator between the two halves moves to the parent.
   Split split{node.key(min_entries - 1), Node::make(node.height, *node.type)};
   Node& right = split.right.own();
   std::move(node.children() + min_entries, node.children() + max_entries, right.children());
@@ -153,7 +153,7 @@ void rebalance(Node& parent, std::size_t left) {
   }
 }
 
-/// The key must exist in the subtree.
+/// Erases `key`, which must exist, from the subtree, and rebalances nodes that become too small.
 void erase_below(NodePtr& place, const SoughtKey& key) {
   Node& node = place.own();
   if (node.height == 0) return node.remove(lower_entry(node, key));
@@ -162,13 +162,13 @@ void erase_below(NodePtr& place, const SoughtKey& key) {
   if (node.children()[at].get()->size() < min_entries) rebalance(node, at > 0 ? at - 1 : 0);
 }
 
-/// Returns the number of entries below the node.
+/// Checks the invariants of a subtree and returns its number of entries.
 std::size_t check_node(const Node& node, bool is_root, const std::string* low, const std::string* high) {
   check(is_root || node.size() >= min_entries, "a node is at least half full");
   check(node.size() <= max_entries, "a node is not overfull");
   for (std::size_t i = 0; i < node.items; ++i) {
     check(node.hints[i] == hint_of(node.key(i)), "each hint matches its key");
-    check(i == 0 || node.key(i - 1) < node.key(i), "keys ascend");
+    check(i == 0 || node.key(i - 1) < node.key(i), "keys are in ascending order");
     check(low == nullptr || node.key(i) >= *low, "no key is below its separator");
     check(high == nullptr || node.key(i) < *high, "every key is below the next separator");
   }
@@ -178,7 +178,7 @@ std::size_t check_node(const Node& node, bool is_root, const std::string* low, c
     const Node* const child = node.children()[i].get();
     check((child != nullptr) == (i < node.size()), "a node has exactly one more child than separators");
     if (child == nullptr) continue;
-    check(child->height + 1 == node.height, "leaves are equally deep");
+    check(child->height + 1 == node.height, "all leaves are at the same depth");
     counted += check_node(*child, false, i == 0 ? low : &node.key(i - 1), i == node.items ? high : &node.key(i));
   }
   return counted;

@@ -80,7 +80,7 @@ bool dump_allocs(const Tables& tables, const JobNumbers::Visit& visit) {
 constexpr std::size_t oldest_table_count = 8;  // before autopilot
 constexpr std::size_t table_count_without_services = 9;
 
-constexpr const char* absent = "a snapshot's record is empty";
+constexpr const char* absent = "the snapshot contains an empty record";
 
 }  // namespace
 

@@ -24,8 +24,8 @@ bool for_whole_row(const Record& record, Use&& use) {
   });
 }
 
-/// Merges concurrent writes to a root key: the leader may add an RSA key while an operator rotates or deletes it.
-/// Neither undoes the other's change. Returns nullopt if the key was deleted.
+/// Merges concurrent writes to a root key: the leader may add an RSA key to it while an operator rotates or deletes the
+/// root key. Neither write undoes the other. Returns nullopt if the root key was deleted.
 std::optional<model::RootKey> merged_root_key(const model::RootKey* stored, model::RootKey written) {
   if (stored == nullptr && written.create_index != 0) return std::nullopt;
   if (stored == nullptr) return written;

@@ -19,8 +19,8 @@
 
 namespace core::state {
 
-/// Everything that has its own X-Nomad-Index, including services, which are derived from allocations. Snapshots depend
-/// on this order, so only append.
+/// Lists everything that has its own X-Nomad-Index, including services, which are derived from allocations. Snapshots
+/// depend on this order, so add new values only at the end.
 enum class Table {
   nodes,
   jobs,
@@ -121,7 +121,7 @@ struct ScalingEvents {
   static std::string key(const Value& events) { return job_key(events.namespace_, events.job_id); }
 };
 
-/// Explicitly stored pools only. State::node_pool also finds implicit ones.
+/// Holds only the pools that an operator created or updated. State::node_pool also finds pools that have no row.
 struct NodePools {
   static constexpr Table id = Table::node_pools;
   using Value = model::NodePool;

@@ -1,5 +1,5 @@
-// Caches the cold rows read through one State. As with hot rows, a row always has the same pointer, which stays valid
-// until the State is changed or destroyed. A copy starts empty.
+// Caches the cold rows read through one State. As with hot rows, every read of a row returns the same pointer, which
+// stays valid until the State is changed or destroyed. A copy of the cache starts empty.
 //
 // Concurrent reads are safe.
 #pragma once
@@ -29,7 +29,7 @@ class UnpackedRows {
   Ref<model::Evaluation> eval_at(const PackedJob& packed, std::size_t row);
   Ref<model::Allocation> alloc_at(const PackedJob& packed, std::size_t row);
 
-  /// Call before the packed jobs change.
+  /// Empties the cache. Must be called before any packed job is added or removed.
   void clear() { rows_.clear(); }
   std::size_t size() const { return rows_.size(); }
 
@@ -37,7 +37,7 @@ class UnpackedRows {
   Ref<void> held(const PackedJob& packed, std::size_t row, base::FunctionRef<Ref<void>()> unpack);
 
   std::map<std::pair<const PackedJob*, std::size_t>, Ref<void>> rows_;  // never iterated
-  std::atomic_flag is_busy_;                                            // held for one lookup or insert
+  std::atomic_flag is_busy_;                                            // spin lock that guards `rows_`
 };
 
 }  // namespace core::state

@@ -63,7 +63,7 @@ Apply::Error Apply::on(const ChangeVariable& command) {
     tables_.erase<Variables>(key);
     return {};
   }
-  // Acquiring a lock may keep the stored items, and releasing it always does.
+  // Keep the stored items if the command has none (as when it only acquires a lock), or if it releases a lock.
   if (before != nullptr && (next.data.data.empty() || change == VariableChange::release_lock)) {
     next.data = before->data;
     next.key_id = before->key_id;

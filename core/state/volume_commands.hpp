@@ -36,7 +36,8 @@ struct PutCsiVolume {
 };
 BOOST_DESCRIBE_STRUCT(PutCsiVolume, (), (volume, time))
 
-/// Deletes a CSI volume. Rejected if the volume has claims or, with `force`, if a non-terminal allocation has a claim.
+/// Deletes a CSI volume. Without `force`, the command is rejected if the volume has any claim. With `force`, it is
+/// rejected only if a non-terminal allocation has a claim.
 struct DeleteCsiVolume {
   std::string namespace_;
   std::string id;

@@ -110,7 +110,7 @@ void Apply::claim_sticky_volumes(const model::Allocation& alloc) {
     model::HostVolumeClaim claim{"",       alloc.namespace_, alloc.job_id,  alloc.task_group,
                                  alloc.id, (*volume)->id,    request.source};
     const auto* const before = tables_.rows<HostVolumeClaims>().find(HostVolumeClaims::key(claim));
-    // Every server must derive the same ID.
+    // The ID is derived from a hash, because every server must compute the same ID.
     claim.id = before != nullptr ? before->value->id : base::Rng(describe::hash_of(alloc.id + claim.volume_id)).uuid();
     put_row<HostVolumeClaims>(std::move(claim));
   }

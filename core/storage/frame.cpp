@@ -32,7 +32,7 @@ Replayed replay_hard_state(std::string_view in, Replay& onto) {
   raft::HardState& state = onto.state.hard_state;
   if (in.size() < 9) return std::unexpected("a hard state record is too short");
   const raft::Term term{get<std::uint64_t>(in, 0)};
-  if (term < state.term) return std::unexpected("the term is lower than before");
+  if (term < state.term) return std::unexpected("a hard state record has a lower term than the previous one");
   state.term = term;
   state.vote.reset();
   if (in[8] != 0) state.vote = std::string(in.substr(9));
@@ -46,7 +46,7 @@ Replayed replay_base(std::string_view in, Replay& onto) {
   if (base.index < state.base.index) {
     // From when the segments that are gone were still wanted; a later one let them go.
     if (onto.provisional_base) return {};
-    return std::unexpected("the log's first index is lower than before");
+    return std::unexpected("a log base record has a lower index than the previous one");
   }
   const auto gone = std::min(base.index.value - state.base.index.value, state.entries.size());
   state.entries.erase(state.entries.begin(), state.entries.begin() + static_cast<std::ptrdiff_t>(gone));
@@ -78,7 +78,7 @@ Replayed replay_entry(std::string_view in, Replay& onto) {
   if (term < (state.entries.empty() ? state.base.term : state.entries.back().term))
     return std::unexpected("an entry has a lower term than the previous entry");
   if (term > state.hard_state.term) return std::unexpected("an entry's term is higher than the current term");
-  if (kind > static_cast<std::uint8_t>(raft::last_entry_kind)) return std::unexpected("an entry is of an unknown kind");
+  if (kind > static_cast<std::uint8_t>(raft::last_entry_kind)) return std::unexpected("an entry has an unknown kind");
   raft::Entry entry{term, index, static_cast<raft::EntryKind>(kind), {}};
   const auto payload = in.substr(entry_fixed);
   if (entry.kind == raft::EntryKind::configuration)
@@ -100,7 +100,7 @@ Replayed replay_record(std::uint8_t type, std::string_view content, Replay& onto
     case type_base:
       return replay_base(content, onto);
     default:
-      return std::unexpected(fmt::format("a record is of unknown type {}", type));
+      return std::unexpected(fmt::format("a record has unknown type {}", type));
   }
 }
 

@@ -70,7 +70,7 @@ std::expected<raft::Snapshot, std::string> read_snapshot(std::uint64_t size, Rea
     const std::size_t length = rest < seal_size ? 0 : seal_size + get<std::uint32_t>(read(at, seal_size), 0);
     std::string sealed = length > rest ? "" : read(at, length);
     if (!open_chunk(sealed, out.meta.index, number))
-      return std::unexpected(fmt::format("its chunk {} of {}, at offset {}, is damaged", number + 1, chunks, at));
+      return std::unexpected(fmt::format("chunk {} of {} at offset {} is damaged", number + 1, chunks, at));
     if (then == Chunks::keep) out.chunks.push_back(std::make_shared<const std::string>(std::move(sealed)));
     at += length;
   }

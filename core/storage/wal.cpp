@@ -19,7 +19,7 @@ std::string Wal::path(std::uint64_t segment) const { return fmt::format("{}/{:02
 void Wal::persist(raft::Persist effect) {
   check(recovered_, "the log is read before it is written");
   check(effect.sequence > (pending_.empty() ? std::max(writing_, durable_) : pending_.back().sequence),
-        "effects are persisted in their order");
+        "Persist effects arrive in sequence order");
   pending_.push_back(std::move(effect));
 }
 

@@ -15,8 +15,9 @@ class Deltas {
   /// Returns gauges unchanged, and the increase in counters and samples since the last call. Unchanged counters and
   /// samples are omitted. A decrease is treated as a reset.
   ///
-  /// A counter with a sum but no count comes from the kernel and may predate the agent, so its first reading only sets
-  /// the baseline. If individual values are not kept, a delta's minimum and maximum are set to its mean.
+  /// A counter that has a sum but no count is read from the kernel and may have started before the agent, so its first
+  /// reading only sets the baseline. If a metric does not keep individual values, the minimum and maximum of its delta
+  /// are set to the mean.
   std::vector<base::Metric> since_last(const std::vector<base::Metric>& metrics);
 
  private:

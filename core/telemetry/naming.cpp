@@ -16,7 +16,7 @@ bool passes_filter(const std::string& name, const Config& config) {
   return allowed;
 }
 
-// "*" stands for all labels that are not listed.
+// The order in which flat_name() appends label values. "*" stands for all labels that are not listed.
 constexpr auto label_order = std::to_array<std::string_view>(
     {"job", "task_group", "alloc_id", "task", "namespace", "node_id", "datacenter", "node_class", "node_pool",
      "node_status", "node_scheduling_eligibility", "*", "parent_id", "dispatch_id", "periodic_id", "host"});

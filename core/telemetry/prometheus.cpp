@@ -64,7 +64,7 @@ std::string_view prometheus_type(base::Metric::Kind kind) {
 }  // namespace
 
 std::string prometheus_text(const std::vector<base::Metric>& metrics) {
-  std::map<std::string, std::map<std::string, const base::Metric*>> families;  // by name, then by labels
+  std::map<std::string, std::map<std::string, const base::Metric*>> families;  // keyed by name, then by labels
   for (const base::Metric& metric : metrics) {
     auto& family = families[prometheus_name(metric.name)];
     if (family.empty() || family.begin()->second->kind == metric.kind)

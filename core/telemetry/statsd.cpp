@@ -30,7 +30,7 @@ std::vector<std::string> value_fields(const base::Metric& metric, Dialect dialec
   if (metric.kind == base::Metric::Kind::counter) return {fmt::format("{:f}|c", value.sum)};
   std::vector<std::string> out;
   if (metric.kind == base::Metric::Kind::gauge) {
-    // statsd treats a signed value as a relative change, so reset the gauge first.
+    // statsd treats a negative gauge value as a decrement, so set the gauge to 0 first.
     if (value.sum < 0 && dialect == Dialect::statsd) out.emplace_back("0|g");
     out.push_back(fmt::format("{:f}|g", value.sum));
     return out;

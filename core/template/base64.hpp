@@ -1,4 +1,4 @@
-// Go-compatible base64 decoding: newlines are skipped, and errors include the offset.
+// Go-compatible base64 encoding and decoding. The decoder skips newlines, and its errors include the byte offset.
 #pragma once
 
 #include <expected>

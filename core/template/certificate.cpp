@@ -143,7 +143,8 @@ class Curve {
     return out;
   }
 
-  // Returns the uncompressed point: 0x04, then both coordinates.
+  // Multiplies the curve's generator by `factor`. Returns the point in uncompressed form: 0x04 followed by both
+  // coordinates.
   std::string point(const BIGNUM* factor) const {
     const Owned<EC_POINT> product(EC_POINT_new(group_.get()));
     EC_POINT_mul(group_.get(), product.get(), factor, nullptr, nullptr, scratch_.get());
@@ -182,14 +183,14 @@ class Curve {
 
 // ---- signatures
 
-// Returns "" for an unsupported key type.
+// Returns the DER identifier of the key's signature algorithm, or "" for an unsupported key type.
 std::string algorithm_of(const EVP_PKEY* key) {
   if (EVP_PKEY_is_a(key, "RSA") == 1) return sequence(oid(NID_sha256WithRSAEncryption) + der(null_tag, ""));
   if (EVP_PKEY_is_a(key, "EC") == 1) return sequence(oid(NID_ecdsa_with_SHA256));
   return EVP_PKEY_is_a(key, "ED25519") == 1 ? sequence(oid(NID_ED25519)) : "";
 }
 
-// Returns "" on failure.
+// Signs `message` with `key`. Returns "" on failure.
 std::string signature_of(EVP_PKEY* key, std::string_view message) {
   if (EVP_PKEY_is_a(key, "EC") == 1) {
     std::array<char, 64> name{};
@@ -215,7 +216,8 @@ std::string signature_of(EVP_PKEY* key, std::string_view message) {
 std::string extensions_of(const CertificateRequest& request, const std::string& public_key, X509* signer) {
   constexpr std::size_t key_id_size = 20;
   constexpr int dns_name = 2, ip_address = 7;
-  // Key usage: the count of unused bits, then digitalSignature, keyEncipherment and, for a CA, keyCertSign.
+  // The key usage value has two bytes. The first is the number of unused bits. The second sets digitalSignature,
+  // keyEncipherment and, for a CA, keyCertSign.
   std::string out = extension(NID_key_usage, true, der(bits_tag, request.is_authority ? "\x02\xa4" : "\x05\xa0"));
   out += extension(NID_ext_key_usage, false, sequence(oid(NID_server_auth) + oid(NID_client_auth)));
   out += extension(NID_basic_constraints, true, sequence(request.is_authority ? der(boolean_tag, "\xff") : ""));

@@ -1,4 +1,5 @@
-// Generates private keys and X.509 certificates in PEM, in Go's encoding. The same secret gives the same output.
+// Generates private keys and X.509 certificates in the same PEM formats as Go. The output is deterministic, because all
+// randomness is derived from a secret that the caller provides.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +25,7 @@ struct CertificateRequest {
   std::vector<std::string> dns_names;
   WallTime not_before, not_after;
   bool is_authority = false;
-  std::string key;                             // PEM
+  std::string key;                             // the subject's private key, in PEM
   std::string signer_certificate, signer_key;  // PEM; both empty for a self-signed certificate
   std::string secret;                          // seeds the serial number and the signature
 };

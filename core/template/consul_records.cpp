@@ -194,7 +194,7 @@ Value consul_pairs(const boost::json::value& answer, const std::string& prefix, 
     RecordBuilder pair(one);
     pair.text("Path", "Key").value("Key", Value(key)).value("Value", consul_types::value_in(one));
     pair.index("CreateIndex").index("ModifyIndex").index("LockIndex").index("Flags").text("Session");
-    out.push_back(pair.value("Exists", Value(true)).as_method().make(types::pair));  // kept for compatibility
+    out.push_back(pair.value("Exists", Value(true)).as_method().make(types::pair));  // older jobs may use Exists
   }
   return {types::pairs, std::move(out)};
 }

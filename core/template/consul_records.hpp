@@ -18,16 +18,16 @@ inline constexpr Type health_check{Type::Kind::record, "*api.HealthCheck"};
 inline constexpr Type health_checks{Type::Kind::list, "api.HealthChecks", &health_check};
 }  // namespace types
 
-/// Returns the worst status in a health_checks value, or "" if any check has an unknown status.
+/// Returns the worst status in a list of health checks, or "" if any check has an unknown status.
 std::string aggregated_status(const Value& checks);
 
 /// Returns the key's value, or nil if the key does not exist.
 Value consul_key(const boost::json::value& answer);
-/// Returns the pairs with keys relative to `prefix`, excluding folders. Without `is_recursive`, returns only direct
-/// children.
+/// Returns the KV pairs with their keys made relative to `prefix`. Folders are omitted. If `is_recursive` is false,
+/// returns only direct children.
 Value consul_pairs(const boost::json::value& answer, const std::string& prefix, bool is_recursive);
-/// Returns the instances whose health is in `filters`. With `sorts`, orders them by node and ID instead of by
-/// proximity.
+/// Returns the service instances whose health status matches one of `filters`. If `sorts` is true, they are sorted by
+/// node and ID. Otherwise they keep Consul's order.
 Value consul_instances(const boost::json::value& answer, const std::vector<std::string>& filters, bool sorts);
 Value consul_nodes(const boost::json::value& answer, bool sorts);
 Value consul_node(const boost::json::value& answer);

@@ -1,4 +1,4 @@
-// Iteration for `range`: over lists, maps, integers and the remaining numbers of a `loop`.
+// Implements iteration for `range` over lists, maps, integers and the sequences that the `loop` function returns.
 #pragma once
 
 #include <cstddef>
@@ -8,7 +8,7 @@
 
 namespace core::templates {
 
-/// Calls `turn` with each key and element, in order, until it returns false. Returns false if the value is not
+/// Calls `turn` with each key and element, in order, until `turn` returns false. Returns false only if `value` is not
 /// iterable.
 template <typename Turn>
 bool each_element(const Value& value, const Turn& turn) {

@@ -113,7 +113,7 @@ class ValueReader {
 
   std::string_view text_;
   std::string out_, error_;
-  std::size_t kept_ = 0;  // length of the value if a comment starts here
+  std::size_t kept_ = 0;  // length of out_ without its trailing unquoted spaces
   char quote_ = 0;
 };
 

@@ -178,7 +178,8 @@ class Evaluator {
     return flow;
   }
 
-  /// Sets a range variable: the slot at `place` or, for `=`, the innermost variable with that name.
+  /// Sets a variable. If `assigns` is true (the `=` form), sets the innermost variable called `name`. Otherwise sets
+  /// the variable at index `place`.
   void set(const std::string& name, const Value& value, std::size_t place, bool assigns) {
     if (!assigns) {
       variables_[place].second = value;
@@ -407,7 +408,7 @@ class Evaluator {
     return call(name, found->second, whole, arguments, dot, piped, nullptr);
   }
 
-  /// `and` and `or` short-circuit.
+  /// Evaluates `and` or `or`, stopping at the first argument that determines the result.
   Value call_logic(const std::string& name, std::span<const Operand> arguments, const Value& dot,
                    const std::optional<Value>& piped) {
     if (arguments.empty() && !piped)
@@ -450,7 +451,7 @@ class Evaluator {
     return fail(fmt::format("error calling {}: {}", name, result.error()));
   }
 
-  /// Always fails, because template values cannot be functions.
+  /// Implements the `call` function. It always fails, because template values cannot be functions.
   static Result call_value(Arguments values, std::span<const Operand> operands) {
     if (values[0].is_nil()) return Fault("call of nil");
     return Fault(
@@ -477,7 +478,7 @@ class Evaluator {
   Context& context_;
   std::string_view template_;  // name of the template being executed
   Part at_;
-  Variables variables_;  // innermost last; "$" is the template's argument
+  Variables variables_;  // variables in scope, innermost last; "$" is the template's argument
   std::size_t depth_ = 0;
   std::string out_;
   std::optional<Error> error_;

@@ -13,8 +13,8 @@ namespace core::templates {
 /// Renders the template named `context.request.name` in `definitions`.
 std::expected<std::string, Error> evaluate(const Definitions& definitions, Context& context);
 
-/// Returns the methods of a type (`$tags.Contains "x"`). The receiver is an implicit first argument that the table does
-/// not list.
+/// Returns the methods of a type, such as Contains in `$tags.Contains "x"`. The receiver is passed as the first
+/// argument, but is not listed in a method's parameters.
 const Functions& methods_of(const Type& type);
 
 }  // namespace core::templates

@@ -33,8 +33,8 @@ void replace_all(std::string& words, const std::string& what, std::string_view w
 
 namespace {
 
-// Collects the strings in a secret value that must be redacted. A variable item is a record that prints as its value.
-// Very short Vault strings are skipped, because they would match unrelated text.
+// Collects the strings in a secret value that must be redacted. An item of a Nomad variable is a record, so its printed
+// text is collected. Very short Vault strings are skipped, because they would match unrelated text.
 void add_secret_texts(const Value& value, std::vector<std::string>& out) {
   constexpr std::size_t shortest = 4;
   if (value.is_text()) {
@@ -64,7 +64,7 @@ std::size_t Context::room() const {
 
 std::expected<std::optional<Value>, std::string> Context::find(const Dependency& wanted) {
   static const Source nothing{};
-  std::size_t bytes = 1024 + wanted.subject.size();  // cost of building and looking up the name
+  std::size_t bytes = 1024 + wanted.subject.size();  // cost of building and looking up the dependency's name
   for (const std::string& argument : wanted.arguments) bytes += argument.size();
   if (!spend(bytes / bytes_a_step)) return too_much();
   auto found = (request.source ? *request.source : nothing).find(wanted);

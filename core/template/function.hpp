@@ -31,8 +31,8 @@ class Context {
   std::vector<Dependency> missing;
   Map scratch;
 
-  /// Spends steps and returns false if the budget is exhausted. Call it before building a large result from a small
-  /// input.
+  /// Deducts `steps` from the budget. Returns false if the budget is exceeded or is_hopeless() was already true. Call
+  /// this before building a large result from a small input.
   bool spend(std::uint64_t steps);
   bool spend_bytes(std::size_t bytes) { return bytes <= request.limits.output && spend(bytes / bytes_a_step); }
   std::uint64_t steps_left() const { return steps_; }
@@ -42,9 +42,10 @@ class Context {
   bool is_hopeless() const { return hopeless_; }
   static Fault too_much() { return Fault("the template takes too much time or memory"); }
 
-  /// Looks a dependency up in the source. If it is missing, records that and returns nullopt.
+  /// Looks up a dependency in the request's Source. If it has not been fetched yet, adds it to `missing` and returns
+  /// nullopt.
   std::expected<std::optional<Value>, std::string> find(const Dependency& wanted);
-  /// Like find(), but returns `otherwise` if the dependency is missing or does not exist.
+  /// Like find(), but returns `otherwise` if the dependency has not been fetched yet or does not exist.
   Result read(const Dependency& wanted, const Value& otherwise);
   void note_missing(const Dependency& wanted);
   /// Returns pseudorandom bytes derived from Request::secret. They differ for each call and each `purpose`.

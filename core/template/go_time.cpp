@@ -40,7 +40,8 @@ ClockFields clock_fields(WallTime time) {
           clock.subseconds().count()};
 }
 
-/// Formats one layout element, or returns nullopt for literal text. Longer elements are tried before their prefixes.
+/// Formats the part of the time that the layout element `name` stands for. Returns nullopt if `name` is not a layout
+/// element.
 std::optional<std::string> element(std::string_view name, const ClockFields& at) {
   const int half_day = (at.hour + 11) % 12 + 1;
   if (name == "January") return std::string(months[static_cast<std::size_t>(at.month) - 1]);
@@ -80,7 +81,8 @@ constexpr std::array<std::string_view, 33> elements{
     "Jan",       "Mon",       "MST",     "Z07",     "-07",     "002",    "__2",    "_2",     "01",    "02",    "03",
     "04",        "05",        "06",      "15",      "PM",      "pm",     "1",      "2",      "3",     "4",     "5"};
 
-/// Matches fractional seconds: `.000`, or `.999`, which drops trailing zeros.
+/// Returns the length of the fractional seconds element, such as `.000` or `.999`, at the start of `layout`. Returns
+/// nullopt if there is none.
 std::optional<std::size_t> fraction_length(std::string_view layout) {
   if (layout.size() < 2 || (layout[0] != '.' && layout[0] != ',') || (layout[1] != '0' && layout[1] != '9'))
     return std::nullopt;

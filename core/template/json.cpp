@@ -134,7 +134,7 @@ class JsonWriter {
       return;
     }
     auto text = print_real(value, -6, 21);
-    // 1e-07 is written 1e-7.
+    // Remove the leading zero from a negative exponent, as Go does: 1e-07 becomes 1e-7.
     if (const auto size = text.size();
         size > 4 && text[size - 4] == 'e' && text[size - 3] == '-' && text[size - 2] == '0') {
       text.erase(size - 2, 1);

@@ -242,7 +242,7 @@ class Lexer {
     }
   }
 
-  /// Consumes a possible number. The parser validates it later.
+  /// Consumes characters that look like a number. The parser checks later whether the number is valid.
   bool take_number() {
     accept("+-");
     std::string_view digits = "0123456789_";

@@ -15,7 +15,7 @@ enum class TokenKind {
   left_delimiter,
   right_delimiter,
   space,
-  punctuation,  // a character that begins no other token
+  punctuation,  // a printable ASCII character that does not start any other token, such as a comma
   assign,       // =
   declare,      // :=
   pipe,

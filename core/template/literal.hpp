@@ -9,7 +9,7 @@
 
 namespace core::templates {
 
-/// Quotes like %q: "a\tb". With `ascii`, non-ASCII characters are escaped.
+/// Quotes `text` like Go's %q verb. If `ascii` is set, non-ASCII characters are also escaped.
 std::string quote(std::string_view text, bool ascii = false);
 /// Formats a code point as a single-quoted literal, such as 'x'.
 std::string quote_character(std::uint32_t code, bool ascii = false);
@@ -29,22 +29,23 @@ std::expected<Number, std::string> parse_number(std::string_view literal);
 
 // The errors of strconv.ParseInt and related functions.
 enum class Unreadable { syntax, range };
-/// Base 0 infers the base from the prefix and allows underscores between digits.
+/// Parses an integer. If `base` is 0, the prefix determines the base, and underscores are allowed between digits.
 std::expected<std::int64_t, Unreadable> read_integer(std::string_view text, int base);
 std::expected<std::uint64_t, Unreadable> read_natural(std::string_view text, int base);
 std::expected<double, Unreadable> read_real(std::string_view text);
 /// Formats a parse error as Go does, for example `strconv.ParseInt: parsing "x": invalid syntax`.
 std::string unreadable(std::string_view function, std::string_view text, Unreadable why);
 
-/// The shortest digits that round-trip a float, and the position of the decimal point: 0.DIGITS * 10^point.
+/// The decimal digits of a float and the position of its decimal point. The value is 0.DIGITS * 10^point.
 struct Digits {
   std::string digits;
   int point = 0;
 };
-/// If `precision` is not negative, rounds to that many digits after the first. `value` must be finite.
+/// Returns the fewest digits that identify `value`, which must be finite. If `precision` is not negative, rounds to
+/// `precision` + 1 significant digits instead.
 Digits digits_of(double value, int precision = -1);
-/// Formats like %v: 1.5, 1e+06, +Inf. An exponent is used below 10^`low` and from 10^`high`; JSON and other formats
-/// pass different thresholds.
+/// Formats a float like Go's %v verb, for example 1.5, 1e+06 or +Inf. Uses an exponent if the magnitude is below
+/// 10^`low` or at least 10^`high`. JSON and other formats pass their own thresholds.
 std::string print_real(double value, int low = -4, int high = 6);
 
 }  // namespace core::templates

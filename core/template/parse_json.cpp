@@ -166,7 +166,7 @@ class JsonReader {
     constexpr std::string_view letters = "\"\\/\b\f\n\r\t";
     if (take('u')) {
       auto code = read_hex();
-      // A UTF-16 surrogate pair.
+      // Combine a UTF-16 surrogate pair into one code point.
       if (code >= 0xd800 && code < 0xdc00 && text_.substr(at_).starts_with("\\u")) {
         const auto begin = at_;
         at_ += 2;

@@ -44,7 +44,7 @@ class Parser {
   static std::string describe_end(End end) { return end == End::end ? "{{end}}" : "{{else}}"; }
 
   bool failed() const { return error_.has_value(); }
-  /// Reports the line of the last token examined, like Go.
+  /// Records the first parse error. As in Go, the error has the line number of the furthest token examined.
   void fail(const std::string& words) {
     if (failed()) return;
     const auto line = tokens_[furthest_].line;
@@ -169,7 +169,7 @@ class Parser {
         return End::end;
       case TokenKind::else_:
         next();
-        // The code that parses the branches handles `else if` and `else with`.
+        // For `else if` and `else with`, leave the rest of the action for parse_control() to read.
         if (peek_word().kind != TokenKind::if_ && peek().kind != TokenKind::with)
           expect(TokenKind::right_delimiter, "else");
         return End::else_;
@@ -334,7 +334,7 @@ class Parser {
   Operand parse_operand() {
     auto out = parse_term();
     if (failed() || peek().kind != TokenKind::field) return out;
-    // As in Go, errors report a chain at the position of its second element.
+    // As in Go, an error in a field chain such as `$x.A.B` is reported at the position of the second element, `.A`.
     const auto place = peek().place;
     std::vector<std::string> fields;
     while (peek().kind == TokenKind::field) fields.push_back(next().text.substr(1));

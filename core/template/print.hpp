@@ -17,7 +17,8 @@ enum class Style { plain, named, source };
 /// limit was exceeded.
 void print(std::string& out, const Value& value, std::size_t limit, Style style = Style::plain);
 
-/// Go's print adds a space between two non-string operands. println always adds spaces, and a final newline.
+/// print_all() implements Go's `print`, which adds a space between two non-string operands. print_line() implements
+/// `println`, which always adds spaces and ends with a newline.
 std::string print_all(std::span<const Value> values, std::size_t limit);
 std::string print_line(std::span<const Value> values, std::size_t limit);
 

@@ -30,17 +30,17 @@ class RecordBuilder {
   /// `from` must outlive the builder.
   explicit RecordBuilder(const boost::json::value& from) : from_(&from) {}
 
-  /// The fields that follow are read from this object.
+  /// Makes later calls read their fields from `object`.
   RecordBuilder& from(const boost::json::value& object);
   RecordBuilder& text(std::string_view field, std::string_view member = "");
   RecordBuilder& number(std::string_view field, std::string_view member = "");
-  RecordBuilder& index(std::string_view field);  // uint64
+  RecordBuilder& index(std::string_view field);  // adds a uint64 field
   RecordBuilder& truth(std::string_view field, std::string_view member = "");
   RecordBuilder& texts(std::string_view field, std::string_view member = "");
   RecordBuilder& sorted_tags(std::string_view field);
   RecordBuilder& text_map(std::string_view field, std::string_view member = "");
   RecordBuilder& time(std::string_view field, std::string_view member = "");
-  /// A missing field becomes a nil pointer.
+  /// Adds a time field, which is a nil pointer if the JSON member is missing.
   RecordBuilder& optional_time(std::string_view field);
   RecordBuilder& value(std::string_view field, Value held);
   /// These methods change how toJSON encodes the most recently added field. omit_empty() omits the field if it is

@@ -40,7 +40,7 @@ Value variable_list(const std::vector<VariableMetadata>& variables);
 /// Builds the value of a nomad_variable dependency: a map from name to item, where each item prints as its value. The
 /// map has the methods `.Keys`, `.Values`, `.Tuples`, `.Metadata` and `.Parent`.
 Value variable_items(const VariableMetadata& metadata, const std::map<std::string, std::string>& items);
-/// The value of a missing variable item. Like any struct, it counts as true.
+/// Returns the value used for a missing variable item. Like any struct, it is true in an `if` condition.
 Value empty_variable_item();
 
 /// Returns the sorted tags, with a `Contains` method.

@@ -10,7 +10,7 @@
 
 namespace core::templates {
 
-/// Whether `pattern` matches anywhere in `text`. An invalid pattern returns Go's error message.
+/// Returns whether `pattern` matches anywhere in `text`, or Go's error message if the pattern is invalid.
 std::expected<bool, std::string> regex_match(std::string_view pattern, std::string_view text);
 
 /// Replaces each match in `text` by `with`. Unless `literal` is set, `$1` and `${name}` expand to capture groups. Stops

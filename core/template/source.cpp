@@ -48,10 +48,10 @@ std::string_view place_of(const Dependency& one) {
       return "files";
     case Dependency::Kind::nomad_service:
     case Dependency::Kind::nomad_services:
-      return "Nomad's services";
+      return "Nomad services";
     case Dependency::Kind::nomad_variable:
     case Dependency::Kind::nomad_variables:
-      return "Nomad's variables";
+      return "Nomad variables";
     case Dependency::Kind::addresses:
       return "the host's network interfaces";
     case Dependency::Kind::consul:
@@ -93,7 +93,8 @@ std::string Dependency::shown() const {
     return fmt::format("{}({}|passing)", label_of(*this), arguments.front());
   if (service != "Vault" || arguments.size() < 2) return name();
   if (function == "pkiCert") return fmt::format("vault.pki({})", arguments.front());
-  // The hash is long enough to distinguish two writes, but too short for guessing passwords.
+  // Show only 16 bits of a hash of the written data. This is enough to distinguish two writes, but not enough to
+  // recover a password.
   std::uint32_t hash = 2166136261U;  // FNV-1a
   for (const char c : name()) hash = (hash ^ static_cast<unsigned char>(c)) * 16777619U;
   return fmt::format("vault.write({} -> {:04x})", arguments.front(), hash >> 16U);

@@ -22,7 +22,7 @@ struct Dependency {
     nomad_variables,  // the variables with the path prefix `subject`, in `name_space` and `region`
     addresses,        // the host's interface addresses, from interfaces_value()
     consul,           // a Consul query; `arguments` holds the arguments of `function`
-    outside,          // like `consul`, but queries the external `service`; the result is treated as secret
+    outside,          // a query to the external service named in `service`; the result is treated as secret
   };
   Kind kind = Kind::file;
   /// The first function that requested this dependency.

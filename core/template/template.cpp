@@ -42,7 +42,8 @@ std::expected<std::variant<Rendered, Missing>, Error> render(const Request& requ
   Context context(request);
   auto text = evaluate(*definitions, context);
   if (request.steps_taken != nullptr) *request.steps_taken = request.limits.steps - context.steps_left();
-  // A missing dependency evaluates as empty, which may have caused the error. Retry once it has been fetched.
+  // A missing dependency evaluates to an empty value, which can cause an error. Report the missing dependencies instead
+  // of that error, so that the caller fetches them and renders again.
   if (!context.missing.empty() && (text || !context.is_hopeless())) {
     return Missing{std::move(context.missing), std::move(context.used)};
   }

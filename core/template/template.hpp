@@ -31,8 +31,8 @@ namespace core::templates {
 /// Resource limits for one rendering. The defaults far exceed normal use, and stop a runaway template within seconds.
 struct Limits {
   std::size_t output = std::size_t{64} << 20;  // bytes
-  std::uint64_t steps = 20'000'000;            // one per action, argument and 16 bytes of function output
-  std::size_t depth = 400;                     // nesting of blocks and template calls
+  std::uint64_t steps = 20'000'000;            // each action, argument and 16 bytes of function output costs a step
+  std::size_t depth = 400;                     // maximum nesting depth of blocks and template calls
 };
 
 /// The result of looking up a missing map key.
@@ -99,8 +99,8 @@ struct Error {
   bool is_over_budget = false;
 };
 
-/// Returns up to ten functions, sorted, that `text` calls and that fail on every client: unknown functions, `plugin`
-/// and `writeToFile`.
+/// Returns the sorted names of up to ten unsupported functions that `text` calls. Unknown functions, `plugin` and
+/// `writeToFile` fail on every client.
 std::vector<std::string> lacking_functions(std::string_view text, std::string_view left_delimiter,
                                            std::string_view right_delimiter);
 

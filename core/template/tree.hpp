@@ -59,7 +59,7 @@ struct Statement {
   Kind kind = Kind::text;
   std::size_t place = 0;
   std::string text;              // literal text, or the name of a called template
-  Pipeline pipeline;             // for an action or call; absent if it has no commands
+  Pipeline pipeline;             // used by an action or call; empty for a call without an argument
   std::vector<Branch> branches;  // one per condition for if and with; exactly one for range
   std::vector<Statement> otherwise;
 };

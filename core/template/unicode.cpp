@@ -36,7 +36,7 @@ bool among(const std::array<Range, count>& ranges, std::uint32_t code) {
   return std::ranges::any_of(ranges, [&](const Range& range) { return range.first <= code && code <= range.second; });
 }
 
-/// Blocks in which the cases alternate and uppercase letters have even code points.
+/// Whether `code` is in a Unicode range where uppercase and lowercase alternate, with uppercase at even code points.
 bool capital_is_even(std::uint32_t code) {
   constexpr std::array<Range, 8> blocks{{{0x100, 0x12f},
                                          {0x132, 0x137},
@@ -49,7 +49,7 @@ bool capital_is_even(std::uint32_t code) {
   constexpr std::array<Range, 2> more{{{0x4d0, 0x52f}, {0x1ea0, 0x1eff}}};
   return among(blocks, code) || among(more, code);
 }
-/// Blocks in which the cases alternate and uppercase letters have odd code points.
+/// Whether `code` is in a Unicode range where uppercase and lowercase alternate, with uppercase at odd code points.
 bool capital_is_odd(std::uint32_t code) {
   constexpr std::array<Range, 4> blocks{{{0x139, 0x148}, {0x179, 0x17e}, {0x1cd, 0x1dc}, {0x4c1, 0x4ce}}};
   return among(blocks, code);

@@ -68,7 +68,7 @@ Value Value::zero(const Type& type) {
       return {type, std::vector<Value>()};
     case Type::Kind::map:
       return {type, Map()};
-    case Type::Kind::record:  // maps hold service addresses and variable items by value, so their zero is not nil
+    case Type::Kind::record:  // service addresses and variable items are structs; other records are pointers
       if (&type == &types::service_address)
         return {type, Record{{{"Address", Value("")}, {"Port", Value(std::int64_t{0})}}}};
       return &type == &types::variable_item ? empty_variable_item() : Value();

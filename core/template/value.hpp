@@ -14,7 +14,8 @@
 
 namespace core::templates {
 
-/// A Go type. Types are static constants, compared by address and element type.
+/// A Go type. Each type is a static constant that is identified by its address. Use assignable() to check whether two
+/// types are compatible.
 struct Type {
   enum class Kind : std::uint8_t { any, boolean, integer, natural, real, text, list, map, record, channel, scratch };
   Kind kind = Kind::any;
@@ -70,8 +71,8 @@ class Value {
 
   /// The zero value of a type: nil, false, 0, "", an empty list or map.
   static Value zero(const Type& type);
-  /// A typed nil list, map or record pointer. It is empty and encodes as JSON null. For the pointer, is_nil() is also
-  /// true.
+  /// Returns a nil list, map or record pointer of the given type. It is empty and is encoded as JSON null. is_nil() is
+  /// true only for a record pointer.
   static Value nil_of(const Type& type);
   static Value of_texts(const std::vector<std::string>& texts);
   static Value scratch();
@@ -178,7 +179,8 @@ bool assignable(const Type& from, const Type& to);
 bool truth(const Value& value);
 /// Returns the number of elements or bytes, or nullopt if the value has no length.
 std::optional<std::size_t> length(const Value& value);
-/// Whether the map `inner` is reachable from `value`. Returns true if the search exceeds `budget` values.
+/// reaches() returns whether `value` is or contains the map `inner`. It also returns true if the search visits more
+/// than `budget` values. This constant is the default budget.
 inline constexpr std::size_t max_looked_at = 100'000;
 bool reaches(const Value& value, const Value& inner, std::size_t budget = max_looked_at);
 

@@ -7,7 +7,8 @@
 
 namespace core::templates {
 
-/// The result of `secret`. Numbers in `Data` keep their original digits. An empty response to a write yields nil.
+/// Converts a Vault response to the result of the `secret` function. Numbers in `Data` keep their original digits.
+/// Returns nil if the response is empty, as it can be after a write.
 Value vault_secret(std::string_view answer);
 /// Converts a Vault list response to the result of the `secrets` function.
 Value vault_names(std::string_view answer);

@@ -18,7 +18,7 @@ namespace {
 constexpr std::size_t best_width = 80;  // a longer line is broken at its next space
 constexpr std::size_t longest_simple_key = 128;
 
-/// The scalar styles that a string's characters permit.
+/// Describes which YAML scalar styles can represent a string, and whether it contains line breaks.
 struct Shape {
   bool plain = true, single_quoted = true, literal = true, has_breaks = false;
 };
@@ -155,7 +155,8 @@ class YamlWriter {
 
   void write_list(const std::vector<Value>& list, std::size_t indent, std::size_t depth, bool in_map, bool after_word) {
     if (list.empty()) return put(after_word ? " []" : "[]");
-    // In a map, the dashes align with the key. In a list, the first dash goes on the same line as the parent's.
+    // If the list is a map value, its dashes align with the key. If it is nested in another list, its first dash goes
+    // on the same line as the outer list's dash.
     bool first = !in_map;
     for (const auto& element : list) {
       if (!std::exchange(first, false)) break_line(indent);
@@ -219,7 +220,7 @@ class YamlWriter {
     return true;
   }
 
-  /// Whether a line may be broken at the space `at`.
+  /// Whether the character at index `at` is a space at which the line should be wrapped.
   bool breaks_at(std::string_view text, std::size_t at, bool is_key) const {
     return !is_key && column_ > best_width && text[at] == ' ' && (at == 0 || text[at - 1] != ' ') &&
            (at + 1 == text.size() || text[at + 1] != ' ');

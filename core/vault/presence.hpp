@@ -18,7 +18,8 @@ class Presence {
   /// `name` is the name of the Vault cluster in the agent's configuration.
   explicit Presence(std::string name) : name_(std::move(name)) {}
 
-  /// Returns the request that is due, without a work token, or nullopt. No further request is due before answered().
+  /// Returns the request that is due, or nullopt. The caller assigns its work token. No further request is returned
+  /// until answered() is called.
   std::optional<world::CallHttp> take_due(Now now, const Config& config);
   struct News {
     std::map<std::string, std::string> attributes;  // empty if the probe failed

@@ -13,8 +13,8 @@ namespace json = boost::json;
 
 constexpr Duration shortest_wait = 1s;
 constexpr std::int64_t min_renewal_divisor = 3;  // read again if a renewal gives less than 1/3 of the initial lease
-constexpr double reread_fraction = 0.9;          // fraction of a non-renewable lease before reading again
-constexpr double spread = 0.05;                  // jitter around that time, in both directions
+constexpr double reread_fraction = 0.9;          // read again after this fraction of a non-renewable lease
+constexpr double spread = 0.05;                  // random jitter added to or subtracted from `reread_fraction`
 constexpr std::uint16_t status_not_found = 404;
 constexpr std::size_t max_open = 16;  // maximum concurrent requests per task
 
@@ -24,7 +24,7 @@ const json::object& terms_in(const json::object& answer) {
   return auth.empty() ? answer : auth;
 }
 
-// Ignores the request ID and the remaining lease time, which differ in every response.
+// Compares two responses, ignoring the request ID and the remaining lease time, which differ in every response.
 bool is_same_result(const json::object& left, const json::object& right) {
   return text_in(left, "lease_id") == text_in(right, "lease_id") &&
          std::ranges::all_of(std::array{"data", "auth", "wrap_info"},
@@ -112,7 +112,7 @@ void Secrets::restore(Now now, const json::value& saved) {
     one.given_at = WallTime{number_in(entry, "given_at")};
     one.good_for = Duration{number_in(entry, "good_for")};
     take_text(one, {.status = 200, .body = text_in(entry, "text")});
-    // Renew immediately, because only Vault knows the remaining lease time.
+    // A renewable lease is renewed immediately, because only Vault knows how much of it remains.
     const Duration left = std::clamp(one.good_for - (now.wall - one.given_at), Duration{}, one.good_for);
     one.due = one.step == Step::renewal    ? now.instant
               : one.good_for == Duration{} ? Instant::never()
@@ -259,7 +259,7 @@ std::size_t Secrets::count_open() const {
 
 Instant Secrets::deadline() const {
   Instant out = Instant::never();
-  if (count_open() == max_open) return out;  // continue after the next response
+  if (count_open() == max_open) return out;  // at the request limit, wait for a response
   for (const auto& [question, one] : all_)
     if (!one.call) out = std::min(out, one.due);
   return out;

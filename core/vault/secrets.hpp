@@ -26,8 +26,8 @@ struct Question {
   enum class Kind { read, list, write };
   Kind kind = Kind::read;
   std::string path;                         // "secret/db", "secret/data/db", "pki/issue/web"
-  std::string query;                        // "version=2"
-  std::map<std::string, std::string> data;  // the data of a write
+  std::string query;                        // the URL query string, such as "version=2"
+  std::map<std::string, std::string> data;  // the values to send if `kind` is `write`
   auto operator<=>(const Question&) const = default;
 };
 
@@ -55,14 +55,14 @@ class Secrets {
   struct Heard {
     bool is_new = false;  // the query's result has changed
     Question question;
-    std::optional<Failure> failure;  // each distinct failure is reported once
+    std::optional<Failure> failure;  // set only if the failure differs from the previous one
   };
   /// Returns nullopt if the response is not for one of these queries.
   std::optional<Heard> answered(Now now, const world::HttpAnswered& answer, Rng& rng);
   Instant deadline() const;
 
-  /// Returns the results that cannot be fetched again, for restore(), or null if there are none. The value contains
-  /// secrets.
+  /// Serializes, for restore(), the results that another read would not reproduce, such as dynamic credentials. Returns
+  /// null if there are none. The value contains secrets.
   boost::json::value save() const;
   /// Call before the first ask(). Restored results are available immediately and keep their leases.
   void restore(Now now, const boost::json::value& saved);
@@ -85,7 +85,7 @@ class Secrets {
     Now asked_at;
     Instant due{};
     WallTime given_at;    // when `answer` was issued
-    Duration good_for{};  // validity from `given_at` if not renewable; zero means forever
+    Duration good_for{};  // time from `given_at` until a non-renewable result is read again; zero means never
     base::Failures failures;
   };
 

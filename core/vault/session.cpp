@@ -81,13 +81,14 @@ Session::News Session::answered(Now now, const world::HttpAnswered& answer, Rng&
   const Duration first = lease_;
   take_lease(lease, truth_in(auth, "renewable"), rng);
   lease_ = first;
-  // The token is close to its maximum TTL, so request the next one while it is still valid.
+  // A much shorter lease means that the token is near its maximum TTL. In that case, log in again before the token
+  // expires.
   is_refused_ = lease < first / max_ttl_divisor;
   return {};
 }
 
-// Handles a token with less than a second left. Vault also reports a TTL of 0 for non-expiring tokens, but those are
-// never renewed.
+// Handles a token whose TTL is reported as 0 because less than a second is left. Non-expiring tokens also have a TTL of
+// 0, but this function is not called for them.
 Session::News Session::ends_now(Now now) {
   is_refused_ = true;
   ends_ = now.instant;

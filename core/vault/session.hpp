@@ -39,11 +39,12 @@ class Session {
   /// Call when a valid token is needed. Logs in immediately if the token is missing or expired.
   void need(Now now);
 
-  /// Returns the request that is due, without a work token, or nullopt. At most one request is in flight.
+  /// Returns the request that is due, or nullopt. The caller assigns its work token. At most one request is in flight.
   std::optional<world::CallHttp> take_due(Now now, const Config& config);
   struct News {
     bool is_new = false;  // token() has changed
-    /// The previous token could not be renewed, so its users must be notified. False if it was never renewable.
+    /// True if the new token replaces one that could no longer be renewed, so the token's users must be notified. False
+    /// if the previous token was never renewable.
     bool is_replacement = false;
     std::optional<Failure> failure;
     /// Vault rejected the login and there is no valid token.

@@ -1,4 +1,4 @@
-// Outgoing HTTP requests and TCP connections, for Consul and health checks.
+// Outgoing HTTP requests and TCP connections, for health checks and for services such as Consul and Vault.
 //
 // As in work.hpp, the caller assigns a token, and each effect is answered once by the event named in its comment,
 // unless EndWork cancels it.

@@ -1,6 +1,6 @@
-// Requests to the HTTP API of a container engine (Docker or Podman). The shell only transports HTTP over the engine's
-// socket. The exception is container output, which is written to the task's log files without passing through core,
-// even while the agent is down.
+// Requests to the HTTP API of a container engine (Docker or Podman). Core builds the requests, and the I/O layer sends
+// them over the engine's socket. Container output does not pass through core: it is written directly to the task's log
+// files, even while the agent is down.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +22,10 @@ using EngineCallId = base::Strong<struct EngineCallIdTag>;
 /// A path in an allocation directory that the container engine will mount.
 struct GivenPath {
   std::string path;     // relative to the allocation directory
-  bool exact = false;   // if true, no symlinks; if false, they may point into the task or shared directory
+  bool exact = false;   // if false, symlinks into the task or shared directory are allowed; if true, none are
   std::string refusal;  // the error message if the check fails
 };
-/// The status that the shell returns when a GivenPath fails its check. The body is the path's `refusal`.
+/// The status that the I/O layer returns when a GivenPath fails its check. The body is the path's `refusal`.
 inline constexpr std::uint16_t path_refused = 1;
 
 /// Effect: send a request to the engine. Answered by one EngineAnswered, or by one or more if `in_pieces` is set.
@@ -36,15 +36,16 @@ struct CallEngine {
   std::string target;  // path and query
   std::map<std::string, std::string> headers;
   std::string body;
-  std::string body_file;  // sent instead of `body`; a host path, or an allocation path if `task` is set
+  std::string body_file;  // a file to send instead of `body`; relative to the allocation directory if `task` is set
   bool in_pieces = false;
   Duration patience{};      // idle timeout before and during the response; zero disables it
   bool when_there = false;  // waits indefinitely for the endpoint to accept connections
   bool both_ways = false;   // becomes a two-way stream after the response headers (SendToEngine)
   TaskKey task{};
   std::vector<GivenPath> paths{};  // the task's mount paths, checked just before the request is sent
-  /// Set if the engine is rootless and so needs to be granted access to `paths`. The user who owns the engine's socket
-  /// gets access to the allocation directory. If that user is root or there is no socket, all users get access.
+  /// Set if the engine is rootless and therefore needs permission to access `paths`. The user who owns the engine's
+  /// socket gets access to the allocation directory. If that user is root or the endpoint is not a Unix socket, all
+  /// users get access.
   bool rootless = false;
 };
 /// Event: the response, or its next chunk. With `error`, this is the final event, and status and body hold the data

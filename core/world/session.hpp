@@ -1,5 +1,5 @@
 // Exec sessions: commands that an operator runs inside a task, with or without a terminal. Input and output are
-// streamed until the command exits. The caller assigns the session's token.
+// streamed until the command exits. The caller assigns the session ID.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@ namespace core::world {
 
 using SessionId = base::Strong<struct SessionIdTag>;
 
-/// Effect: run a command with the task's root, namespaces, limits, directory and user. SessionEnded follows exactly
-/// once, even if the command fails to start.
+/// Effect: run a command with the task's root, namespaces, limits, directory and user. Unless CloseSession comes first,
+/// SessionEnded follows exactly once, even if the command fails to start.
 struct OpenSession {
   SessionId session;
   TaskKey inside;

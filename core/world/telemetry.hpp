@@ -22,10 +22,10 @@ struct MetricsDestination {
   std::string host;  // hostname, IP address or Unix socket path
   std::uint16_t port = 0;
 };
-/// Effect: send metrics. There is no answer. On failure the shell drops the metrics and logs the error.
+/// Effect: send metrics. There is no answer. On failure the I/O layer drops the metrics and logs the error.
 struct SendMetrics {
   MetricsDestination to;
-  std::vector<std::string> packets;  // whole lines; each fits in a datagram
+  std::vector<std::string> packets;  // each packet holds whole lines and is sized for one datagram
 };
 /// Event: the agent received SIGUSR1, which requests a dump of its metrics.
 struct MetricsDumpRequested {};

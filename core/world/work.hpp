@@ -1,8 +1,9 @@
-// Host operations for tasks: reading and writing files, fetching artifacts and running short programs.
+// Host operations for tasks: reading and writing files, fetching artifacts, running short programs, finding leftover
+// tasks and serving task sockets.
 //
-// The client assigns a token to each operation. It is answered once, by the event named in its comment, unless EndWork
-// cancels it. Paths are relative to the allocation directory ("web/local/app.conf", "alloc/data/x") and cannot escape
-// it, even through symlinks.
+// The client assigns a token to each operation, except for the socket effects. An operation with a token is answered
+// once, by the event named in its comment, unless EndWork cancels it. Unless stated otherwise, paths are relative to
+// the allocation directory ("web/local/app.conf", "alloc/data/x") and cannot escape it, even through symlinks.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@ using WorkToken = base::Strong<struct WorkTokenTag>;
 
 /// Limits for fetching an artifact; zero means unlimited. Exceeding a limit fails with an error that names it.
 struct FetchLimits {
-  Duration time{};            // limits one attempt in an effect, and all attempts together in the configuration
+  Duration time{};            // in FetchArtifact, the limit for one attempt; in the configuration, for all attempts
   std::uint64_t bytes = 0;    // applies separately to the download and to the unpacked size
   std::uint64_t files = 0;    // number of files unpacked from an archive
   std::uint32_t retries = 0;  // retries of a failed transfer; used only by core
@@ -33,15 +34,16 @@ struct FetchLimits {
 /// Effect: make one attempt to download, verify and unpack `source` in a staging area. `destination` is not modified.
 /// Answered by ArtifactFetched.
 ///
-/// After success or failure, the staging area is kept under this token until InstallArtifact or another FetchArtifact
-/// takes it over. It is discarded by EndWork, even after the answer, and when the agent exits.
+/// After a success or a resumable failure, the staging area is kept under this token until InstallArtifact or another
+/// FetchArtifact uses it. The staging area is discarded when the agent exits or on EndWork, even if EndWork comes after
+/// the answer.
 struct FetchArtifact {
   WorkToken token;
   TaskKey key;
   std::string source;                          // a URL or path in go-getter's syntax
   std::map<std::string, std::string> options;  // checksum, archive, ref, depth, sshkey, ...
   std::map<std::string, std::string> headers;
-  std::string mode;         // any, file, dir
+  std::string mode;         // "any", "file" or "dir"
   std::string destination;  // relative to the allocation directory
   bool insecure = false;    // certificates are not verified
   std::string owner;        // owner of the files; defaults to the agent's user
@@ -57,7 +59,7 @@ struct ArtifactFetched {
   std::string error;
   bool recoverable = false;  // a restart of the task may succeed; the real host sets it with every error
   std::uint16_t status = 0;  // the HTTP error status, such as 404 or 503
-  bool interrupted = false;  // the name lookup or the connection failed, or the transfer broke off
+  bool interrupted = false;  // the DNS lookup or the connection failed, or the transfer was cut short
 };
 /// Effect: atomically move a staged artifact to its destination and sync it. On error the destination is unchanged. The
 /// staging area must exist and is always removed. Answered by TaskFileWritten. After EndWork the artifact is installed
@@ -89,9 +91,9 @@ struct TaskFileWritten {
 /// One change to the files of an allocation. No symbolic link is followed in `path`, and its parent folder must exist.
 struct AllocFileChange {
   enum class Kind {
-    make_folder,   // with mode 0700; no error if the folder exists
+    make_folder,   // creates a directory with mode 0700; no error if it exists
     write,         // writes `bytes` at `offset`; offset 0 first creates (mode 0600) or truncates the file
-    make_link,     // a symbolic link to `bytes`; no error if the name exists
+    make_link,     // creates a symlink whose target is `bytes`; no error if the name exists
     set_owner,     // sets `uid` and `gid` without following symlinks; a no-op unless the agent is root
     set_mode,      // sets the `mode` of a file or directory
     empty_folder,  // removes the directory's contents; no error if it does not exist
@@ -107,8 +109,8 @@ struct AllocFileChange {
   std::uint32_t uid = 0;
   std::uint32_t gid = 0;
 };
-/// Effect: make the changes in order, and stop at the first error; earlier changes stay. Effects for one allocation are
-/// carried out in the order they were sent. EndWork does not stop it. Answered by TaskFileWritten.
+/// Effect: apply the changes in order and stop at the first error, without undoing earlier changes. Effects for one
+/// allocation are executed in the order they were sent. EndWork cannot cancel this effect. Answered by TaskFileWritten.
 struct ChangeAllocFiles {
   WorkToken token;
   std::string alloc_id;
@@ -129,7 +131,7 @@ struct TaskFileRead {
   WorkToken token;
   std::string bytes;
   std::string error;
-  bool may_pass = false;  // the error is a possibly transient host failure, unrelated to the file
+  bool may_pass = false;  // the error was caused by the host and not by the file, so a retry may succeed
 };
 
 /// Effect: run a program on the host, or with the root, namespaces and user of the task `inside`. Answered by

@@ -35,7 +35,7 @@ Failure failure(const char* operation, const std::string& path, int error) {
   return {error_text(operation, path, error), passes};
 }
 
-/// Tells the two causes of ENOENT apart. A directory that was never created is not an error. A dangling symlink is an
+/// Distinguishes the two causes of ENOENT. A directory that was never created is not an error. A dangling symlink is an
 /// error, because it may point to an unmounted volume that holds the Raft log.
 Failure missing(int root, const std::string& path) {
   for (std::size_t end = 0; end != std::string::npos && !path.empty();) {

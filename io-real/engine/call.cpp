@@ -34,7 +34,7 @@ constexpr std::size_t max_answer_bytes = std::size_t{64} * 1024 * 1024;
 constexpr std::size_t max_path_bytes = 107;  // limit for a Unix socket path
 constexpr std::size_t piece_bytes = 64 * 1024;
 // Retry intervals while waiting for an engine. Retry quickly after its socket appears, because the engine starts
-// listening slightly later. Poll continuously if the socket cannot be watched.
+// listening slightly later. If the socket cannot be watched, poll at the longer interval.
 constexpr std::chrono::milliseconds soon{100};
 constexpr int tries_soon = 50;
 constexpr std::chrono::seconds now_and_then{30};

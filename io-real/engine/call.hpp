@@ -15,7 +15,7 @@ namespace io_real::engine {
 
 class Call {
  public:
-  /// Called on the loop's thread, never from within `begin`. An answer without `more` is the last.
+  /// Called on the loop's thread, never from the constructor. An answer with `more` set to false is the last one.
   using Tell = std::function<void(core::world::EngineAnswered)>;
 
   Call(boost::asio::io_context& loop, std::filesystem::path alloc_dir, core::world::CallEngine what, Tell tell);

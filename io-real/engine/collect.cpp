@@ -35,7 +35,7 @@ constexpr auto longest_pause = 10s;
 // How long to wait for an unreachable engine. If the engine returns later, the agent starts a new collector.
 constexpr auto max_outage = 10min;
 constexpr auto answer_timeout = 60s;
-constexpr auto look_timeout = 2s;  // short, because output is pending and an idle collector may be killed
+constexpr auto look_timeout = 2s;  // short, because no output is written meanwhile and an idle collector may be killed
 
 template <class Number>
 bool read_number(const std::string& text, Number& number) {
@@ -69,7 +69,7 @@ std::optional<bool> is_running(const std::expected<http::HttpAnswer, std::string
   boost::system::error_code error;
   const auto body = boost::json::parse(inspected->body, error);
   if (error) return std::nullopt;
-  // Podman does not report these states as running.
+  // Podman sets `Running` to false in these states, although the container has not exited.
   const boost::json::value* const status = body.find_pointer("/State/Status", error);
   if (status != nullptr && (*status == "stopping" || *status == "paused")) return true;
   const boost::json::value* const running = body.find_pointer("/State/Running", error);
@@ -86,8 +86,9 @@ bool wait_for_sigterm(std::chrono::milliseconds timeout) {
   return ::sigtimedwait(&sigterm, nullptr, &time) == SIGTERM;
 }
 
-/// When following a log, Podman drops lines that are still unsent 250 ms after the container exits. So the container is
-/// inspected before the first output and during heavy output. Once it has exited, the rest is read without following.
+/// While a client follows a log, Podman drops the lines that are still unsent 250 ms after the container exits. This
+/// class decides when to check for an exit: before the first output and during heavy output. After an exit, the
+/// collector reads the remaining lines with `follow=0`.
 class Backlog {
  public:
   bool is_time_to_look(std::size_t received) {
@@ -200,7 +201,8 @@ class Collecting {
     const auto answer = inspect(answer_timeout);
     if (answer && answer->status == 404) return finish("");
     const std::optional<bool> running = is_running(answer);
-    // Read once more without following, because the engine may end the response before the last lines.
+    // If the container has exited, read once more with `follow=0`, because the engine may have ended the response
+    // before the last lines.
     return running && (*running || follow(false));
   }
 

@@ -27,7 +27,7 @@ namespace {
 namespace asio = boost::asio;
 namespace fs = std::filesystem;
 
-// Limits the restarts of a collector that gets killed.
+// The maximum number of times to start a collector that keeps getting killed.
 constexpr int max_starts = 5;
 // A stopping collector is killed after it has written nothing for this long.
 constexpr std::chrono::seconds idle_timeout{3};

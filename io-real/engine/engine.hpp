@@ -1,5 +1,5 @@
-// Sends core's requests to a container engine over HTTP and delivers the responses. The only container-specific logic
-// here is log collection (collect.hpp).
+// Sends core's requests to a container engine over HTTP and delivers the responses. Also checks mount paths
+// (given_paths.hpp) and collects container logs (collect.hpp).
 #pragma once
 
 #include <filesystem>

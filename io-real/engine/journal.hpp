@@ -1,8 +1,8 @@
 // Records how much of a container's output has been written to the log files. The journal is stored next to the task's
 // record, and a running collector holds its lock.
 //
-// After a kill at any point, the exact position can be recovered: the journal is updated after the log files, and their
-// sizes show how much was written since.
+// The exact position can be recovered even if the collector is killed. The journal is updated after the log files, so
+// their sizes show how much was written since the last journal update.
 #pragma once
 
 #include <array>
@@ -19,7 +19,7 @@ namespace io_real::engine {
 /// The position in stdout or stderr.
 struct Progress {
   std::string at;              // timestamp of the last message written: "2024-05-01T10:00:00.000000001Z"
-  std::uint64_t bytes_at = 0;  // bytes written of the messages with that timestamp
+  std::uint64_t bytes_at = 0;  // bytes already written from messages with that timestamp
   std::uint64_t file = 0;      // the newest log file's number
   std::uint64_t file_bytes = 0;
   friend bool operator==(const Progress&, const Progress&) = default;
@@ -27,9 +27,9 @@ struct Progress {
 
 struct Journal {
   std::string container;
-  std::int64_t pid = 0;  // the collector process
+  std::int64_t pid = 0;  // the collector's process ID
   std::uint64_t start_ticks = 0;
-  bool done = false;  // all output has been written
+  bool done = false;  // collection has finished, possibly with an error
   std::string error;  // set if collection stopped early
   std::array<Progress, 2> outputs;
   friend bool operator==(const Journal&, const Journal&) = default;

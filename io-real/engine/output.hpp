@@ -19,7 +19,8 @@ class Output {
 
   /// Prepares for a new container, none of whose output has been written yet.
   void begin_new();
-  /// Resumes from `progress` plus any growth of the files since then. The engine resends everything from `progress.at`.
+  /// Resumes after the saved `progress` and any bytes that were appended to the log files since it was saved. The
+  /// engine resends all messages starting at `progress.at`.
   void go_on(const Progress& progress);
   /// Returns true while the engine is still resending output that was already written. During that time the saved
   /// progress remains valid.

@@ -10,8 +10,8 @@
 
 namespace io_real::engine {
 
-/// Calls `changed` whenever `path` or one of its parents may have been created, removed or had its permissions changed.
-/// begin() returns false if no inotify watch is available.
+/// Calls `changed` whenever `path` or one of its parents may have been created or had its permissions changed. begin()
+/// returns false if no inotify watch is available.
 class SocketWatch {
  public:
   SocketWatch(boost::asio::io_context& loop, std::string path, std::function<void()> changed);
@@ -25,7 +25,7 @@ class SocketWatch {
   std::string path_;
   std::function<void()> changed_;
   boost::asio::posix::stream_descriptor events_;
-  std::shared_ptr<char> alive_ = std::make_shared<char>();  // lets queued handlers detect destruction
+  std::shared_ptr<char> alive_ = std::make_shared<char>();  // lets queued handlers detect that this object is gone
 };
 
 }  // namespace io_real::engine

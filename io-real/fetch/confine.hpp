@@ -11,7 +11,7 @@ struct Confinement {
   std::string folder;                    // the only writable directory; owned by `nobody` if the agent is root
   bool isolate = true;                   // also restricts file access if the kernel supports Landlock
   std::vector<std::string> extra_paths;  // in the form "d:rx:/srv/git"
-  std::uint64_t max_file_bytes = 0;      // 0: no limit
+  std::uint64_t max_file_bytes = 0;      // 0 means no limit
 };
 
 inline constexpr unsigned nobody = 65534;

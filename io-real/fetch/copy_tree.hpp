@@ -1,4 +1,4 @@
-// Copies files from one disk to another.
+// Copies a file or directory tree, for artifacts that cannot be moved because the destination is on another mount.
 #pragma once
 
 #include <string>

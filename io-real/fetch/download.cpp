@@ -132,7 +132,7 @@ Report Transfer::run() {
   const CURLcode code = curl_.easy_perform(easy_);
   long status = 0;
   curl_.easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
-  if (code == CURLE_OK && !body_began_) begin_body();  // an empty file
+  if (code == CURLE_OK && !body_began_) begin_body();  // an empty body does not trigger the write callback
   curl_.slist_free_all(headers);
   curl_.easy_cleanup(easy_);
   return report_of(code, status);
@@ -178,7 +178,8 @@ std::size_t Transfer::take_header(std::string_view line) {
   return size;
 }
 
-// Returns false if the response body is not the requested file.
+// Prepares the file for the response body. Returns false if the body is not the requested content or the file cannot be
+// prepared.
 bool Transfer::begin_body() {
   body_began_ = true;
   long status = 0;

@@ -16,7 +16,7 @@ struct Download {
   std::map<std::string, std::string> headers;
   bool insecure = false;
   std::string netrc;            // path; the file may be missing
-  std::uint64_t max_bytes = 0;  // 0: no limit
+  std::uint64_t max_bytes = 0;  // 0 means no limit
 };
 
 /// The state of a partial download, carried from one attempt to the next.

@@ -33,7 +33,8 @@ namespace world = core::world;
 using host::errno_text;
 using host::Fd;
 
-// As in Nomad, names are separated by commas, whitespace or both.
+// Returns the agent's environment variables that are listed in `names`. As in Nomad, names are separated by commas,
+// whitespace or both.
 std::map<std::string, std::string> chosen_env(const std::string& names) {
   constexpr std::string_view between = ", \t\r\n";
   std::map<std::string, std::string> env;
@@ -70,7 +71,7 @@ class Fetcher::Impl : public std::enable_shared_from_this<Fetcher::Impl> {
  private:
   enum class Stage {
     fetching,    // ArtifactFetched is pending
-    resumable,   // the attempt failed, and the keeper waits for a command
+    resumable,   // the attempt failed; the keeper process (keeper.cpp) waits for a command
     staged,      // the attempt succeeded, and the keeper waits for a command
     installing,  // TaskFileWritten is pending
     over,        // waiting for the keeper to exit

@@ -53,12 +53,12 @@ class Fetcher {
   void carry_out(const core::world::InstallArtifact& effect);
   /// Discards any artifacts that are still staged for the allocation.
   void carry_out(const core::world::RemoveAllocDir& effect);
-  /// Cancels a fetch. Tokens that do not belong to a fetch are ignored.
+  /// Cancels a fetch and discards its staging area. Tokens that do not belong to a fetch are ignored.
   void carry_out(const core::world::EndWork& effect);
 
  private:
   class Impl;
-  std::shared_ptr<Impl> impl_;  // shared so that late handlers can detect destruction
+  std::shared_ptr<Impl> impl_;  // shared so that queued handlers can detect that the Fetcher is gone
 };
 
 }  // namespace io_real::fetch

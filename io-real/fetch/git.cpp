@@ -44,7 +44,8 @@ bool write_secret(const std::string& path, std::string_view text) {
   return file && host::write_all(file.get(), text);
 }
 
-// Pass keys and known_hosts explicitly, because ssh takes its home directory from the passwd database.
+// Pass keys and known_hosts explicitly, because ssh ignores $HOME and takes its home directory from the passwd
+// database.
 std::string prepare_ssh(const Clone& what) {
   const char* const given = std::getenv("GIT_SSH_COMMAND");
   std::string command = given != nullptr && *given != '\0' ? given : "ssh";
@@ -70,7 +71,7 @@ std::string prepare_ssh(const Clone& what) {
 
 std::string prepare(const Clone& what) {
   std::string config = host::read_small_file(what.home + "/.gitconfig").value_or("");
-  // A local source repository may be owned by another user.
+  // Mark all directories as safe, because git otherwise rejects a local source repository that another user owns.
   config += "\n[safe]\n\tdirectory = *\n[advice]\n\tdetachedHead = false\n";
   const core::artifact::Url& url = what.source.url;
   if (!url.user_info.empty() && url.scheme != "ssh") {

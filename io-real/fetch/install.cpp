@@ -172,9 +172,9 @@ Fd make_aside(const Fd& folder) {
   return open_folder(folder.get(), name);
 }
 
-// The allocation directory may be a bind mount, and rename does not work across mounts. A clone of the parent
-// directory's mount contains both the staging area and the destination. Returns nullopt if the artifact must be copied
-// instead.
+// Moves the artifact when the allocation directory is a bind mount. rename does not work across mounts, so this uses a
+// clone of the parent directory's mount, which contains both the staging area and the destination. Returns "" on
+// success, an error message on failure, or nullopt if the artifact must be copied instead.
 std::optional<std::string> move_beneath_mount(const Destination& destination, const std::string& workplace,
                                               const Folder& beside, bool exists) {
   const std::string path = destination.alloc.path_of(beside.fd());

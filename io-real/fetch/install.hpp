@@ -15,7 +15,7 @@ namespace io_real::fetch {
 
 /// The destination of an artifact. It is opened before the download so that errors are reported early.
 struct Destination {
-  host::Folder alloc;             // the allocation directory, restricted to the task's part
+  host::Folder alloc;             // the allocation directory, limited to the paths that the task may use
   std::vector<std::string> path;  // relative to `alloc`
   Owner owner;
   std::uint64_t max_bytes = 0;

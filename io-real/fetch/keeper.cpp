@@ -77,8 +77,8 @@ Child::Child(const Order& order, const Source& source, const std::string& folder
   }
   result_.reset(ends[0]);
   const Fd input(ends[1]);
-  // When the first process of a PID namespace exits, all others are killed. Without privileges, fall back to a process
-  // group.
+  // Run the worker as the first process of a new PID namespace, so that its exit kills all of its descendants. Without
+  // the privileges for that, they are killed as a process group.
   ::unshare(CLONE_NEWPID);
   pid_ = ::fork();
   if (pid_ < 0) error_ = errno_text("fork", errno);

@@ -13,7 +13,7 @@
 namespace io_real::fetch {
 namespace {
 
-// From the kernel documentation (userspace-api/landlock), because older headers lack these constants.
+// These values are copied from the kernel documentation (userspace-api/landlock), because older headers lack them.
 constexpr std::uint64_t refer = 1ULL << 13;     // since Landlock ABI 2
 constexpr std::uint64_t truncate = 1ULL << 14;  // since Landlock ABI 3
 constexpr std::uint64_t bind_tcp = 1ULL << 0;   // since Landlock ABI 4

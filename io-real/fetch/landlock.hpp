@@ -13,7 +13,8 @@ namespace io_real::fetch {
 class Landlock {
  public:
   /// Allows writing below `folder`, running system programs, reading resolver files and certificates, and accessing
-  /// `extra_paths` ("d:r:/srv/git": d or f, then any of r, w, x, c).
+  /// `extra_paths`. An entry such as "d:r:/srv/git" has a type (d for directory, f for file), rights (any of r, w, x,
+  /// and c for create) and a path.
   Landlock(const std::string& folder, const std::vector<std::string>& extra_paths);
   /// Permanently applies the rules to this process and its children. Returns an error message, or "" on success.
   std::string enforce() const;

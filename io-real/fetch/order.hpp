@@ -17,7 +17,7 @@ namespace io_real::fetch {
 
 struct Order {
   std::string alloc_dir;
-  std::string home;                        // the agent user's home, for keys and passwords
+  std::string home;                        // the home directory of the agent's user, which holds SSH keys and passwords
   std::map<std::string, std::string> env;  // environment variables passed to the fetch
   bool isolate = true;
   std::vector<std::string> extra_paths;
@@ -36,13 +36,13 @@ std::optional<Order> decode_order(std::string_view bytes);
 struct Report {
   std::string error;  // empty on success
   std::uint16_t status = 0;
-  bool interrupted = false;  // as in ArtifactFetched
+  bool interrupted = false;  // same meaning as ArtifactFetched::interrupted
 
   /// Returns true if the failure can be retried, in which case the sandboxed worker waits for a command.
   bool can_resume() const { return status != 0 || interrupted; }
 };
 std::string encode_report(const Report& report);
-/// Returns nullopt for an invalid report, which means that the process died before sending one.
+/// Returns nullopt if `bytes` is not a valid report, for example because the process died before sending one.
 std::optional<Report> decode_report(std::string_view bytes);
 
 /// The reply to a report, sent as one packet. The agent may close the socket instead.

@@ -72,7 +72,7 @@ constexpr std::uint32_t architecture = AUDIT_ARCH_AARCH64;
 #else
 constexpr std::uint32_t architecture = 0;
 #endif
-constexpr std::uint32_t x32_bit = 0x40000000;  // marks x32 system call numbers on x86-64
+constexpr std::uint32_t x32_bit = 0x40000000;  // on x86-64, this bit is set in the system call numbers of the x32 ABI
 
 sock_filter statement(int code, std::uint32_t value) { return {static_cast<std::uint16_t>(code), 0, 0, value}; }
 sock_filter jump(int code, std::uint32_t value, std::uint8_t if_true, std::uint8_t if_false) {
@@ -86,7 +86,7 @@ std::vector<sock_filter> program() {
   std::vector<sock_filter> steps;
   steps.push_back(statement(load, offsetof(seccomp_data, arch)));
   steps.push_back(jump(BPF_JEQ, architecture, 1, 0));
-  steps.push_back(refuse);  // 32-bit system calls use different numbers
+  steps.push_back(refuse);  // reject other architectures, such as 32-bit x86, whose call numbers differ
   steps.push_back(statement(load, offsetof(seccomp_data, nr)));
   steps.push_back(jump(BPF_JGE, x32_bit, 0, 1));
   steps.push_back(refuse);

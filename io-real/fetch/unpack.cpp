@@ -20,7 +20,7 @@ namespace {
 using host::errno_text;
 using host::Fd;
 
-constexpr std::size_t max_depth = 256;  // limited because removal holds one descriptor per level
+constexpr std::size_t max_depth = 256;  // removing a tree needs one open descriptor per directory level
 
 std::string_view kind_of(mode_t type) {
   return type == AE_IFCHR || type == AE_IFBLK ? "a device" : type == AE_IFIFO ? "a named pipe" : "a socket";
@@ -55,8 +55,9 @@ class Unpacker {
   std::uint64_t bytes_ = 0;
   std::uint64_t entries_ = 0;
   std::uint64_t files_ = 0;
-  bool raw_ = false;                                          // a compressed file, not an archive
-  std::vector<std::pair<std::string, mode_t>> folder_modes_;  // applied last, because a mode may deny us access
+  bool raw_ = false;  // a compressed file, not an archive
+  // set last, because a directory's mode may block writes to it
+  std::vector<std::pair<std::string, mode_t>> folder_modes_;
 };
 
 std::string Unpacker::problem() const {
@@ -110,7 +111,8 @@ std::string Unpacker::add(archive_entry* entry) {
   const std::string name = text != nullptr ? text : "";
   const mode_t type = library_.filetype(entry);
   if (what_.single_file) {
-    if (type == AE_IFDIR || files_ > 0) return "expected a single file, but the archive contains more: " + name;
+    if (type == AE_IFDIR || files_ > 0)
+      return "expected a single file, but the archive contains a directory or a second file: " + name;
     const auto last = what_.target.substr(what_.target.rfind('/') + 1);
     if (type != 0 && type != AE_IFREG) return "expected a single file: " + name;
     return add_file(name, root_, last, entry);

@@ -17,7 +17,7 @@ struct Unpacking {
   std::uint64_t max_files = 0;
 };
 
-/// Returns an error message that names the entry, or "" on success.
+/// Unpacks the archive. Returns "" on success, or an error message.
 std::string unpack(const Archive& library, const Unpacking& what);
 
 }  // namespace io_real::fetch

@@ -37,11 +37,11 @@ void set_environment(const Order& order, const std::string& folder) {
   ::clearenv();
   ::setenv("PATH", search_path, 1);
   for (const auto& [name, value] : order.env) ::setenv(name.c_str(), value.c_str(), 1);
-  // libcurl reads only the lowercase variable, while Go reads both.
+  // libcurl reads only `http_proxy`. Accept `HTTP_PROXY` too, as Go does.
   if (const char* const proxy = std::getenv("HTTP_PROXY")) ::setenv("http_proxy", proxy, 0);
   ::setenv("HOME", (folder + '/' + home_name).c_str(), 1);
   ::setenv("TMPDIR", folder.c_str(), 1);
-  ::unsetenv("NETRC");               // the file has been copied to the new home
+  ::unsetenv("NETRC");               // the netrc file has been copied to the worker's home directory
   ::setlocale(LC_CTYPE, "C.UTF-8");  // for non-ASCII names in archives
 }
 

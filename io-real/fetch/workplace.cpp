@@ -82,11 +82,11 @@ std::string copy_home(const Order& order, const Source& source, const fs::path& 
 
 std::expected<Workplace, std::string> Workplace::make(const Order& order, const Source& source) {
   const fs::path all = fs::path(order.alloc_dir) / ".fetch";
-  // Without a private mount namespace, the unprivileged worker must be able to traverse this directory, but not list
-  // it.
+  // Mode 0711 lets the unprivileged worker traverse this directory without listing it. The worker needs that access
+  // when it has no private mount namespace.
   if (::mkdir(all.c_str(), 0711) != 0 && errno != EEXIST) return std::unexpected(errno_text(all.string(), errno));
   if (::chmod(all.c_str(), 0711) != 0) return std::unexpected(errno_text(all.string(), errno));  // Override the umask.
-  // Serialize creation and cleanup, because a new directory is not locked yet.
+  // Lock the parent directory, so that another fetch cannot remove the new staging directory before it is locked.
   const Fd turn = open_folder(all);
   if (!turn || ::flock(turn.get(), LOCK_EX) != 0) return std::unexpected(errno_text(all.string(), errno));
   remove_leftovers(all);

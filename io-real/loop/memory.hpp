@@ -3,8 +3,8 @@
 
 namespace io_real::loop {
 
-/// Releases the allocator's free memory for this thread. The allocator does that by itself only while the thread
-/// allocates, so an idle thread would keep the memory of a large response, even after other threads free it.
+/// Returns this thread's free memory to the operating system. The allocator does so automatically only while the thread
+/// is allocating. An idle thread would otherwise keep the memory of a large response, even after other threads free it.
 void return_free_memory();
 
 /// Unmaps the code and read-only pages touched so far, most of which are only needed at startup. They stay in the page

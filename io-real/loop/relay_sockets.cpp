@@ -19,8 +19,8 @@ using Listener = net::http::TaskListener;
 using Tcp = boost::asio::ip::tcp;
 using Endpoint = boost::asio::generic::stream_protocol::endpoint;
 
-// A per-socket limit, so that a task cannot exhaust the agent's descriptors. Consul accepts 200 connections per
-// address.
+// Limits the connections per socket, so that a task cannot exhaust the agent's descriptors. The value is above Consul's
+// default limit of 200 connections per address.
 constexpr std::size_t max_relayed_connections = 256;
 constexpr std::size_t relay_buffer_bytes = 16 * 1024;
 

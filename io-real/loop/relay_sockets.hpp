@@ -31,7 +31,7 @@ class RelaySockets {
   class Socket;
 
   boost::asio::io_context& loop_;
-  std::map<std::pair<std::string, std::string>, std::unique_ptr<Socket>> sockets_;  // by allocation and path
+  std::map<std::pair<std::string, std::string>, std::unique_ptr<Socket>> sockets_;  // keyed by allocation ID and path
 };
 
 }  // namespace io_real::loop

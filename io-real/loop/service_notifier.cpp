@@ -91,7 +91,7 @@ void ServiceNotifier::reloaded(std::string_view error) {
   send("READY=1\nSTATUS=" + status.substr(0, max_status));
 }
 
-// The start timeout is not extended, so that a start blocked by a full disk fails.
+// Only the stop timeout is extended. A start that hangs, for example on a full disk, must still time out.
 void ServiceNotifier::beat() {
   if (config_.watchdog.count() > 0) send("WATCHDOG=1");
   if (reported_ == Phase::stopping)

@@ -10,7 +10,7 @@
 namespace io_real::loop {
 
 struct ServiceConfig {
-  std::string notify_socket;             // empty disables notifications
+  std::string notify_socket;             // if empty, no notifications are sent
   std::chrono::microseconds watchdog{};  // zero disables the watchdog
 };
 
@@ -31,12 +31,13 @@ class ServiceNotifier {
   void reloading();
   /// Reports that a reload has finished. `error` is empty if the new configuration was applied.
   void reloaded(std::string_view error);
-  /// Signals that the loop is alive. This resets the watchdog and extends the stop timeout during a drain.
+  /// Tells systemd that the event loop is alive. This resets the watchdog and, while the agent is stopping, extends the
+  /// stop timeout.
   void beat();
   std::chrono::microseconds beat_interval() const;
 
  private:
-  /// Returns false if the caller should retry.
+  /// Sends a notification. Returns false if there is no socket or systemd's queue is full.
   bool send(const std::string& message) const;
 
   ServiceConfig config_;

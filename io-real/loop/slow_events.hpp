@@ -14,7 +14,7 @@ class SlowEvents {
   explicit SlowEvents(core::Duration limit) : limit_(limit) {}
 
   void begin(core::Instant now);
-  /// Returns an event for core if handling `event` exceeded the limit.
+  /// Returns a LoopWasSlow event if handling `event` took longer than the limit.
   std::optional<core::world::LoopWasSlow> end(const core::world::Event& event, core::Instant now) const;
 
  private:

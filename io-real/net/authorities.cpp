@@ -52,7 +52,8 @@ std::expected<void, std::string> add_files_below(const std::string& folder, Auth
   return {};
 }
 
-// As in Go, a missing directory is not an error, and the bundle is used in addition to the directories.
+// Returns the system CA bundle and the files in the SSL_CERT_DIR directories, or an empty list if that variable is
+// unset or empty. As in Go, a missing directory is not an error.
 AuthorityFiles files_of_system() {
   const char* const folders = std::getenv("SSL_CERT_DIR");
   if (folders == nullptr || *folders == '\0') return {};
@@ -79,7 +80,8 @@ std::string version_of_file(const std::string& path) {
 /// Collects certificates from PEM strings and removes duplicates.
 class CertificateSet {
  public:
-  /// Returns whether the text contains a certificate. Other or corrupt PEM blocks are skipped.
+  /// Adds the certificates in `text`, and returns true if there was at least one. Skips PEM blocks that are corrupt or
+  /// are not certificates.
   bool add(std::string_view text) {
     constexpr std::string_view begin = "-----BEGIN ";
     bool found = false;

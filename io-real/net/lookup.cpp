@@ -73,7 +73,7 @@ std::expected<std::vector<ServiceTarget>, std::string> service_targets(const std
   constexpr int port_offset = 4;
   constexpr int target_offset = 6;
   std::vector<unsigned char> answer(NS_MAXMSG);
-  const int size = ::res_search(name.c_str(), ns_c_in, ns_t_srv, answer.data(), NS_MAXMSG);  // uses thread-local state
+  const int size = ::res_search(name.c_str(), ns_c_in, ns_t_srv, answer.data(), NS_MAXMSG);  // thread-safe
   if (size < 0) return std::unexpected(lookup_error(name, h_errno == TRY_AGAIN ? EAI_AGAIN : EAI_NONAME, 0));
   ns_msg message{};
   if (::ns_initparse(answer.data(), std::min(size, NS_MAXMSG), &message) != 0)

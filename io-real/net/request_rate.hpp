@@ -33,14 +33,15 @@ class RequestRate {
  private:
   static constexpr std::size_t few = 1024;
 
-  // Removes idle addresses, whose state equals that of a new address.
+  // Removes the addresses whose full burst is available again. They need no entry, because an unknown address gets the
+  // same allowance.
   void sweep(core::Instant now) {
     std::erase_if(paid_until_, [&](const auto& one) { return one.second <= now; });
     sweep_at_ = 2 * paid_until_.size() + few;
   }
 
   core::Duration per_request_{};
-  std::map<std::string, core::Instant> paid_until_;  // each request advances this by 1/rate seconds
+  std::map<std::string, core::Instant> paid_until_;  // each request advances its address's time by `per_request_`
   std::size_t sweep_at_ = few;
 };
 

@@ -15,7 +15,8 @@
 
 namespace io_real::net {
 
-// OpenSSL's in-memory transport. It reads the input of take() and buffers writes for outgoing().
+// An in-memory transport (BIO) for OpenSSL. OpenSSL reads the bytes passed to take(), and its writes are buffered for
+// outgoing().
 struct TlsChannel::Wire {
   SSL* ssl = nullptr;
   std::string_view in;

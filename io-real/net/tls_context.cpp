@@ -51,7 +51,8 @@ struct Version {
 constexpr std::array versions{Version{"tls10", TLS1_VERSION}, Version{"tls11", TLS1_1_VERSION},
                               Version{"tls12", TLS1_2_VERSION}, Version{"tls13", TLS1_3_VERSION}};
 
-/// Returns an OpenSSL cipher list. The error is the first unknown name.
+/// Converts comma-separated Go cipher suite names to an OpenSSL cipher list. Returns the first unknown name as the
+/// error.
 std::expected<std::string, std::string> cipher_list(std::string_view names) {
   std::string out;
   const auto add = [&](const char* name) { out += (out.empty() ? "" : ":") + std::string(name); };

@@ -21,8 +21,8 @@ struct TlsFiles {
   std::string ca_file;
   std::string cert_file;
   std::string key_file;
-  std::string cipher_suites;  // comma-separated Go names; empty selects the defaults
-  std::string min_version;    // "tls10" to "tls13"; empty: "tls12"
+  std::string cipher_suites;  // comma-separated names as spelled in Go; if empty, the defaults apply
+  std::string min_version;    // "tls10" to "tls13"; defaults to "tls12" if empty
   bool prefer_server_cipher_suites = false;
 };
 
@@ -45,11 +45,11 @@ std::expected<TlsContext, std::string> client_context(const core::world::ClientT
 /// Adds the result of trusted_authorities() to the context's trust store.
 void trust_authorities(ssl_ctx_st* context, const std::string& pem);
 
-/// Returns the name that the server's certificate must match: the configured name, or else the host. Returns "" for
-/// "*", which accepts any name signed by a trusted CA.
+/// Returns the name that the server's certificate must match: the configured name, or else `host`. Returns "" if the
+/// configured name is "*", which accepts any certificate signed by a trusted CA.
 std::string verified_name(const core::world::ClientTls& tls, const std::string& host);
 
-/// The TLS contexts of an agent's ports. Null disables TLS.
+/// The TLS contexts of the agent's HTTP and RPC ports. A port with a null context does not use TLS.
 struct AgentTls {
   TlsContext http;
   TlsContext rpc;

@@ -31,12 +31,12 @@ class Calls {
 
  private:
   struct ServiceCall {
-    core::world::CallHttp request;  // the current request
+    core::world::CallHttp request;  // replaced each time a redirect is followed
     std::chrono::steady_clock::time_point sent;
     int redirects = 0;
   };
   void send(const core::world::CallHttp& request);
-  /// Thread-safe. The answer is dropped if its call has already ended.
+  /// Passes the answer to the loop's thread, which drops it if the call has already ended. Thread-safe.
   void post(core::world::HttpAnswered answer);
   void answered(core::world::HttpAnswered answer);
 

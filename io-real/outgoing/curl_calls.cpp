@@ -14,7 +14,7 @@ namespace io_real::outgoing {
 
 namespace world = core::world;
 
-/// Owns the multi handle. Everything except `post` and the destructor runs on the worker thread.
+/// Owns the multi handle. Everything except the constructor, the destructor and `post` runs on the worker thread.
 class CurlCalls::Worker {
  public:
   Worker(const fetch::Curl& curl, CURLM* multi, Deliver deliver)
@@ -50,7 +50,7 @@ class CurlCalls::Worker {
 
  private:
   void run() {
-    constexpr int idle_wait_ms = 3'600'000;  // libcurl shortens it to its next timeout
+    constexpr int idle_wait_ms = 3'600'000;  // libcurl wakes up earlier if one of its own timeouts is due
     while (!stopped_) {
       curl_.multi_poll(multi_, nullptr, 0, idle_wait_ms, nullptr);
       for (const auto& order : take_orders()) order();

@@ -20,9 +20,9 @@ class CurlCalls {
   /// Cancels all calls. No answers are delivered afterwards.
   ~CurlCalls();
 
-  /// `proxy` is a URL, or empty for none.
+  /// Starts the call. `proxy` is the proxy's URL, or empty for a direct connection.
   void begin(core::world::CallHttp call, std::string proxy);
-  /// Cancels the call. An answer may already be in flight.
+  /// Cancels the call. Its answer may still be delivered if the transfer finishes first.
   void end(core::world::WorkToken token);
 
  private:

@@ -43,10 +43,10 @@ class CurlTransfer {
   curl_slist* headers_ = nullptr;
   curl_slist* connect_to_ = nullptr;
   std::string host_;
-  std::string address_;  // "vault.example:8200"
+  std::string address_;  // host and port, such as "vault.example:8200"
   bool has_proxy_ = false;
   bool has_head_ = false;  // all response headers have arrived
-  bool is_full_ = false;   // `answer_limit` is reached
+  bool is_full_ = false;   // the response body has reached its size limit
   core::world::HttpAnswered answer_;
 };
 

@@ -8,8 +8,9 @@ namespace io_real::outgoing {
 struct Proxies {
   std::string http;
   std::string https;
-  /// A comma-separated list of "*", addresses, networks and domains. A domain includes its subdomains; ".example.com"
-  /// matches only subdomains. Addresses and domains may have a port.
+  /// The destinations that bypass the proxy (NO_PROXY), as a comma-separated list of "*", addresses, networks and
+  /// domains. A domain includes its subdomains; ".example.com" matches only subdomains. Addresses and domains may have
+  /// a port.
   std::string exceptions;
 
   /// Reads HTTP_PROXY, HTTPS_PROXY and NO_PROXY, falling back to the lowercase names.

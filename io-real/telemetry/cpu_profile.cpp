@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::chrono::microseconds sample_period{10'000};
 constexpr int max_frames = 96;
-constexpr std::size_t handler_frames = 2;  // take_sample and the signal trampoline
+constexpr std::size_t handler_frames = 2;  // skipped in each stack: take_sample and the signal trampoline
 
 struct StackSlot {
   static constexpr int empty = 0, being_written = -1;
@@ -29,8 +29,8 @@ struct StackSlot {
   std::array<void*, max_frames> frames{};
 };
 
-// The ring is global because a signal handler takes no context and cannot allocate or lock. Its pages stay untouched
-// until the first profile.
+// The ring buffer is global because a signal handler takes no context and cannot allocate or lock. It uses no physical
+// memory until the first profile is taken.
 struct StackRing {
   std::array<StackSlot, 512> slots;
   std::atomic<std::size_t> next{0};

@@ -1,4 +1,4 @@
-// The host data for /v1/agent/host.
+// Collects the host information that /v1/agent/host returns.
 #pragma once
 
 #include <string>

@@ -88,7 +88,8 @@ class Inspector::Job {
     const auto opened =
         what_.what == world::Inspection::journal ? reader.open_journal(what_) : reader.open_file(owner_.log_file_);
     if (!opened) return std::unexpected(opened.error());
-    // An empty first part confirms that the log is open, because a followed journal may stay idle for a long time.
+    // Send an empty first part to confirm that the log is open, because `journalctl --follow` may print nothing for a
+    // long time.
     Result part = "";
     while (hand_over(*part, stop)) {
       part = reader.read(stop);
@@ -97,7 +98,7 @@ class Inspector::Job {
     return part;
   }
 
-  // Returns false if the inspection was cancelled.
+  // Sends one part to core and waits for ContinueInspection. Returns false if the inspection was cancelled.
   bool hand_over(const std::string& part, const std::stop_token& stop) {
     owner_.report_(world::ProcessInspected{what_.token, part, true});
     std::unique_lock lock(mutex_);

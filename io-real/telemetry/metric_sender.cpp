@@ -79,7 +79,8 @@ class CollectorSocket {
     return connect(reinterpret_cast<const sockaddr*>(&address), sizeof address);
   }
 
-  // Tries IPv4 first, where collectors usually listen, and moves to the next address after a failure.
+  // Resolves the host and connects to one of its addresses. IPv4 addresses come first, because collectors usually
+  // listen on IPv4. After a failure, the next call uses the next address.
   std::string open_host() {
     addrinfo hints{};
     hints.ai_socktype = type();

@@ -9,7 +9,8 @@
 
 namespace io_real::telemetry {
 
-/// Keys are the metric names of Prometheus' process collector. Unreadable values are omitted.
+/// Returns this process's statistics, keyed by the metric names of Prometheus' process collector. Values that cannot be
+/// read are omitted.
 std::map<std::string, double> process_figures();
 /// Returns the process's command-line arguments, separated by NUL bytes.
 std::string command_line();

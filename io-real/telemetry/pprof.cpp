@@ -93,7 +93,7 @@ std::string encode(const Profile& profile) {
   std::uint64_t id = 0;
   for (const Mapping& one : profile.mappings)
     out += field(mapping_field, field(1, ++id) + field(2, one.start) + field(3, one.limit) + field(4, one.offset) +
-                                    field(5, tables.string(one.file)) + field(7, 1));  // has_functions
+                                    field(5, tables.string(one.file)) + field(7, 1));  // field 7 is has_functions
   for (const Profile::Sample& sample : profile.samples) {
     std::string stack;
     for (const std::string& name : sample.names) stack += varint(tables.location(name));

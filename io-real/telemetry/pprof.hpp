@@ -25,8 +25,8 @@ struct Profile {
     std::vector<std::uint64_t> addresses{};
   };
 
-  std::string type;  // "cpu"
-  std::string unit;  // "nanoseconds"
+  std::string type;  // what the samples measure, such as "cpu"
+  std::string unit;  // the unit of the sample values, such as "nanoseconds"
   std::string comment;
   std::uint64_t period = 1;
   core::Duration duration{};
@@ -37,7 +37,7 @@ struct Profile {
 
 /// Encodes the profile as gzipped protobuf.
 std::string encode(const Profile& profile);
-/// Returns one line per named sample, largest first.
+/// Formats the profile as text: a header, then each sample's value and `names` on one line, largest value first.
 std::string as_text(Profile profile);
 
 }  // namespace io_real::telemetry

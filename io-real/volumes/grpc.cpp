@@ -49,7 +49,7 @@ std::string_view field_of(std::string_view lines, const std::string& name) {
   return lines.substr(0, lines.find('\r'));
 }
 
-// gRPC requires invalid escapes to be preserved.
+// Decodes percent escapes. Invalid escapes are left unchanged, as gRPC requires.
 std::string percent_decoded(std::string_view text) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {

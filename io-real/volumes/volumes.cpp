@@ -51,7 +51,8 @@ void make_folders(const fs::path& top, std::span<const std::string> paths) {
   for (const std::string& path : paths) fs::create_directories(path);
 }
 
-// Never removes a regular file or a non-empty directory, because a volume may still be mounted there.
+// Removes the sockets and empty directories in `paths`, and their empty parents below `top`. Never removes a regular
+// file or a non-empty directory, because a volume may still be mounted there.
 void prune(const std::string& top, std::span<const std::string> paths) {
   for (const std::string& path : paths) {
     std::error_code ignored;
@@ -60,7 +61,7 @@ void prune(const std::string& top, std::span<const std::string> paths) {
   }
 }
 
-// Mounts inside the volume do not belong to it and are left in place.
+// Deletes the volume's directory. Anything mounted inside it is left in place and makes the removal fail.
 Result remove_volume(const fs::path& path) {
   const host::Folder parent = host::Folder::at(path.parent_path());
   const bool is_gone = parent ? parent.remove(path.filename()) : errno == ENOENT;

@@ -23,7 +23,7 @@ struct Container {
   enum class State { created, running, exited } state = State::created;
   std::int32_t exit_code = 0;
   bool oom_killed = false;
-  bool interrupted = false;  // stopped with the engine or machine; not visible in the API
+  bool interrupted = false;  // set if an engine or machine shutdown stopped it; not shown in the API
   std::int32_t stop_signal = sigterm;
   std::int64_t created = 0;  // seconds since 1970
   std::int64_t pid = 0;

@@ -22,7 +22,7 @@ constexpr std::int32_t ended_unseen = 255;
 
 bool is_of_podman(const engine::Container& container) { return container.launch.driver == "podman"; }
 
-// The libpod API returns only the exit code.
+// Returns the body of a wait response: a bare exit code for Podman, or a JSON object for Docker.
 std::string waited_for(const engine::Container& container) {
   if (is_of_podman(container)) return std::to_string(container.exit_code);
   return json::serialize(json::object{{"StatusCode", container.exit_code}});
@@ -261,7 +261,7 @@ void Engine::stop(TrueTime now, Ending how) {
   for (const auto& [when, answered] : std::exchange(answers_, {})) cut.insert(answered.call);
   for (auto& [id, container] : containers_) {
     for (const world::EngineCallId call : std::exchange(container.waiting, {})) cut.insert(call);
-    // Each Podman container has its own monitor process, so it survives without the service.
+    // Each Podman container has its own monitor process, so it keeps running when the Podman service stops.
     if (!container.runs() || how == Ending::live_restore || (is_of_podman(container) && !ends_machine)) continue;
     for (const world::EngineCallId call : std::exchange(container.collecting, {})) cut.insert(call);
     const bool ends_well = is_orderly && container.life.is_ended_by(container.stop_signal);

@@ -14,9 +14,9 @@ namespace io_sim::engine {
 class Execs {
  public:
   Reply create(const Request& request, bool task_is_healthy);
-  /// Returns the response chunks for /exec/ID/WHAT.
+  /// Returns the response chunks for a request to /exec/ID. `what` is the rest of the path, such as "/resize".
   std::vector<Reply> answer(const Request& request, const std::string& id, const std::string& what);
-  /// Handles input and returns the resulting output.
+  /// Passes input to an attached command and returns the command's output.
   std::vector<Reply> take(const core::world::SendToEngine& input);
 
   void cancel(core::world::EngineCallId call) { attached_.erase(call); }

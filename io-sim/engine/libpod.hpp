@@ -1,5 +1,5 @@
-// The Podman API of the simulated engine. A host's single engine serves both the Docker and the Podman socket, as if
-// one were a symlink to the other. The socket path selects Podman, and a path below /run/user selects rootless mode.
+// The Podman API of the simulated engine. One engine per host serves both the Docker socket and the Podman socket. The
+// socket path determines whether the engine identifies itself as Podman. A path under /run/user selects rootless mode.
 #pragma once
 
 #include <optional>

@@ -33,11 +33,11 @@ struct OutsideCall {
   std::optional<Service> service{};  // the service whose faults apply
   core::world::WorkToken token{};    // for cancellation by EndWork; zero if not cancellable
   core::Duration takes{};            // duration without faults
-  core::Duration timeout{};          // zero: none
-  bool done_at_its_end = false;      // if true, the call has no effect if the agent exits or cancels first
+  core::Duration timeout{};          // zero means no timeout
+  bool done_at_its_end = false;      // if true, the call takes effect only if the agent is still waiting when it ends
   std::function<core::world::Event()> serve{};
   std::function<core::world::Event(const CallFailure&)> fail{};
-  std::function<bool()> is_cut_off{};  // checked when the answer is due: whether the service has stopped
+  std::function<bool()> is_cut_off{};  // returns true if the service has stopped; called when the answer is due
 };
 
 class AgentLink {

@@ -19,13 +19,14 @@ class Artifacts {
   void on(const core::world::EndWork& end) { staged_.erase(end.token); }
   void agent_ended() { staged_.clear(); }
 
-  /// The number of staging areas.
+  /// Returns the number of downloads that are in progress or waiting to be installed.
   std::size_t staged() const { return staged_.size(); }
 
  private:
   AgentLink& link_;
   AllocFiles& files_;
-  /// Staged files by path in the allocation directory. Empty until the download completes.
+  /// The staged files of each download, by path in the allocation directory. A download has no files until it
+  /// completes.
   std::map<core::world::WorkToken, std::map<std::string, std::string>> staged_;
 };
 

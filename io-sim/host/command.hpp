@@ -16,7 +16,7 @@ struct CommandResult {
   std::string output;
   std::int32_t exit_code = 0;
   core::Duration takes{};
-  bool copies_input = false;  // echoes its input until EOF
+  bool copies_input = false;  // whether the command echoes its input until EOF
 };
 
 CommandResult run_command(const std::vector<std::string>& argv, bool task_is_healthy);

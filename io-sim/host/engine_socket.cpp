@@ -64,7 +64,7 @@ Engine& EngineSocket::install(Engine::Traits traits) {
 
 void EngineSocket::on(const world::CallEngine& call) {
   if (!engine_) {
-    if (call.when_there) return;  // the call waits forever
+    if (call.when_there) return;  // no engine is installed, so the call waits forever
     const std::string path = call.endpoint.substr(call.endpoint.find("://") + 3);
     return link_.tell(world::EngineAnswered{call.call, 0, "", false,
                                             "dial unix " + path + ": connect: no such file or directory",

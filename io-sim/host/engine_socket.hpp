@@ -1,5 +1,5 @@
 // The connection from an agent to its host's container engine. The engine may be missing, down, slow to start or
-// frozen. Calls are subject to the engine's faults, and pulls to the registry's.
+// frozen. Registry faults apply to image pulls, and engine faults apply to all other calls.
 #pragma once
 
 #include <cstdint>

@@ -14,7 +14,7 @@ constexpr const char* no_such_file = ": No such file or directory";
 
 std::string input_output_error(const std::string& what) { return what + ": Input/output error"; }
 
-// Removes leading and trailing slashes, "." and "..".
+// Normalizes a path: resolves "." and "..", and removes leading, trailing and repeated slashes.
 std::string clean_path(std::string_view path) {
   std::string out;
   while (!path.empty()) {

@@ -1,5 +1,5 @@
-// Allocation directories on a simulated host. They survive agent restarts and reboots, except that a reboot clears the
-// in-memory `secrets` and `private`. Writes fail while the disk is full.
+// Allocation directories on a simulated host. They survive agent restarts and reboots, but a reboot clears the
+// in-memory `secrets` and `private` directories. Writes to the other directories fail while the disk is full.
 #pragma once
 
 #include <cstdint>
@@ -46,7 +46,7 @@ class AllocFiles {
  private:
   /// Metadata for entries other than regular files with mode 0644.
   struct Details {
-    char kind = '-';  // as `ls -l` shows it
+    char kind = '-';  // the file type, as shown by `ls -l`
     std::uint32_t mode = 0644;
     std::uint32_t uid = 0;
     std::uint32_t gid = 0;
@@ -61,8 +61,8 @@ class AllocFiles {
   AgentLink& link_;
   const Machinery& machinery_;
   std::map<std::string, std::vector<std::string>> folders_;
-  std::map<std::string, std::set<std::string>> linked_tasks_;  // by allocation
-  std::map<FileName, std::string> contents_;                   // for a symlink, its target; for a directory, ""
+  std::map<std::string, std::set<std::string>> linked_tasks_;  // tasks with an `alloc` symlink, by allocation ID
+  std::map<FileName, std::string> contents_;                   // file data; a symlink stores its target, a directory ""
   std::map<FileName, Details> details_;
 };
 

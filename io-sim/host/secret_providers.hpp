@@ -1,8 +1,8 @@
-// External secret providers on a simulated host. Each host file in `secret_provider_folder` is a provider, and its
-// contents are the version. Fetches are subject to the faults of the "secrets" service.
+// External secret providers on a simulated host. Each host file in `secret_provider_folder` is a provider, and the file
+// contains the provider's version. Faults of the "secrets" service apply to fetches.
 //
-// A provider returns the keys `password` (provided_password()), `label` (the path) and `token` (its TOKEN variable).
-// The path "missing" returns an error.
+// A provider returns three keys: `password` is the result of provided_password(), `label` is the requested path, and
+// `token` is the provider's TOKEN environment variable. Fetching the path "missing" returns an error.
 #pragma once
 
 #include <string>

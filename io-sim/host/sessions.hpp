@@ -1,4 +1,4 @@
-// Exec sessions in simulated process tasks. They end when the agent exits.
+// Exec sessions in simulated tasks that run as processes. The sessions end when the agent exits.
 #pragma once
 
 #include <cstdint>

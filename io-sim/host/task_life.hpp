@@ -36,7 +36,8 @@ struct TaskLife {
   bool oom_killed = false;  // ends in an OOM kill: exit code 137, signal 9
   bool ignores_signals = false;
   core::Duration stops_in = core::Duration{5'000'000};  // time to exit after a signal
-  /// Simulates a crash loop: the first `crashes` starts on this host crash, and later ones behave as above.
+  /// Simulates a crash loop: the task crashes on its first `crashes` starts on this host. Later starts use the fields
+  /// above.
   std::uint32_t crashes = 0;
   core::Duration crashes_after = core::Duration{100'000'000};
   std::int32_t crash_exit_code = 1;

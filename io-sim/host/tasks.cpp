@@ -85,8 +85,8 @@ void Tasks::on(const world::StartTask& start) {
   // Like the real host, refuse to start a running task again.
   if (running(start.key) != nullptr) return refuse("the task is already running", false);
   if (life.fails_to_start) return refuse("simulated start failure", true);
-  // A real host would fail if the network namespace is missing. Here the task starts, so that the NETWORK rule reports
-  // it.
+  // A real host would fail the start if the network namespace were missing. Here the task starts, so that the NETWORK
+  // rule reports the missing namespace.
   const HostTask& task = add(launch, life,
                              {.pid = ++last_pid_,
                               .start_ticks = static_cast<std::uint64_t>(link_.now().ns),
@@ -99,7 +99,8 @@ void Tasks::on(const world::StartTask& start) {
 void Tasks::on(const world::RecoverTask& recover) {
   const core::Duration takes = link_.program_time();
   const auto found = tasks_.find(recover.key);
-  // As on a real host, an agent that was killed before it stored the handle recovers any task with this key.
+  // The PID is 0 if the agent was killed before it stored the handle. As on a real host, the task is then matched by
+  // its key alone.
   const bool any = recover.handle.pid == 0;
   if (found == tasks_.end() || !found->second.recorded || !(any || found->second.handle == recover.handle))
     link_.tell(world::TaskLost{recover.key, "no such process"}, takes);
@@ -138,7 +139,7 @@ void Tasks::end_after(core::Duration delay, const Key& key, std::int32_t signal)
 
 void Tasks::kill_for_memory(const Key& key) { end({key, killed_by + sigkill, sigkill, true}); }
 
-// If the agent is down, the exit is only recorded.
+// Records the task's exit, and notifies the agent if the agent is running.
 void Tasks::end(const world::TaskExited& exited) {
   note_end(exited);
   link_.tell(exited);

@@ -21,7 +21,7 @@ struct HostTask {
   TrueTime runs_since{};
   std::set<std::uint16_t> ports{};      // host ports that the task listens on
   std::set<std::uint16_t> own_ports{};  // listening ports inside its network namespace
-  bool recorded = true;                 // has a record in the agent's state directory
+  bool recorded = true;                 // whether the task has a record in the agent's state directory
   std::int32_t stop_signal = sigterm;
   bool logs = true;
   std::uint64_t printed = 0;  // number of lines logged so far
@@ -58,11 +58,13 @@ class Tasks {
 
   /// Simulates an OOM kill.
   void kill_for_memory(const Key& key);
-  /// Simulates the loss of the state directory. The supervisors detect it and stop their tasks.
+  /// Simulates the loss of the state directory. Each task's supervisor detects the loss and stops its task.
   void lose_records();
-  /// Simulates a host shutdown. A task that obeys its stop signal exits with 0.
+  /// Simulates a host shutdown. A process that exits on its stop signal gets exit code 0, and other processes are
+  /// killed. Containers are not affected.
   void shut_down();
-  /// Simulates a power loss. All tasks disappear, and only recorded process exits remain.
+  /// Simulates a power loss. Removes all containers and running processes, and keeps the results of processes that have
+  /// already exited.
   void lose_power();
   void forget_all() {
     tasks_.clear();
@@ -77,7 +79,7 @@ class Tasks {
 
  private:
   void send_signal(const Key& key, std::int32_t signal);
-  /// A `signal` of 0 means that the task exits by itself.
+  /// Ends the task with `signal` after `delay`. A `signal` of 0 means that the task exits by itself.
   void end_after(core::Duration delay, const Key& key, std::int32_t signal);
   void end(const core::world::TaskExited& exited);
   void write_logs(const std::string& alloc_id);

@@ -1,5 +1,5 @@
-// Simulates the volume helper (core/world/volume_program.hpp) and CSI plugins. Every plugin supports a controller,
-// attaching and staging. Mounts last until they are unmounted or the host reboots.
+// Simulates the volume helper (core/world/volume_program.hpp) and CSI plugins. Every plugin has a controller service
+// and can create, attach and stage volumes. Mounts last until they are unmounted or the host reboots.
 #pragma once
 
 #include <set>

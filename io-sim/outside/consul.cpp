@@ -195,7 +195,7 @@ void run_all_checks(World& all) {
 
 world::HttpAnswered serve_consul(World& all, Consul& consul, const world::CallHttp& call) {
   if (call.method == "GET") run_all_checks(all);
-  // The local agent checks the token, and returns 404 for catalog paths, which are handled next.
+  // The local Consul agent checks the token. It returns 404 for catalog paths, and read_catalog() then serves them.
   world::HttpAnswered answer = consul.answer(call);
   if (answer.status == not_found) answer = read_catalog(all, host_and_target(call.url).second).value_or(answer);
   answer.token = call.token;

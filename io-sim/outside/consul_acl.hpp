@@ -29,10 +29,10 @@ class ConsulAcl {
 
   explicit ConsulAcl(std::string name) : name_(std::move(name)) {}
 
-  /// Returns nullopt if the call is allowed and is not a token operation.
+  /// Handles ACL endpoints and rejects unauthorized calls. Returns nullopt if the caller should serve the call.
   std::optional<core::world::HttpAnswered> answer(const core::world::CallHttp& call, const std::string& path,
                                                   const boost::json::object& body);
-  /// Returns null if the token does not exist.
+  /// Returns null if the token does not exist or has been logged out.
   const Token* find(const std::string& secret) const;
   const std::map<std::string, Token>& all() const { return tokens_; }
 

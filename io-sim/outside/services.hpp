@@ -1,5 +1,5 @@
-// The external services that an agent calls and that can be slow or fail. Adding a row gives a service its scenario
-// keys and faults.
+// The external services that an agent calls. Each can be slow or fail. Scenario keys and faults are generated for every
+// row of the `services` table.
 #pragma once
 
 #include <array>
@@ -32,7 +32,7 @@ inline constexpr std::array services{
     ServiceRow{"namespaces", "the kernel's network namespaces"},
 };
 
-/// Refers to a row of the table. An unknown name is a compile error.
+/// Refers to a row of the `services` table. Constructing it from an unknown name is a compile error.
 class Service {
  public:
   consteval Service(const char* name) : place_(find(name).value().place_) {}  // NOLINT(google-explicit-constructor)

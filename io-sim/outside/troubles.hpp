@@ -19,13 +19,13 @@ struct Trouble {
   core::Duration least_delay{};
   core::Duration most_delay{};
   double fails = 0;         // fraction of calls that fail without effect
-  double loses_answer = 0;  // fraction that take effect but return an error
-  double hangs = 0;         // fraction that block until the fault ends
+  double loses_answer = 0;  // fraction of calls that take effect but return an error
+  double hangs = 0;         // fraction of calls that block until the fault ends
 };
 
 using TroubleId = std::uint64_t;
 
-/// What happens to one call.
+/// The outcome and delays chosen for one call.
 struct Fate {
   enum class Kind { answered, fails, loses_answer, hangs };
   Kind kind = Kind::answered;

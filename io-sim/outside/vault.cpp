@@ -18,12 +18,13 @@ namespace json = boost::json;
 
 constexpr core::Duration lease_of_tokens{60'000'000'000};
 constexpr core::Duration longest_life{300'000'000'000};
-constexpr core::Duration longest_delay{20'000'000'000};  // applies while Vault is slow
+constexpr core::Duration longest_delay{20'000'000'000};  // maximum extra latency while Vault is slow
 constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t sealed = 503;
 
-// The "kv" mount, and any mount read as "MOUNT/data/...", is KV version 2. "database" issues leases and "pki" issues
-// certificates ("pki/issue/lasting" for a day). Any other path returns a password.
+// Answers a request for a secret. The "kv" mount, and any mount read as "MOUNT/data/...", is KV version 2. "database"
+// issues leases. "pki" issues certificates that are valid for two minutes, or for a day if the path ends in "/lasting".
+// A path that ends in "/missing" returns 404. Other secrets contain a password.
 void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out) {
   const std::string serial = std::to_string(now.ns);
   if (path.starts_with("/v1/sys/internal/ui/mounts/kv/"))

@@ -2,12 +2,12 @@
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
-set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -L ${CMAKE_SYSROOT})  # the build runs make_contract
+set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -L ${CMAKE_SYSROOT})  # needed because the build runs make_contract
 
 # Make `char` signed, as it is on amd64, where the tests run. -Wno-psabi silences notes about ABI changes since older
 # GCC versions.
 set(CMAKE_CXX_FLAGS_INIT "-fsigned-char -Wno-psabi")
-# GNU ld works around the errata of the Cortex-A53, which many small machines have. mold does not.
+# Link with GNU ld, because mold does not work around the errata of the Cortex-A53, a common CPU in small machines.
 set(MOLD OFF CACHE FILEPATH "")
 
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)

@@ -2,7 +2,7 @@
 // that the programs call. If one is missing, the link fails and names it.
 #include <fmt/format-inl.h>
 #include <spdlog/spdlog.h>
-// The definitions need the declarations above.
+// Keep this include order: the definitions below need the declarations above.
 #include <spdlog/async.h>
 #include <spdlog/async_logger-inl.h>
 #include <spdlog/common-inl.h>

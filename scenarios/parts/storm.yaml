@@ -1,4 +1,4 @@
-# Included by other scenarios: nemeses of every kind. None of them causes a loss of quorum.
+# Included by other scenarios: crashes, pauses, and network, clock and disk faults. No loss of quorum is permanent.
 nemeses:
   - {rate: 12/m, crash: 1 random server, for: 100ms..4s, from: 5s, to: 30s}
   - {rate: 8/m, power_loss: leader, for: 100ms..4s, from: 5s, to: 30s}

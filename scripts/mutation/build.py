@@ -17,8 +17,8 @@ class Failed(Exception):
 
 
 def write_copies(root: pathlib.Path, copies: pathlib.Path, mutants: list[Mutant]) -> None:
-    """Copies all files, even without mutants: the compiler cache would not notice a new copy that shadows its
-    original."""
+    """Writes the rewritten sources to `copies`. Files without mutants are copied too, because the compiler cache would
+    not notice if a copy appeared later and shadowed its original."""
     shutil.rmtree(copies, ignore_errors=True)
     for file, text in sample.sources_in(root, sample.FOLDERS).items():
         (copies / file).parent.mkdir(parents=True, exist_ok=True)

@@ -28,7 +28,7 @@ class Hunt:
         self.played = 0
         self.changed = 0  # runs with a different trace, or with no trace to compare
         self.catch: tuple[Run, Outcome] | None = None
-        self.misses: collections.Counter[str] = collections.Counter()  # by scenario
+        self.misses: collections.Counter[str] = collections.Counter()  # runs that missed the mutant, by scenario
         # Counts consecutive unproven runs with the mutant, for each scenario that has no unproven run without it.
         doubtful = {run.scenario for run, outcome in first_pass.items() if outcome.unproven}
         self.unproven = {run.scenario: 0 for run in self.waiting if run.scenario not in doubtful}

@@ -6,7 +6,7 @@ from .hunt import CAUGHT, CLASSES, EQUIVALENT, IDENTICAL, Hunt
 
 
 def score(hunts: list[Hunt]) -> tuple[int, int]:
-    """Returns the number of caught mutants and the total."""
+    """Returns the number of caught mutants and the number of all mutants, excluding equivalent ones."""
     verdicts = [hunt.verdict() for hunt in hunts]
     return verdicts.count(CAUGHT), len(verdicts) - verdicts.count(EQUIVALENT)
 

@@ -38,7 +38,7 @@ class Outcome:
     seconds: float  # CPU time
     # Set in the first pass: how many decisions each reached mutant would have changed.
     differed: dict[str, int]
-    unproven: bool = False  # a job was never placed, or a `require` not met
+    unproven: bool = False  # a job was never placed, or a `require` was not met
 
 
 def failure_of(code: int, output: str) -> tuple[str, str]:
@@ -62,7 +62,7 @@ def play(program: pathlib.Path, root: pathlib.Path, run: Run, mutant: str, secon
     with tempfile.TemporaryDirectory(prefix="nomad-mutate-") as replays:
         command = [str(program), *run.arguments.split()]
         command += ["--quiet", "--shrink-time", "0s", "--save", replays] if command[1] == "run" else ["--no-shrink"]
-        # In GitHub's CI nomad-sim would write a report of each run.
+        # Clear GITHUB_ACTIONS, because nomad-sim would otherwise write a GitHub report for each run.
         environment = os.environ | {"NOMAD_MUTANT": mutant, "GITHUB_ACTIONS": ""}
         with subprocess.Popen(command, cwd=root, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, text=True, errors="replace") as child:

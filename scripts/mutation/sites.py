@@ -251,7 +251,8 @@ def find(file: str, text: str) -> list[Mutant]:
 
 def rewrite(text: str, mutants: list[Mutant]) -> str:
     """Returns the text with the mutants inserted, preserving line numbers. They must be in the order of find()."""
-    # An outer mutant is found before those inside it. So at one offset the inner ones close first, and the outer ones open first.
+    # An outer mutant is found before the mutants inside it. Sorting edits at the same offset by `order` therefore
+    # closes inner mutants first and opens outer mutants first.
     edits: list[tuple[int, int, str, int]] = []  # offset, order, new text, length of the old text
     declared: dict[int, list[Mutant]] = collections.defaultdict(list)
     for order, mutant in enumerate(mutants, 1):

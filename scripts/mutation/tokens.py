@@ -22,7 +22,7 @@ class Unreadable(Exception):
 
 @dataclasses.dataclass
 class Node:
-    """A token; or a pair of brackets, whose `text` is then "()", "[]", "{}" or, for a template, "<>"."""
+    """A token or a pair of brackets. For brackets, `text` is "()", "[]", "{}", or "<>" for a template."""
     text: str
     begin: int
     end: int
@@ -77,6 +77,6 @@ def split(nodes: list[Node], *separators: str) -> list[list[Node]]:
 
 
 def one_line(text: str) -> str:
-    """Removes comments and normalizes line breaks."""
+    """Removes comments and joins the text into one line."""
     words = "".join(" " if found["skipped"] else found[0] for found in TOKEN.finditer(text))
     return re.sub(r"(?<=[(\[{]) | (?=[)\]}]|\.\w|->\w)", "", " ".join(words.split()))

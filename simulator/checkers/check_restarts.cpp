@@ -9,7 +9,7 @@ namespace {
 
 bool has_restart_rule(const JobCheck& one) { return one.check.check_restart && one.check.check_restart->limit > 0; }
 
-// Returns the tasks that a check applies to.
+// Returns the names of the tasks that a check applies to.
 std::vector<std::string> subjects_of(const core::model::TaskGroup& group, const JobCheck& one) {
   if (!one.owner.empty()) return {one.owner};
   if (one.is_consuls() && !one.check.task_name.empty()) return {one.check.task_name};
@@ -42,7 +42,8 @@ std::optional<std::string> objection_to(const AllocSight& sight, const JobCheck&
   return std::nullopt;
 }
 
-// Several checks may share a name, and any of them can justify the restart.
+// Returns why the restart is not justified, or nullopt if it is. Several checks may share the name in `reason`, and any
+// of them can justify the restart.
 std::optional<std::string> objection_to(const AllocSight& sight, const core::model::Task& task,
                                         const std::string& reason) {
   std::optional<std::string> out;

@@ -46,7 +46,7 @@ std::optional<HealthTerms> health_terms_of(const AllocSight& sight) {
   return terms(*update);
 }
 
-// Whether the main tasks and sidecars are running and all other tasks have finished.
+// Whether the main tasks and sidecars are running, and all other tasks except poststop tasks have finished.
 bool has_all_tasks_up(const AllocSight& sight) {
   return std::ranges::all_of(sight.group.tasks, [&](const core::model::Task& task) {
     if (!task.lifecycle || (task.lifecycle->sidecar && task.lifecycle->hook != "poststop"))
@@ -104,7 +104,7 @@ std::optional<std::string> CheckVerdicts::look(const AllocSight& sight) {
     if (!should_be_healthy(sight, *terms, running_since_)) return std::nullopt;
     return fmt::format("{} is not healthy, although its checks have passed for min_healthy_time", sight.alloc.name);
   }
-  if (status->timestamp != sight.wall) return std::nullopt;  // this client did not just set the status
+  if (status->timestamp != sight.wall) return std::nullopt;  // the status was set earlier or elsewhere
   const auto why = why_not_healthy(sight, *terms);
   if (!why) return std::nullopt;
   return fmt::format("{} is healthy, although {}", sight.alloc.name, *why);

@@ -10,7 +10,7 @@ std::optional<std::string> Collected::committed(const Commit& commit) {
   const auto* const garbage =
       commit.command == nullptr ? nullptr : std::get_if<core::state::DeleteEvals>(commit.command);
   if (garbage == nullptr || commit.before == nullptr) return std::nullopt;
-  // Use the state before the event: the garbage collector had already seen any change that the event made.
+  // Check the state from before this event, because the garbage collector made its decision before the event.
   const core::state::State& before = *commit.before;
   const core::state::State& after = commit.sight.state;
   for (const std::string& id : garbage->alloc_ids)

@@ -22,7 +22,7 @@ bool is_alone(const core::state::State& state, const model::Node& node, const mo
     return promises::may_run_on(*group.job, *group.spec, other) == false ||
            promises::may_run_on(*alloc.job, promises::spec_of(alloc), other) == false;
   };
-  constexpr std::int64_t age_of_plans = 10;  // seconds
+  constexpr std::int64_t age_of_plans = 10;  // maximum age of the state behind a plan, in seconds
   const std::int64_t known = now.unix_ns / 1'000'000'000 - age_of_plans;
   bool alone = true;
   state.nodes("", [&](const core::state::Ref<model::Node>& other) {

@@ -110,7 +110,7 @@ void DurableLog::take(const core::world::WriteAt& write) {
     if (bytes.size() < storage::frame_header_size + header->body_length) return;
     const std::string_view body = bytes.substr(storage::frame_header_size, header->body_length);
     if (storage::crc32c(body) != header->body_crc) return;
-    // Recovery would not read an out-of-order frame.
+    // Ignore a frame that is out of order, because recovery would not accept it.
     if (header->number == now_.next_frame && storage::replay(body, header->records, now_.log)) {
       ++now_.next_frame;
       before_.reset();

@@ -28,10 +28,10 @@ class DurableLog final : public io_sim::PlatterWatcher {
   core::raft::Index base() const { return now_.log.state.base.index; }
   /// The last index in the newest complete snapshot, or zero if there is no snapshot.
   core::raft::Index snapshot() const { return now_.snapshot; }
-  /// Returns zero if the entry is not in the log.
+  /// Returns the term of the entry at `index`, or zero if the entry is not in the log.
   core::raft::Term term_at(core::raft::Index index) const { return now_.term_at(index); }
-  /// Whether the entry is in the log or in a snapshot. The contents of a removed disk count until a new log is started,
-  /// because the server may have acknowledged the entry just before the removal.
+  /// Whether the entry is in the log or in a snapshot. After a disk is replaced, the old disk's entries still count
+  /// until a new log is started, because the server may have acknowledged them just before the replacement.
   bool holds(core::raft::Index index, core::raft::Term term) const;
   /// How many times the disk was replaced by a new disk or an older copy.
   std::uint64_t replacements() const { return replacements_; }
@@ -61,7 +61,7 @@ class DurableLog final : public io_sim::PlatterWatcher {
   std::uint64_t replacements_ = 0;
 };
 
-/// Indexed by server.
+/// Holds one DurableLog per server, indexed by server number.
 using DurableLogs = std::vector<std::unique_ptr<DurableLog>>;
 
 }  // namespace simulator::checkers

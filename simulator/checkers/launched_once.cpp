@@ -7,7 +7,7 @@ namespace simulator::checkers {
 std::optional<std::string> LaunchedOnce::committed(const Commit& commit) {
   const auto* const launch = commit.command == nullptr ? nullptr : std::get_if<core::state::LaunchJob>(commit.command);
   if (launch == nullptr || !launch->child) return std::nullopt;
-  // A launch does not change a child job that already exists.
+  // Ignore a launch whose child job already existed, because such a launch changes nothing.
   const auto job = commit.sight.state.job(launch->namespace_, launch->child->id);
   if (job == nullptr || job->create_index != commit.entry.index.value) return std::nullopt;
   if (launched_.emplace(launch->namespace_, launch->child->id).second) return std::nullopt;

@@ -54,7 +54,7 @@ bool may_be_ending(const AllocSight& sight) {
   });
 }
 
-// Returns how a Consul entry differs from the job file.
+// Returns how a Consul entry differs from the service in the job file, or nullopt if they match.
 std::optional<std::string> difference_of(const AllocSight& sight, const core::model::Service& service,
                                          const boost::json::object& entry) {
   const bool is_canary = sight.alloc.deployment_status && sight.alloc.deployment_status->canary;

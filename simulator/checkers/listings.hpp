@@ -1,5 +1,5 @@
-// LISTED: throughout a run, Consul lists a job's services, with their ports and tags, exactly while their task or group
-// is up. CATALOG checks the same for both providers at the end of the run.
+// LISTED: Consul lists a job's services, with the correct ports and tags, while their task or group is running and at
+// no other time. CATALOG checks the listings of both Consul and Nomad at the end of the run.
 #pragma once
 
 #include <map>

@@ -107,7 +107,7 @@ std::optional<std::string> wrong_mesh_start(const Cluster& cluster, NodeId node,
   const core::model::TaskGroup* const group =
       acl != nullptr && alloc.job ? alloc.job->find_group(alloc.task_group) : nullptr;
   const core::model::Task* const task = group == nullptr ? nullptr : group->find_task(launch.key.task);
-  // The engine may start a container that the client has abandoned.
+  // Skip allocations that have ended: the container engine may still start a container that the client has abandoned.
   if (task == nullptr || alloc.client_terminal()) return std::nullopt;
   const MeshStart start{cluster, cluster.world().host(node), *acl, alloc, *task, launch};
   auto wrong = start.wrong_tokens(*group);
@@ -145,7 +145,7 @@ std::optional<std::string> Mesh::look_at_tokens(const Cluster& cluster, NodeId n
     if (!token.was_shown || alloc == nullptr || alloc->client_terminal() || token.node_id != client.node().id) continue;
     const core::model::TaskGroup& group = *alloc->job->find_group(alloc->task_group);
     const auto services = std::ranges::count(group.services, token.service, &core::model::Service::name);
-    // an update removed the service, or several services have this name
+    // Skip a service token if an update removed the service, or if several services have this name.
     if (token.task.empty() && services != 1) continue;
     if (token.is_logged_out)
       return fmt::format("the token of {}{} in {} was logged out before the allocation ended", token.service,

@@ -10,7 +10,7 @@ namespace simulator::checkers {
 std::optional<std::string> Mono::within_a_life(const Seen& seen, const Sight& sight) {
   const core::raft::Raft& raft = sight.raft;
   if (raft.term() < seen.term)
-    return fmt::format("{} went back from term {} to {}", sight.name, seen.term.value, raft.term().value);
+    return fmt::format("the term of {} decreased from {} to {}", sight.name, seen.term.value, raft.term().value);
   if (raft.commit_index() < seen.commit)
     return fmt::format("the commit index of {} decreased from {} to {}", sight.name, seen.commit.value,
                        raft.commit_index().value);

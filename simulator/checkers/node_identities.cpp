@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t clients_a_round = 32;
 constexpr std::size_t enough_heartbeats = 3;  // the first response may already have been in flight
 
-// Parses the identity without verifying its signature, which the servers do.
+// Parses the identity's claims. The signature is not verified here, because the servers verify it.
 std::optional<core::keyring::NodeIdentity> parse_identity_claims(const std::string& text) {
   const auto token = core::crypto::parse_token(text);
   if (!token) return std::nullopt;

@@ -33,7 +33,7 @@ class NodeIdentities final : public Checker {
   std::size_t region_;
   coverage::Coverage& coverage_;
   std::vector<Client> clients_;
-  std::size_t next_ = 0;  // large clusters are checked a few clients at a time
+  std::size_t next_ = 0;  // position in `clients_`; each round checks only some of the clients
   std::optional<NodeId> leader_;
   core::raft::Term term_;
 };

@@ -35,7 +35,7 @@ std::optional<std::string> Overdue::at_intervals(const Round& round) {
   std::optional<std::string> wrong;
   server->state().deployments("", [&](const core::state::Ref<model::Deployment>& deployment) {
     if (!deployment->active() || deployment->status == model::DeploymentStatus::paused) return true;
-    // The scheduler cancels the deployment if its job was purged, stopped or updated.
+    // Skip a deployment whose job was purged, stopped or updated, because the scheduler cancels it.
     const auto job = server->state().job(deployment->namespace_, deployment->job_id);
     if (job == nullptr || job->stop || job->version != deployment->job_version) return true;
     if (!is_late(*deployment, wall)) return true;

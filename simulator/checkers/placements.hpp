@@ -1,5 +1,5 @@
-// Records which jobs a run placed. A run that kept every invariant but never placed a job proves nothing about that
-// job, and is "unproven". This is not a violation, so nothing is minimised or saved.
+// Records which jobs a run placed. If every invariant held but a job was never placed, the run has not tested that job
+// and is reported as "unproven". This is not a violation, so the run is not minimised or saved.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 
 namespace simulator::checkers {
 
-/// A task group that wanted an allocation and never got one.
+/// A task group that needed an allocation but was never placed.
 struct Unplaced {
   enum class Excuse {
     none,

@@ -20,7 +20,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults);
 
   void begin() { look(); }
-  /// `commit.command` is not null.
+  /// Call for each committed command. `commit.command` must not be null.
   void committed(const Commit& commit);
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
   void launching(NodeId node, TrueTime at, const io_sim::Launch& launch) override;

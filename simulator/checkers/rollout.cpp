@@ -14,7 +14,8 @@ namespace {
 namespace model = core::model;
 namespace state = core::state;
 
-/// Counts the deployment's allocations that the scheduler could see were not yet healthy.
+/// Counts the group's live allocations in this deployment whose health is still undecided. Excludes canaries,
+/// allocations in `stops`, and allocations on nodes that are draining or not ready.
 std::int32_t count_not_yet_healthy(const state::State& state, const model::Deployment& deployment,
                                    const std::string& group, const std::vector<model::AllocStop>& stops) {
   std::int32_t count = 0;

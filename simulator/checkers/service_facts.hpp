@@ -21,7 +21,7 @@ struct AllocSight {
   io_sim::TrueTime agent_calm;   // the agent has run at full speed since this time
   io_sim::TrueTime consul_calm;  // the agent must be in sync with Consul from this time; may be in the future
 
-  /// Returns null if the task has no process.
+  /// Returns the task's running process, or null if it has none.
   const io_sim::HostTask* process(const std::string& task) const;
   /// Whether the task has a process that the client knows about.
   bool runs(const std::string& task) const;
@@ -54,10 +54,11 @@ struct CheckTruth {
   bool passes = false;
   io_sim::TrueTime since;  // the result has held since at least this time
 };
-/// Returns nullopt if no process is listening or the check's target is ambiguous.
+/// Returns the result that the check would have now, or nullopt if no process is listening or the check's target is
+/// ambiguous.
 std::optional<CheckTruth> truth_of(const AllocSight& sight, const JobCheck& one);
 
-/// Return the lower and upper bound of `span` as measured by a simulated clock that drifts by up to 10%.
+/// These functions return the lower and upper bound of `span` on a simulated clock that drifts by up to 10%.
 inline core::Duration at_least(core::Duration span) { return span - span / 10; }
 inline core::Duration at_most(core::Duration span) { return span + span / 10; }
 

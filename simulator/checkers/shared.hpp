@@ -1,5 +1,5 @@
-// SHARED: replicated objects, such as policies and global tokens, eventually match the authoritative region in every
-// region.
+// SHARED: in every region, replicated objects such as policies and global tokens eventually match those in the
+// authoritative region.
 #pragma once
 
 #include <cstdint>

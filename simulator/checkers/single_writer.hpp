@@ -1,5 +1,5 @@
-// WRITER: a task starts with a single-writer volume only if no running task of another allocation has that volume
-// writable. Nodes that were marked down are exempt, because only the storage provider can fence them.
+// WRITER: a task starts with a single-writer volume only if no running task of another allocation can write to that
+// volume. For CSI volumes, nodes that were marked down are exempt, because only the storage provider can fence them.
 #pragma once
 
 #include <cstdint>

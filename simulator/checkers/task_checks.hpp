@@ -1,4 +1,4 @@
-// Runs the service checkers on each allocation of a client after each of its events: CHECKS (check_restarts.hpp),
+// After each client event, runs the service checkers on all of that client's allocations: CHECKS (check_restarts.hpp),
 // HEALTHY (check_verdicts.hpp) and LISTED (listings.hpp).
 #pragma once
 

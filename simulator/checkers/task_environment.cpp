@@ -96,7 +96,7 @@ void StartedTask::expect_names() {
              {"NOMAD_REGION", std::nullopt},
              {"NOMAD_PARENT_CGROUP", std::nullopt}};
   if (!job.parent_id.empty()) wanted_["NOMAD_JOB_PARENT_ID"] = job.parent_id;
-  // The agent may choose where it keeps allocation directories.
+  // The agent chooses where it keeps allocation directories, so derive the root from the task's own NOMAD_ALLOC_DIR.
   const auto shared = launch_.env.find("NOMAD_ALLOC_DIR");
   const std::string told = shared == launch_.env.end() ? "" : shared->second;
   const std::string root = has_root() ? "" : told.substr(0, told.find('/' + alloc_.id)) + '/' + alloc_.id;
@@ -130,7 +130,8 @@ void StartedTask::expect_resources() {
   }
 }
 
-// Other checkers validate tokens. This one only checks that every use of a token in the job has the same value.
+// Expects each token that the job requests to be non-empty and to have the same value wherever it is used. Other
+// checkers verify that the tokens are valid.
 void StartedTask::expect_tokens() {
   const auto expect = [&](const std::string& name) {
     const auto found = launch_.env.find(name);
@@ -279,7 +280,7 @@ StartedTask::Fault StartedTask::wrong_network() const {
                                                          launch_.network_mode.ends_with(alloc_.id)
                                                    : launch_.network_namespace.ends_with(alloc_.id);
   if (has_joined != is_in_group_network())
-    return has_joined ? "is in the group's network but should not be" : "is not in the network of its group";
+    return has_joined ? "is in the group's network but should not be" : "is not in the group's network but should be";
   const std::vector<std::string> labels = config_list("ports");
   const bool is_mapped_by_plugins = has_joined && mode() == "bridge" && !address().empty();
   if (!is_mapped_by_plugins && (has_joined || labels.empty() || launch_.network_mode.contains(':')))

@@ -26,7 +26,7 @@ std::string misplaced_secret_in(const core::world::Effect& effect) {
         return "a password is written to " + write->path;
   if (const auto* const file = std::get_if<core::world::WriteTaskFile>(&effect);
       file != nullptr && file->bytes.contains("${secret."))
-    return file->path + " is written before the secrets of its task are known";
+    return file->path + " was written with an unresolved secret reference";
   return "";
 }
 

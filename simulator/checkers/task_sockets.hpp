@@ -23,7 +23,7 @@ class TaskSockets final : public Checker {
   static std::optional<std::string> look_at(const Cluster& cluster, NodeId node);
 
   std::vector<Client> clients_;
-  std::size_t next_ = 0;  // large clusters are checked a few clients at a time
+  std::size_t next_ = 0;  // position in `clients_`; each round checks only some of the clients
 };
 
 }  // namespace simulator::checkers

@@ -73,7 +73,7 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Event& event)
 void TaskStarts::note(Node& node, std::uint64_t life, const world::Effect& effect) {
   if (const auto* fetch = std::get_if<world::FetchArtifact>(&effect))
     node.asked[{life, fetch->token}] = {fetch->key, "artifact " + fetch->source + " " + fetch->destination};
-  // A download is only staged. The artifact counts once it is installed.
+  // A download only stages the artifact. It counts as ready once it is installed in the task's directory.
   if (const auto* install = std::get_if<world::InstallArtifact>(&effect))
     if (auto staged = node.asked.extract({life, install->staged}))
       node.asked[{life, install->token}] = std::move(staged.mapped());

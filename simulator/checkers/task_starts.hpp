@@ -1,4 +1,4 @@
-// Preconditions of a task start, checked whenever a host starts a process or container.
+// Checks the preconditions of a task start whenever a host starts a process or container.
 //
 // STEPS: all of the task's artifacts were fetched and its templates written, and every written file still exists.
 // PORTS: no other running allocation on the node uses one of its ports.

@@ -63,7 +63,7 @@ void TaskTemplates::note_write(NodeId node, const core::world::WriteTaskFile& wr
       {write.key, write.path}, File{.spec = *std::ranges::find_if(task->templates, is_its_own),
                                     .time_to_end = task->shutdown_delay + longest_kill_timeout});
   File& file = entry->second;
-  // A restarted agent may have failed to read the file.
+  // Treat a restarted agent's first write as a change, because the agent may have failed to read the existing file.
   if (!is_new && (file.text != write.bytes || file.written_in_life != life))
     file.has_changed = file.allows_action = true;
   file.sent = write.bytes;
@@ -87,7 +87,7 @@ std::optional<std::string> TaskTemplates::note_action(NodeId node, const core::w
       is_allowed = std::exchange(at->second.allows_action, false) || is_allowed;
   }
   if (is_allowed) coverage_.reached("a template's change was acted on");
-  // Destinations that contain variables are not tracked.
+  // Report nothing unless all of the task's templates are tracked. Those with a variable in their destination are not.
   if (is_allowed || alloc == nullptr ||
       followed != alloc->job->find_group(alloc->task_group)->find_task(key.task)->templates.size())
     return std::nullopt;
@@ -103,7 +103,7 @@ void TaskTemplates::look_at_host(NodeId node, TrueTime at, const FileKey& key, F
   const bool is_new_run = std::exchange(file.run, run) != run;
   const bool is_new_life = std::exchange(file.life, cluster_.world().life(node)) != cluster_.world().life(node);
   if (is_new_run) file.untold_since.reset();
-  // after a restart, the client may no longer know the values of deleted keys
+  // Recompute the expected contents after a restart, because the client may have lost the values of deleted keys.
   if (is_new_run || is_new_life) file.key_changes.reset();
   if (is_new_life) file.allows_action = file.has_changed;
   if (is_new_life && file.untold_since) coverage_.reached("an agent restarted before it acted on a template's change");
@@ -117,7 +117,7 @@ void TaskTemplates::look_at_host(NodeId node, TrueTime at, const FileKey& key, F
 void TaskTemplates::follow_keys(TrueTime at, File& file) const {
   const std::uint64_t changes = cluster_.world().consul_key_changes;
   if (file.key_changes == changes || file.spec.once || !file.spec.source_path.empty()) return;
-  // The last value of a deleted key is known only if the file contained it and there was no change in between.
+  // Use the last value of a deleted key only if the file was up to date and exactly one key change has happened since.
   const TrueKeys keys(cluster_.world().consul_keys,
                       file.was_right && file.key_changes == changes - 1 ? file.keys : Keys{});
   static const std::array<std::string, 4> unknown{"env*", "mustEnv", "timestamp", "sprig_*"};

@@ -21,7 +21,7 @@ class TaskTemplates {
  public:
   TaskTemplates(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
 
-  /// Call after each client event. Time limits count from the last call with `has_faults` set.
+  /// Call after each client event. A call with `has_faults` set restarts the time limits.
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Effects& effects, bool has_faults);
   void signalled(NodeId node, TrueTime at, const core::world::TaskKey& key);
 

@@ -76,7 +76,7 @@ std::optional<std::string> TaskVolumes::started(NodeId id, const world::StartTas
   const model::Task* const task = group == nullptr ? nullptr : group->find_task(start.key.task);
   if (task == nullptr) return std::nullopt;
   if (auto missing = missing_mount(*group, *task, client->node(), start)) return missing;
-  // The plugin sees the same directory under a different root.
+  // Compare only the end of the path, because the CSI plugin sees the same directory under a different root.
   for (const world::TaskMount& mount : start.mounts)
     if (const std::size_t at = mount.source.find("/per-alloc/"); at != std::string::npos)
       if (std::ranges::none_of(cluster_.world().host(id).volume_mounts(),
@@ -86,7 +86,7 @@ std::optional<std::string> TaskVolumes::started(NodeId id, const world::StartTas
   Folders& folders = folders_[id];
   folders.try_emplace(alloc->id, true);
   if (!keeps_data(*group)) return std::nullopt;
-  // The data belongs to the latest predecessor that ran here or inherited data. Skip the others.
+  // The data belongs to the most recent previous allocation that ran on this node or inherited data here.
   const model::Allocation* before = client->alloc(alloc->previous_allocation);
   while (before != nullptr && !folders.contains(before->id)) before = client->alloc(before->previous_allocation);
   if (before == nullptr || !folders.at(before->id)) return std::nullopt;

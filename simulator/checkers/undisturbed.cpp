@@ -9,7 +9,8 @@
 
 namespace simulator::checkers {
 
-// Searches the template text for keywords. When in doubt, the template is not checked.
+// Whether the template should never be rendered again. This only searches its text for keywords, and returns false when
+// in doubt.
 bool Undisturbed::is_constant(const core::model::Template& spec, const Task& task) const {
   const std::string& text = spec.embedded_tmpl;
   if (spec.once) return true;
@@ -40,7 +41,7 @@ std::optional<std::string> Undisturbed::judge(NodeId node, const core::world::Wr
   const auto file = host.files().find({write.key.alloc_id, write.path});
   if (spec == nullptr || file == host.files().end() || task.has_failed_write) return std::nullopt;
   const auto wrong = [&](const char* what) { return fmt::format("{} of {} {}", write.path, alloc->name, what); };
-  if (file->second == write.bytes) return wrong("is written again with the same bytes while its task runs");
+  if (file->second == write.bytes) return wrong("was rewritten with the same contents while its task was running");
   for (const core::model::Template& one : spec->templates)
     if (spec->name + '/' + one.dest_path == write.path && is_constant(one, task))
       return wrong("was rewritten while its task was running, although its inputs have not changed");

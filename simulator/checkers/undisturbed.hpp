@@ -1,5 +1,5 @@
 // UNDISTURBED: a running task's files are rewritten only if its job or inputs change. An agent restart or a new token
-// does not justify a write. TEMPLATES in turn requires a write for each restart and signal.
+// does not justify a write. TEMPLATES checks that a template restarts or signals a task only after a write.
 //
 // - No file is rewritten with the same contents.
 // - A template is not rewritten if it sets `once` or reads only inputs that trigger no render: the clock, random

@@ -142,7 +142,7 @@ std::map<std::string, std::string> UnplacedJobs::outcome_of(const Name& name, co
   const bool any_placed = std::ranges::any_of(job.groups, [](const auto& group) { return group.second.placed; });
   std::map<std::string, std::string> out;
   for (const auto& [group_name, group] : job.groups) {
-    // A restored snapshot brings allocations that no command of this run has placed.
+    // Also check the state, because a restored snapshot can contain allocations that no command of this run placed.
     if (group.placed || (stored && has_allocation(now, *stored, group_name))) {
       out[group_name] = "";
       continue;

@@ -1,8 +1,9 @@
-// Finds the task groups that a run registered and never placed, from the committed commands.
+// Reads the committed commands to find task groups that were registered but never placed.
 //
-// A group counts when some version of its job wanted an allocation of it, none was ever placed, and either the
-// scheduler tried and failed, or the job still wants it at the end. So these do not count: a count of 0, periodic and
-// parameterized parents, and a job that was stopped, scaled to 0 or lost to a restore before any evaluation failed.
+// A group is reported if some version of its job needed an allocation of it, none was ever placed, and either a
+// placement failed or the job still needs one at the end. This excludes groups with a count of 0, periodic and
+// parameterized parent jobs, and jobs that were stopped, scaled to 0 or removed by a restore before any placement
+// failed.
 //
 // Jobs created in bulk form a family, which counts as placed if any member is placed. The jobs that match an ID pattern
 // such as `id: "w*"` are a family, and so are the children of a periodic or parameterized job.
@@ -25,7 +26,7 @@ class UnplacedJobs {
  public:
   UnplacedJobs(const Cluster& cluster, const Scenario& scenario);
 
-  /// `commit.command` is not null.
+  /// Call for each committed command. `commit.command` must not be null.
   void committed(const Commit& commit);
 
   struct Judged {
@@ -33,7 +34,7 @@ class UnplacedJobs {
     /// One message for each job that has `unplaced: true` in the scenario but was placed.
     std::vector<std::string> failed_expectations;
   };
-  /// Call it when the run has ended and every region has a leader.
+  /// Returns the placed and unplaced groups. Call after the run has ended, when every region has a leader.
   Judged judge() const;
   /// Whether the run is unproven so far, but a running client that is not yet ready may add the missing capacity.
   bool awaits_clients() const;
@@ -62,8 +63,8 @@ class UnplacedJobs {
   void registered(std::size_t region, const core::model::Job& job);
   void evaluated(const Name& name, const core::model::Evaluation& eval, const core::state::State& state);
   std::string family_of(const core::model::Job& job) const;
-  /// Maps each group to the reason it was never placed, or to an empty string if it was. Omits groups that do not
-  /// count.
+  /// Maps each group to the reason it was never placed, or to an empty string if it was placed. Omits the groups that
+  /// the rules at the top of this file exclude.
   std::map<std::string, std::string> outcome_of(const Name& name, const Job& job) const;
   bool names(const JobAtTheEnd& expectation, const Name& name, const Job& job) const;
 

@@ -80,7 +80,7 @@ class RememberedResults final : public core::server::PureResults {
   std::shared_ptr<const core::state::Command> last_command_;
   core::server::Origin last_origin_ = core::server::empty_origin;
   std::vector<Snapshot> snapshots_;
-  std::unordered_set<std::uint64_t> valid_tokens_;  // hashes of key and token
+  std::unordered_set<std::uint64_t> valid_tokens_;  // hashes of verified (public key, token) pairs
 };
 
 }  // namespace simulator

@@ -1,4 +1,4 @@
-// Runs one operator command on its own stack, and handles its output and its requests to an agent.
+// Implements sleeps, HTTP requests and WebSocket sessions for one operator command, which runs on its own fiber.
 #pragma once
 
 #include <deque>

@@ -51,8 +51,10 @@ int judge(const std::string& path, const search::ReplayFile& file, const RunResu
     return exit_not_deterministic;
   }
   if (same_end || file.held) {
-    fmt::print(told, "  the file was saved by build {} and replayed by build {}: a different trace with {} result\n",
-               file.build, search::build_id(), same_end ? "the same" : "a different");
+    fmt::print(
+        told,
+        "  the file was saved by build {} and replayed by build {}; the replay gave a different trace and {} result\n",
+        file.build, search::build_id(), same_end ? "the same" : "a different");
     return verdict;
   }
   return refuse_file(

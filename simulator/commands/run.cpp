@@ -46,7 +46,7 @@ std::expected<std::vector<std::string>, std::string> scenario_files(const std::v
     std::vector<std::string> found;
     for (const fs::directory_entry& entry : fs::directory_iterator(name, error))
       if (entry.path().extension() == ".yaml") found.push_back(entry.path().string());
-    if (found.empty()) return std::unexpected(fmt::format("{}: found no scenario (*.yaml) in this folder", name));
+    if (found.empty()) return std::unexpected(fmt::format("{}: this folder contains no scenario files (*.yaml)", name));
     std::sort(found.begin(), found.end());
     out.insert(out.end(), found.begin(), found.end());
   }

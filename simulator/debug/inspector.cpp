@@ -284,7 +284,7 @@ std::string Inspector::why(std::uint64_t number) const {
   std::string out;
   std::size_t length = 0;
   for (; number != 0 && length < longest_chain; number = chronicle_.at(number).cause, ++length) out += line(number);
-  out += number == 0 ? "  which had an external cause: a start, an operator or the scenario\n"
+  out += number == 0 ? "  the last event listed had an external cause: a node's start, an operator or the scenario\n"
                      : "  (earlier causes are not shown)\n";
   return out;
 }

@@ -282,7 +282,7 @@ std::string Model::text(const State& state, Choice choice) const {
     case ChoiceKind::timer:
       return at + "'s timer fires";
     case ChoiceKind::propose:
-      return at + " is given a command";
+      return at + " receives a command to propose";
     case ChoiceKind::kill:
       return at + " is killed";
     case ChoiceKind::lose_power:

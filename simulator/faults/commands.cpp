@@ -13,7 +13,7 @@
 namespace simulator {
 namespace {
 
-constexpr int exit_not_placed = 2;  // exit code of `job run` and similar commands
+constexpr int exit_not_placed = 2;  // exit code of `job run` and similar commands when allocations could not be placed
 
 }  // namespace
 
@@ -50,10 +50,10 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
   const bool is_judged = ended.exit == 0 || command.exit;
   if (is_judged && !(ended.output + ended.errors).contains(command.says))
     expectations_.fall(
-        fmt::format("{}: {}, and it did not print \"{}\"", scenario_.line_of(command.place), text, command.says));
+        fmt::format("{}: {}; the command did not print \"{}\"", scenario_.line_of(command.place), text, command.says));
   const auto exit = static_cast<std::uint64_t>(ended.exit);
   if (command.exit) {
-    // A command that was expected to fail because of a fault may succeed once all faults have ended.
+    // If the scenario expects the command to fail but all faults have already ended, accept any exit code.
     if (over_ && command.exit->low > 0) return;
     if (exit < command.exit->low || exit > command.exit->high)
       expectations_.fall(fmt::format("{}: {}; expected {}", scenario_.line_of(command.place), text, command.exit->low));
@@ -79,7 +79,7 @@ bool Director::faults_excuse(const Typed& typed, int exit) const {
   for (std::size_t region = 0; region < typed.leaders.size(); ++region) {
     const NodeId leader = typed.leaders[region].value();
     checkers::ServerSet members = 0;
-    int there = 0;  // servers connected to the leader; counted now, because the last sample may be stale
+    int there = 0;  // number of servers connected to the leader now; the last sample in `health_` may be stale
     for (NodeId node = 0; node < cluster_.servers(); ++node) {
       if (cluster_.region_of(node) != region || cluster_.has_left(node)) continue;
       members |= checkers::ServerSet{1} << node;

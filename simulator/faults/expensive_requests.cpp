@@ -53,7 +53,7 @@ void Director::send_expensive(NodeId server, std::optional<core::Duration> answe
                   cluster_.name(server));
   tell("a user sends an expensive request: " + what);
 
-  // The request is settled by the response or the deadline, whichever comes first.
+  // The first call of `settle` decides the result. It is called when the response arrives and at the deadline.
   const auto is_due = std::make_shared<bool>(answered_within.has_value());
   const auto settle = [this, is_due, what](const std::string& failure) {
     if (!std::exchange(*is_due, false)) return;
@@ -68,7 +68,7 @@ void Director::send_expensive(NodeId server, std::optional<core::Duration> answe
             [this, settle, what, sent = world.now()](std::optional<core::world::ApiAnswered> answer) {
               if (!answer) return settle("was not answered: the server stopped");
               const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(cluster_.world().now() - sent);
-              tell(fmt::format("status {} after {} ms for {}", answer->status, waited.count(), what));
+              tell(fmt::format("received status {} after {} ms for {}", answer->status, waited.count(), what));
               settle(answer->status == 200
                          ? ""
                          : fmt::format("was answered with status {}: {}", answer->status, answer->body));

@@ -20,7 +20,7 @@ class FaultTimes {
     if (lasting_ > 0) ended_ = at;
     lasting_ = 0;
   }
-  /// Whether a fault is active or its effects may still be visible.
+  /// Returns true if a fault is active, or if the last fault ended no more than `aftermath` before `at`.
   bool felt(TrueTime at) const { return lasting_ > 0 || (ended_ != TrueTime::never() && at <= ended_ + aftermath); }
 
   /// How long the effects of a fault may last after it ends. For example, a partitioned leader learns about the new

@@ -25,7 +25,7 @@ std::string symptoms_of(const io_sim::Trouble& trouble) {
   add(trouble.loses_answer, "lose their response");
   add(trouble.hangs, "hang");
   if (trouble.most_delay > core::Duration{})
-    out.push_back(fmt::format("they take up to {} ms longer", trouble.most_delay.count() / 1'000'000));
+    out.push_back(fmt::format("calls take up to {} ms longer", trouble.most_delay.count() / 1'000'000));
   return fmt::format("{}", fmt::join(out, ", "));
 }
 
@@ -113,7 +113,7 @@ void Director::act(const Doing& /*doing*/, const OutOfMemory& shortage) {
 
 void Director::act(const Doing& doing, const ServiceTrouble& wanted) {
   const std::optional<io_sim::Service> service = io_sim::Service::find(wanted.service);
-  if (!service) return;  // already rejected when the scenario was loaded
+  if (!service) return;  // cannot happen: the scenario loader rejects unknown services
   io_sim::Trouble trouble = trouble_of(*service, wanted, rng_);
   trouble.callers = choose(wanted.on, {}, true);
   if (trouble.callers.empty() && !wanted.on.empty()) return;

@@ -1,5 +1,6 @@
-// An intruder connects to a server's RPC port and sends agent messages without TLS, with a client certificate, or with
-// another region's certificate. The server must reject all of them (TRUST).
+// Simulates an intruder that connects to a server's RPC port and sends a job or a Raft message. It uses no TLS, a
+// client's certificate (Raft message only) or another region's certificate (job only). The TRUST invariant requires the
+// server to reject every attempt.
 #include <fmt/format.h>
 
 #include "core/wire/rpc/framing.hpp"

@@ -100,7 +100,7 @@ void Director::act(const Doing& doing, const ConsulAway& away) {
   for (const NodeId node : who) cluster_.world().consul(node)->stop();
   const bool forgets = rng_.chance(every_other);
   undo(doing, [this, who, forgets] {
-    tell(fmt::format("Consul on {} is back{}", names(who), forgets ? ", with its state lost" : ""));
+    tell(fmt::format("Consul on {} is back{}", names(who), forgets ? " and has lost its state" : ""));
     for (const NodeId node : who) cluster_.world().consul(node)->start(forgets);
   });
 }

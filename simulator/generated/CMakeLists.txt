@@ -1,4 +1,4 @@
-# Generates random jobs and operator actions.
+# Builds the library that generates random jobs and operator actions.
 add_library(simulator_generated STATIC)
 target_sources(simulator_generated
   PRIVATE behaviour.cpp job_blocks.cpp job_files.cpp job_text.cpp placement_blocks.cpp steps.cpp

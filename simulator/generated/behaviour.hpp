@@ -23,7 +23,7 @@ struct Behaviour {
   int exit_code = 0;
   core::Duration stops_in{};  // time from a signal until the task exits
   bool fails_to_start = false;
-  bool never_healthy = false;  // its service's checks fail
+  bool never_healthy = false;  // if true, the health checks of the task's service always fail
 };
 
 Behaviour behaviour_of(const std::map<std::string, std::string>& env);

@@ -30,7 +30,8 @@ class Dice {
   const auto& pick(const Values& values) {
     return values[below(std::size(values))];
   }
-  /// Picks a row by its `weight`. At least one row must be `allowed`.
+  /// Picks a random row for which `allowed` returns true, with a probability proportional to the row's `weight`. At
+  /// least one allowed row must have a positive weight.
   template <class Rows, class Allowed>
   const auto& by_weight(const Rows& rows, const Allowed& allowed) {
     std::size_t total = 0;

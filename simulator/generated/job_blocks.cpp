@@ -57,7 +57,8 @@ void add_secret(const Drawing& drawing, json::object& task) {
   task["Secrets"] = json::array{json::object{{"Name", "db"}, {"Provider", "sim"}, {"Path", "db"}}};
 }
 
-// Adds templates whose output differs on every render. Like add_secret(), this consumes no random numbers.
+// Adds templates to some tasks, or to all tasks if the nodes have Vault. The templates use timestamps, random numbers
+// or secrets, so their output can differ between renders. Like add_secret(), this function does not use the dice.
 void add_templates(const Drawing& drawing, json::object& task) {
   const auto& attributes = drawing.nodes.front()->attributes;
   const bool has_vault = attributes.contains("vault.version");

@@ -23,7 +23,7 @@ struct Block {
   enum class Of { job, group } of = Of::group;
   const char* key = "";
   std::string_view types;   // job types that allow the block, each followed by a space; empty for all
-  std::size_t percent = 0;  // share of new jobs that get the block
+  std::size_t percent = 0;  // percentage of new jobs or groups that get the block
   std::size_t weight = 0;   // relative chance that a job change picks this block
   boost::json::value (*draw)(const Drawing&) = nullptr;
 

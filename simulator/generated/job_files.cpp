@@ -55,7 +55,7 @@ void make_consistent(json::object& job) {
           {"Name", job.at("ID")}, {"Provider", "nomad"}, {"PortLabel", "http"}, {"Checks", json::array{check}}}};
       if (group.at("Networks").at(0).as_object().contains("Mode")) join_mesh(group);
     }
-    // All groups of a job must have the same auto_promote.
+    // All groups that have canaries must have the same auto_promote value, so copy it from the first such group.
     json::value* const update = group.if_contains("Update");
     if (update == nullptr || !update->as_object().contains("Canary")) continue;
     static const json::value no = false;

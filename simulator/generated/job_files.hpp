@@ -15,8 +15,8 @@ namespace simulator::generated {
 
 using Nodes = std::vector<core::state::Ref<core::model::Node>>;
 
-/// `nodes` must not be empty. Constraints use the nodes' properties, and memory is a fraction of the first node's
-/// memory.
+/// Generates a job with the given ID. `nodes` must not be empty: the job's constraints use the nodes' properties, and
+/// its memory requests are a fraction of the first node's memory.
 boost::json::object draw_job(Dice& dice, const Mix& mix, const Nodes& nodes, const std::string& id);
 /// Makes one or two changes to the job and returns a description of them.
 std::string change_job(Dice& dice, const Mix& mix, const Nodes& nodes, boost::json::object& job);

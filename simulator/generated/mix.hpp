@@ -23,7 +23,7 @@ inline constexpr std::array<std::string_view, 26> step_kinds{
 struct Mix {
   std::size_t jobs = 2;
   std::vector<std::string> types;    // job types; empty means all
-  std::vector<std::string> drivers;  // empty means raw_exec
+  std::vector<std::string> drivers;  // task drivers; empty means only raw_exec
   std::vector<std::string> without;  // kinds of steps to exclude
 };
 

@@ -42,7 +42,7 @@ json::object draw_version_comparison(Dice& dice) {
                                  "<= 2.0.0-beta.10", "<= 1.10.0", "> 1.2.3", "< 2.0.0-rc.1", ">= 2.0.0-beta.x"}));
 }
 
-// Generates a comparison with a label, which a node may lack or lose.
+// Generates a comparison with a node label. A node may not have the label, and operators can remove it.
 json::object draw_label_comparison(Dice& dice) {
   const std::size_t kind = dice.below(8);
   if (kind == 0) return comparison("${meta.features}", dice.one_of({"is_set", "is_not_set"}), "");
@@ -67,7 +67,8 @@ json::object draw_comparison(const Drawing& drawing) {
 
 json::object draw_affinity(const Drawing& drawing) {
   json::object out = draw_comparison(drawing);
-  if (out.at("RTarget") == "") out = comparison("${meta.features}", "=", "ssd");  // is_set is only for constraints
+  // affinities cannot use is_set or is_not_set
+  if (out.at("RTarget") == "") out = comparison("${meta.features}", "=", "ssd");
   out["Weight"] = drawing.dice.one_of({50, 100, -50});
   return out;
 }

@@ -21,7 +21,7 @@ std::span<const Label> node_labels();
 boost::json::value draw_constraints(const Drawing& drawing);
 boost::json::value draw_affinities(const Drawing& drawing);
 boost::json::value draw_spreads(const Drawing& drawing);
-/// The result always includes the port "http".
+/// Generates a group's network block, which always includes a port named "http".
 boost::json::value draw_networks(const Drawing& drawing);
 boost::json::value draw_disk(const Drawing& drawing);
 boost::json::value draw_volumes(const Drawing& drawing);

@@ -46,7 +46,8 @@ bool is_same_kind(const json::object& file, const model::Job& job) {
 
 Drawn change(Scene& scene) {
   const auto file = scene.desk.files.find(scene.id);
-  // If two new jobs had the same ID, the cluster may have registered the other one and would reject this file.
+  // Two generated jobs can have the same ID but different types. If the cluster registered the other job, it would
+  // reject this file, so generate a new file.
   const bool is_new = file == scene.desk.files.end() ||
                       (scene.job == nullptr ? !scene.dice.chance(40) : !is_same_kind(file->second, *scene.job));
   Mix mix = scene.mix;
@@ -295,7 +296,7 @@ struct StepKind {
   std::size_t weight;
   Drawn (*draw)(Scene&);
 };
-// Steps that are rarely possible have a higher weight.
+// Steps whose preconditions are rarely met have a higher weight, so that they still occur often enough.
 constexpr std::array kinds_of_steps{
     StepKind{"change", 26, change},
     StepKind{"scale", 6, scale},

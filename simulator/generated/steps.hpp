@@ -35,7 +35,7 @@ struct NodeEvent {
     power_loss,
     cut,        // the node is partitioned, and its tasks keep running
     leave,      // the agent leaves gracefully
-    back,       // the node recovers from any of the other events
+    back,       // the node returns after power_loss, cut, leave or shut_down
     replace,    // the machine returns as a new node with an empty disk
     shut_down,  // the machine shuts down cleanly and stops its tasks
   };
@@ -69,7 +69,7 @@ struct Desk {
   std::uint64_t power_offs = 0;
 };
 
-/// Returns a step without an action if the cluster has no nodes yet.
+/// Generates the next step. The step has no action if the cluster has no nodes yet.
 Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk& desk);
 
 }  // namespace simulator::generated

@@ -18,7 +18,7 @@ class LimitWatch {
   void answered(const core::Address& server) { ++servers_[server].answered; }
   /// Call when the client closes a connection that had received data.
   void given_up(const core::Address& server) { --servers_[server].answered; }
-  /// The server has closed a connection that was opened at `opened`.
+  /// Call when the server closes a connection. `was_answered` is true if the connection had received data.
   void closed(core::WallTime now, const core::Address& server, core::WallTime opened, bool was_answered);
   /// Returns advice for the operator, or an empty string if no server is at its limit.
   std::string verdict(core::WallTime now) const;
@@ -26,7 +26,8 @@ class LimitWatch {
  private:
   struct Server {
     std::uint64_t answered = 0;  // open connections that have received data
-    core::WallTime turned_away;  // first rejection since the server last closed an answered connection
+    // time of the first rejected connection since the server last closed a connection that had received data
+    core::WallTime turned_away;
     core::WallTime last_loss{0};
   };
   std::map<core::Address, Server> servers_;

@@ -24,7 +24,7 @@ constexpr std::uint64_t clients_per_spare_file = 4;
 constexpr std::uint64_t files_of_the_process = 32;
 constexpr int steps_between_polls = 1024;
 constexpr core::Duration longest_poll = 100ms;
-constexpr core::Duration first_registration_within = 15s;  // by then a failed call has logged its error
+constexpr core::Duration first_registration_within = 15s;  // long enough for a failed registration to log its error
 constexpr const char* run_time_variable = "LOAD_RUN_FOR";
 
 /// Returns an address in 198.18.0.0/15, which is reserved for benchmarks (RFC 2544).
@@ -90,7 +90,8 @@ class Load final : io_sim::Watcher {
   core::Duration elapsed() const { return std::chrono::steady_clock::now() - began_; }
   io_sim::TrueTime now() const { return io_sim::TrueTime{} + elapsed(); }
 
-  // Whether every client has been rejected by every server, so there is no point in waiting for a retry.
+  // Returns true if, after the first two seconds, the clients have logged as many problems as there are client-server
+  // pairs. Every server has then probably rejected every client, so waiting for a retry is pointless.
   bool all_were_rejected() const {
     std::uint64_t logged = 0;
     for (const auto& [text, count] : around_.tally.problems) logged += count;

@@ -68,7 +68,7 @@ void NetworkedClient::note_sent(Connection& connection, std::string_view bytes) 
 void NetworkedClient::note_received(Connection& connection, std::string_view bytes, core::WallTime arrived) {
   if (!std::exchange(connection.is_answered, true)) around_.limits.answered(connection.server);
   std::vector<rpc::Envelope> replies;
-  if (!connection.received.read(bytes, replies)) return;  // the agent logs why, and closes the stream
+  if (!connection.received.read(bytes, replies)) return;  // the agent logs the error and closes the stream
   for (const rpc::Envelope& reply : replies) {
     if (!reply.reply || reply.call == CallId{}) continue;
     const bool is_heard = std::holds_alternative<rpc::NodeHeard>(reply.body);

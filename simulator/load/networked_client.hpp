@@ -44,13 +44,14 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
     bool is_answered = false;
     core::wire::rpc::FrameReader sent{true};
     core::wire::rpc::FrameReader received{false};
-    // The calls in flight, and when the heartbeat was sent.
+    // The IDs of the calls in flight, and the time at which the pending heartbeat was sent.
     CallId registration{}, heartbeat{}, watch{};
     core::WallTime heartbeat_sent{};
   };
   using Connections = std::map<Sockets::Socket, Connection>;
 
-  /// Returns false if the simulated world should handle the effect.
+  /// Executes a stream effect on a real socket, or counts a log line. Returns false for any other effect, which the
+  /// simulated world must handle.
   bool carry_out(const core::world::Effect& effect);
   void open(const core::world::OpenStream& open);
   void note_sent(Connection& connection, std::string_view bytes);
@@ -68,7 +69,7 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
   io_sim::NodeId node_;
   core::agent::Agent agent_;
   Connections connections_;
-  std::vector<core::world::Event> arrived_;  // delivered when the world next wakes this machine
+  std::vector<core::world::Event> arrived_;  // socket events to pass to the agent in the next handle() call
   std::uint32_t watches_ = 0;                // connections with an open blocking query for allocations
   bool is_registered_ = false;
 };

@@ -22,7 +22,7 @@ core::WallTime wall_clock();
 class Sockets {
  public:
   using Socket = int;
-  /// Receives a socket's events. Its methods are called only from poll() and must not call back into this class.
+  /// Receives a socket's events. Its methods are called only from poll() and must not call any method of Sockets.
   class Owner {
    public:
     virtual void connected(Socket socket) = 0;
@@ -40,9 +40,9 @@ class Sockets {
   Sockets& operator=(const Sockets&) = delete;
   ~Sockets();
 
-  /// Returns the system's error message on failure.
+  /// Starts connecting to `to`. Returns the socket, or the system's error message on failure.
   std::expected<Socket, std::string> open(const core::Address& to, Owner& owner);
-  /// Bytes that the kernel does not accept now are sent later. Failures are reported by poll().
+  /// Sends the bytes, and buffers any that the kernel cannot accept yet. Failures are reported by poll().
   void send(Socket socket, std::string_view bytes);
   /// Closes the socket. Its owner gets no further callbacks.
   void close(Socket socket);

@@ -11,7 +11,7 @@
 namespace simulator::load {
 namespace {
 
-constexpr std::size_t max_problems = 64;  // distinct messages
+constexpr std::size_t max_problems = 64;  // maximum number of distinct messages to count
 constexpr std::size_t problems_shown = 5;
 
 double seconds_of(core::Duration time) { return std::chrono::duration<double>(time).count(); }

@@ -20,7 +20,7 @@ struct Tally {
   std::vector<core::Duration> heartbeats;  // round-trip times
   std::uint64_t heartbeats_failed = 0;
   std::uint64_t connections_lost = 0;
-  core::Duration longest_lag{};                   // how far the simulated hosts lagged behind real time
+  core::Duration longest_lag{};                   // maximum time by which the simulation lagged behind real time
   std::map<std::string, std::uint64_t> problems;  // how often the clients logged each warning or error
 
   void note(const core::world::Logged& line);

@@ -108,7 +108,7 @@ class Patch:
             elif into and line[:1] in (" ", "+", "-") and not line.startswith("--- a/"):
                 into[-1].body.append(line)
             elif into and line == "":
-                into[-1].body.append(" ")  # editors strip the trailing space
+                into[-1].body.append(" ")  # an empty context line whose space an editor has stripped
             elif into is None and ": " in line:
                 name, _, text = line.partition(": ")
                 self.fields[name] = text

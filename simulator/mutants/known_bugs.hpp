@@ -1,5 +1,5 @@
-// The known bugs that are injected to prove that the checkers detect them: the metadata from their patches, and
-// functions to enable them.
+// Declares the known bugs, which are injected to prove that the checkers detect them. Provides the metadata from their
+// patches and functions to enable them.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@ namespace simulator::mutants {
 struct KnownBug {
   std::string_view id;        // starts with K for a bug known from other systems, or M for one of our own
   std::string_view breaks;    // description of the bug
-  std::string_view seen_in;   // programs that had it, or papers that warn of it
+  std::string_view seen_in;   // programs that had the bug, or papers that describe it
   std::string_view found_by;  // space-separated invariants that are expected to detect it
 
   bool is_found_by(std::string_view invariant) const;

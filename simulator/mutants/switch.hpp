@@ -1,5 +1,5 @@
 // The switch that guards the known bugs (*.patch in this directory). At most one bug is enabled, for the whole process.
-// Only the patched sources of a NOMAD_MUTANTS build include this header.
+// Production code includes this header only in the patched copies of a NOMAD_MUTANTS build.
 #pragma once
 
 #include <atomic>

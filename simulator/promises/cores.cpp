@@ -79,7 +79,7 @@ class Cores final : public Promise {
     if (!own.empty()) return allowed == own ? nullptr : "does not run on the cores that it has reserved";
     if (std::ranges::any_of(allowed, [&](std::uint16_t core) { return taken.contains(core); }))
       return taken.size() + node.reserved_resources.cpu.reserved_cpu_cores.size() < count
-                 ? "may run on a core that another task has reserved"
+                 ? "is allowed to run on a core that another task has reserved"
                  : nullptr;
     return allowed.size() < count && !has_reserved_cores(state, node)
                ? "is restricted to some cores although no core is reserved"

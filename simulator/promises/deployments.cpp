@@ -165,7 +165,7 @@ class Deployments final : public Promise {
     return std::nullopt;
   }
 
-  std::map<std::string, WallTime> progress_at_;  // keyed by deployment ID
+  std::map<std::string, WallTime> progress_at_;  // time of each deployment's last progress, keyed by deployment ID
 };
 
 }  // namespace

@@ -50,7 +50,8 @@ class Disconnects final : public Promise {
   }
 
  private:
-  // Returns the allocation in `state` if it has the job's current version, should be running and is not migrating.
+  // Returns the allocation if its job is not stopped, it has the job's current version, and it is neither migrating nor
+  // a canary. Otherwise returns null.
   static Alloc undisturbed(const State& state, const std::string& id) {
     const Alloc alloc = state.alloc(id);
     if (alloc == nullptr || is_migrating(*alloc) || is_canary(*alloc)) return nullptr;
@@ -118,7 +119,7 @@ class Disconnects final : public Promise {
                                     : Wrong("is stopped although its group's reconcile strategy is " + choice);
   }
 
-  mutable std::map<std::string, Duration> longest_waits_;  // keyed by node ID
+  mutable std::map<std::string, Duration> longest_waits_;  // longest `lost_after` seen on each node, keyed by node ID
 };
 
 }  // namespace

@@ -40,7 +40,7 @@ std::set<std::string> items_of(const std::string& list) {
   return out;
 }
 
-// Compares two values that are both set.
+// Applies a constraint operator to two values that are both set. Returns nullopt if it cannot evaluate the comparison.
 std::optional<bool> compare(const std::string& left, const std::string& operand, const std::string& right) {
   if (operand == "=" || operand == "==" || operand == "is") return left == right;
   if (operand.starts_with('<') || operand.starts_with('>')) {
@@ -58,7 +58,8 @@ std::optional<bool> compare(const std::string& left, const std::string& operand,
                                        : std::ranges::all_of(items_of(right), is_there);
 }
 
-// Returns nullopt unless the request is for a host volume from the client configuration.
+// Returns whether the node can provide the requested host volume. Returns nullopt for CSI, dynamic, per-allocation and
+// sticky volumes, which this checker does not model.
 std::optional<bool> has_volume(const model::Node& node, const model::VolumeRequest& request) {
   if (request.type != "host" || request.per_alloc || request.sticky) return std::nullopt;
   const auto volume = node.host_volumes.find(request.source);

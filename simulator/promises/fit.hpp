@@ -9,9 +9,9 @@
 
 namespace simulator::promises {
 
-/// Resolves a target such as "${meta.rack}". Returns nullopt if the node does not have it.
+/// Resolves a target such as "${meta.rack}". Returns nullopt if the node does not have that property.
 std::optional<std::string> value_of(const std::string& target, const model::Node& node);
-/// Returns nullopt if the result is unknown.
+/// Returns whether the node satisfies the constraint, or nullopt if this checker cannot evaluate the constraint.
 std::optional<bool> holds(const model::Constraint& constraint, const model::Node& node);
 /// Checks the datacenter, node pool, drivers, host volumes, host networks and all constraints except the `distinct`
 /// ones. Returns nullopt if the result is unknown.

@@ -1,5 +1,6 @@
-// HANDOVER: a stopping allocation holds its memory until its tasks have exited, and its replacement starts only then.
-// Neither applies if its node was unresponsive, because the servers cannot wait for such a node.
+// HANDOVER: a stopping allocation holds its memory until its tasks have exited, and its replacement starts only after
+// that. Neither rule applies if the allocation's node was unresponsive, because the servers cannot wait for such a
+// node.
 
 #include <fmt/format.h>
 
@@ -34,7 +35,7 @@ class Handover final : public Promise {
   }
 
  private:
-  // Returns null if the allocation no longer exists or was ever unknown or lost.
+  // Returns the allocation, or null if it no longer exists or its status was ever `unknown` or `lost`.
   static Alloc heard(const State& state, const std::string& id) {
     const Alloc alloc = state.alloc(id);
     return alloc != nullptr && alloc->alloc_states.empty() ? alloc : nullptr;

@@ -78,7 +78,8 @@ class HealthVerdicts final : public Promise {
     for (const model::Task& task : group.tasks) {
       const Run& run = runs_[{alloc.id, task.name}];
       const Duration longest = std::max(run.longest, run.since ? now - *run.since : Duration{});
-      // A client sees a task's exit after a short delay, or much later if the agent was down.
+      // Skip tasks that have exited. The client may report them as healthy because it notices an exit only after a
+      // delay, which is long if the agent was down.
       const bool has_ended = !run.since && run.longest > Duration{};
       if (!task.lifecycle && !has_ended && longest + terms_.clock_error < group.update->min_healthy_time)
         return fmt::format("healthy although task {} has not run for min_healthy_time", task.name);

@@ -70,7 +70,8 @@ class Instances final : public Promise {
       const Alloc previous = change.before.alloc(after->previous_allocation);
       adds = adds || previous == nullptr || !is_live(*previous) || is_live(*change.after.alloc(previous->id));
     }
-    // The part of a plan that stops surplus allocations after a promotion may be rejected for a node.
+    // After a promotion, the part of a plan that stops surplus allocations may be rejected. So if the state changed
+    // during planning, accept a plan that only replaces live allocations.
     if (!adds && !change.is_undisturbed_since(change.oldest_index)) return true;
     return live <= (!is_canary(placed) ? group.count() : group.spec->update ? group.spec->update->canary : 0);
   }
@@ -86,7 +87,8 @@ class Instances final : public Promise {
     });
   }
 
-  // A disconnected allocation is replaced as if it had failed.
+  // Returns whether the first reschedule attempt of a disconnected allocation is due. Such an allocation is replaced
+  // according to its reschedule policy, as if it had failed.
   bool has_first_attempt(const Moment& moment, const model::Allocation& alloc) const {
     const auto since = past_.silent_since(alloc.node_id);
     const model::TaskGroup& spec = spec_of(alloc);
@@ -110,7 +112,8 @@ class Instances final : public Promise {
     }
   }
 
-  // Counts the allocation names that are in use, or that need no allocation because the last one has ended.
+  // Counts the allocation names that need no placement: names that are in use, and names whose last allocation has
+  // ended and does not have to be replaced.
   std::int64_t places_taken(const Moment& moment, const Group& group) const {
     std::set<std::string_view> names;
     const bool ends = is_batch(*group.job);

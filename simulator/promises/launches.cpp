@@ -46,13 +46,15 @@ class Launches final : public Promise {
   }
 
  private:
-  // Only generated jobs are held, and they are in the default namespace.
+  // Looks only in the default namespace, because only generated jobs are put on hold and they are all in that
+  // namespace.
   static bool is_on_hold(const State& state, const std::string& id) {
     const auto summary = state.job_summary("default", id);
     return summary != nullptr && summary->held;
   }
 
-  // Supports only "*/N * * * * * *", which means every N seconds.
+  // Returns the time between launches for the cron expression "*/N * * * * * *" (every N seconds), or nullopt for other
+  // expressions.
   static std::optional<Duration> period_of(const model::PeriodicConfig& periodic) {
     const std::string& spec = periodic.specs.empty() ? periodic.spec : periodic.specs.front();
     if (!spec.starts_with("*/") || !spec.ends_with(" * * * * * *")) return std::nullopt;
@@ -104,7 +106,8 @@ class Launches final : public Promise {
   }
 
   std::set<std::string> launched_;
-  std::map<std::string, WallTime> busy_at_;  // when each parent job or one of its children last changed
+  // when each parent job was last on hold, or it or one of its children last changed
+  std::map<std::string, WallTime> busy_at_;
 };
 
 }  // namespace

@@ -101,7 +101,8 @@ class Lifecycle final : public Promise {
     return task.leader ? 0 : task.lifecycle && task.lifecycle->sidecar ? 2 : 1;
   }
 
-  // Whether the allocation's tasks ended only because the servers stopped it.
+  // Returns true if the allocation has one main task and nothing unusual can affect how its tasks start and stop, such
+  // as an in-place update, a disconnect, a time limit, or a restart or signal from an operator.
   bool is_plain(const model::Allocation& alloc) const {
     const model::TaskGroup& group = spec_of(alloc);
     return !updated_.contains(alloc.id) && !past_.has_left(alloc.node_id) && alloc.alloc_states.empty() &&

@@ -1,4 +1,5 @@
-// Declares the checkers. Each is defined in its own file and named in promises.cpp.
+// Declares the checkers' factory functions. Each checker has its own file, and promises.cpp gives it its invariant
+// name.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
 // LOCK: a variable lock is held until its holder releases it, or until its TTL and lock delay have passed since the
-// last renewal. It is then free.
+// last renewal. After that, the lock must become free.
 #include <algorithm>
 #include <map>
 
@@ -27,7 +27,7 @@ class Locks final : public Promise {
       }
       const WallTime since = held_since_.extract(before->path).mapped();
       const std::string path = "/v1/var/" + before->path;
-      // A request may be in flight for a while before it is applied.
+      // Also accept a release request sent shortly before the lock was acquired, because requests can be applied late.
       const auto released = past_.last_asked(path + "?lock-release");
       if (after == nullptr || (released && !is_over(since, *released, terms_.decision_age))) continue;
       const WallTime renewed = std::max(since, past_.last_granted(path + "?lock-renew").value_or(since));
@@ -51,7 +51,7 @@ class Locks final : public Promise {
   }
 
  private:
-  std::map<std::string, WallTime> held_since_;  // keyed by variable path
+  std::map<std::string, WallTime> held_since_;  // when each lock was acquired, keyed by variable path
 };
 
 }  // namespace

@@ -31,7 +31,7 @@ class Once final : public Promise {
   }
 
  private:
-  // Returns why the allocation must not be placed, or null if it may be.
+  // If the earlier ending forbids placing `alloc`, returns words that describe that ending. Otherwise returns null.
   const char* forbids(const Ending& ending, const model::Allocation& alloc) const {
     if (ending.how == Ending::How::completed) return "completed";
     if (ending.how == Ending::How::drained) return "been drained";

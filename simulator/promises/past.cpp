@@ -65,7 +65,7 @@ bool lost_its_leader(const model::Allocation& alloc) {
 
 void Past::take_ending(const State& state, const Alloc& before, const model::Allocation& after) {
   using How = Ending::How;
-  // If an in-place update hits an allocation that has just ended, the ending also counts for the new version.
+  // If an allocation that has just ended is updated in place, move its recorded ending to the new job version.
   if (before->client_terminal() && !has_version(*before, *after.job))
     if (auto ending = endings_[{before->job->create_index, after.task_group}].extract(place_of(after))) {
       ending.mapped().version = after.job->version;
@@ -73,7 +73,7 @@ void Past::take_ending(const State& state, const Alloc& before, const model::All
     }
   const bool is_evicted = !before->server_terminal() && after.desired_status == model::DesiredStatus::evict;
   disturbances_ += is_evicted ? 1 : 0;
-  // The allocation failed while the plan that preempts or migrates it was in flight.
+  // Discard the recorded failure if the allocation failed while a plan to preempt or migrate it was in flight.
   const bool is_moved = !before->server_terminal() && after.desired_description == "alloc is being migrated";
   if ((is_evicted || is_moved) && before->client_status == model::ClientStatus::failed && after.job->type != "sysbatch")
     endings_[{after.job->create_index, after.task_group}].erase(place_of(after));

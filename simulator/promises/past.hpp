@@ -15,8 +15,8 @@ namespace simulator::promises {
 
 struct Change;
 
-/// How the last allocation with a given name ended while its job still needed it. System and sysbatch jobs use the node
-/// instead of the name.
+/// Records how the last allocation with a given name ended while its job still needed it. For system and sysbatch jobs,
+/// endings are recorded per node instead of per name.
 struct Ending {
   enum class How {
     completed,
@@ -40,20 +40,22 @@ class Past {
   void leaving(const std::string& node_id) { asked_[leave_of(node_id)] = WallTime{0}; }
   void take(const Change& change);
 
-  /// When a request for this path, or path and query, was last sent.
+  /// Returns when the last request for `target` was sent. `target` is a path, with or without a query string.
   std::optional<WallTime> last_asked(const std::string& target) const;
   bool was_asked(const std::string& target) const { return asked_.contains(target); }
   bool has_left(const std::string& node_id) const { return asked_.contains(leave_of(node_id)); }
   /// When the last successful (200) request for this target was sent.
   std::optional<WallTime> last_granted(const std::string& target) const;
-  /// Counts requests and node changes. While the count is constant, the cluster has no external input.
+  /// Returns the number of requests, node changes and evictions so far. While this number is constant, the cluster has
+  /// no external input.
   std::uint64_t disturbances() const { return disturbances_; }
 
   /// Returns the newest deployment of this job version that `state` has or once had, or null if there was none.
   Ref<model::Deployment> deployment_of(const State& state, const model::Job& job) const;
   /// Whether the group's newest deployment is paused, has failed or is waiting for canary promotion.
   bool is_held(const State& state, const Group& group) const;
-  /// The result is keyed by place_of(). An entry is removed when its allocation is replaced.
+  /// Returns how the group's allocations ended, keyed by place_of(). An entry is removed when its allocation is
+  /// replaced.
   const Endings& endings(const model::Job& job, const std::string& group) const;
   static const std::string& place_of(const model::Allocation& alloc);
   /// When the node last stopped being ready, by the leader's clock and rounded down to a second.

@@ -46,7 +46,7 @@ class Placement final : public Promise {
     Allocs others = group_in(state, alloc).allocs;
     std::erase_if(others, [&](const Alloc& other) { return other->id == alloc.id || !is_live(*other); });
     const auto node = state.node(alloc.node_id);
-    // One plan may place different job versions, which may have different constraints.
+    // Ignore allocations of other job versions in the same plan, because those versions may have different constraints.
     std::erase_if(others, [&](const Alloc& other) {
       return other->create_index == alloc.create_index && !has_version(*other, *alloc.job);
     });

@@ -1,6 +1,6 @@
-// PREEMPT: an allocation is evicted only for an allocation whose priority is at least 10 higher, whose job type has
-// preemption enabled, and that would not otherwise fit on the node. No allocation is evicted unnecessarily, or instead
-// of one with a lower priority.
+// PREEMPT: an allocation is evicted only to make room for a new allocation that would not otherwise fit on the node.
+// The new allocation's priority must be at least 10 higher, and preemption must be enabled for its job type. No
+// allocation is evicted unnecessarily, or when evicting lower-priority allocations would be enough.
 #include <algorithm>
 
 #include <fmt/format.h>

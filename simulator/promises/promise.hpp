@@ -18,7 +18,7 @@ namespace simulator::promises {
 
 /// Timing bounds and other facts derived from the cluster's configuration.
 struct Terms {
-  Duration clock_error = 1s;   // maximum wall clock error of any agent, summed over both directions
+  Duration clock_error = 1s;   // maximum difference between the wall clocks of any two agents
   Duration decision_age = 1s;  // maximum age of the state that a leader's decision is based on
   Duration patience = 20s;     // deadline for pending work while the cluster has no faults
   Duration silence = 30s;      // maximum time from a client's last heartbeat until its node status changes
@@ -45,7 +45,7 @@ struct Change {
   WallTime now;
   const State& before;
   const State& after;
-  const std::deque<EarlierState>& earlier;  // oldest first, without `before`
+  const std::deque<EarlierState>& earlier;  // the states that preceded `before`, oldest first
   std::uint64_t oldest_index = 0;           // index of the oldest state that the decision may be based on
   std::vector<Edit<model::Allocation>> allocs{};
   std::vector<Edit<model::Job>> jobs{};
@@ -58,8 +58,8 @@ struct Change {
   /// state that is outdated by the time of the commit, so a decision counts as wrong only if it is wrong in all of
   /// those states.
   bool was_right(core::base::FunctionRef<bool(const State&)> is_right) const;
-  /// Whether no allocation, node or scheduler setting has changed after `index`. If so, any later decision saw
-  /// `before`.
+  /// Returns true if no allocation, node or scheduler setting has changed after `index`. In that case, any decision
+  /// made after `index` was based on the same data as `before`.
   bool is_undisturbed_since(std::uint64_t index) const;
 };
 

@@ -40,12 +40,12 @@ class Promises {
   void committed(WallTime now, std::uint64_t log_index, const core::state::Command& command);
   /// Like committed(), for an owner that has already applied the command. `state` is the resulting state.
   void applied(WallTime now, const core::state::Command& command, const core::state::Applied& result, State state);
-  /// Use this to record operator requests.
+  /// Returns the history, in which the caller records operator requests.
   Past& past() { return past_; }
   void starting(WallTime now, const Process& process);
   void signalled(WallTime now, const Process& process, std::int32_t signal);
   void ended(WallTime now, const Process& process, bool well);
-  /// `is_calm` means that there was no fault and no leader change since the last call.
+  /// Runs the liveness checks. `is_calm` means that there was no fault and no leader change since the last call.
   void look(WallTime now, bool is_calm);
 
   /// The first promise that was broken.
@@ -74,7 +74,8 @@ class Promises {
   std::vector<Ref<model::Node>> nodes_;
 
   WallTime calm_since_{0};
-  std::map<std::pair<std::size_t, std::string>, WallTime> owed_since_;  // keyed by promise and description
+  // since when each piece of work has been pending, keyed by checker index and description
+  std::map<std::pair<std::size_t, std::string>, WallTime> owed_since_;
   std::optional<Broken> broken_;
 };
 

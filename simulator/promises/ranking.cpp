@@ -37,7 +37,7 @@ class Ranking final : public Promise {
   static Wrong judge_choice(const model::Allocation& alloc) {
     const auto& scores = alloc.metrics->score_meta_data;
     const auto own = std::ranges::find(scores, alloc.node_id, &model::NodeScore::node_id);
-    // Nodes with a score of 0 or less may be skipped.
+    // The scheduler may skip nodes with a score of 0 or less, so such a node never counts as a better choice.
     const auto is_better = [&](const model::NodeScore& one) { return one.norm_score > std::max(0.0, own->norm_score); };
     if (own == scores.end() || std::ranges::none_of(scores, is_better)) return std::nullopt;
     return "though another node has a higher score";

@@ -86,7 +86,8 @@ class Reasons final : public Promise {
       if (has_room_by_eviction(state, job, *group.spec, *node, evicts_below)) out.with_room = node->name;
       return true;
     });
-    // Nothing is evicted for resources that are about to be freed.
+    // The scheduler does not preempt when stopping allocations are about to free resources, so a failed placement is
+    // acceptable in that case.
     if (is_any_stopping && evicts_below > 0) out.with_room.clear();
     return out;
   }
@@ -97,7 +98,8 @@ class Reasons final : public Promise {
     const auto queued = eval.queued_allocations.find(group.spec == nullptr ? "" : group.spec->name);
     if (queued == eval.queued_allocations.end() || queued->second != metric.coalesced_failures + 1)
       return "its queued allocation count does not match the number of failed placements";
-    // The evaluation may have tried to place an older version.
+    // Skip the remaining checks if the job has had several versions, because the evaluation may have tried to place an
+    // older one.
     if (!std::ranges::all_of(group.allocs, [&](const Alloc& alloc) { return has_version(*alloc, *group.job); }) ||
         group.job->version > 0)
       return std::nullopt;

@@ -52,7 +52,8 @@ class Rescheduling final : public Promise {
     Duration delay;
   };
   struct Chain {
-    std::uint64_t version = 0;  // the policy may differ between job versions
+    // the job version that the attempts belong to; other versions may have a different policy
+    std::uint64_t version = 0;
     std::vector<Attempt> attempts;
   };
 
@@ -88,7 +89,8 @@ class Rescheduling final : public Promise {
     return std::nullopt;
   }
 
-  // Returns nullopt if the delay sequence may have been reset, or includes attempts that are not in `chain`.
+  // Returns the expected delay of the next attempt. Returns nullopt if the delay sequence may have been reset, or if it
+  // includes attempts that are not in `chain`.
   std::optional<Duration> next_delay(const model::ReschedulePolicy& policy, const Chain& chain,
                                      const model::Allocation& failed) const {
     const std::size_t recorded = failed.reschedule_tracker ? failed.reschedule_tracker->events.size() : 0;
@@ -124,7 +126,8 @@ class Rescheduling final : public Promise {
     return recent < policy.attempts && longest < policy.interval;
   }
 
-  // Stopping and starting a job clears its failure history.
+  // Returns true if the job was stopped or recreated after the allocation's job version. Both clear the job's failure
+  // history.
   static bool was_stopped_since(const State& state, const model::Job& job, const model::Allocation& alloc) {
     bool found = alloc.job->create_index != job.create_index;
     state.job_versions(job.namespace_, job.id, [&](const Ref<model::Job>& version) {

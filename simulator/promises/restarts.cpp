@@ -25,7 +25,8 @@ class Restarts final : public Promise {
     const auto [place, is_first] = runs_.try_emplace({process.alloc_id, process.task}, fresh);
     Runs& runs = place->second;
     if (is_first) return std::nullopt;
-    // An agent that was down may not know how the task ended, and another version may have another policy.
+    // Stop checking this task after an agent restart or a job update. The agent may not know how the task ended, and
+    // the new version may have a different restart policy.
     runs.is_plain = runs.is_plain && runs.agent_life == process.agent_life && runs.version == alloc->job->version;
     ++runs.restarts;
     const auto ended = std::exchange(runs.ended_at, std::nullopt);
@@ -39,7 +40,7 @@ class Restarts final : public Promise {
     if (runs == runs_.end()) return;
     runs->second.ended_at = active_at_[process.alloc_id] = moment.now;
     runs->second.ended_well = well;
-    if (process.interrupted) runs->second.is_plain = false;  // checked by INTERRUPTED
+    if (process.interrupted) runs->second.is_plain = false;  // the INTERRUPTED rule checks this case
   }
 
   Wrong changed(const Change& change) override {

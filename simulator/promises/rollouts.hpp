@@ -13,7 +13,8 @@ bool is_superseded(const State& state, const model::Deployment& deployment);
 Allocs allocs_in(const State& state, const model::Deployment& deployment, const std::string& group);
 std::int64_t healthy_canaries(const State& state, const model::Deployment& deployment, const std::string& group);
 
-/// Whether the group's canaries are healthy or, if it has none, all its desired allocations are.
+/// Returns true if the group's canaries are healthy. For a group without canaries, returns true if all its desired
+/// allocations are healthy.
 bool is_complete(const State& state, const model::Deployment& deployment, const std::string& group);
 /// Whether every group that is not part of the deployment has all its allocations.
 bool is_whole_job(const State& state, const model::Deployment& deployment);

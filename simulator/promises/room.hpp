@@ -25,7 +25,7 @@ Amount needs_of(const model::TaskGroup& group, const model::Node& node);
 Amount capacity_of(const model::Node& node);
 std::int64_t cores_of(const model::TaskGroup& group);
 
-/// Returns nullopt if the node does not have that host network.
+/// Returns the node's address on the host network, or nullopt if the node does not have that network.
 std::optional<std::string> address_of(const model::Node& node, const std::string& host_network);
 /// Whether the node's configuration reserves the port.
 bool is_reserved(const model::Node& node, const std::string& address, std::int32_t port);

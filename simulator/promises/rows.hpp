@@ -28,7 +28,8 @@ struct Group {
   Allocs allocs;
   bool is_blocked = false;  // the job has a blocked evaluation
 
-  /// Whether the group should have allocations: its job is not stopped, periodic or parameterized.
+  /// Whether the group should have allocations: the job and the group exist, and the job is not stopped, periodic or
+  /// parameterized.
   bool is_wanted() const;
   std::int64_t count() const { return spec->count.value_or(1); }
   /// Returns a label such as "group a of job web".
@@ -50,7 +51,8 @@ const model::TaskGroup& spec_of(const model::Allocation& alloc);
 /// Whether the allocation should be running, is not terminal and is not disconnected.
 bool is_live(const model::Allocation& alloc);
 bool is_canary(const model::Allocation& alloc);
-/// Whether the allocation is an unpromoted canary. A canary that was not healthy at promotion keeps its canary flag.
+/// Whether the allocation is a canary that has not been promoted. is_canary() is not enough, because a canary that was
+/// not healthy at promotion keeps its canary flag.
 bool is_on_trial(const State& state, const model::Allocation& alloc);
 bool is_migrating(const model::Allocation& alloc);
 std::optional<bool> health_of(const model::Allocation& alloc);
@@ -72,7 +74,7 @@ std::string title_of(const model::Allocation& alloc);
 bool rolls(const model::Job& job, const model::TaskGroup& group);
 /// Whether the deployment has unpromoted canaries in the group.
 bool awaits_promotion(const model::Deployment& deployment, const std::string& group);
-/// These return nullopt if the group does not set the value.
+/// lost_after() and stop_on_client_after() return nullopt if the group does not set the value.
 std::optional<Duration> lost_after(const model::TaskGroup& group);
 std::optional<Duration> stop_on_client_after(const model::TaskGroup& group);
 bool replaces_disconnected(const model::TaskGroup& group);
@@ -81,7 +83,7 @@ bool may_be_rescheduled(const model::TaskGroup& group);
 /// How a new job version affects a group's running tasks.
 enum class Update {
   in_place,     // only settings that need no restart differ, according to the manual
-  destructive,  // a task's driver, configuration, environment, resources or files differ, or the group's ports or disks
+  destructive,  // the versions differ in a setting that needs a restart, such as a task's driver or the group's ports
   either,       // other settings differ, so both kinds of update are accepted
 };
 Update update_between(const model::Job& before, const model::Job& after, std::string_view group);

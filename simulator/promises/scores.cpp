@@ -16,7 +16,7 @@
 namespace simulator::promises {
 namespace {
 
-constexpr std::size_t max_placements_judged = 5;  // the check may try every permutation
+constexpr std::size_t max_placements_judged = 5;  // kept small, because the check may try every placement order
 constexpr std::size_t scores_shown = 5;
 constexpr double score_rounding = 1e-9;
 
@@ -128,7 +128,8 @@ class Choice {
       return true;
     });
     if (is_sticky && previous != nullptr && previous->node_id == alloc_.node_id) return std::nullopt;
-    // An allocation that only waits for an earlier one with the same name is not its replacement.
+    // If the previous allocation was already stopped, the new one may only be waiting for it to exit. It is then not a
+    // replacement and need not use the same node.
     if (can_keep_disk && !previous->server_terminal())
       return "its sticky disk is on another node, which has enough capacity";
     const std::size_t wanted = std::min({with_room, nodes_to_compare(), scores_shown});
@@ -172,7 +173,7 @@ class Scores final : public Promise {
         // not record which order was used.
         moves = moves || (after != nullptr && is_migrating(*after));
         if (after != nullptr && is_migrating(*after) && !is_replaced(change, *after)) return std::nullopt;
-        // An update in place may move an allocation in or out of a spread.
+        // Skip plans with in-place updates, which may change the allocations that count toward a spread.
         if (after != nullptr && !has_version(*before, *after->job)) return std::nullopt;
       } else if (after->metrics == nullptr || is_per_node(*after->job) || !after->preempted_allocations.empty()) {
         return std::nullopt;
@@ -192,7 +193,8 @@ class Scores final : public Promise {
     });
   }
 
-  // The rows do not record the placement order. Each placement frees the resources of the allocation that it replaces.
+  // Tries every order of the `waiting` placements until one explains the scores, because the state does not record the
+  // order. Each placement frees the resources of the allocation that it replaces.
   // NOLINTNEXTLINE(misc-no-recursion): as deep as max_placements_judged
   static Wrong judge_in_some_order(const Change& change, const Outlook& outlook, const Allocs& waiting) {
     Wrong first;

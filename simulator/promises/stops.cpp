@@ -1,6 +1,6 @@
-// STOP: the servers stop a running allocation only for a reason listed in the manual, and stop every allocation
-// that is no longer needed. In-place updates replace nothing, and destructive updates are not applied in place. A
-// stopped allocation stays stopped.
+// STOP: the servers stop a running allocation only for a reason listed in the manual, and stop every allocation that is
+// no longer needed. A change that can be applied in place does not replace allocations, and a destructive change is not
+// applied in place. A stopped allocation stays stopped.
 #include <algorithm>
 
 #include <fmt/format.h>

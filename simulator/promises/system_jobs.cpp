@@ -1,6 +1,6 @@
 // SYSTEM: a group of a system or sysbatch job has at most one live allocation per node, and gets one on every node that
-// can run it. It leaves a node that no longer meets its constraints. An allocation that cannot become healthy is not
-// replaced in a loop.
+// can run it. An allocation is stopped if its node no longer meets the constraints. An allocation that cannot become
+// healthy is not replaced in a loop.
 #include <algorithm>
 #include <deque>
 #include <map>

@@ -65,7 +65,7 @@ class TaskEvents final : public Promise {
   using Key = std::pair<std::string, std::string>;  // allocation and task
   struct Lives {
     std::uint64_t agent_life = 0;
-    bool is_watched = true;  // the agent has not restarted in the meantime
+    bool is_watched = true;  // true if the same agent process made every start of this task
     std::int64_t starts = 0;
     std::vector<Process> ends{};
   };
@@ -119,7 +119,8 @@ class TaskEvents final : public Promise {
     const Lives lives = found == lives_.end() ? Lives{} : found->second;
     if (count_of(state, "Started") > lives.starts) return "has more Started events than process starts";
     for (const model::TaskEvent& event : state.events) {
-      // An event with a message means that the exit was not observed or the kernel killed the process.
+      // Skip Terminated events that have a message. A message means that the client did not observe the exit or that
+      // the kernel killed the process.
       if (event.type != "Terminated" || !event.message.empty() || !lives.is_watched) continue;
       const auto is_that = [&](const Process& end) {
         return end.exit_code == event.exit_code && end.signal == event.signal;

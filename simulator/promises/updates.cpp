@@ -17,7 +17,7 @@ class Updates final : public Promise {
   using Promise::Promise;
 
   Wrong changed(const Change& change) override {
-    std::map<std::string, Allocs> successors;  // keyed by group, since a plan covers one job
+    std::map<std::string, Allocs> successors;  // keyed by group name, which is unique because a plan covers one job
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr) continue;
       if (Wrong wrong = judge_version(change, *after)) return wrong;
@@ -68,7 +68,8 @@ class Updates final : public Promise {
 
   bool waits_for_health(const Moment& moment, const Group& group) const {
     const auto deployment = past_.deployment_of(moment.state, *group.job);
-    // Nodes that missed a system job's deployment are updated in turn, without a deployment.
+    // A system job can wait for health without an active deployment, because nodes that missed the deployment still get
+    // a rolling update.
     if (!is_per_node(*group.job) && (deployment == nullptr || !deployment->active())) return false;
     if (!rolls(*group.job, *group.spec)) return false;
     return std::ranges::any_of(group.allocs, [&](const Alloc& alloc) {
@@ -99,7 +100,7 @@ class Updates final : public Promise {
 
   Wrong judge_pace(const State& state, const Allocs& successors) const {
     const model::Allocation& first = *successors.front();
-    Allocs updates;  // excludes replacements for failures
+    Allocs updates;  // the successors that replace a live allocation that is not a canary
     for (const Alloc& successor : successors) {
       const Alloc previous = state.alloc(successor->previous_allocation);
       if (previous == nullptr) return "that did not exist";
@@ -125,8 +126,9 @@ class Updates final : public Promise {
              is_settled(state, *alloc) && is_canary(*alloc) == is_canary(update) && health_of(*alloc) != true;
     });
     if (std::ssize(updates) + under_way <= strategy.max_parallel) return std::nullopt;
-    return fmt::format("as one of {} updates while {} are not healthy yet; max_parallel is {}", updates.size(),
-                       under_way, strategy.max_parallel);
+    return fmt::format(
+        "as one of {} simultaneous updates while {} earlier updates are not healthy yet; max_parallel is {}",
+        updates.size(), under_way, strategy.max_parallel);
   }
 };
 

@@ -6,7 +6,8 @@
 
 namespace simulator::promises {
 
-/// `ranges` is a list such as ">= 1.2, < 2". Returns nullopt if the result is unknown.
+/// Returns whether `version` satisfies all of `ranges`, a list such as ">= 1.2, < 2". Returns nullopt if this checker
+/// cannot decide.
 std::optional<bool> is_in_ranges(const std::string& version, const std::string& ranges, bool is_semver);
 
 }  // namespace simulator::promises

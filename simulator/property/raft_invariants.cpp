@@ -84,7 +84,8 @@ void RaftInvariants::check_leader(std::size_t server, const Raft& raft) {
     leaders_.insert(at, {raft.term(), server});
     remembered_ = true;
   } else if (at->server != server) {
-    fell("ELECT", fmt::format("{} and {} lead term {}", servers_[at->server], servers_[server], raft.term().value));
+    fell("ELECT", fmt::format("{} and {} are both leader in term {}", servers_[at->server], servers_[server],
+                              raft.term().value));
   }
   for (std::size_t i = 0; i < committed_.size(); ++i)
     if (committed_[i].in_term < raft.term() && Index{i + 1} >= raft.log().base_index() &&

@@ -1,4 +1,4 @@
-# Runs generated workloads against the server logic only.
+# Builds the library that runs generated workloads against the server logic only.
 add_library(simulator_quick STATIC)
 target_sources(simulator_quick
   PRIVATE changes_text.cpp history.cpp lone_leader.cpp model_alloc.cpp model_client.cpp model_node.cpp play.cpp

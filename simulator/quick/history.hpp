@@ -1,7 +1,8 @@
 // Runs generated workloads against the server logic only (see README.md).
 //
-// A history consists of lists of numbers: one for the cluster and one per step. Any lists form a valid history, and a
-// missing number counts as 0, the simplest choice. This lets RapidCheck and cut_down() shrink a failing history.
+// A history consists of lists of numbers: one for the cluster and one per step. Every combination of numbers is a valid
+// history, and a missing number counts as 0, the simplest choice. This lets RapidCheck and cut_down() shrink a failing
+// history.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,7 @@ History draw_history(std::uint64_t seed, std::size_t most_steps);
 
 struct Played {
   std::optional<promises::Broken> broken;
-  std::string story;       // empty unless requested
+  std::string story;       // a text log of the run; empty with Telling::nothing
   std::uint64_t hash = 0;  // hash of the final state
   std::uint64_t commands = 0;
   std::uint64_t requests = 0;

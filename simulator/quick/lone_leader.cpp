@@ -20,7 +20,7 @@ namespace rpc = core::wire::rpc;
 namespace server = core::server;
 namespace state = core::state;
 
-// The duties of server::Leadership that need no Raft, keys or other regions, in the same order.
+// The duties of server::Leadership that do not need Raft, keys or other regions, in the order that Leadership uses.
 struct LoneLeader::Duties {
   explicit Duties(server::Leader& leader) : all(leader, leader, leader, leader, leader, leader, leader, leader) {}
   template <class Act>

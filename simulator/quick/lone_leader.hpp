@@ -22,7 +22,7 @@ class LoneLeader final : private core::server::Leader {
   using Body = core::wire::rpc::Body;
   using Applied = std::function<void(const core::state::Command&, const core::state::Applied&)>;
 
-  /// `slowness` is the longest that a commit takes; a computation takes up to four times as long.
+  /// `slowness` is the maximum duration of a commit. A computation takes up to four times as long.
   LoneLeader(Agenda& agenda, core::server::Config config, core::Rng rng, core::Duration slowness, Applied applied);
   LoneLeader(const LoneLeader&) = delete;
   LoneLeader& operator=(const LoneLeader&) = delete;

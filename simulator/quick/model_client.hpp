@@ -15,7 +15,7 @@ namespace simulator::quick {
 
 class ModelClient {
  public:
-  /// Starts the client immediately. `node` has no IDs yet.
+  /// Starts the client immediately. The client generates the IDs for `node`.
   ModelClient(Agenda& agenda, LoneLeader& leader, core::model::Node node, core::Rng rng);
 
   /// Call when any allocation changes. `is_own` is true if the allocation is on this node.
@@ -59,7 +59,7 @@ class ModelClient {
   bool is_leaving_ = false;
   std::uint64_t life_ = 1;        // incremented for each agent restart
   std::uint64_t connection_ = 0;  // changes whenever the agent stops or is partitioned
-  bool is_heard_ = false;         // a heartbeat of this connection was answered
+  bool is_heard_ = false;         // true once the leader has answered a heartbeat on this connection
   core::Instant last_heard_;
   std::uint64_t stamp_ = 0;
   std::uint64_t reports_ = 0;

@@ -6,5 +6,6 @@ target_sources(simulator_rehearse
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES answer.hpp capture.hpp expected.hpp observer.hpp outcome.hpp
     plot.hpp rehearsal.hpp replica.hpp request.hpp selection.hpp stand_ins.hpp survey.hpp task_script.hpp task_times.hpp)
 target_link_libraries(simulator_rehearse PUBLIC simulator agent_cli PRIVATE core_client core_jobspec core_server fmt::fmt)
-# The command table refers to this library. CMake handles circular dependencies between static libraries.
+# The command table in `simulator` refers to this library, so the two depend on each other. CMake allows such a cycle
+# between static libraries.
 target_link_libraries(simulator PRIVATE simulator_rehearse)

@@ -21,7 +21,7 @@ struct Answer {
   std::vector<SurveyedLoss> survey;  // sorted worst first
 };
 
-/// Returns 0 if all expectations held, 1 if any failed, and 4 if none failed but there are doubts.
+/// Returns 1 if any expectation failed. Otherwise returns 4 if the outcome has `doubts`, and 0 if it has none.
 int exit_code_of(const Answer& answer);
 /// Long tables are truncated unless `verbose` is set.
 std::string text_of(const Answer& answer, bool verbose);

@@ -21,7 +21,7 @@ using JobRef = std::shared_ptr<const model::Job>;
 /// Caveats that are printed with the result.
 struct Notes {
   std::vector<std::string> assumptions;  // what was assumed where data was missing
-  std::vector<std::string> doubts;  // reasons why the result may be optimistic; the verdict is then "unproven" at best
+  std::vector<std::string> doubts;  // reasons why the result may be optimistic; any entry rules out the verdict "held"
 };
 
 struct CapturedServer {
@@ -35,7 +35,7 @@ struct CapturedServer {
 struct Capture {
   std::string region = "global";
   core::WallTime taken;
-  std::vector<CapturedServer> servers;  // the voters
+  std::vector<CapturedServer> servers;  // only the Raft voters
   boost::json::object server_settings;  // the known settings of the `server` block, as JSON
   std::vector<model::Node> nodes;
   std::vector<JobRef> jobs;               // the current version of each job that is not dead

@@ -19,7 +19,7 @@ namespace {
 using agent::cli::Call;
 
 constexpr Duration usual_length = std::chrono::minutes(10);
-constexpr Duration time_to_recover = std::chrono::minutes(5);  // after the last fault of a scenario
+constexpr Duration time_to_recover = std::chrono::minutes(5);  // how long a rehearsal continues after its scenario ends
 constexpr Duration api_timeout = std::chrono::minutes(1);
 
 std::expected<Capture, std::string> capture_of(Call& call, const std::string& from) {
@@ -79,7 +79,8 @@ std::expected<JobRef, std::string> job_in_file(Call& call, const Request& reques
   return std::make_shared<const model::Job>(std::move(*job));
 }
 
-// Returns an error message, or an empty string on success.
+// Adds the faults from -partition, -drain and -kill to the plot. Returns an error message, or an empty string on
+// success.
 std::string add_faults(Plot& plot, const Request& request, const std::vector<Member>& members, Notes& notes) {
   for (const std::string& words : request.partitions) {
     const auto sides = select_sides(members, words, notes);
@@ -166,7 +167,7 @@ std::expected<Answer, std::string> answer_to(Call& call, const Request& request)
   if (capture->servers.empty()) return std::unexpected("the cluster reports no servers");
   if (std::ranges::count(capture->nodes, model::NodeStatus::ready, &model::Node::status) == 0)
     return std::unexpected("the cluster has no ready nodes");
-  // An archive does not record the leader.
+  // An archive does not record which server was the leader, so use the first server.
   if (std::ranges::none_of(capture->servers, &CapturedServer::leads)) capture->servers.front().leads = true;
   auto added = add_nodes(*capture, request);
   if (!added) return std::unexpected(added.error());

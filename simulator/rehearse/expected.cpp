@@ -15,7 +15,7 @@ bool is_named(const GroupOutcome& group, const std::string& name) {
   return group.name() == name || group.name() == name + "." + group.group;
 }
 
-// Returns why the group fails the expectation, or an empty string if it holds.
+// Returns why the group fails the expectation, or an empty string if the group meets it.
 std::string fault_of(const Expected& expected, const GroupOutcome& group) {
   using enum Expected::Kind;
   if (expected.kind == room && group.no_room > 0) return "cannot be placed";

@@ -41,7 +41,8 @@ class ApiReader {
  private:
   enum class If { needed, still_there, allowed };
 
-  // Returns null if the resource is optional and unavailable.
+  // Sends a GET request and returns the response, or null on failure. A failure sets `error_` unless `wanted` permits
+  // its status. `right` is the ACL capability to name in the error message.
   Json get(const std::string& path, const cli::Query& query, std::string_view right, If wanted = If::needed) {
     if (!error_.empty()) return nullptr;
     auto answer = api_.get(path, query);
@@ -115,7 +116,8 @@ class ApiReader {
                  cli::text(peer) == fmt::format("[{}]:{}", host, port);
         };
         if (!is_at(cli::text(tags, "rpc_addr")) && !is_at(cli::text(member, "Addr"))) continue;
-        if (!server.machine.empty() && server.alive) continue;  // an earlier server may have had the address
+        // several members can share an address; keep the live one
+        if (!server.machine.empty() && server.alive) continue;
         out_.region = cli::text(tags, "region");
         server.name = cli::text(member, "Name");
         server.machine = server.name.substr(0, server.name.rfind('.' + out_.region));
@@ -168,7 +170,7 @@ class ApiReader {
     for (const char* const status : {"pending", "blocked"}) {
       const Json list = get("/v1/evaluations", {{"namespace", "*"}, {"status", status}}, "read-job");
       for (const Json& stub : cli::items(list)) {
-        boost::json::object known;  // copy only known fields: the trigger may be unknown to this program
+        boost::json::object known;  // omit TriggeredBy, whose value this program may not recognize
         for (const char* const key : {"ID", "Namespace", "Priority", "Type", "JobID", "WaitUntil", "CreateIndex"})
           known[key] = cli::at(stub, key);
         out_.open_evals.push_back(decoded<model::Evaluation>(known, "an evaluation"));
@@ -221,8 +223,9 @@ class ApiReader {
       out_.notes.doubts.emplace_back("The token lacks host-volume-read for some dynamic host volumes.");
   }
 
-  // Lists omit objects that the token cannot read, so hidden allocations would look like free capacity. Probe a
-  // nonexistent namespace: only a rule for all namespaces grants access to it.
+  // Checks that the token can read all namespaces. Lists omit objects that the token cannot read, so hidden allocations
+  // would look like free capacity. The check includes a nonexistent namespace, because only a wildcard rule grants
+  // access to it.
   void check_namespaces() {
     const auto may_read = [&](const std::string& name) {
       for (const char* const list : {"/v1/deployments", "/v1/jobs"}) {

@@ -36,7 +36,8 @@ Observer::Observer(const Cluster& cluster, const Replica& replica)
     for (const auto& [id, group] : hosts_[node].up) up_before_.emplace_back(node, id);
 }
 
-// A client stores every allocation change, so its disk events also reveal changes made by the servers.
+// Marks the host as changed when a task starts or a disk write completes. A client writes every allocation change to
+// disk, so this also catches changes made by the servers.
 void Observer::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
   if (std::holds_alternative<core::world::TaskStarted>(event) ||
       std::holds_alternative<core::world::DiskBatchDone>(event))

@@ -1,6 +1,7 @@
 // Observes a rehearsal: running instances, placements, placement failures and leadership.
 //
-// Whether a task runs is read from the hosts, so an instance on a dead machine is down before any server knows it.
+// The observer reads task states directly from the hosts, so an instance on a failed machine counts as down before any
+// server detects the failure.
 #pragma once
 
 #include <map>
@@ -23,12 +24,13 @@ class Observer final : public io_sim::Watcher {
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
   void task_ended(NodeId node, TrueTime, const io_sim::HostTask&) override { hosts_[node].changed = true; }
   void committed(const core::state::Command& command);
-  /// Call at short intervals. The interval determines the precision of the reported times.
+  /// Samples the cluster's state. Call this at short intervals, because the interval determines the precision of the
+  /// reported times.
   void look();
 
   /// The state of the most recent leader.
   const core::state::State& state() const { return state_; }
-  /// The result includes unaffected groups.
+  /// Returns the outcome so far, including the groups that were not affected.
   Outcome outcome() const;
 
  private:

@@ -24,7 +24,7 @@ void merge_group(GroupOutcome& into, const GroupOutcome& other) {
 }  // namespace
 
 void merge(Outcome& into, Outcome other) {
-  // Report the story of the first run in which an expectation fails.
+  // Report the story of the first run in which an expectation fails, or of the first run if none fails.
   if (into.runs == 0 || (into.failed.empty() && !other.failed.empty())) {
     into.seed = other.seed;
     into.story = std::move(other.story);

@@ -30,11 +30,12 @@ struct GroupOutcome {
   std::int32_t lowest = 0;
   std::int32_t after = 0;
   std::int32_t lost = 0;  // initial instances that are neither up nor complete at the end
-  // How long a service had fewer instances up than both its count and the highest number it had reached before.
+  // How long a service had fewer instances up than its count. If the service has not reached its count yet, its highest
+  // number of instances so far is used instead.
   core::Duration below_count_for{};
   bool ends_below_count = false;
-  std::int32_t no_room = 0;   // peak number of unplaceable allocations, excluding those at the start
-  std::int32_t unplaced = 0;  // how many of those are still unplaced at the end
+  std::int32_t no_room = 0;   // peak number of unplaceable allocations, excluding those queued before the rehearsal
+  std::int32_t unplaced = 0;  // number of `no_room` allocations that are still unplaced at the end
   std::string why;            // reason for the placement failure
   std::uint32_t runs_below_count = 0;
   std::uint32_t runs_without_room = 0;
@@ -94,7 +95,7 @@ BOOST_DESCRIBE_STRUCT(Outcome, (),
                       (seed, runs, story, groups, moves, rollouts, leaderless_for, runs_without_leader, failed,
                        assumptions, doubts, error))
 
-/// Merges `other` into `into`, which starts with zero runs.
+/// Merges `other` into `into`. Set `into.runs` to 0 before the first call.
 void merge(Outcome& into, Outcome other);
 
 /// Appends the strings that `into` does not contain yet.

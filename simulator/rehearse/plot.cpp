@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::array<std::string_view, 9> story_keys{"name",  "about",   "timeline", "nemeses", "expect",
                                                      "tasks", "network", "sets",     "until"};
-constexpr std::size_t declarations_file = 1;  // value for Place::file
+constexpr std::size_t declarations_file = 1;  // the Place::file value that marks generated declarations
 
 // The scenario reader accepts only names that the scenario declares. This generates declarations for the real cluster's
 // locations and for the nodes and jobs that `text` mentions.

@@ -30,7 +30,8 @@ Scenario scenario_of(const Replica& replica, const Plot& plot) {
   return out;
 }
 
-// The simulated servers keep their own keys and cluster ID, because their clients already use them.
+// Builds the state to restore from the replica's rows. It keeps the keys and cluster ID of `own`, the simulated
+// servers' state, because the simulated clients already use them.
 std::expected<core::state::State, std::string> state_of(const Replica& replica, const core::state::State& own) {
   using namespace core::state;
   const std::uint64_t index = std::max(replica.index, own.index());
@@ -71,7 +72,7 @@ void describe_rollout(Rollout& rollout, const model::Job& job, const core::state
   rollout.description = first->status_description;
 }
 
-// Without a deployment, the job's status must be derived from its groups.
+// Marks a registered job that has no deployment as "incomplete" if one of its groups is not fully placed or running.
 void judge_without_deployment(Rollout& rollout, const model::Job& job, const std::vector<GroupOutcome>& groups) {
   const auto fails = [](const model::Task& task) { return task.env.contains(failing_variable); };
   for (const GroupOutcome& group : groups) {
@@ -202,7 +203,7 @@ std::string Rehearsal::warm_up() {
 // Schedules the steps that the director does not support. Adds one entry per job to `rollouts`.
 void Rehearsal::begin_own_steps(Story& story, std::vector<Rollout>& rollouts) {
   if (!plot_.added.empty())
-    story.tell(world_.now(), fmt::format("the cluster gets {}", counted(plot_.added.size(), "new node")));
+    story.tell(world_.now(), fmt::format("the cluster grows by {}", counted(plot_.added.size(), "new node")));
   for (const std::string& id : plot_.added)
     operator_.request("PUT", fmt::format("/v1/node/{}/eligibility", id), R"({"Eligibility":"eligible"})",
                       [](const auto&) {});
@@ -210,7 +211,7 @@ void Rehearsal::begin_own_steps(Story& story, std::vector<Rollout>& rollouts) {
     const model::Job& job = *registration.job;
     const std::size_t number = rollouts.size();
     rollouts.push_back({job.id, "not registered", ""});
-    // Also called for each error that the operator retries.
+    // This callback also receives the error responses of attempts that the operator retries.
     const auto answered = [&rollouts, &job, number](const Operator::Answer& answer) {
       if (answer.status == 0) return;
       rollouts[number] =
@@ -251,7 +252,8 @@ void Rehearsal::add_doubts(Outcome& outcome) const {
         fmt::format("Pending instances of {} start before the rehearsal begins.", list_text(more)));
 }
 
-// Adds a doubt for each event that the servers have not finished handling, since it may still go wrong.
+// Adds a warning to `outcome.doubts` if the rehearsal ends before the servers notice a fault, or during a drain or a
+// deployment.
 void Rehearsal::doubt_early_end(Outcome& outcome) const {
   const auto leader = cluster_.established_leader();
   if (!leader) return;

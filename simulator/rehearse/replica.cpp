@@ -22,7 +22,8 @@ Count exactly(std::int64_t number) {
   return {value, value};
 }
 
-// Describes what the client registers before the restore and after a restart. The restored state has the exact node.
+// Returns the settings that the client registers with before the restore and after a restart. They only approximate
+// `node`; the restored state contains the exact record.
 NodeGroup group_of_client(const model::Node& node, const std::string& name, const std::string& rack_key) {
   const model::NodeResources& has = node.node_resources;
   const model::NodeReservedResources& keeps = node.reserved_resources;
@@ -90,7 +91,8 @@ void add_members(Replica& out, const Capture& capture, const std::string& rack_k
   }
 }
 
-// The simulated client starts the tasks from scratch. Terminal allocations keep their times, which rescheduling needs.
+// Returns a simplified copy of `alloc`. Active allocations lose their task states, because the simulated client starts
+// their tasks again. Terminal and unknown allocations keep theirs, because rescheduling needs the times.
 model::Allocation stand_in_alloc(model::Allocation alloc) {
   alloc.job = nullptr;
   alloc.metrics = nullptr;
@@ -165,7 +167,8 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
   }
 }
 
-// Blocked evaluations refer to computed node classes that stand-ins do not have, so each is evaluated again.
+// Adds the open evaluations and the deployments. Blocked evaluations become pending, because they refer to computed
+// node classes that the stand-in nodes do not have.
 void add_open_work(Replica& out, const Capture& capture, const Summaries& summaries) {
   for (const model::Evaluation& real : capture.open_evals) {
     if (!summaries.contains(state::job_key(real.namespace_, real.job_id))) continue;

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view marker_prefix = "${attr.rehearsal.";
 
-// `kind` is "driver" or "network".
+// Returns a constraint that requires the real node to support `name`. `kind` is "driver" or "network".
 model::Constraint node_has(std::string_view kind, std::string_view name) {
   return {fmt::format("{}{}.{}}}", marker_prefix, kind, name), "1", "="};
 }

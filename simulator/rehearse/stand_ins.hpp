@@ -39,7 +39,7 @@ class JobStandIns {
 
 model::Node stand_in_of(model::Node real);
 
-/// Why the scheduler could not place a stand-in, in terms of the real job: "memory exhausted on 3 nodes".
+/// Explains why the scheduler could not place a stand-in, in terms of the real job: "memory exhausted on 3 nodes".
 std::string reason_of(const model::AllocMetric& failure);
 
 }  // namespace simulator::rehearse

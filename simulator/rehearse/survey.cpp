@@ -35,7 +35,7 @@ std::vector<SurveyedLoss> losses_of(const Replica& replica, const std::string& r
       out.push_back({"server " + member.name, member.name});
   racks.erase("");
   for (const std::string& rack : racks) out.push_back({"rack " + rack, fmt::format("meta.{}={}", rack_key, rack)});
-  // Skip a single datacenter, since nothing could survive its loss.
+  // If there is only one datacenter, do not test its loss, because no agent would survive.
   if (datacenters.size() > 1)
     for (const std::string& name : datacenters) out.push_back({"datacenter " + name, "datacenter=" + name});
   for (SurveyedLoss& loss : out) loss.outcome.runs = 0;
@@ -55,7 +55,7 @@ std::vector<SurveyedLoss> losses_of(const Replica& replica, const std::string& r
   ::_exit(0);
 }
 
-// Runs in a forked child, so the parent's rehearsal stays at its starting state.
+// Plays the loss in a forked child process, so that the parent's rehearsal stays in its starting state.
 std::expected<Outcome, std::string> play_in_child(Rehearsal& rehearsal, const Entry& loss) {
   std::array<int, 2> ends{};
   if (::pipe(ends.data()) != 0) return std::unexpected(fmt::format("cannot create a pipe: {}", std::strerror(errno)));

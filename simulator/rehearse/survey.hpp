@@ -23,7 +23,8 @@ std::expected<std::vector<SurveyedLoss>, std::string> survey(const Replica& repl
                                                              const std::string& rack_key, std::uint64_t first_seed,
                                                              std::uint64_t seeds, Notes& notes);
 
-/// Whether an expectation fails, or any group does not recover, cannot be placed or temporarily has no instance up.
+/// Returns true if a run ends without a leader, an expectation fails, a group does not recover or cannot be placed, or
+/// a service group temporarily has no running instance.
 bool is_weak_spot(const Outcome& outcome);
 
 }  // namespace simulator::rehearse

@@ -13,7 +13,7 @@ namespace simulator::rehearse {
 
 class TaskScript {
  public:
-  /// Replaces the world's task script, and delegates to it for behaviour set in a scenario file.
+  /// Replaces the world's task script. The previous script still supplies any behaviour that a scenario file sets.
   TaskScript(Cluster& cluster, const Replica& replica);
   TaskScript(const TaskScript&) = delete;
   TaskScript& operator=(const TaskScript&) = delete;

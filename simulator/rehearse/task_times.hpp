@@ -11,8 +11,8 @@
 namespace simulator::rehearse {
 
 struct TaskSamples {
-  std::vector<Duration> starts;  // from the task's setup until it runs and its group's checks pass
-  std::vector<Duration> stops;   // from the kill signal until the task exits
+  std::vector<Duration> starts;  // time from the task's setup until it runs and its group's checks pass
+  std::vector<Duration> stops;   // time from the kill signal until the task exits
   std::vector<Duration> runs;    // run times of tasks that completed successfully
 };
 

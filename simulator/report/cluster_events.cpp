@@ -147,7 +147,8 @@ class ClusterEventReader::Reading {
     if (command.deployment) compare_deployment(command.deployment->id);
     for (const model::Allocation& alloc : command.placements) {
       const JobName job{alloc.namespace_, alloc.job_id};
-      // A plan also rewrites allocations for its own bookkeeping, such as the time of a rescheduling.
+      // A plan also rewrites existing allocations, for example to record a reschedule time. Count a rewrite as an
+      // update only if the job version changes.
       if (const auto was = before_.alloc(alloc.id); !was)
         add(alloc.previous_allocation.empty() ? Kind::placed : Kind::replaced, job);
       else if (!was->terminal() && was->job && command.job && was->job->version != command.job->version)

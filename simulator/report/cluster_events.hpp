@@ -32,7 +32,7 @@ struct ClusterEvent {
     deployment_cancelled,
     // These kinds are aggregated by `count`. `text` is the reason, if any.
     placed,
-    replaced,  // placed as the replacement of another
+    replaced,  // placed to replace another allocation
     updated,   // updated in place
     stopped,
     task_restarted,
@@ -63,7 +63,7 @@ class ClusterEventReader {
  public:
   explicit ClusterEventReader(const Cluster& cluster);
 
-  /// Takes each committed command once, in the order of its region's log.
+  /// Returns the events that a command produces. Call it once for each committed command, in its region's log order.
   std::vector<ClusterEvent> read(const checkers::Commit& commit);
   /// The region's state after the last command read.
   const core::state::State& state(std::size_t region) const { return regions_[region].state; }

@@ -65,7 +65,7 @@ class Telling {
     for (const model::Allocation& alloc : command.placements) {
       const auto node = after_.node(alloc.node_id);
       tell(alloc.name, fmt::format("is placed on {}", node ? node->name : alloc.node_id));
-      if (node) tell_of(node->name, alloc.name, "is placed there");
+      if (node) tell_of(node->name, alloc.name, "is placed on this node");
     }
     evals(command.preemption_evals);
   }
@@ -83,7 +83,7 @@ class Telling {
   void operator()(const state::UpdateDeployment& command) {
     if (const auto deployment = after_.deployment(command.deployment_id); deployment && command.change)
       tell(job_name(deployment->job_id),
-           fmt::format("has a deployment that is now {}", core::describe::text_of(command.change->status)));
+           fmt::format("changes its deployment status to {}", core::describe::text_of(command.change->status)));
     if (command.eval) eval(*command.eval);
   }
   void operator()(const state::PromoteDeployment& command) {

@@ -48,7 +48,7 @@ const char* mark_name(ClusterEvent::Kind kind) {
     case Kind::drain_cancelled:
       return "drained";
     default:
-      return nullptr;  // placements need no mark, because the allocation count curves show them
+      return nullptr;  // the other kinds, such as placements, get no mark
   }
 }
 

@@ -53,7 +53,7 @@ class JobLanes {
 
   const Cluster& cluster_;
   std::vector<Region> regions_;
-  // keyed by region, namespace and job ID
+  // The index of each job's lane in `lanes_`, keyed by region, namespace and job ID.
   std::map<std::tuple<std::size_t, std::string, std::string>, std::size_t> places_;
   std::vector<Lane> lanes_;  // in the order of their first event
 };

@@ -13,7 +13,8 @@ class Cluster;
 
 namespace simulator::report {
 
-/// "web", or "web (namespace team, region us)". The default namespace and the first region are not named.
+/// Returns a label such as "web" or "web (namespace team, region us)". It omits the default namespace and the first
+/// region.
 std::string job_label(const Cluster& cluster, std::size_t region, std::string_view namespace_, std::string_view id);
 
 /// The lines that `nomad job status` prints under "Placement Failure", joined by "; ".

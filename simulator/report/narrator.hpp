@@ -55,7 +55,8 @@ class EventDigest {
   io_sim::TrueTime due_ = io_sim::TrueTime::never();  // when the earliest buffered aggregate is due
 };
 
-/// Runs before the checkers, so that an election is printed before the entries that it commits.
+/// Writes cluster events to the story. It runs before the checkers, so that an election is printed before the entries
+/// that the new leader commits.
 class Narrator final : public io_sim::Watcher {
  public:
   Narrator(const Cluster& cluster, Story& story)

@@ -195,7 +195,7 @@ void TimelineRecorder::tell_changes(const Server& server, const Look& now, std::
   const Look& was = server.look;
   const auto tell = [&](const std::string& text) { causes_.changed(event, text); };
   if (was.part == Part::What::starting || was.part == Part::What::down)
-    return tell(fmt::format("has read its disk: term {}, last index {}", now.term, now.last));
+    return tell(fmt::format("has loaded its state from disk: term {}, last index {}", now.term, now.last));
   const bool new_term = now.term != was.term;
   if (now.part != was.part || (new_term && now.part != Part::What::follower)) {
     if (now.part == Part::What::leader) tell(fmt::format("is elected leader of term {}", now.term));
@@ -205,7 +205,7 @@ void TimelineRecorder::tell_changes(const Server& server, const Look& now, std::
       tell(was.part == Part::What::leader ? fmt::format("steps down and becomes a follower in term {}", now.term)
                                           : fmt::format("becomes a follower in term {}", now.term));
   } else if (new_term) {
-    tell(fmt::format("moves on to term {}", now.term));
+    tell(fmt::format("advances to term {}", now.term));
   }
   if (now.vote && (now.vote != was.vote || new_term)) tell(fmt::format("votes for {}", name_of(*now.vote)));
   if (now.last > was.last) tell(fmt::format("has log entries up to index {}", now.last));

@@ -19,8 +19,8 @@ std::string message_line(const TaskEvent& event) {
   return out;
 }
 
-// Uses the first failure event of the last run, because later events result from it. For example, a failed check leads
-// to an exit code.
+// Returns the message of the first failure event in the task's last run. Later events are only consequences: for
+// example, a failed check leads to an exit code.
 std::string cause_of_last_run(std::span<const TaskEvent> events) {
   std::string out;
   for (const TaskEvent& event : events) {

@@ -31,7 +31,8 @@ std::uint32_t bits_of(const std::vector<std::string>& signals) {
   return bits;
 }
 
-// `starts` is the number of earlier starts of the task on its host.
+// Sets the task's behaviour in `life` to random values from `plan`. `starts` is the number of earlier starts of the
+// task on its host.
 void draw_life(io_sim::TaskLife& life, const TaskPlan& plan, io_sim::Stream& chance, std::uint32_t starts) {
   if (plan.runs) life.runs = draw(chance, *plan.runs);
   life.exit_code =
@@ -120,7 +121,8 @@ const TaskPlan* Scripts::plan_of(const Whose& task) const {
 io_sim::TaskLife Scripts::life_of(NodeId node, const io_sim::Launch& launch) {
   Whose task = whose(node, launch.key);
   task.image = launch.image;
-  // The engine may start a container after the agent that asked for it has ended.
+  // Prefer the job ID from the environment, because the engine may start a container after the agent that requested it
+  // has exited.
   if (const auto job = launch.env.find("NOMAD_JOB_ID"); job != launch.env.end()) task.job = job->second;
   io_sim::TaskLife life;
   life.survives &= ~bits_of({task.kill_signal});

@@ -108,7 +108,8 @@ void describe(Keys<Clone>& keys) {
 }
 void describe(Keys<Replace>& keys) {
   keys.named("the \"replace\" action")
-      .key("replace", &Replace::who, "removes these machines permanently and joins the same number of spares")
+      .key("replace", &Replace::who,
+           "removes these machines permanently and adds the same number of spare servers to the cluster")
       .required();
 }
 void describe(Keys<Pause>& keys) {

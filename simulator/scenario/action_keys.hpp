@@ -1,4 +1,4 @@
-// Declares the keys of each action in the scenario language.
+// Declares the keys of the scenario language's actions, except for the actions in host_keys.hpp.
 #pragma once
 
 #include "simulator/scenario/actions.hpp"

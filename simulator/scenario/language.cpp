@@ -363,7 +363,7 @@ void describe(Keys<Scenario>& keys) {
       .key("nemeses", &Scenario::nemeses, "randomly injected faults")
       .key("registers", &Scenario::registers, "clients whose writes and reads must be linearizable (LIN)")
       .key("workload", &Scenario::workload,
-           "generated jobs and operator actions; also checks the rules of the manual for all jobs")
+           "generated jobs and operator actions; also checks that all jobs behave as the manual describes")
       .key("swarm", &Scenario::swarm, "settings that vary with the seed")
       .key("until", &Scenario::until, "when all faults end")
       .key("settle", &Scenario::settle, "time allowed for the cluster to recover after `until`")

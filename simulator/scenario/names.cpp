@@ -270,7 +270,8 @@ class Names {
       const std::string version = job.substr(at + 1);
       job.erase(at);
       if (version.empty() || version.find_first_not_of("0123456789") != std::string::npos || job.ends_with('*'))
-        return reading_.fail(place, fmt::format("\"{}\"", name), "JOB@VERSION, with one job and one number");
+        return reading_.fail(place, fmt::format("\"{}\"", name),
+                             "JOB@VERSION, with an exact job ID and a version number");
     }
     if (!job.ends_with('*')) return check_job(place, job);
     if (slash != std::string::npos)

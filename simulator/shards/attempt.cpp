@@ -54,13 +54,14 @@ Answer<std::optional<Ending>> Attempt::look(JobsApi& api, const std::string& job
   const std::string status = cli::text(*alloc, "ClientStatus");
   if (status == "lost" || status == "unknown") return ending(Ending::Kind::lost, "the node is down");
   if (cli::text(*alloc, "DesiredStatus") != "run")
-    return ending(Ending::Kind::lost, "it was stopped: " + one_line(cli::text(*alloc, "DesiredDescription")));
+    return ending(Ending::Kind::lost,
+                  "the allocation was stopped: " + one_line(cli::text(*alloc, "DesiredDescription")));
   return status == "complete" || status == "failed" ? judge_ended(api, *alloc) : judge_running(api, *alloc);
 }
 
 Answer<std::optional<Ending>> Attempt::judge_running(JobsApi& api, const cli::Json& alloc) {
   const Clock::duration quiet = Clock::now() - progressed_;
-  // Skip the log request for short shards.
+  // Do not request the log if the shard was placed or made progress only recently.
   if (quiet < std::min<Clock::duration>(look_every / 2, timeout_)) return std::nullopt;
   const auto log = api.log(cli::text(alloc, "ID"), "stdout");
   if (!log && log.error().status == 403) return std::unexpected(log.error());
@@ -93,8 +94,9 @@ Answer<std::optional<Ending>> Attempt::judge_ended(JobsApi& api, const cli::Json
   if (!output.build.empty() && output.result) return Ending{Ending::Kind::delivered, "", std::move(*output.result)};
   if (waited < output_delay) return std::nullopt;
   const std::string errors = one_line(api.log(id, "stderr").value_or(""));
-  return ending(output.build.empty() ? Ending::Kind::did_not_start : Ending::Kind::failed,
-                fmt::format("it printed no result ({}){}{}", end_of_task(alloc), errors.empty() ? "" : ": ", errors));
+  return ending(
+      output.build.empty() ? Ending::Kind::did_not_start : Ending::Kind::failed,
+      fmt::format("the worker printed no result ({}){}{}", end_of_task(alloc), errors.empty() ? "" : ": ", errors));
 }
 
 }  // namespace simulator::shards

@@ -16,8 +16,8 @@ using Clock = std::chrono::steady_clock;
 struct Ending {
   enum class Kind {
     delivered,
-    lost,           // the node went down, or the job was stopped or purged
-    failed,         // the program ran, and crashed or hung
+    lost,           // the node is down or unreachable, or the job was stopped or purged
+    failed,         // the program started, but crashed, hung or returned an invalid result
     did_not_start,  // the program is missing or broken on this node
     other_build,
   };
@@ -53,7 +53,7 @@ class Attempt {
   std::string node_name_;
   std::uint64_t runs_ = 0;
   Clock::time_point progressed_;            // when the shard was placed or `runs_` last increased
-  std::optional<Clock::time_point> ended_;  // when its task was first seen to have ended
+  std::optional<Clock::time_point> ended_;  // when a poll first found that the shard's task had ended
 };
 
 }  // namespace simulator::shards

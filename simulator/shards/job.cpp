@@ -33,7 +33,8 @@ json::object shard_task(const ShardRequest& request, const ClusterSettings& sett
     task["Config"] = json::object{{"command", settings.worker}, {"args", json::array{"shard", request_file}}};
     return task;
   }
-  // A downloaded file is not executable, and drivers set the executable bit only on the task's command.
+  // Run the downloaded binary directly as the task's command. Downloads are not executable, and drivers set the
+  // executable bit only on the command.
   task["Artifacts"] = list_of(
       json::object{{"GetterSource", settings.worker}, {"GetterMode", "file"}, {"RelativeDest", "local/nomad-sim"}});
   task["Config"] = json::object{{"command", "local/nomad-sim"}, {"args", json::array{"shard", request_file}}};

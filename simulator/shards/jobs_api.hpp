@@ -37,9 +37,9 @@ class JobsApi {
   JobsApi& operator=(const JobsApi&) = delete;
 
   Answer<Prospect> plan(const agent::cli::Json& job);
-  /// Registering the same job again changes nothing.
+  /// Registers the job. Retrying is safe, because registering the same job again changes nothing.
   Answer<void> submit(const agent::cli::Json& job);
-  /// A job that does not exist counts as purged.
+  /// Purges the job. Also succeeds if the job does not exist.
   Answer<void> purge(const std::string& id);
   /// Maps each job ID to a string that changes when the status of the job's allocations changes.
   Answer<std::map<std::string, std::string>> list(const std::string& prefix);
@@ -57,7 +57,7 @@ class JobsApi {
   std::size_t current_ = 0;
   agent::cli::Streams streams_ = agent::cli::real_streams();
   agent::cli::Command command_;
-  agent::cli::Call call_{command_, {}, streams_};  // reads the environment
+  agent::cli::Call call_{command_, {}, streams_};  // reads the NOMAD_* environment variables
 };
 
 }  // namespace simulator::shards

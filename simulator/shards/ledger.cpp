@@ -19,7 +19,7 @@ Ledger::Ledger(const std::vector<std::string>& scenario_names, const search::Hun
   so_far_ = merged_;
 }
 
-// The shard has zero rounds if the campaign ends before `place`.
+// Returns the shard that starts at `place`. It has zero rounds if the campaign ends before `place`.
 Shard Ledger::shard_at(Place place) const {
   const auto [first_round, scenario] = place;
   std::uint64_t end = std::min(first_round + block_, seeds_);
@@ -58,7 +58,8 @@ void Ledger::take(const Shard& shard, search::Hunted result) {
     group.first.round += shard.first_round;
     if (!keep_going_) stop_at({group.first.round, shard.scenario});
   }
-  // A multi-threaded worker may also run a few rounds past a failure.
+  // Rerun the shard unless the result has exactly the required rounds. A multi-threaded worker may have run a few
+  // rounds past a failure.
   if (result.tallies[0].runs() == shard_at(place).rounds) {
     so_far_.tallies[shard.scenario].add(result.tallies[0], shard.first_round);
     delivered_.emplace(place, std::move(result));

@@ -44,7 +44,8 @@ class Ledger {
   bool is_wanted(const Shard& shard) const;
   /// Whether the result covers all of the shard's rounds, or all rounds up to a failure.
   bool is_plausible(const Shard& shard, const search::Hunted& result) const;
-  /// Records a shard's result, which must be plausible. It covers one scenario, with rounds numbered from 0.
+  /// Records a shard's result, which must pass is_plausible(). The result covers one scenario and numbers its rounds
+  /// from 0.
   void take(const Shard& shard, search::Hunted result);
 
   bool is_complete() const;
@@ -74,9 +75,9 @@ class Ledger {
   Place fresh_{0, 0};          // the first shard that has never been assigned
   std::set<Place> again_;
   std::map<Place, search::Hunted> delivered_;  // results that are not merged yet
-  std::uint64_t merged_rounds_ = 0;            // where the first unmerged block begins
+  std::uint64_t merged_rounds_ = 0;            // the first round of the first unmerged block
   search::Hunted merged_;
-  // positions in `merged_`, by scenario and cause
+  // The index of each failure group in `merged_`, keyed by scenario and cause.
   std::map<std::pair<std::size_t, std::string>, std::size_t> group_places_;
   search::Hunted so_far_;
 };

@@ -88,7 +88,8 @@ class Codec {
     for (const std::string& key : keys) field(v[key]);
   }
 
-  // A container cannot have more elements than there are bytes left.
+  // Encodes or decodes a container's length. A decoded length above the number of remaining bytes means that the input
+  // is corrupt.
   std::size_t length(std::size_t size) {
     size = word(size);
     if (!reads_ || size <= left_.size()) return size;

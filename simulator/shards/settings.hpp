@@ -16,8 +16,8 @@ struct ClusterSettings {
   std::string driver = "raw_exec";
   std::string node_pool;          // empty means the namespace's default pool
   std::uint64_t parallel = 32;    // maximum number of running or queued jobs
-  std::uint64_t memory_mb = 512;  // per thread
-  /// Timeout for API failures, for placing any shard, and for a shard to finish its next run.
+  std::uint64_t memory_mb = 512;  // memory reserved for each thread of a shard
+  /// How long to wait for the API to recover, for any shard to be placed, or for a shard to finish its next run.
   std::chrono::nanoseconds patience = std::chrono::minutes(2);
 };
 

@@ -48,7 +48,7 @@ class Coordinator {
     // If this first request fails, give up immediately. No job has been submitted yet, so there is nothing to clean up.
     Answer<void> outcome = check_nodes();
     if (outcome) {
-      listeners_.note(fmt::format("shards of {} seeds run as the jobs {}*", options_.block, prefix_));
+      listeners_.note(fmt::format("running shards of {} seeds as jobs named {}*", options_.block, prefix_));
       outcome = run_shards();
       clean_up();
     }
@@ -90,7 +90,8 @@ class Coordinator {
     return {};
   }
 
-  // After a temporary error, the next step resumes the remaining work.
+  // Polls the attempts, purges obsolete jobs and submits new shards. After a temporary error, the next call continues
+  // the work.
   Answer<void> step() {
     const auto jobs = api_.list(prefix_);
     if (!jobs) return std::unexpected(jobs.error());

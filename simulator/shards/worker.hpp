@@ -7,8 +7,8 @@
 
 namespace simulator::shards {
 
-/// Prints the lines described in messages.hpp to `out`. Failed runs count as a result. Returns an error only if there
-/// is no result.
+/// Runs the shard and prints the lines described in messages.hpp to `out`. Returns an error only if it cannot deliver a
+/// result; failed runs are part of the result.
 std::expected<void, std::string> work(const std::string& request_file, std::FILE* out);
 
 }  // namespace simulator::shards

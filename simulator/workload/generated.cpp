@@ -84,7 +84,7 @@ void GeneratedSteps::carry_out(const generated::NodeEvent& event) {
   cuts_[*node] = {world.network().cut_between({*node}, others), world.network().cut_between(others, {*node})};
 }
 
-// An agent that is still leaving is restarted after it exits.
+// Reconnects the node and starts its agent if it is down. An agent that is still leaving is restarted after it exits.
 void GeneratedSteps::bring_back(NodeId node) {
   constexpr core::Duration look_again{500'000'000};
   io_sim::World& world = cluster_.world();

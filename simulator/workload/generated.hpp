@@ -51,7 +51,7 @@ class GeneratedSteps {
   const Operations* only_;
   generated::Mix mix_;
   generated::Desk desk_;
-  std::map<NodeId, std::array<io_sim::CutId, 2>> cuts_;  // one cut per direction
+  std::map<NodeId, std::array<io_sim::CutId, 2>> cuts_;  // network cuts of each isolated node, one per direction
   std::vector<Operation> carried_out_;
   bool is_over_ = false;
 };

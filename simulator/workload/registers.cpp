@@ -93,7 +93,8 @@ std::string Registers::key(std::size_t which) { return fmt::format("{}{}", regis
 std::optional<std::string> Registers::unread() const {
   const auto found = std::find(read_last_.begin(), read_last_.end(), false);
   if (found == read_last_.end()) return std::nullopt;
-  return key(static_cast<std::size_t>(found - read_last_.begin())) + " could not be read since all faults ended";
+  return key(static_cast<std::size_t>(found - read_last_.begin())) +
+         " has not been read successfully since all faults ended";
 }
 
 Registers::Asked Registers::wish(Client& client, std::size_t which) {
@@ -196,7 +197,7 @@ std::optional<std::string> Registers::judge_write(Client& client, std::size_t wh
   boost::system::error_code unreadable;
   const json::value body = json::parse(answer.body, unreadable);
   const auto version = unreadable ? std::nullopt : version_of(body);
-  if (!version) return fmt::format("a write of {} was answered without a version: {}", asked.key, answer.body);
+  if (!version) return fmt::format("the response to a write of {} has no version: {}", asked.key, answer.body);
   client.seen[which] = std::max(client.seen[which], *version);
   if (asked.held)
     coverage_.reached("a register was set on its version");

@@ -186,7 +186,7 @@ def measure(nomad, kind, jobs):
                 began = time.monotonic()
                 statuses = [send(agent.http, *request) for request in requests]
                 seconds = time.monotonic() - began
-                time.sleep(0.5)  # the last write is still being scheduled
+                time.sleep(0.5)  # keep measuring while the scheduler handles the last write
                 ours.send("stop")
                 longest, count = ours.recv()
             except (EOFError, OSError) as error:

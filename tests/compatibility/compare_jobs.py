@@ -166,7 +166,7 @@ def read(program: str, path: Path, variables: list[str]) -> tuple[Flat | None, s
 
 
 def read_with_variables(program: str, path: Path, variables: list[str]) -> tuple[Flat | None, str]:
-    """Assigns a value to each unset variable and records it in `variables`."""
+    """Like read(), but sets each unset variable to "1" and adds its name to `variables`."""
     while True:
         job, error = read(program, path, variables)
         missing = re.search(r'Unset variable "([^"]+)"', error)

@@ -114,7 +114,7 @@ class ConnectTest(support.TestCase):
         self.assertEqual(processes(), before)
         self.assertTrue(all(process.lives() for process in before.values()))
 
-        # New allocations of the stored version run as the old ones do.
+        # Scaling the stored job version must create an allocation with the same tasks and services as the old one.
         self.assertEqual(agent.nomad("job", "scale", "-detach", "sidecar", "2")[0], 0)
         self.assertEqual([sorted(alloc["TaskStates"]) for alloc in agent.running("sidecar", 2)], [SIDECAR_TASKS] * 2)
         wait_until(lambda: listed() == ["block", "native", "sidecar", "sidecar"] + PROXY_SERVICES * 2,

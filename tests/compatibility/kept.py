@@ -79,7 +79,7 @@ class TestCase(support.TestCase):
     def assert_jobs(self, agent: Any) -> None:
         """Asserts that every job is unchanged and that its list entry still has every field."""
         before = {job["ID"]: job for job in json.loads(self.read_kept("jobs.json"))}
-        # A periodic job is launched if it has come due since the archive was written.
+        # Ignore new children of periodic jobs, because a launch may have become due since the archive was written.
         after = {job["ID"]: job for job in agent.read("/v1/jobs")
                  if job["ID"] in before or not before.get(job["ParentID"], {}).get("Periodic")}
         self.assertEqual(before.keys(), after.keys())

@@ -141,8 +141,8 @@ class LaterReleaseCases:
         self.assertFalse(agent.read("/v1/job/web/deployment")["TaskGroups"]["g"]["Promoted"])
 
     def test_a_recording_is_replayed_or_named_as_of_this_release(self) -> None:
-        # A binary that behaves differently must have a different version from the release, or the replay reports a
-        # mismatch.
+        # The replay must either match the recording or report that another release recorded it. A binary that behaves
+        # differently must therefore have a different version.
         self.assertRegex(self.replay(self.release.commit),
                          rf"SAME as recorded|recorded by release {re.escape(self.release.version)};")
 

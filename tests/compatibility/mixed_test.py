@@ -30,7 +30,7 @@ def differences(old: Any, new: Any, path: str) -> list[str]:
     """Returns the differences between two responses. Ignores fields that only one release has."""
     if BEFORE_0_3 and old is None and new == {} and path.startswith(".nodes[") and path.endswith(NODE_MAPS):
         return []
-    if BEFORE_0_3 and (old, new) == ("AA==", None) and path.endswith(".Payload"):  # 0.2.0 shows an empty payload compressed
+    if BEFORE_0_3 and (old, new) == ("AA==", None) and path.endswith(".Payload"):  # 0.2.0 encodes an empty payload
         return []
     if isinstance(old, dict) and isinstance(new, dict) and any(key in old for key in ("ID", "CreateIndex", "Name")):
         return [one for key in old.keys() & new.keys() for one in differences(old[key], new[key], f"{path}.{key}")]

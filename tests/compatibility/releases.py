@@ -23,12 +23,12 @@ ALL = (V0_1, V0_2, V0_3)
 # The first release had no ACLs, variables, deployments or Docker tasks, so it has fewer files and tests of its own.
 AFTER_FIRST = ALL[1:]
 
-# The binary of a release in AFTER_FIRST, for the tests that run it. Empty if there is none.
+# The path of the binary of one release in AFTER_FIRST, for the tests that run it. Empty if RELEASE_NOMAD_BIN is unset.
 PROGRAM = os.environ.get("RELEASE_NOMAD_BIN", "")
 
 
 def of_program(program: str) -> Release:
-    """Returns the release that `program` reports."""
+    """Runs `program version` and returns the matching release. Exits if the version is not in AFTER_FIRST."""
     output = subprocess.run([program, "version"], check=True, text=True, stdout=subprocess.PIPE).stdout
     for release in AFTER_FIRST:
         if re.search(rf"^Revision cpp-{re.escape(release.version)}$", output, re.MULTILINE):

@@ -108,7 +108,7 @@ class Reader:
 
 def main() -> int:
     path = pathlib.Path(sys.argv[1]).resolve()
-    # tls_under_load_test.py runs the steps that continue another page.
+    # Skip the steps that continue from another page. tls_under_load_test.py runs them.
     steps = [step for step in page.steps(path) if not step.after]
     if not any(isinstance(step, page.Command) for step in steps):
         print(f"{path} has no commands to run")

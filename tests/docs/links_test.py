@@ -1,6 +1,6 @@
-"""Checks the Markdown files: links and anchors resolve, quoted paths exist, and quoted code is still in its file. Every page of
-the manual is at most two clicks from the README, whose figures are those of the performance page.
-Pages that sources name exist."""
+"""Checks the Markdown files: links and anchors resolve, quoted paths exist, and quoted code is still in its file.
+Also checks that every manual page is at most two clicks from the README, that the README's figures match the
+performance page, and that the pages mentioned in source files exist."""
 
 from __future__ import annotations
 

@@ -64,7 +64,7 @@ class Machine:
         self._environment = environment
         self.type("hostname " + name)
         self.type(f"mount --bind {folder}/etc /etc")
-        self.type(f"mount --bind {ROOT} {ROOT}; mount -o remount,bind,ro {ROOT}")  # the target of the symlinks
+        self.type(f"mount --bind {ROOT} {ROOT}; mount -o remount,bind,ro {ROOT}")  # makes the source tree read-only
         for own in _OWN_FOLDERS:
             self.type(f"mount -t tmpfs tmpfs {own}")
         self.type("mkdir /usr/local/bin")

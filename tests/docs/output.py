@@ -1,8 +1,8 @@
 """Compares a command's output with the output shown on a page.
 
-`...` matches any part of a line or, alone on a line, any number of lines. IDs and the ACL reset index match any value, but
-it must be the same throughout the page. Ages and timestamps match any value. The amount of white space is ignored, and so
-are the simulator's progress lines, which appear only on slow machines.
+`...` matches any part of a line or, alone on a line, any number of lines. An ID or the ACL reset index matches any
+value, but must match the same value throughout the page. Ages and timestamps match any value. The amount of white
+space is ignored, and so are the simulator's progress lines, which appear only on slow machines.
 """
 
 from __future__ import annotations

@@ -7,9 +7,9 @@ import pathlib
 import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# The name of the file that a block is for: the last word in backticks before the colon that introduces the block.
+# Matches the file name for a code block: the last word in backticks before the colon that introduces the block.
 _NAMED = re.compile(r"`([^`\s]+\.\w+)`[^`]*:$")
-# `$ nomad ...`, or `server-1$ nomad ...` for one of several machines.
+# Matches a command line: `$ nomad ...`, or `server-1$ nomad ...` on a page with several machines.
 _PROMPT = re.compile(r"^([a-z][a-z0-9-]*)?\$ (.*)$")
 # A command that the page assumes is already running: "<!-- running: nomad agent -dev -->".
 _RUNNING = re.compile(r"^<!-- running: (.*) -->$")
@@ -67,7 +67,7 @@ def steps(path: pathlib.Path) -> list[File | Command]:
         else:
             if language == "console":
                 out += [dataclasses.replace(command, after=after) for command in _commands(block, start)]
-            # an existing file is only being quoted
+            # If the named file exists in the repository, the page only quotes it, so do not write it.
             elif (named := _NAMED.search(before)) and not (ROOT / named.group(1)).exists():
                 out.append(File(start, named.group(1), "\n".join(block) + "\n", after))
             language, before = None, ""

@@ -68,7 +68,7 @@ class Agent:
             if error.code == 400 and "HTTP request to an HTTPS server" in words:
                 self.scheme = "https"
                 return self._ask(address, method, path, body)
-            # the request was sent before the token existed
+            # Retry if the request was sent before the token existed.
             if error.code == 403 and not shows_token and token.exists():
                 return self._ask(address, method, path, body)
             if words == "rpc error: EOF" and (self._folder / "restarts").exists():

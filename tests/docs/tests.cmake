@@ -13,7 +13,8 @@ if(TARGET nomad AND TARGET nomad-sim)
   set_tests_properties(docs.tls_under_load PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77 LABELS processes
     ENVIRONMENT "${docs_environment}")
 
-  # Each page with examples is a test. ctest looks for them when it starts, so editing a page does not run CMake again.
+  # Each page with examples is a test. ctest finds these pages when it starts, so CMake does not have to run again after
+  # a page is edited.
   file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/docs_pages.cmake CONTENT "
 set(root [[${PROJECT_SOURCE_DIR}]])
 set(python [[${Python3_EXECUTABLE}]])

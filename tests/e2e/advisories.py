@@ -47,12 +47,12 @@ class Handler(http.server.SimpleHTTPRequestHandler):
 
 
 def block(kind: str, **fields: str) -> str:
-    """An HCL block of string attributes."""
+    """Returns an HCL block with the given string attributes."""
     return kind + " {\n" + "".join(f"{name} = {json.dumps(value)}\n" for name, value in fields.items()) + "}\n"
 
 
 class TestCase(unittest.TestCase):
-    """All tests of a class use one server and one client with ACLs, so each test names its own jobs and policies."""
+    """All tests of a class share one server and one client with ACLs, so job and policy names must be unique."""
 
     @classmethod
     def setUpClass(cls) -> None:

@@ -179,7 +179,7 @@ class RightsTest(advisories.TestCase):
             self.assertIn(f'unsupported TLS cipher "{suite}"', agent.output())
 
     def test_secrets_are_refused_in_any_letter_case(self) -> None:
-        # On a file system that ignores case, these names are the task's `secrets` and `private`.
+        # On a case-insensitive file system, these names refer to the task's `secrets` and `private` directories.
         alloc = self.running("letters")
         for name in ("SECRETS", "Private"):
             with self.subTest(name):

@@ -74,7 +74,7 @@ class TasksTest(advisories.TestCase):
         program.chmod(0o755)
         Path(self.client.data, "host_volume_plugins").mkdir(exist_ok=True)
         for plugin in ("../../../program", str(program)):
-            # With a node ID the server does not look for a node that has the plugin.
+            # Set the node ID, so that the server skips its search for a node that has the plugin.
             volume = {"Name": "escapes", "PluginID": plugin, "NodeID": self.server.nodes()["client"]["ID"]}
             self.assertNotEqual(self.server.request("PUT", "/v1/volume/host/create", {"Volume": volume}).status, 200)
         self.assertFalse(ran.exists())
@@ -162,7 +162,7 @@ class TasksTest(advisories.TestCase):
         client = self.start_client("downloads", pool="downloads")
         self.submit("crash", more='node_pool = "downloads"', task=block("artifact", source=f"{self.url}/held"))
         self.assertTrue(asked.wait(support.PATIENCE))
-        # This client runs no task, so its only child is the download.
+        # This client runs no task, so its only child process is the artifact downloader.
         child, = (pid for file in Path(f"/proc/{client.process.pid}/task").glob("*/children") for pid in file.read_text().split())
         support.Process(child).kill()
         self.task_reports("crash", DOWNLOAD_FAILED)

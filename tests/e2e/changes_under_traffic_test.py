@@ -1,5 +1,5 @@
-"""Runs a drain of two clients, a canary and a broken update on three servers and four clients under traffic. The leader
-is killed during each, and no request may fail."""
+"""Drains two clients, deploys a canary and deploys a broken update while three servers and four clients serve traffic.
+The leader is killed during each change, and no request may fail."""
 
 from __future__ import annotations
 
@@ -161,7 +161,8 @@ class ChangesUnderTrafficTest(support.TestCase):
         for node in drained:
             wait_until(lambda node=node: is_empty(node), "the drain is over", timeout=60)
         wait_until(lambda: self.versions() == [0] * 4, "all run elsewhere")
-        # A drain does not wait for its last replacement, which would otherwise start at the same time as the canary.
+        # A drain completes before its last replacement is healthy. Wait for that replacement, so that it does not start
+        # at the same time as the canary.
         wait_until(self.all_are_healthy, "the last replacement listens")
         for node in drained:
             self.run_by_cli("node", "eligibility", "-enable", node)

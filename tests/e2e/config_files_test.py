@@ -22,7 +22,7 @@ from hosts import HostsTest, ip
 from namespaces import isolate
 
 FILES = sorted(path for path in pathlib.Path(__file__).resolve().with_name("configs").iterdir() if path.suffix != ".expect")
-# The files use common system directories, so mount over them. Cloud metadata requests go to a closed port.
+# The files refer to /srv and /var/log, so mount a tmpfs on each. AWS metadata requests go to a closed local port.
 OWN_FOLDERS = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs own /srv && mount -t tmpfs own /var/log && "
                'exec env -i PATH="$PATH" AWS_EC2_METADATA_SERVICE_ENDPOINT=http://127.0.0.1:9 "$@"', "sh"]
 

@@ -22,7 +22,7 @@ JOBS = pathlib.Path(__file__).parent / "connect"
 ANSWERS = JOBS / "nomad_answers.json"
 RUNNING = {"shop": 2, "ledger": 1, "edge": 3, "search": 1}  # expected number of allocations per job
 ALL_JOBS = [*RUNNING, "report", "forms"]
-EMPTY_BLOCKS = ("SidecarService", "TransparentProxy", "Mesh")  # significant even when empty
+EMPTY_BLOCKS = ("SidecarService", "TransparentProxy", "Mesh")  # blocks that have an effect even when empty
 HOST = "10.77.0.1"
 SETTINGS = """
 disable_update_check = true
@@ -144,7 +144,7 @@ class Stage(support.TestCase):
                 out["script"] = self.whose(token)
         for file in pathlib.Path(self.nomad.data, "alloc").glob("*/*/secrets/.envoy_bootstrap.cmd"):
             token = (file.parent / "si_token").read_text()
-            flags = file.read_text().strip().replace(f" -token {token}", "")  # our agent uses an environment variable
+            flags = file.read_text().strip().replace(f" -token {token}", "")  # our agent passes it in the environment
             self.assertIn(token, (file.parent / "envoy_bootstrap.json").read_text())
             out["bootstraps"][file.parent.parent.name] = [flags, self.whose(token)]
         arguments = dict(one.split("=", 1) for one in pathlib.Path(self.folder, "cni-args").read_text().split(";"))

@@ -306,7 +306,7 @@ def answers_of(consul: Consul) -> list[dict[str, Any]]:
             said = json.loads(text)
         except ValueError:
             said = text
-        if path == "/v1/agent/self":  # returns only the settings that the agent reads
+        if path == "/v1/agent/self":  # keep only the settings that the agent reads
             said = {"Config": {key: said["Config"][key] for key in ("Datacenter", "NodeName", "Server", "Version")}}
         out.append({"question": f"{method} {path}", "status": status, "answer": said})
     return out

@@ -50,7 +50,7 @@ def claims_of(jwt: str, keys: list[dict[str, str]]) -> dict[str, Any] | None:
 class MeshConsul:
     def __init__(self) -> None:
         self.real: RealConsul | None = None
-        self.nomad = ""  # the address that serves the public keys
+        self.nomad = ""  # address of the Nomad agent that serves the public keys
         self.refuses = ""  # requests for this path are rejected
         self.agent_token = ""
         self.tokens: dict[str, dict[str, Any]] = {}  # by secret: the login, its claims, and whether it is logged out

@@ -55,7 +55,7 @@ EOF
   }
 }
 """
-# The interface is named because the machine may have no default route.
+# Set network_interface explicitly, because the machine may have no default route.
 SERVER_AND_CLIENT = 'server { enabled = true bootstrap_expect = 1 }\nclient { enabled = true network_interface = "lo" }\n'
 
 
@@ -267,7 +267,7 @@ class RealTest(SharedCases):
         wait_until(lambda: deployments() == ["successful", "failed", "successful"], "the other is rolled back", 60)
 
     def test_kills_leave_nothing_stale_and_nothing_missing(self) -> None:
-        """Agent and Consul are killed at random moments, while the job changes."""
+        """Kills the agent and Consul at random times while the job changes."""
         kills = int(os.environ.get("CONSUL_KILLS", "6"))
         chance = random.Random(kills)
         consul = self.real(keeps=True)

@@ -1,8 +1,8 @@
-"""A CSI plugin for the tests, on Debian's python3-grpcio: `csi_plugin.py STORE NODE_NAME`.
+"""A CSI plugin for the tests, built on Debian's python3-grpcio. Usage: `csi_plugin.py STORE NODE_NAME`.
 
-Volumes are folders in STORE, which all instances share, and are really mounted. It refuses calls that come in an order
-that the specification forbids. Each call is a line of STORE/calls; a file STORE/fail-METHOD makes that method fail.
-Messages are read and written by the specification's field numbers, so that nothing is shared with the agent's code."""
+Volumes are folders in STORE, which all instances share. The plugin creates real mounts, and rejects calls that arrive
+in an order that the specification forbids. It logs each call to STORE/calls. If STORE/fail-METHOD exists, that method
+fails. Messages are encoded with the specification's field numbers, so that the plugin shares no code with the agent."""
 
 import collections
 import os

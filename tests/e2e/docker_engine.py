@@ -98,7 +98,7 @@ class Engine:
         self._dockerd: subprocess.Popen[bytes] | None = None
         self._registry: subprocess.Popen[bytes] | None = None
         with open(f"{self.folder}/daemon.json", "w", encoding="utf-8") as config:
-            config.write("{}")  # avoids the machine's own configuration
+            config.write("{}")  # keeps dockerd from reading the host's configuration
         try:
             self.start_registry()
             self.start()
@@ -115,7 +115,7 @@ class Engine:
                 ["dockerd", "--host", self.endpoint, "--data-root", f"{self.folder}/data", "--exec-root",
                  f"{self.folder}/exec", "--pidfile", f"{self.folder}/pid", "--storage-driver", "overlay2",
                  "--exec-opt", "native.cgroupdriver=cgroupfs", "--cgroup-parent", f"/{self._cgroup}",
-                 # Ports are published by docker-proxy: the kernel's packet filters may be missing.
+                 # docker-proxy publishes the ports, because the kernel may not support iptables.
                  "--iptables=false", "--ip-masq=false", "--config-file", f"{self.folder}/daemon.json"],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self._wait(lambda: self.call("GET", "/_ping")[0] == 200, self._dockerd, "dockerd")
@@ -140,7 +140,7 @@ class Engine:
             pass
 
     def start_registry(self) -> None:
-        """Starts the registry, on the port that it had before if there was one."""
+        """Starts the registry. After a restart, it uses the same port as before."""
         if not self.registry:
             with socket.socket() as probe:
                 probe.bind(("127.0.0.1", 0))

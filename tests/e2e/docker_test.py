@@ -148,7 +148,7 @@ plugin "docker" {{
         wait_until(lambda: "welcome to shop\n" in agent.nomad("alloc", "logs", "-task", "neighbour", alloc["ID"])[1],
                    "the neighbour in the same network has read it, and its output is told")
         self.assertEqual(len(self.containers_of(alloc)), 3, "two tasks and their network")
-        # There is a Driver event if the image had to be pulled.
+        # Ignore Driver events, which occur only if the image had to be pulled.
         wait_until(lambda: [event["Type"] for event in self.task_state(agent, alloc, "server")["Events"]
                             if event["Type"] != "Driver"] == ["Received", "Task Setup", "Started"], "its events are told")
         self.assertRegex(self.alloc(agent, alloc)["NetworkStatus"]["Address"], r"^172\.26\.")

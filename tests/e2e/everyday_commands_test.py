@@ -55,7 +55,8 @@ class EverydayCommandsTest(support.TestCase):
         output = self.ok(agent, "eval", "delete", "-yes", "-filter", 'JobID == "flood"')
         self.assertEqual(output, "Successfully deleted 1 evaluation\n")
         self.ok(agent, "operator", "scheduler", "set-config", "-pause-eval-broker=false")
-        # The next evaluation is processed, so the deleted one was skipped and not recreated.
+        # Wait for a later evaluation to be processed, then check that the deleted one was neither processed nor
+        # recreated.
         self.run_job(agent, "after")
         agent.running("after")
         self.assertEqual(agent.allocs("flood"), [])

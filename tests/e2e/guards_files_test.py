@@ -54,7 +54,7 @@ def task(name: str, script: str, driver: str = "raw_exec", **fields: Any) -> dic
 class FilesTest(advisories.TestCase):
     @classmethod
     def agent(cls, name: str, config: str) -> support.Agent:
-        # Use the loopback interface, because the test's network namespace has no other.
+        # Use the loopback interface, which is the only interface in the test's network namespace.
         return super().agent(name, config.replace("client {", 'client {\n  network_interface = "lo"'))
 
     @classmethod
@@ -145,7 +145,8 @@ class FilesTest(advisories.TestCase):
         self.assertFalse((self.task_folder(alloc) / "local/out").exists())
 
     def test_collection_stays_out_of_mounts(self) -> None:
-        # One share is another file system. The other has the same device number as the allocation's folder.
+        # One mounted folder is on another file system. The other has the same device number as the allocation
+        # directory.
         shares = {"other": Path("/run/share"), "same": self.folder / "share"}
         for share in shares.values():
             share.mkdir()
@@ -176,7 +177,8 @@ class FilesTest(advisories.TestCase):
         self.assertEqual(on_the_host(), before)
 
     def test_line_break_in_work_dir_stays_text(self) -> None:
-        # A line `limits PATH` in the record of a task names a control group, which `alloc exec` joins.
+        # In a task's record file, the line `limits PATH` names the cgroup that `alloc exec` joins. A line break in
+        # work_dir must not inject such a line.
         procs = self.folder / "no-cgroup/cgroup.procs"
         procs.parent.mkdir()
         procs.touch()
@@ -226,7 +228,7 @@ client {{
         self.assertNotIn("planted", output)
 
     def test_driver_denylist(self) -> None:
-        # The configuration of every agent here enables raw_exec.
+        # Every agent in this test enables raw_exec, so only the denylist can disable the driver.
         attributes = self.server.read(f"/v1/node/{self.server.nodes()['restricted']['ID']}")["Attributes"]
         self.assertNotIn("driver.raw_exec", attributes)
         self.register("denied-driver", task("main", "true"), pool="restricted")

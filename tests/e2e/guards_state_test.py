@@ -98,7 +98,7 @@ class RestartTest(support.TestCase):
 
 class RejoinTest(support.TestCase):
     def test_a_healthy_cluster_survives_a_crash_after_a_server_has_left_and_rejoined(self) -> None:
-        # The third voter must not wait for the stabilization time.
+        # The rejoining server must become a voter without waiting for server_stabilization_time.
         cluster = Cluster(self, clients=0, leave=True, more='autopilot {\n  server_stabilization_time = "1h"\n}\n')
         leader, returning = cluster.leader(), cluster.followers()[0]
         returning.signal(signal.SIGTERM)
@@ -119,7 +119,7 @@ class RejoinTest(support.TestCase):
 
 class OlderCopyTest(support.TestCase):
     def copy_of(self, cluster: Cluster, server: Agent) -> str:
-        """Copies the data directory of a follower, which then continues to run."""
+        """Kills a follower, copies its data directory and restarts it. Returns the path of the copy."""
         put(cluster.leader(), "before")
         cluster.caught_up(server)
         server.crash()
@@ -184,7 +184,8 @@ class OlderCopyTest(support.TestCase):
             self.assertRegex(copied.output()[seen:], "data is an older copy.*Move the directory .*server away")
 
         is_refused()
-        # The server has stored the result and does not need a leader to detect the problem again.
+        # The server has recorded that its data is an older copy, so it refuses to start even when no other server is
+        # running.
         others = cluster.living()
         for server in others:
             server.crash()

@@ -1,4 +1,4 @@
-"""Runs agents in separate network namespaces on one bridge, with a real DNS server. The test must be isolated."""
+"""Runs agents in separate network namespaces on one bridge, with a real DNS server. Call namespaces.isolate() first."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def replace_file(test: support.TestCase, path: str, text: str) -> None:
 
 
 class Host(support.Agent):
-    """An agent on the usual ports of a host with the addresses 10.7.0.`number` and fd07::`number`."""
+    """An agent that uses the default ports on its own host, with the addresses 10.7.0.`number` and fd07::`number`."""
 
     def __init__(self, folder: str, name: str, number: int, config: str) -> None:
         super().__init__(folder, name, config)

@@ -114,7 +114,7 @@ class IdentitiesTest(support.TestCase):
         wait_until(lambda: self.identity(agent, node)["jti"] != before["jti"], "a key that signs no more is left behind")
 
     def test_a_task_asks_at_its_socket(self) -> None:
-        # The path is too long for a socket address.
+        # Use a data directory whose path is too long for a Unix socket address.
         agent = self.agent("one", SERVER + CLIENT, data=os.path.join(self.folder, "data-" + "x" * 90)).start().answers()
         agent.node_is("one", "ready")
         alloc = self.running(agent, "asks", script=ASK, task="identity {\n  env = true\n}")

@@ -38,7 +38,7 @@ class JobSourcesTest(support.TestCase):
         self.dev = self.dev_agent()
 
     def registered(self, *arguments: str, stdin: str | None = None) -> str:
-        """Runs the job and returns the value of its variable."""
+        """Runs the job and returns the value that its variable `who` received."""
         code, output, errors = self.dev.nomad("job", "run", "-detach", *arguments, stdin=stdin)
         self.assertEqual(code, 0, output + errors)
         return str(self.dev.read("/v1/job/web")["Meta"]["who"])

@@ -116,8 +116,8 @@ job "{name}" {{
         return agent
 
     def runs_once_and_leaves_nothing(self, agent: Any, jobs: list[str]) -> None:
-        """Asserts that each job's task runs exactly once. Every second job is stopped while the agent is being
-        killed."""
+        """Asserts that each job's task runs exactly once and leaves nothing behind when stopped. Kills and restarts
+        the agent after every second job stop."""
         allocs = [agent.running(name)[0]["ID"] for name in jobs]
         for name, alloc in zip(jobs, allocs):
             running = tasks_of(alloc)

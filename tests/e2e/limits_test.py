@@ -42,7 +42,7 @@ class LimitsTest(support.TestCase):
         agent = self.dev_agent("limits {\n  http_max_conns_per_client = 5\n}\n")
         held = [self.connection(agent) for _ in range(5)]
         for connection in held:
-            # The slots of earlier requests are freed once the agent notices that they have ended.
+            # Earlier connections count against the limit until the agent notices that they are closed.
             wait_until(lambda: self.ask(connection, "/v1/status/leader")[0] == 200, "there is a place")
         refused = agent.get("/v1/jobs")
         self.assertEqual(refused.status, 429)

@@ -60,7 +60,7 @@ class Provider:
 
     def __init__(self, folder: str) -> None:
         self.key = Key(folder, "RS256")
-        self.signer: Key | None = None  # signs in place of the published key
+        self.signer: Key | None = None  # if set, signs tokens instead of the published key
         self.claims: dict[str, Any] = {}  # extra claims for the ID token
         self.user: dict[str, Any] = {"sub": "ada", "team": "ops"}
         self.wants_secret_in_form = False
@@ -215,7 +215,7 @@ class LoginTest(support.TestCase):
 
     def test_a_client_assertion_is_refused(self) -> None:
         self.assert_refused(self.configure(OIDCClientAssertion={"KeySource": "nomad"}), "OIDCClientAssertion", 400)
-        self.accepted(self.configure(OIDCClientAssertion=None))  # Go clients send null when there is none
+        self.accepted(self.configure(OIDCClientAssertion=None))  # Go clients send null if the field is unset
 
     def test_a_provider_may_want_the_client_secret_in_the_form(self) -> None:
         self.provider.wants_secret_in_form = True

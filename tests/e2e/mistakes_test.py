@@ -1,5 +1,5 @@
-"""Operator mistakes must not lose work: a wrong address, a copied or deleted data directory, a suspended machine, or a
-needed server that leaves."""
+"""Operator mistakes must not lose work: a wrong address, a copied or deleted data directory, a suspended machine, or
+stopping a server that is needed for quorum."""
 
 from __future__ import annotations
 

@@ -20,7 +20,7 @@ network {
   }
 }
 """
-# Responds with its own address and its port variables.
+# A task script that serves its NOMAD_* environment variables over HTTP.
 SERVER = """
 cd "$NOMAD_TASK_DIR"
 env | grep ^NOMAD_ | sort >index.html

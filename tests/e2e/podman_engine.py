@@ -33,7 +33,7 @@ import support
 PROGRAMS = ("podman", "runc", "catatonit", "slirp4netns", "newuidmap", "busybox", "iptables", "unshare", "ip")
 USER = "shop"
 USER_ID = 20500
-HOME = "/run/home"  # the rootless user's home; /home may contain the program under test
+HOME = "/run/home"  # not under /home, which may contain the program under test
 
 _GROUPS = "/sys/fs/cgroup"
 _MANIFEST = "application/vnd.oci.image.manifest.v1+json"
@@ -52,7 +52,7 @@ def _digest(content: bytes) -> str:
 
 
 class Image:
-    """BusyBox as an OCI image, with `config` as its Env, Cmd, StopSignal and so on."""
+    """A BusyBox OCI image. `config` holds the image's settings, such as Env, Cmd and StopSignal."""
 
     def __init__(self, root: bytes, config: dict[str, Any]) -> None:
         layer = gzip.compress(root, compresslevel=1, mtime=0)
@@ -215,7 +215,8 @@ class _DelegatedGroup:
 
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
-        """Processes started inside this context stay in the cgroup. The user lacks permission to move them there."""
+        """Moves this process into the cgroup temporarily, so that new child processes start there. The rootless user
+        lacks permission to move them."""
         with open("/proc/self/cgroup", encoding="utf-8") as file:
             own = next(line[3:].strip() for line in file if line.startswith("0::"))
         _write(f"{self._path}/service/cgroup.procs", "0")
@@ -295,8 +296,8 @@ class Service:
 
 
 def remove_control_groups() -> None:
-    """Removes Podman's machine-wide cgroups, unless another Podman uses them. A conmon process lingers for minutes
-    after an exec; only this test's processes are visible in this PID namespace."""
+    """Removes Podman's machine-wide cgroups, unless another Podman uses them. First kills this test's conmon processes,
+    which linger for minutes after an exec. Other processes are not visible in this PID namespace."""
     assert os.getpid() == 1, "only in namespaces of the test's own"
     for group in glob.glob("/sys/fs/cgroup/*/libpod_parent/conmon") + glob.glob("/sys/fs/cgroup/libpod_parent/conmon"):
         _empty_control_group(group)

@@ -60,7 +60,7 @@ BOTH_SOCKETS = f"""
       socket_path = "unix:/run/podman/podman.sock"
     }}
 """
-# The container reads one template both in /alloc and through a mount.
+# The container reads the same rendered template from /alloc and through a mount.
 LATE = """
 job "late" {
   type = "batch"

@@ -42,7 +42,7 @@ server {{
         wait_until(lambda: self.write_time(west[0]), "the region has its root key")
         before = wait_until(lambda: self.write_time(east[0]), "the region has its root key")
 
-        # Packets go to an unused MAC address, so the sender gets no error.
+        # Partition the regions by sending their packets to an unused MAC address, so that the sender gets no error.
         pairs = [pair for one in east for other in west for pair in ((one, other), (other, one))]
         for one, other in pairs:
             ip(f"-n {one.name} neighbour replace {other.ip} lladdr 02:07:00:00:00:ff dev eth0")

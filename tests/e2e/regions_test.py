@@ -122,7 +122,7 @@ client {{
         everywhere, there = made.json()["SecretID"], local.json()["SecretID"]
         wait_until(lambda: may(home, everywhere, "home") and may(away, everywhere, "away"), "it is a token of both regions")
         self.assertTrue(may(home, everywhere, "away"))
-        # The region that handles a request authorizes it.
+        # The token is checked by the request's target region, not by the region that forwards the request.
         self.assertTrue(may(home, there, "away"))
         self.assertFalse(may(away, there, "home"))
         self.types(home, "acl", "token", "delete", made.json()["AccessorID"])

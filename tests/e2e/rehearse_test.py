@@ -28,7 +28,7 @@ class Rehearsing(support.TestCase):
 
 
 class Stories(Rehearsing):
-    """`db` fits only on the node `big`. `web` runs on `small`, which is in dc2, and fits anywhere."""
+    """The job `db` fits only on the node `big`. The job `web` fits on any node and runs on `small`, in dc2."""
 
     def setUp(self):
         super().setUp()
@@ -92,7 +92,7 @@ class Stories(Rehearsing):
 
     def updates(self):
         self.assertFalse(self.outcome("-run", self.write("same.nomad", self.web))[1], "an unchanged job replaces nothing")
-        # HashiCorp's Nomad stores this block in each task that has none.
+        # HashiCorp's Nomad adds this block to each task without an identity, so it must not count as a change.
         identity = 'identity {\n name = "default"\n aud = ["nomadproject.io"]\n }\n env {'
         self.assertFalse(self.outcome("-run", self.write("same.nomad", self.web.replace("env {", identity)))[1])
         changed = self.write("changed.nomad", self.web.replace(SECRET, "another"))

@@ -189,7 +189,7 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
             os.remove(os.path.join(self.providers, f"own.{state}"))
         agent.crash()
         agent.start().answers()
-        self.prints("steady", "[hidden-second]")  # its template has changed
+        self.prints("steady", "[hidden-second]")  # the template was rendered with the new secret
 
         run("green", "${secret.own.label}")
         wait_until(lambda: tags() == ["green"], "another path is another secret")

@@ -1,5 +1,5 @@
-"""Passes a marker from every secret source to every field that could echo it. No response, log or snapshot may contain
-it."""
+"""Passes a marker value from every secret source to every field that could echo it. No response, log or snapshot may
+contain the marker."""
 
 from __future__ import annotations
 
@@ -61,7 +61,8 @@ CHECK = """service {
   }
 }
 """
-# Each use of the value in a job, with a word from the event that would echo it. The command is changed below.
+# Maps each use of the secret to its job file fragment and to text from the task event to wait for. The "command" use
+# has no fragment, because the test replaces the task's command instead.
 USES = {
     "check": (CHECK, "Started"),
     "command": ("", "Driver Failure"),

@@ -69,7 +69,7 @@ class ServicesTest(support.TestCase):
             port = next(one for one in ports if one["Label"] == "http")
             self.assertIn(f"{port['HostIP']}:{port['Value']}", shown)
 
-        # An instance is unlisted while its task waits to restart, and permanently once it is stopped.
+        # An instance is removed from the service when its allocation is stopped, and the replacement is added.
         first = self.instances(agent, "greeter")[0]
         chosen = agent.read("/v1/service/greeter?choose=1%7Ckey")
         self.assertEqual(chosen, agent.read("/v1/service/greeter?choose=1%7Ckey"))
@@ -105,7 +105,7 @@ class ServicesTest(support.TestCase):
         agent = self.dev_agent()
         self.run_job(agent, "greeter", group=GROUP)
         wait_until(lambda: self.instances(agent, "greeter"), "it is listed")
-        agent.running("greeter")  # an instance has the ModifyIndex of its allocation
+        agent.running("greeter")  # wait, because an instance's ModifyIndex follows that of its allocation
         answer = agent.get("/v1/service/greeter")
         index = answer.headers["X-Nomad-Index"]
         self.run_job(agent, "other")

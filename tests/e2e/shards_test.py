@@ -120,7 +120,7 @@ class OnACluster(Case):
     def test_a_worker_with_another_build_is_excluded(self):
         cluster = Cluster(self)
         excluded = os.path.join(self.folder, "excluded")
-        # The good worker holds its shards until the outdated worker has been detected.
+        # The other workers wait until the campaign has excluded the node with the outdated worker.
         worker = self.worker('case "$NOMAD_TASK_DIR" in */client0/*) echo "build 0.0.1-old"; exit 2;; esac\n'
                              f"until [ -e {excluded} ]; do sleep 0.1; done")
         leader = cluster.leader()

@@ -36,8 +36,8 @@ def events_of(allocations, job):
 
 
 def simulate(folder, commands, unplaced):
-    """`commands` maps each job to its `job run` arguments. Returns the allocations once settled, and again once
-    stopped."""
+    """Simulates the jobs in `commands`, which maps each job to its `job run` arguments. Returns the allocations from
+    before and after the jobs are stopped."""
     timeline = [{"at": "40s", "operator": f"job run -detach {' '.join(words)}", "exit": 0} for words in commands.values()]
     timeline.append({"at": "60s", "operator": ALLOCATIONS, "show": True})
     timeline += [{"at": "61s", "operator": f"job stop -detach {job}", "exit": 0} for job in commands]

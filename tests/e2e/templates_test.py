@@ -10,7 +10,7 @@ from typing import Any
 import support
 from support import wait_until
 
-# The task prints its PID, its signals and its exit. A change_script runs `reload`.
+# The task prints its PID, and prints the rendered settings at startup and on each SIGHUP.
 SCRIPT = """
 trap 'echo hangup with $(cat local/settings)' HUP
 echo pid $$

@@ -33,7 +33,7 @@ client {{
 """
 STRICT = "rpc = true\n  verify_server_hostname = true"
 UPGRADE = STRICT + "\n  rpc_upgrade_mode = true"
-# Connections with the old settings stay usable for another ten seconds.
+# Seconds to wait for agents to reconnect. Connections with the old TLS settings stay usable for ten seconds.
 RECONNECTED = 11
 JOB = {"Type": "batch", "Datacenters": ["*"], "TaskGroups": [{
     "Name": "work", "EphemeralDisk": {"SizeMB": 10}, "Count": 1, "Tasks": [{
@@ -80,7 +80,7 @@ class TlsChangesTest(TestCase):
                 shutil.copy(source, target)
 
     def configure(self, agent, tls):
-        """Configures the agent with `tls` as the body of its `tls` block. If empty, the block is omitted."""
+        """Configures the agent with `tls` as the body of its `tls` block. Omits the block if `tls` is empty."""
         others = ", ".join(f'"127.0.0.1:{server.serf}"' for server in self.servers)
         listed = ", ".join(f'"127.0.0.1:{server.rpc}"' for server in self.servers)
         role = "server" if agent in self.servers else "client"
@@ -129,7 +129,7 @@ class TlsChangesTest(TestCase):
             self.skipTest("OLD_NOMAD_BIN is not set")
         self.assertTrue(os.access(OLD, os.X_OK), "OLD_NOMAD_BIN must name a program")
         self.cluster(3, "")
-        # A client and a server without TLS support.
+        # Run one client and one server with the first release, which does not support TLS.
         old = [self.agent("c-old"), self.servers[2]]
         old[1].crash()
         for agent in old:

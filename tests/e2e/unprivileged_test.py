@@ -56,7 +56,7 @@ class UnprivilegedTest(TestCase):
     def setUp(self) -> None:
         super().setUp()
         os.chmod(self.folder, 0o755)
-        # Other users cannot reach a checkout in root's home folder.
+        # Copy the binary, because other users cannot access a checkout in root's home folder.
         self.program = shutil.copy(NOMAD, self.folder)
         os.chmod(self.program, 0o755)
 

@@ -74,7 +74,7 @@ class UnreadableDiskTest(support.TestCase):
                            ("read", segment), ("list", f"{raft}/snapshots"), ("read", snapshot),
                            ("list", "client"), ("stat", "client/client-id"), ("read", "client/secret-id")):
             self.ends(agent, call, os.path.join(agent.data, path), f"{call} {path}: Input/output error")
-        # The record that the agent uses to reattach to the task.
+        # The agent must also exit if it cannot read the record that it needs to reattach to the task.
         records = [path for path in tree(os.path.join(agent.data, "client", "tasks")) if path.endswith("/record")]
         self.assertEqual(len(records), 1)
         self.ends(agent, "read", records[0], f"read {records[0]}: input/output error")

@@ -144,7 +144,8 @@ class DoubleTest(SharedCases):
         self.a_refused_login_fails_the_task()
 
     def test_a_changed_secret_reaches_the_task(self) -> None:
-        """A new token makes the template read the secret again. Otherwise that would take minutes."""
+        """Forces a new token, so that the template reads the secret again without waiting minutes for its next
+        refresh."""
         self.vault.lease = 4
         agent = self.trusted_agent("4s")
         self.vault.put_secret("db", password="first")

@@ -12,7 +12,7 @@ needs_root = unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
 
 
 def writer(name, volume, count=1, node=None):
-    """A job that adds its name to the file `log` on a volume. `volume` is the body of the volume block."""
+    """Returns a job that appends its name to the file `log` on a volume. `volume` is the body of the volume block."""
     group = 'volume "it" {\n%s\n}\n' % volume
     if node:
         group += 'constraint {\nattribute = "${node.unique.name}"\nvalue = "%s"\n}' % node

@@ -152,7 +152,7 @@ class WebApplicationTest(support.TestCase):
         return one
 
     def cluster(self) -> machines.Machine:
-        """Starts the cluster and returns the server's machine. Every client except the last has a `data` volume."""
+        """Starts the cluster and returns the server's machine. Only the first client has a `data` volume."""
         common = 'data_dir = "/var/lib/nomad"\nplugin "raw_exec" {\n  config {\n    enabled = true\n  }\n}\n'
         server = self.machine("server", SERVER, common + f'bind_addr = "{SERVER}"\nserver {{\n  enabled = true\n'
                               "  bootstrap_expect = 1\n}")

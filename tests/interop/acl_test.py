@@ -45,7 +45,7 @@ KEYS = """{"JWTValidationPubKeys": ["KEY"], "BoundAudiences": ["nomad"], "ClaimM
 
 
 class Guarded(Side):
-    """A side whose agent has ACLs enabled but not yet bootstrapped."""
+    """A CLI and an agent that has ACLs enabled but not yet bootstrapped."""
 
     def begin(self) -> None:
         wait_until(lambda: self.agent.read("/v1/status/leader"), "its server leads")
@@ -129,7 +129,7 @@ class AclCommands(Comparison):
         self.write("web.nomad.hcl", support.job("web", kind="batch", more=NOWHERE))
         self.write("db.nomad.hcl", support.job("db", kind="batch", more=NOWHERE + 'namespace = "shop"'))
         self.compare("job", "run", "-detach", "-namespace", "none", "web.nomad.hcl")
-        # the namespace does not allow this driver
+        # The namespace "prod" does not allow the job's driver.
         self.compare("job", "run", "-detach", "-namespace", "prod", "web.nomad.hcl")
         self.compare("job", "run", "-detach", "-namespace", "shop", "web.nomad.hcl")
         self.compare("job", "run", "-detach", "-namespace", "default", "db.nomad.hcl")

@@ -40,7 +40,7 @@ plugin "raw_exec" {
 LAUNCHED = """parameterized {
     meta_required = ["who"]
   }"""
-# Output that differs between runs.
+# Patterns for output that differs between runs, each with its replacement.
 CHANGING = [
     (re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)? \+0000 UTC"), "TIME"),
     (re.compile(r"reset index: \d+"), "reset index: N"),
@@ -316,7 +316,8 @@ class EverydayTest(Comparison):
 
     def type_all(self) -> None:
         for side in self.sides:
-            side.folder = os.path.join(self.folder, "of-" + side.agent.name)  # commands write files
+            # separate folders, because some commands write files
+            side.folder = os.path.join(self.folder, "of-" + side.agent.name)
             os.makedirs(side.folder)
         self.write("web.nomad.hcl", support.job("web", "echo out; echo err >&2; exec sleep 3600", more=CAREFUL,
                                                 group=NO_RETRIES))
@@ -437,7 +438,7 @@ class CommandsTest(Comparison):
 
 
 def main() -> None:
-    """Runs the cases of any file that compares with HashiCorp's Nomad."""
+    """Runs the calling file's tests in isolation. Skips them if OTHER_NOMAD_BIN is not set."""
     if not OTHER:
         skips.skip_all("OTHER_NOMAD_BIN is not set")
     if not os.access(OTHER, os.X_OK):

@@ -1,7 +1,7 @@
-"""The tests of Nomad's Go client library for lists of allocations and evaluations pass against this program.
+"""Runs the allocation and evaluation list tests of Nomad's Go client library against this program.
 
-OTHER_NOMAD_SOURCE names a checkout of HashiCorp's Nomad 2.0; without it the test is skipped. Go builds the tests from there,
-and they start the `nomad` that they find in PATH."""
+OTHER_NOMAD_SOURCE must be set to a checkout of HashiCorp's Nomad 2.0, or the test is skipped. The Go tests are built
+from that checkout and start the `nomad` binary in PATH."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ import support  # noqa: E402
 SOURCE = os.environ.get("OTHER_NOMAD_SOURCE", "")
 TESTS = ["TestAllocations_List", "TestAllocations_PrefixList", "TestEvaluations_Allocations", "TestEvaluations_List",
          "TestEvaluations_PrefixList", "TestJobs_Allocations", "TestJobs_Evaluations"]
-# Only the tests are isolated, because Go may have to download modules. Their servers need a private address to advertise.
+# The tests run in an isolated network, but the build does not, because Go may have to download modules. The test
+# servers need a private address to advertise.
 SETUP = """ip link set lo up; ip link add own type veth peer name peer; ip address add 10.99.0.1/24 dev own
 ip link set own up; ip link set peer up; ip route add default dev own; mount -t tmpfs own /run; exec "$@" """
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", SETUP, "sh"]

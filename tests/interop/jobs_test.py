@@ -8,7 +8,7 @@ import copy
 
 from commands_test import OTHER, Comparison, Side, main, support
 
-# Each block leaves fields to their defaults. Nothing is placed: the job is launched once a year.
+# Each block omits some fields, to compare their defaults. The job launches only once a year, so nothing is placed.
 PARTIAL_BLOCKS = """
 job "partial" {
   type = "batch"

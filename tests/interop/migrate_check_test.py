@@ -1,4 +1,5 @@
-"""`operator migrate check` reports the same for a live HashiCorp Nomad and for its snapshot, and the import agrees.
+"""`operator migrate check` gives the same report for a running HashiCorp Nomad cluster and for its snapshot, and the
+result of the import matches the report.
 
 OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 

@@ -27,7 +27,7 @@ class LoadBalancer(threading.Thread):
         super().__init__(daemon=True)
         self.catalogs = catalogs
         self.backends: dict[str, list[Any]] = {}
-        self.answers: collections.Counter[str] = collections.Counter()  # by text; "" is a request that failed
+        self.answers: collections.Counter[str] = collections.Counter()  # counts by response body; "" means failure
         self.ends = threading.Event()
 
     def run(self) -> None:

@@ -42,8 +42,7 @@ NOBODY = "00000000-1111-2222-3333-444444444444"
 JOB = {"Job": {"ID": "probe", "Datacenters": ["none"], "TaskGroups": [
     {"Name": "g", "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "true"}}]}]}}
 
-# ALLOC, EVAL, DEPLOYMENT and NODE are placeholders for each side's IDs. Writes target missing objects, so nothing
-# changes.
+# ALLOC, EVAL, DEPLOYMENT and NODE are placeholders for each side's IDs.
 READS = """/v1/jobs /v1/jobs?namespace=* /v1/job/web /v1/job/web/versions /v1/job/web/allocations /v1/job/web/evaluations
 /v1/job/web/deployments /v1/job/web/deployment /v1/job/web/summary /v1/job/web/services /v1/job/web/scale
 /v1/nodes /v1/node/NODE /v1/node/NODE/allocations /v1/node/pools /v1/node/pool/default /v1/node/pool/default/nodes
@@ -132,7 +131,8 @@ class RightsTest(support.TestCase):
         for side in sides:
             side.prepare()
 
-        # Nomad uses other status codes once a response has started, and hides allocations that the caller may not read.
+        # A denial is not always a 403. Nomad uses other status codes once a response has started, and reports an
+        # allocation as unknown if the caller may not read it.
         def refused(answer: Any) -> bool:
             return answer.status == 403 or answer.text().endswith("Permission denied") or "Unknown alloc" in answer.text()
         differing = []

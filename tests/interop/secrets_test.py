@@ -105,7 +105,7 @@ class SecretsTest(support.TestCase):
         wait_until(lambda: self.cluster.put(f"/v1/var/{path}", {"Items": items}), "the variable is stored")
 
     def line(self, alloc, number):
-        """Returns the task's output from start number `number`."""
+        """Returns the line that the task printed at the given start. `number` counts from 0."""
         log = pathlib.Path(self.client.data, "alloc", alloc["ID"], "alloc/logs/main.stdout.0")
         wait_until(lambda: log.read_text().count("\n") > number, f"the task has started {number + 1} times")
         return log.read_text().splitlines()[number]

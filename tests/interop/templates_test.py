@@ -145,7 +145,7 @@ vault {{
         return {one["TaskGroup"]: one for one in side.read(f"/v1/job/{job}/allocations")}
 
     def settled(self, side: Side, job: str, count: int) -> dict[str, tuple[str, str]]:
-        """Returns each group's status and last template event."""
+        """Waits until no allocation is pending. Returns each group's client status and template failure messages."""
         def look() -> Any:
             found = self.allocs(side, job)
             return len(found) == count and all(one["ClientStatus"] != "pending" for one in found.values()) and found
@@ -169,8 +169,8 @@ vault {{
         return out
 
     def agree(self, folders: list[dict[str, str]], before: Files, changes: int) -> Files:
-        """Waits until both sides match for longer than any `wait`, and at least `changes` files differ from
-        `before`."""
+        """Waits until at least `changes` files differ from `before`, and both sides have matched for longer than any
+        template's `wait` interval."""
         end = time.monotonic() + 60
         steady_since, last = time.monotonic(), before
         while True:
@@ -202,7 +202,7 @@ vault {{
             support.wait_until(lambda side=side: side.read("/v1/service/api"), "the service is listed")
         # An extra template renders the location of the files.
         groups = [group(name, [*templates_in(name), '{{ env "NOMAD_TASK_DIR" }}']) for name in RENDERED]
-        # `given` must exist first, because Nomad fails a template whose file is missing.
+        # A prestart task creates the file `given`, because Nomad fails a template that reads a missing file.
         nomad = groups[RENDERED.index("nomad")]["Tasks"]
         nomad.append({**nomad[0], "Name": "before", "Templates": [], "Lifecycle": {"Hook": "prestart"},
                       "Config": {"command": "/bin/sh",

@@ -42,7 +42,7 @@ inline bool can_write_cgroups() {
   return can_write_cgroups(".") || can_write_cgroups("unified") || can_write_cgroups("freezer");
 }
 
-/// Checks both cgroup v1 and v2.
+/// Returns true if the controller is available in cgroup v2, or has a writable cgroup v1 hierarchy.
 inline bool has_cgroup_controller(const std::string& name) {
   std::ifstream controllers("/sys/fs/cgroup/cgroup.controllers");
   for (std::string word; controllers >> word;)

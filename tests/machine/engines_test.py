@@ -65,7 +65,8 @@ class EnginesTest(machine.TestCase):
     def test_5_after_a_power_loss_secrets_are_in_memory_again(self) -> None:
         self.machine.stop(*ENGINES)
         self.machine.start(graceful("fresh", "exec"))
-        self.machine.run("sleep 6")  # the file system's journal has the names of new files by now, but not their contents
+        # wait until the journal has committed the names of new files, but not their contents
+        self.machine.run("sleep 6")
         self.machine.reset()
         self.machine.await_node()
         wait_until(lambda: self.machine.cgroup("fresh"), lambda: f"the task runs again: {self.machine.events('fresh')}")

@@ -1,8 +1,7 @@
-"""Checks the jobs of four drivers through a seeded series of restarts, reboots and faults.
+"""Checks that jobs on four task drivers survive a random, seeded series of restarts, reboots and faults.
 
 MACHINE_SEED selects the series, and MACHINE_EVENTS sets its length. After each event, the test reads the state from the
-kernel instead of trusting the agent.
-"""
+kernel instead of trusting the agent."""
 
 from __future__ import annotations
 
@@ -19,13 +18,16 @@ from machine import ALLOCS, SECRET, SECRET_TEXT, Job
 SEED = int(os.environ.get("MACHINE_SEED", "1"))
 EVENTS = int(os.environ.get("MACHINE_EVENTS", "100"))
 PORTS = {"raw_exec": 8081, "exec": 8082, "docker": 8083, "podman": 8084}
-# One round of events, which is shuffled. Events that take minutes under emulation occur only once.
+# The events of one round, which run in random order. Events that take minutes under emulation occur only once per
+# round.
 ROUND = (["restart_agent", "kill_agent", "reload_systemd"] * 3 + ["step_clock", "replace_job"] * 3
          + ["restart_docker", "restart_podman", "reboot", "reset", "fill_disk"])
 MEMORY = str(32 * 2**20)
-# The cgroup CPU weight for 100 MHz. The engines' conversion is linear or non-linear, depending on their runtime.
+# The accepted cgroup CPU weights for 100 MHz. Docker and Podman have two values, because container runtimes convert CPU
+# shares to weights in different ways.
 WEIGHTS = {"raw_exec": {"17"}, "exec": {"17"}, "docker": {"4", "17"}, "podman": {"4", "17"}}
-# Each output line starts with its kind. One script collects everything, because commands are slow under emulation.
+# Prints the guest's tasks, cgroups, mounts and network state. The first word of each line names the kind of item. This
+# is a single script, because each command is slow under emulation.
 SURVEY = f"""
 for pid in $(pgrep -f '^busybox httpd' || true); do
   group=$(cut -d: -f3 /proc/$pid/cgroup) && cd /sys/fs/cgroup${{group%/container}} || continue

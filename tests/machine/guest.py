@@ -29,7 +29,8 @@ KERNEL_OPTIONS = ("root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations
 # Disable the CMPXCHG16B instruction. Under QEMU 7.2, the guest kernel has crashed with corrupt CPU flags right after
 # executing it.
 CPU = "Nehalem,-cx16"
-# A command's first line is its length, because QEMU does not forward a half-close.
+# The guest's command server. Each request starts with a line that gives the script's length, because QEMU does not
+# forward a TCP half-close.
 SHELL = f"""#!/bin/sh
 read -r length
 script=$(busybox head -c "$length")
@@ -44,7 +45,8 @@ class GuestError(AssertionError):
 
 
 def image() -> pathlib.Path:
-    """Returns the disk image, which is built once for each version of its script."""
+    """Returns the folder with the disk image and kernel. They are built once per Debian suite and version of
+    `make-image`."""
     script = HERE / "make-image"
     folder = IMAGES / f"{SUITE}-{hashlib.sha256(script.read_bytes()).hexdigest()[:12]}"
     IMAGES.mkdir(parents=True, exist_ok=True)
@@ -121,7 +123,8 @@ class Guest:
             raise GuestError("the guest has crashed:\n" + said[-4000:])
 
     def _ask(self, script: str, timeout: float) -> tuple[int, str] | None:
-        """Returns None if the guest's shell does not respond."""
+        """Runs `script` in the guest and returns the exit code and output, or None if the guest's shell does not
+        respond."""
         self._check_is_alive()
         said = b""
         try:
@@ -152,7 +155,7 @@ class Guest:
         self.run(f"mkdir -p {os.path.dirname(path)}; cat >{path} <<'END_OF_FILE'\n{text}\nEND_OF_FILE")
 
     def await_boot(self) -> None:
-        """Waits until the guest responds from a new boot."""
+        """Waits until the guest responds with a new boot ID."""
         def new_boot() -> str | None:
             answer = self._ask("cat /proc/sys/kernel/random/boot_id", 10)
             return answer[1] if answer and answer[1] != self.boot_id else None

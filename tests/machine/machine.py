@@ -119,7 +119,8 @@ class Machine(Guest):
         self.run(f"systemctl enable --quiet --now {unit}; engine={engine}; {MAKE_IMAGE}")
 
     def api(self, path: str, body: object = None, method: str = "") -> Any:
-        """Returns None unless the agent responds with status 200."""
+        """Sends an API request and returns the parsed JSON response. Returns None unless the agent responds with status
+        200."""
         connection = http.client.HTTPConnection("127.0.0.1", self.api_port, timeout=120)
         try:
             connection.request(method or ("GET" if body is None else "POST"), "/v1/" + path,
@@ -158,7 +159,7 @@ class Machine(Guest):
             self.await_status(name, "complete", "failed")
 
     def alloc(self, job: str) -> Any:
-        """Returns the job's newest allocation, or an empty one."""
+        """Returns the job's newest allocation, or an empty dict if there is none."""
         return max(self.api(f"job/{job}/allocations") or [{}], key=lambda one: one.get("CreateIndex", 0))
 
     def task(self, job: str) -> Any:
@@ -168,7 +169,8 @@ class Machine(Guest):
         return [f"{event['Type']}: {event['DisplayMessage']}" for event in self.task(job)["Events"]]
 
     def await_status(self, job: str, *wanted: str) -> None:
-        """Fails immediately if the allocation ends with a different status."""
+        """Waits until the job's allocation has a status in `wanted`. Fails immediately if it reaches another terminal
+        status."""
         def has_status() -> bool:
             status = self.alloc(job).get("ClientStatus")
             if status not in wanted and status in ("complete", "failed", "lost"):

@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 RELEASES = {12: "bookworm", 13: "trixie"}
-# The cloud fingerprints would query the metadata address.
+# Disable the cloud fingerprinters, which would query the cloud metadata address.
 NO_CLOUDS = 'client {\n  options = { "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean" }\n}\n'
 
 # This script runs a command in a root file system. It mounts only in the command's own namespace, so deleting the root

@@ -33,11 +33,12 @@ GLIBC_FILES = {"libc.so.6", "libm.so.6", "libresolv.so.2", "ld-linux-x86-64.so.2
 ARM64_GLIBC = "/usr/aarch64-linux-gnu"  # installed with the cross-compiler
 ALONE = "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nclient {\n  enabled = true\n}\n" + roots.NO_CLOUDS
 NO_RETRY = "reschedule {\n  attempts = 0\n}"
-# An ELF file for arm64 begins with these bytes; the mask leaves out the OS ABI and whether it is position-independent.
+# The binfmt_misc pattern for arm64 ELF files. The mask ignores the OS ABI and accepts both fixed and
+# position-independent executables.
 ARM64_MAGIC = r"\x7fELF\x02\x01\x01" + r"\x00" * 9 + r"\x02\x00\xb7\x00"
 ARM64_MASK = r"\xff" * 7 + r"\x00" + r"\xff" * 8 + r"\xfe\xff\xff\xff"
-# The agent executes programs of its own architecture. This registers the emulator for them in a new user namespace, which has a
-# binfmt_misc of its own since Linux 6.7. On older kernels the mount fails. The machine's handlers are never changed.
+# The arm64 agent starts other arm64 programs, so this script registers the emulator with binfmt_misc. It runs in a new
+# user namespace, so the host's handlers never change. That requires Linux 6.7; on older kernels the mount fails.
 WITH_EMULATOR = """
 set -e
 until grep -q . /proc/self/gid_map; do sleep 0.1; done
@@ -142,7 +143,8 @@ class Amd64(AgentCase):
 @unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
 class Arm64(AgentCase):
     def emulator(self) -> list[str]:
-        """Uses Debian 13's statically linked qemu-aarch64. Debian 12's version lacks openat2, which a client needs."""
+        """Returns the command for Debian 13's static qemu-aarch64. Debian 12's version lacks openat2, which a client
+        needs."""
         program = WORK / "qemu-aarch64"
         if not program.exists():
             shutil.copy(roots.make(self, 13, "extract", "qemu-user") / "usr/bin/qemu-aarch64", program)
@@ -177,7 +179,7 @@ class Arm64(AgentCase):
         node = arm.node_is("client", "ready")
         self.assertEqual(arm.read(f"/v1/node/{node['ID']}")["Attributes"]["cpu.arch"], "arm64")
 
-        # Each architecture leads once, and the other one follows its log.
+        # Make a server of each architecture the leader in turn, and check replication to the other architecture.
         for leader, follower in ((amd[0], arm), (arm, amd[1])):
             def leads() -> bool:
                 if follower.leader() == f"127.0.0.1:{leader.rpc}":

@@ -17,7 +17,7 @@ def _result(command: list[str], scenario: pathlib.Path) -> str:
 
 
 def assert_same(test: unittest.TestCase, one: list[str], other: list[str]) -> None:
-    """Runs every scenario with both commands."""
+    """Runs every scenario with both simulator commands and asserts that the traces match."""
     scenarios = sorted(ROOT.glob("scenarios/*.yaml"))
     test.assertTrue(scenarios)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:

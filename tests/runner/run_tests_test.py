@@ -23,7 +23,7 @@ class RunnerTest(unittest.TestCase):
         for folder in ("scripts", "tests", "build", "bin"):
             (self.root / folder).mkdir()
         shutil.copy(ROOT / "scripts" / "run_tests.py", self.root / "scripts")
-        # The path has these programs only, so that the machine's micromamba is not found.
+        # PATH contains only these programs, so that the runner cannot find the machine's micromamba.
         for program in ("ctest", "sh", "touch", "mkdir", "seq", "id"):
             (self.root / "bin" / program).symlink_to(shutil.which(program) or program)
         self.environment = {"PATH": str(self.root / "bin"), "PYTHONPATH": str(ROOT / "tests" / "e2e"),

@@ -17,7 +17,7 @@ class TestCase(unittest.TestCase):
         folder = tempfile.TemporaryDirectory(prefix="nomad-scripts-")
         self.addCleanup(folder.cleanup)
         self.root = pathlib.Path(folder.name)
-        # When a git hook runs the tests, these variables point to the real repository.
+        # Remove the GIT_* variables, which point to the real repository when a git hook runs the tests.
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
         self.run_here("git", "init", "--quiet", code=0)
         self.write(".gitignore", "/build/\n")
@@ -38,7 +38,7 @@ class TestCase(unittest.TestCase):
             shutil.copy(ROOT / name, self.root / name)
 
     def commit(self) -> str:
-        """Commits everything, and returns the commit."""
+        """Commits all files and returns the commit hash."""
         self.run_here("git", "add", "--all", code=0)
         self.run_here("git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgSign=false",
                       "commit", "--quiet", "--no-verify", "--allow-empty", "--message=change", code=0)

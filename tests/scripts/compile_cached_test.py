@@ -27,7 +27,7 @@ class CompileCachedTest(checkout.TestCase):
         # compilation.
         self.run_here("cmake", "-G", "Ninja", "-S", name, "-B", f"{name}/build", "-DCMAKE_CXX_COMPILER=g++", code=0)
         self.run_here("find", name, "library", "-type", "f", "-exec", "touch", "-d", "1 minute ago", "{}", "+", code=0)
-        # Each checkout compiles the header itself, as it must whenever the cache lacks that large file.
+        # Force each checkout to build its own precompiled header, as happens when that large file is not in the cache.
         self.run_here("env", "CCACHE_RECACHE=1", "ninja", "-C", f"{name}/build", "CMakeFiles/small.dir/cmake_pch.hxx.gch", code=0)
         self.run_here("ccache", "--zero-stats", code=0)
         self.run_here("ninja", "-C", f"{name}/build", code=0)

@@ -1,4 +1,4 @@
-"""scripts/coverage counts branches, and names those that were never taken."""
+"""Tests that scripts/coverage counts branches and lists the branches that were never taken."""
 
 import unittest
 

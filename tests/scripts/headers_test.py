@@ -1,4 +1,4 @@
-"""scripts/check finds a header that does not compile alone, with the real compiler."""
+"""Tests that scripts/check detects a header that does not compile on its own. Uses the real compiler."""
 
 import json
 import unittest

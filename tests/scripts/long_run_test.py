@@ -1,4 +1,5 @@
-"""scripts/long-run runs parts by name, resumes, and never counts a part that did not run."""
+"""Tests that scripts/long-run selects parts by name, resumes an earlier run, and never counts a part as passed unless
+it ran."""
 
 import re
 import tomllib

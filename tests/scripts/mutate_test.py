@@ -1,4 +1,5 @@
-"""Tests that scripts/mutate finds the right mutants, applies each as named, and classifies the outcomes correctly."""
+"""Tests that scripts/mutate finds the expected mutants, makes the change that each mutant describes, and classifies the
+outcomes correctly."""
 
 import json
 import os

@@ -13,7 +13,7 @@ namespace world = core::world;
 
 const std::string wal_folder = "server/raft/wal";
 
-// Generates valid Raft effects: increasing terms, votes, entries and truncations.
+// Generates valid Raft writes: term increases, votes, new entries and log truncations.
 class EffectWriter {
  public:
   explicit EffectWriter(io_sim::Stream& chance) : chance_(chance) {}
@@ -118,7 +118,8 @@ TEST(DurableLog, AFileWhoseNameIsNotOnThePlatterIsNotThere) {
   EXPECT_EQ(known.last_index().value, 1U);
 }
 
-// The server may have acknowledged entries just before it lost the disk.
+// A lost disk's entries still count as durable until the server writes a new log, because the server may have
+// acknowledged them just before the loss.
 TEST(DurableLog, ADiskThatWasTakenAwayCountsUntilAnotherLogBegins) {
   io_sim::Disk disk;
   const DurableLog known(disk);

@@ -45,7 +45,8 @@ TEST_P(EveryStep, LeavesOneHealthyTaskAndNothingElse) {
 
 INSTANTIATE_TEST_SUITE_P(Faults, EveryStep, testing::Range(std::size_t{0}, faults_of_every_step));
 
-// Several consecutive calls must fail before a task waits for a network whose status the engine never reports.
+// A task could wait forever for its network only after several consecutive engine calls fail, so this test runs many
+// seeds.
 TEST(FailingEngine, LeavesNoTaskWaitingForItsNetwork) {
   const auto scenario = load_scenario(tests::source_dir() + "/scenarios/engine-bridge.yaml");
   ASSERT_TRUE(scenario.has_value()) << scenario.error();

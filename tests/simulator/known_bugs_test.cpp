@@ -1,5 +1,6 @@
 // The checkers find each known bug, and report nothing when no bug is enabled. A patch's "Hunted in:" line names the
-// test that looks for its bug (simulator/mutants/README.md). Only suites named KnownBug... may need the Clang build.
+// test that looks for its bug (simulator/mutants/README.md). A test suite that needs the Clang build must have a name
+// that starts with KnownBug.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -23,7 +24,7 @@
 
 namespace simulator::mutants {
 
-// GoogleTest finds this by the namespace of its argument.
+// GoogleTest finds PrintTo by argument-dependent lookup, so it must be in the namespace of Hunt.
 static void PrintTo(const Hunt& hunt, std::ostream* out) { *out << hunt.bug << " in " << hunt.scenario; }
 
 }  // namespace simulator::mutants
@@ -115,7 +116,8 @@ TEST(KnownBugs, EachInvariantFallsByOne) {
     EXPECT_NE(bench.text.find(invariant), std::string::npos) << "nothing made " << invariant << " fall\n" << bench.text;
 }
 
-// Every known bug has a test, so each guarantee is violated in one of the tests above.
+// Every guarantee must have a known bug that violates it. The tests above then show that its checker detects the
+// violation.
 TEST(MutantTable, HasABugForEachPromise) {
   for (const std::string_view promise : promises::invariants())
     EXPECT_TRUE(std::ranges::any_of(

@@ -109,7 +109,7 @@ class Hunts(unittest.TestCase):
                           if hunt.scenario and not (ROOT / f"scenarios/{hunt.scenario}.yaml").exists()], [])
 
     def test_explore_bench_has_the_bugs_that_name_it(self):
-        # This test file has its own list, because each of its bugs needs a depth and a fault budget.
+        # explore_test.cpp has its own list of bugs, because each bug needs a search depth and a fault budget.
         source = (ROOT / "tests/simulator/explore/explore_test.cpp").read_text(encoding="utf-8")
         self.assertEqual(set(re.findall(r'Known\{"(\w+)"', source)),
                          {bug for bug, hunt in self.hunts if hunt.suite == "explore_bench"})

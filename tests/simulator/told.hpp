@@ -1,4 +1,4 @@
-// Runs a scenario from text once, and returns its result and story.
+// Parses a scenario from a string and runs it once. Returns the result and the text summary of the run.
 #pragma once
 
 #include <cstdio>

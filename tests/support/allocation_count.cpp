@@ -32,8 +32,8 @@ extern "C" int __sanitizer_install_malloc_and_free_hooks(void (*allocated)(const
 
 #else
 
-// The array and nothrow operators call these operators. If they were inlined, GCC would warn that memory from `new` is
-// passed to free().
+// The array and nothrow forms call the operators below. These are noinline, because otherwise GCC warns that memory
+// from `new` is passed to free().
 [[gnu::noinline]] void* operator new(std::size_t bytes) {
   tests::count_allocation(bytes);
   if (void* const memory = std::malloc(std::max<std::size_t>(bytes, 1))) return memory;

@@ -1,5 +1,6 @@
-// Counts what a test program allocates, so that a budget can be checked without a clock. Linking this library replaces
-// `operator new`. Under a sanitizer, which has its own, it counts through the sanitizer's hooks.
+// Counts a test program's heap allocations, so that tests can check performance budgets without timing. Linking this
+// library replaces `operator new`. Sanitizers replace that operator themselves, so sanitizer builds count through their
+// malloc hooks.
 #pragma once
 
 #include <cstdint>

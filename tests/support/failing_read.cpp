@@ -32,7 +32,8 @@ constexpr std::array<std::string_view, 6> words{"list", "stat", "open", "read", 
   std::abort();
 }
 
-// Installs a filter that sends read calls to the returned descriptor and allows all other calls.
+// Installs a seccomp filter that intercepts the calls in FailingRead::Call and allows all others. Returns the
+// notification descriptor.
 int install_filter() {
   constexpr std::uint32_t offset = offsetof(seccomp_data, nr);
   sock_filter filter[] = {

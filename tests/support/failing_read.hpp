@@ -1,5 +1,6 @@
-// Injects read errors into a child process. It intercepts system calls with seccomp user notification, and fails those
-// that read a given path. It needs no privileges, no special file system and no support from the tested program.
+// Injects file system errors into a child process. It intercepts system calls with seccomp user notification, and fails
+// calls that list, stat, open, read or sync a given path. It needs no privileges, no special file system and no support
+// from the tested program.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ struct FailingRead {
   };
   Call call = Call::list;
   std::string path;         // absolute
-  int error = 5;            // an errno: EIO
+  int error = 5;            // the errno to return; 5 is EIO
   std::uint64_t times = 1;  // number of calls that fail
 };
 

@@ -80,7 +80,7 @@ class Allocations(stage.Case):
 
     def test_the_terminal_says_why_it_is_refused(self):
         alloc = self.api.running("shop", 3)[0]
-        # Tasks of raw_exec need alloc-node-exec, too.
+        # Exec into a raw_exec task also requires the alloc-node-exec capability, which this token lacks.
         self.ui.use_token(self.stage.token_with("exec", 'namespace "default" { policy = "write" }')["SecretID"])
         self.ui.go(f"/allocations/{alloc['ID']}/exec")
         self.ui.click("Connect")

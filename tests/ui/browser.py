@@ -112,7 +112,7 @@ class Browser(Chromium):
                 self.screenshot(os.path.join(folder, f"{width}-{theme}-{name}.png"))
 
     def unnamed_controls(self):
-        """Returns the controls that have no accessible name."""
+        """Returns the role of each control, image, dialog or heading that has no accessible name."""
         roles = ("button", "link", "textbox", "searchbox", "combobox", "checkbox", "image", "dialog", "heading", "spinbutton")
         return [node["role"]["value"] for node in self.call("Accessibility.getFullAXTree")["nodes"]
                 if not node["ignored"] and node["role"]["value"] in roles and not node["name"]["value"]]

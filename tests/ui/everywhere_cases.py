@@ -80,7 +80,7 @@ class Everywhere(stage.Case):
         self.ui.see("Node pools", where="h1")
 
     def test_html_in_every_name_tag_and_log_line_stays_text(self):
-        plain = HOSTILE.replace("/", "")  # tasks' names become folders
+        plain = HOSTILE.replace("/", "")  # a task name is used as a directory name, so it cannot contain "/"
         encoded = base64.b64encode(HOSTILE.encode()).decode()
         script = f"echo {encoded} | base64 -d | tee local/page.html /dev/stderr; touch 'local/<b>x'; exec sleep 3600"
         job = self.stage.put("/v1/jobs/parse",

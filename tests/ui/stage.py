@@ -1,4 +1,5 @@
-"""The cluster that all cases share: two regions, with ACLs and TLS, a Docker engine, and jobs in every condition."""
+"""Sets up the cluster that all UI tests share: two regions with ACLs and TLS, a Docker engine, and both healthy and
+failing jobs."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-// The address bar holds the state of a page. This module reads it, changes it and builds links.
+// A page's state is stored in its URL. This module reads and changes the URL, and builds links.
 
 /** @param {string} name */
 export function query(name) {

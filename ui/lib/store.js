@@ -41,7 +41,7 @@ class Read {
       this.error = undefined;
     } catch (error) {
       this.error = error instanceof ApiError ? error : new ApiError(0, 'The response was truncated.');
-      // After other errors, the last response stays on the screen.
+      // Discard the cached data on 403 and 404. After any other error, the page keeps showing the last response.
       if (this.error.status === 403 || this.error.status === 404) this.data = undefined;
     }
     clearTimeout(timeout);
@@ -53,8 +53,8 @@ class Read {
   stop() {
     clearInterval(this.timer);
     this.isOutdated = false;
-    // Abort an unused request only if it is slow. It occupies one of six connections, but aborting costs a new
-    // connection.
+    // Give a request that is no longer needed 300 ms to finish, because aborting it closes its connection. After that,
+    // abort it to free one of the browser's six connections.
     setTimeout(() => this.isLoading && this.abort.abort(), 300);
   }
 }

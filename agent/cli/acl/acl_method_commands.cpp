@@ -46,8 +46,8 @@ struct MethodFlags {
     call.formats();
   }
 
-  /// Writes the flag values into `method`. On error, prints it and returns the exit code. With `all`, every required
-  /// flag must be set.
+  /// Writes the flag values into `method`. On error, prints a message and returns the exit code. If `all` is true,
+  /// every required flag must be set.
   std::expected<void, int> write(Call& call, boost::json::object& method, bool all) const {
     const auto is_one_of = [](const std::string& text, std::string_view a, std::string_view b) {
       return text == a || text == b;

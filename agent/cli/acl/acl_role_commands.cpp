@@ -23,13 +23,13 @@ struct RoleFlags {
     call.flags.add("policy", policies, "Policy to attach to the role. Can be repeated.", "name");
     call.formats();
   }
-  /// Adds the policies that are not yet in `links`.
+  /// Adds each policy given with -policy to `links`, unless `links` already contains it.
   void link(boost::json::array& links) const {
     for (const std::string& policy : policies)
       if (std::ranges::none_of(links, [&](const Json& link) { return text(link, "Name") == policy; }))
         links.emplace_back(boost::json::object{{"Name", policy}});
   }
-  /// Builds a role from the flags alone. If a flag is missing, prints an error and returns the exit code.
+  /// Builds a role from the flags alone. If -name or -policy is missing, prints an error and returns the exit code.
   std::expected<boost::json::object, int> role(Call& call) const {
     if (name.empty()) return std::unexpected(call.fail("ACL role name must be specified using the -name flag"));
     if (policies.empty())

@@ -38,7 +38,7 @@ struct TokenFlags {
     call.flags.add("role-id", role_ids, "ID of a role to attach to the token. Can be repeated.", "id");
     call.flags.add("role-name", role_names, "Name of a role to attach to the token. Can be repeated.", "name");
   }
-  /// Returns the role links without duplicates.
+  /// Returns a link for each distinct value of -role-name and -role-id.
   boost::json::array roles() const {
     boost::json::array links;
     std::set<std::string> names;
@@ -51,8 +51,8 @@ struct TokenFlags {
   }
 };
 
-/// Reads the new token's secret ID from the file argument or stdin. Returns "" if there is no argument. On error,
-/// prints it and returns the exit code.
+/// Reads the new token's secret ID from the file argument or stdin. Returns "" if neither -accessor nor an argument was
+/// given. On error, prints a message and returns the exit code.
 std::expected<std::string, int> read_secret(Call& call, const std::string& accessor) {
   if (call.args.size() > 1) return std::unexpected(call.usage("This command takes up to one argument"));
   if (!accessor.empty() && call.args.empty())

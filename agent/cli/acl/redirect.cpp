@@ -38,7 +38,7 @@ int listen_at(const addrinfo& where) {
   return -1;
 }
 
-/// Returns the port that the socket is bound to.
+/// Returns the port that the socket is bound to, or 0 on error.
 int port_of(int socket) {
   sockaddr_storage at{};
   socklen_t size = sizeof at;

@@ -15,9 +15,10 @@ class RedirectListener {
   RedirectListener& operator=(RedirectListener&&) = delete;
   ~RedirectListener();
 
-  /// The redirect URL for the identity provider.
+  /// Returns the URL to which the identity provider should redirect the browser.
   const std::string& url() const { return url_; }
-  /// Waits for the callback, serves a page that sends the user back to the terminal, and returns the query parameters.
+  /// Waits for the callback, serves a page that tells the user to return to the terminal, and returns the callback's
+  /// query parameters.
   std::expected<std::map<std::string, std::string>, std::string> wait() const;
 
  private:

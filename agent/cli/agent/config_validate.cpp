@@ -11,7 +11,7 @@
 namespace agent::cli {
 namespace {
 
-// Missing files are only warnings, because the configuration may be meant for another machine.
+// Missing files cause only warnings, because the configuration may be meant for another machine.
 void warn_of_missing_files(Call& call, const config::AgentConfig& settings) {
   const auto warn = [&](const std::string& why) {
     call.warn("WARNING: an agent would not start on this machine: " + why);

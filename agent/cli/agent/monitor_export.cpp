@@ -11,7 +11,7 @@ int monitor_export(Call& call) {
   core::Duration since = std::chrono::hours(72);
   bool on_disk = false, follow = false;
   call.flags.add("node-id", node, "Export the log of this client.", "node")
-      .add("server-id", server, "Export the log of this server, or of \"leader\".", "server")
+      .add("server-id", server, "Export the log of this server. Use \"leader\" for the current leader.", "server")
       .add("on-disk", on_disk, "Export the agent's current log_file.")
       .add("service-name", service, "Export the journal of this systemd unit. Its name must contain \"nomad\".", "unit")
       .add("logs-since", since, "How far to go back in the journal. Default 72h.")

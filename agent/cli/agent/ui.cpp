@@ -17,7 +17,7 @@
 namespace agent::cli {
 namespace {
 
-/// Returns the UI path of the object with this ID prefix. On error, prints it and returns the exit code.
+/// Returns the UI path of the object with this ID prefix. On error, prints a message and returns the exit code.
 std::expected<std::string, int> ui_path_of(Call& call, const std::string& prefix) {
   const Json question = boost::json::object{{"Prefix", prefix}, {"Context", "all"}};
   const auto answer = call.api().put("/v1/search", {}, &question);

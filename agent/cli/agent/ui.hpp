@@ -1,4 +1,4 @@
-// Links from commands to pages of the web UI.
+// Builds and opens the web UI links that commands print.
 #pragma once
 
 #include <expected>

@@ -45,7 +45,8 @@ struct LogFlags {
   std::string task, group;
 };
 
-/// Returns the selected task. If there is no single match, lists the tasks and returns the exit code.
+/// Returns the task named `wanted`, or the allocation's only task if `wanted` is empty. If neither exists, prints the
+/// task names and returns the exit code.
 std::expected<std::string, int> choose_task(Call& call, const Json& alloc, const std::string& wanted) {
   if (wanted.empty()) return only_task(call, alloc);
   const auto tasks = task_names(alloc);
@@ -70,7 +71,7 @@ int follow_outputs(Call& call, const std::string& alloc, const std::vector<Follo
     Query its = query;
     its["task"] = one.task;
     its["type"] = one.type;
-    bool first = true;  // the existing log arrives as one chunk, of which only the tail is printed
+    bool first = true;  // true for the first chunk, which holds the existing log and may be cut to `lines` lines
     std::string unfinished;
     const auto print = [&](std::string_view text) {
       one.type == "stderr" && outputs.size() > 1 ? call.io().err(text) : call.io().out(text);

@@ -9,7 +9,8 @@
 namespace agent::cli {
 namespace {
 
-/// Finds the allocation and checks that it has the task. Returns the exit code on error.
+/// Returns the ID of the allocation named by the first argument, or the exit code on error. If `task` is not empty, the
+/// allocation must have that task.
 std::expected<std::string, int> alloc_with_task(Call& call, const std::string& task) {
   auto id = find_alloc(call, call.args[0]);
   if (!id || task.empty()) return id;

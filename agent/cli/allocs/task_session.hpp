@@ -17,8 +17,8 @@ struct TaskSessionFlags {
   std::string mistake() const;
 };
 
-/// Opens a WebSocket at `path` and relays input and output until the command exits. Returns its exit code, or 1 on
-/// error.
+/// Opens a WebSocket at `path` and relays input and output until the command exits. Returns the command's exit code, or
+/// 1 after an error or the escape sequence.
 int talk_to_task(Call& call, const TaskSessionFlags& flags, const std::string& path, Query query);
 
 }  // namespace agent::cli

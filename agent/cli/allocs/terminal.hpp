@@ -22,7 +22,7 @@ class Terminal {
   virtual TerminalSize size() const = 0;
 };
 
-/// Looks for the escape character and a dot at the beginning of a line: "~." ends the session, "~~" is one "~".
+/// Detects escape sequences at the beginning of a line: "~." ends the session, and "~~" sends a single "~".
 class EscapeFilter {
  public:
   /// An `escape` of 0 disables the filter.

@@ -26,7 +26,7 @@ constexpr Command eval_commands[] = {
     {.name = "eval status",
      .arguments = "[options] <evaluation>",
      .synopsis = "Show an evaluation",
-     .help = "Shows an evaluation, and why allocations could not be placed.",
+     .help = "Shows the status of an evaluation, including the reasons for any placement failures.",
      .run = eval_status,
      .aliases = "eval-status"},
 };

@@ -1,4 +1,5 @@
-// One command table per family. To add a command, add a row to its table and implement it in a separate file.
+// Declares the command table of each command family. To add a command, add a row to its family's table and implement
+// the command in a separate file.
 #pragma once
 
 #include <span>

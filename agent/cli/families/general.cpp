@@ -1,4 +1,4 @@
-// Top-level commands.
+// The `nomad login`, `fmt`, `status`, `ui`, `version`, `check` and `config` commands.
 #include "agent/cli/commands.hpp"
 #include "agent/cli/families/families.hpp"
 
@@ -51,8 +51,8 @@ constexpr Command general_commands[] = {
     {.name = "check",
      .arguments = options,
      .synopsis = "Check the health of an agent",
-     .help = "Checks the health of an agent for monitoring systems. Exits with 0 if healthy, 1 if unknown, and 2\n"
-             "if unhealthy.",
+     .help = "Checks the health of an agent for monitoring systems. Exits with 0 if the agent is healthy, 1 if\nits "
+             "health is unknown, and 2 if it is unhealthy.",
      .run = agent_check},
     family("config", "Work with agent configuration files"),
     {.name = "config validate",

@@ -162,9 +162,9 @@ constexpr Command operator_commands[] = {
     {.name = "operator raft peers-json",
      .arguments = "[options] <path>",
      .synopsis = "Generate a peers.json to recover from quorum loss",
-     .help = "Prints the Raft peers recorded in a data directory in peers.json format. Use -keep to select the\n"
-             "surviving servers. Stop all of them, save the output as server/raft/peers.json in each data\n"
-             "directory, and start them.",
+     .help = "Prints the Raft peers recorded in a data directory in peers.json format. Use -keep to select "
+             "the\nsurviving servers. To recover, stop those servers, save the output as server/raft/peers.json "
+             "in\neach server's data directory, and start the servers again.",
      .run = raft_peers_json,
      .asks = false},
     {.name = "operator raft remove-peer",

@@ -44,9 +44,9 @@ constexpr Command var_commands[] = {
     {.name = "var put",
      .arguments = "[options] <path> [<file>] [<key>=<value>]...",
      .synopsis = "Create or update a variable",
-     .help = "Creates or replaces a variable. Items come from a file (@FILE, or \"-\" for standard input) and\n"
-             "from KEY=VALUE arguments, which override the file. A value can also be @FILE or \"-\". An empty\n"
-             "value removes the item. Overwriting a variable requires -force or its modify index.",
+     .help = "Creates or replaces a variable. Items come from a file (@FILE, or \"-\" for standard input) and\nfrom "
+             "KEY=VALUE arguments, which override the file. A value can also be @FILE or \"-\". An empty\nvalue "
+             "removes the item. Overwriting a variable requires -force or the variable's modify index.",
      .run = var_put},
 };
 

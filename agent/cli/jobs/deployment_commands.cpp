@@ -23,7 +23,7 @@ struct DeploymentFlags {
   }
 };
 
-/// Returns the ID of the deployment named by the argument, or the exit code on error.
+/// Parses the command line. Returns the ID of the deployment named by the argument, or the exit code on error.
 std::expected<std::string, int> named(Call& call, const DeploymentFlags& flags) {
   if (!call.parse()) return std::unexpected(call.exit());
   if (call.args.size() != 1) return std::unexpected(call.usage("This command takes one argument: <deployment id>"));

@@ -37,8 +37,8 @@ std::expected<io_real::net::http::HttpAnswer, std::string> download_once(const S
   return answer;
 }
 
-/// Returns the bytes if they match the checksum. The checksum is "sha256:HEX", or bare hex digits whose length selects
-/// the algorithm.
+/// Returns the bytes if they match the checksum. The checksum is "TYPE:HEX", such as "sha256:HEX", or bare hex digits
+/// whose length selects the algorithm.
 std::expected<std::string, std::string> with_checksum(std::string bytes, std::string checksum) {
   for (const auto& [digits, kind] : {std::pair{32U, "md5:"}, {40U, "sha1:"}, {64U, "sha256:"}, {128U, "sha512:"}})
     if (checksum.size() == digits && !checksum.contains(':')) checksum.insert(0, kind);

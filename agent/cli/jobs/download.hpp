@@ -13,7 +13,8 @@ namespace agent::cli {
 bool is_url(std::string_view argument);
 
 /// Downloads an HTTP or HTTPS URL, up to max_input_bytes, and follows redirects. `user:password@` is sent only to the
-/// original host. The Nomad token is never sent. `?checksum=sha256:HEX` is verified and not sent.
+/// original host. The Nomad token is never sent. A `?checksum=sha256:HEX` parameter is removed from the request and
+/// used to verify the downloaded file.
 std::expected<std::string, std::string> download(const Streams& io, const std::string& address);
 
 /// Removes the password from a URL, for use in messages.

@@ -18,7 +18,7 @@ std::optional<std::int64_t> whole_number(std::string_view words) {
   return error == std::errc{} && stop == end && !words.empty() ? std::optional(out) : std::nullopt;
 }
 
-/// Resolves a version number or tag to a version.
+/// Returns the job version that `wanted` specifies as a number or a tag name. Returns the exit code on error.
 std::expected<std::int64_t, int> version_of(Call& call, const std::string& job, const std::string& wanted) {
   if (const auto number = whole_number(wanted)) return *number;
   auto answer = call.api().get("/v1/job/" + url_escaped(job) + "/versions");
@@ -38,7 +38,8 @@ std::expected<std::string, std::string> group_of(const Json& scale, const std::s
   return std::unexpected(fmt::format("Group {} not found within job", wanted));
 }
 
-// Nomad prints no warnings for these commands, so scripts do not expect them on standard output.
+// Warnings go to standard error because Nomad prints none for these commands, so scripts do not expect them on standard
+// output.
 void print_warnings_to_stderr(Call& call, const Json& answer) {
   if (const std::string warnings = text(answer, "Warnings"); !warnings.empty()) call.warn("Job Warnings:\n" + warnings);
 }

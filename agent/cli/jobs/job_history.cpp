@@ -33,7 +33,7 @@ std::string format_version(const Json& job, const Json& diff, bool full, const P
 
 int show_versions(Call& call, const Json& answer, const HistoryFlags& flags) {
   const auto versions = items(answer, "Versions");
-  const auto diffs = items(answer, "Diffs");  // diffs against the previous version; the oldest has none
+  const auto diffs = items(answer, "Diffs");  // diffs[i], if present, is the diff for versions[i]
   std::string out;
   for (std::size_t i = 0; i < versions.size(); ++i) {
     if (!flags.version.empty() && std::to_string(number(versions[i], "Version")) != flags.version) continue;

@@ -9,7 +9,8 @@
 namespace agent::cli {
 namespace {
 
-/// Parses a launch time in RFC 3339 format or in Unix seconds. The ID of a periodic child job ends with Unix seconds.
+/// Parses a launch time in RFC 3339 format or in Unix seconds. Unix seconds are accepted so that users can copy the
+/// time from the end of a periodic child job's ID.
 std::optional<core::WallTime> launch_time_in(std::string_view typed) {
   std::uint32_t seconds = 0;
   const auto [end, error] = std::from_chars(typed.data(), typed.data() + typed.size(), seconds);
@@ -60,7 +61,8 @@ int job_release(Call& call) {
                  "after that, the job is launched immediately. By default, missed launches are skipped.",
                  "time");
   if (!call.parse()) return call.exit();
-  if (call.args.size() != (all ? 0U : 1U)) return call.usage("This command takes one argument, <job>, or -all");
+  if (call.args.size() != (all ? 0U : 1U))
+    return call.usage("This command takes either one argument, <job>, or the -all flag");
   Query query;
   if (!since.empty()) {
     const auto time = launch_time_in(since);

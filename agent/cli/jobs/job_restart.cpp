@@ -24,7 +24,7 @@ struct RestartFlags {
   std::string batch_size = "1", batch_wait = "0s", on_error = "ask";
   std::vector<std::string> groups, tasks;
 
-  // Parsed from the strings above.
+  // parse_restart_flags() computes the following fields from `batch_size` and `batch_wait`.
   std::size_t size = 1;
   bool is_percentage = false;
   bool asks_between = false;
@@ -85,7 +85,7 @@ std::string errors_told(const std::vector<std::string>& errors, std::size_t inde
   return out;
 }
 
-/// The state of an allocation before its restart.
+/// Data needed to detect when an allocation has been restarted or replaced.
 struct PendingRestart {
   std::string id;
   std::string group;
@@ -218,7 +218,7 @@ class Restart {
   std::expected<PendingRestart, std::string> start_again(const Json& alloc) {
     PendingRestart out{.id = text(alloc, "ID"), .group = text(alloc, "TaskGroup"), .started = {}};
     const auto where = fmt::format("allocation {} for group {}", quoted(style_.id(out.id)), quoted(out.group));
-    std::vector<std::string> tasks;  // an empty name means all running tasks
+    std::vector<std::string> tasks;  // an empty name requests a restart of the whole allocation
     if (flags_.tasks.empty()) {
       tasks.emplace_back();
       line(fmt::format("Restarting {} tasks in {}", flags_.all_tasks ? "all" : "running", where));
@@ -282,7 +282,8 @@ class Restart {
       const auto alloc = call_.api().get("/v1/allocation/" + url_escaped(begun.id));
       if (!alloc) return fmt::format("Failed to retrieve {}: {}", name, told(alloc.error()));
       const auto status = text(*alloc, "ClientStatus");
-      if (status != "running" && status != "pending") return fmt::format("its status is now {}", quoted(status));
+      if (status != "running" && status != "pending")
+        return fmt::format("the allocation's status changed to {}", quoted(status));
       const auto runs_again = [&](const auto& task) {
         const Json& state = at(*alloc, {"TaskStates", task.first});
         return text(state, "State") == "running" && text(state, "StartedAt") != task.second;
@@ -356,7 +357,7 @@ class Restart {
   RestartFlags flags_;
   std::string job_;
   Style style_;
-  bool will_happen_again_ = false;  // the last error is likely to recur
+  bool will_happen_again_ = false;  // an error occurred that is likely to recur in the next batch
 };
 
 }  // namespace
@@ -366,10 +367,11 @@ int job_restart(Call& call) {
   call.flags.add("all-tasks", flags.all_tasks, "Restart all tasks, including finished ones.");
   call.flags.add("batch-size", flags.batch_size,
                  "Number or percentage of allocations to restart at a time. Default 1.");
-  call.flags.add("batch-wait", flags.batch_wait, "How long to wait between two batches, or `ask`. Default 0s.");
+  call.flags.add("batch-wait", flags.batch_wait,
+                 "Time to wait between batches, or `ask` to prompt before continuing. Default 0s.");
   call.flags.add("group", flags.groups, "Restart only allocations of this group. Can be repeated.");
   call.flags.add("no-shutdown-delay", flags.no_shutdown_delay,
-                 "With -reschedule: do not wait for the shutdown delay of groups and tasks.");
+                 "With -reschedule, do not wait for the shutdown delay of groups and tasks.");
   call.flags.add("on-error", flags.on_error, "What to do after an error: `ask` or `fail`. Default ask.");
   call.flags.add("reschedule", flags.reschedule,
                  "Stop the allocations and wait for replacements, instead of restarting in place.");

@@ -47,7 +47,7 @@ std::vector<std::string> EvalMonitor::update_allocs(const Json& allocs, std::int
     const auto where =
         fmt::format("node {}, group {}", quoted(style_.id(text(alloc, "NodeID"))), quoted(text(alloc, "TaskGroup")));
     if (known == told_.allocs.end()) {
-      // An allocation that is older than the evaluation was modified, not created.
+      // If the allocation is older than the evaluation, the evaluation modified it and did not create it.
       if (number(alloc, "CreateIndex") < eval_index) {
         out.push_back(detail(now, fmt::format("Allocation {} modified: {}", quoted(style_.id(id)), where)));
       } else if (text(alloc, "DesiredStatus") == "run") {

@@ -91,7 +91,7 @@ void ClusterCheck::add_node_pool(const Json& pool) {
 }
 
 // Nomad encrypts each new root key with every active key provider. The "aead" provider stores its encryption key in the
-// cluster state, so those root keys can be imported.
+// cluster state, so the root keys that it encrypted can be imported.
 void ClusterCheck::add_key_providers(const Json& providers) {
   const auto is_local = [](const Json& provider) { return text(provider, "Provider") == "aead"; };
   const bool has_local = std::ranges::any_of(

@@ -1,4 +1,5 @@
-// Checks everything in a cluster other than its jobs. Arguments use the JSON format of Nomad's API.
+// Checks whether a cluster's servers, nodes, namespaces, node pools and key providers can be migrated. Arguments use
+// the JSON format of Nomad's API.
 #pragma once
 
 #include <map>
@@ -20,7 +21,8 @@ class ClusterCheck {
   void add_node_pool(const Json& pool);
   /// Checks a server's `keyring` blocks.
   void add_key_providers(const Json& providers);
-  /// Findings with the same message are merged, with a list of the affected names.
+  /// Adds a finding. Findings with the same severity, kind and message are merged into one that lists the affected
+  /// names.
   void add(Severity severity, const std::string& kind, const std::string& message, const std::string& name = "");
 
   bool is_enterprise() const { return is_enterprise_; }

@@ -38,8 +38,8 @@ Severity worst_of(const Findings& findings) {
   return worst;
 }
 
-// Collapses whitespace and control characters into single spaces. Error lists contain newlines and tabs, and names are
-// untrusted input.
+// Collapses whitespace and control characters into single spaces. This is needed because error lists contain newlines
+// and tabs, and names are untrusted input.
 std::string on_one_line(std::string_view words) {
   std::string out;
   for (const char c : words) {

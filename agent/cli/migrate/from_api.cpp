@@ -122,7 +122,8 @@ class ClusterReader {
     const auto whole = api_.get("/v1/job/" + url_escaped(job.id), {{"namespace", job.name_space}});
     if (!whole && whole.error().status == not_found_status && whole.error().body.contains("job not found"))
       return;  // the job was purged after it was listed
-    // Nomad treats the end of an ID such as "x/summary" as a route and returns a different object.
+    // If the job ID looks like "x/summary", Nomad treats the suffix as part of the API route and returns a different
+    // object.
     if (!whole || text(*whole, "ID") != job.id) {
       found_.unread.push_back(fmt::format("Job \"{}\" in namespace \"{}\": {}", job.id, job.name_space,
                                           whole ? "the response does not contain this job" : whole.error().text));

@@ -13,8 +13,8 @@ namespace {
 
 constexpr const char* left_by_import = "Cannot be imported: ";
 
-// Converts an import message of the form "RECORD: REASON" to a finding. A record that only loses a field is still
-// imported.
+// Converts an import message of the form "RECORD: REASON" to a finding. If the import drops only one field of the
+// record, the finding does not block the migration.
 Finding left_behind_finding(const std::string& entry) {
   if (entry.contains(": its field ")) return {Severity::differs, "dropped", entry};
   return {Severity::blocked, entry.starts_with("WrappedRootKeys ") ? "keyring" : "import", left_by_import + entry};
@@ -35,11 +35,12 @@ void check_import(const core::state::State& state, const std::vector<std::string
     add(entry.substr(0, entry.rfind(": its field ")), left_behind_finding(entry));
 
   const auto moved = core::migration::hand_over(state, core::migration::Destination::here, {});
-  // These conditions are temporary, or can be cleared with a command in the old cluster.
+  // These entries do not block the migration, because their causes are temporary or can be fixed with a command in the
+  // old cluster.
   for (const std::string& entry : moved.left_behind) cluster.add(Severity::differs, "import", left_by_import + entry);
   for (const core::migration::WaitingJob& job : moved.waiting)
     add(fmt::format("Job {}/{}", job.namespace_, job.id),
-        {Severity::note, "held", "The imported job is held until \"nomad job release\": " + job.why});
+        {Severity::note, "held", "The imported job is held until you run \"nomad job release\": " + job.why});
   for (JobFindings& job : found.jobs)
     std::ranges::stable_sort(job.findings, std::ranges::greater{}, &Finding::severity);
 }

@@ -132,7 +132,7 @@ CheckedJob check_job_json(const Json& job, const core::cron::TimeZones& zones) {
   CheckedJob out{std::make_shared<const core::model::Job>(core::jobspec::in_own_form(std::move(*read))), {}};
   out.findings = check_job(*out.job, zones);
   for (const std::string& path : dropped)
-    if (!path.contains("Services[") || !path.ends_with("].Namespace"))  // Nomad copies it from the job
+    if (!path.contains("Services[") || !path.ends_with("].Namespace"))  // Nomad copies this field from the job
       out.findings.push_back({Severity::differs, "dropped", path + " is unknown to this agent and will be dropped"});
   return out;
 }

@@ -16,7 +16,7 @@ namespace agent::cli::migrate {
 std::vector<Finding> check_job(const core::model::Job& job, const core::cron::TimeZones& zones);
 
 struct CheckedJob {
-  std::shared_ptr<const core::model::Job> job;  // as produced by an import; null if decoding failed
+  std::shared_ptr<const core::model::Job> job;  // the job as an import would store it, or null if decoding failed
   std::vector<Finding> findings;
 };
 /// Like check_job(), for a job from Nomad's API. Also reports fields that the model drops.

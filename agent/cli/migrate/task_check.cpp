@@ -35,7 +35,8 @@ std::string refusal_of_artifact(const core::model::Artifact& artifact) {
   return read ? "" : read.error();
 }
 
-// Returns the config without keys that have unresolved values, and without ports, which need an allocation.
+// Returns the config without port settings, which need an allocation, and without values that contain `${...}`
+// references. An `image` that names an archive is always kept.
 Json known_part_of(const Json& config) {
   boost::json::object out;
   for (const auto& [key, value] : members(config)) {
@@ -82,7 +83,7 @@ std::string refusal_of_config(const core::model::TaskGroup& group, const core::m
   return task.driver == "podman" ? refusal_of_podman(group, task) : "";
 }
 
-// The notes omit the task name, so that each appears once per job.
+// Adds migration notes about the task. The notes omit the task name, so that each note appears only once per job.
 void add_task_notes(const core::model::Task& task, std::vector<Finding>& out) {
   if (task.driver == "podman")
     out.push_back({Severity::note, "podman",

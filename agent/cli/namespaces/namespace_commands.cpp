@@ -79,7 +79,7 @@ std::expected<Json, int> namespace_of_file(Call& call, const std::string& path, 
   return std::unexpected(call.fail("Error parsing namespace specification: " + read.error()));
 }
 
-/// Returns the existing namespace, or a new one if it does not exist.
+/// Fetches the namespace. If it does not exist, returns a JSON object that contains only the name.
 std::expected<Json, int> namespace_of_name(Call& call, const std::string& name) {
   constexpr std::uint16_t not_found = 404;
   if (name.empty()) return std::unexpected(call.fail("Namespace name required"));

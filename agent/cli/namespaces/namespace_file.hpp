@@ -8,7 +8,8 @@
 
 namespace agent::cli {
 
-/// Converts HCL (or HCL's JSON form, if it starts with a brace) to the API's JSON. `path` is used in errors.
+/// Converts a namespace file to the API's JSON. The file is parsed as HCL, or as HCL's JSON syntax if it starts with a
+/// brace. `path` is used in error messages.
 std::expected<Json, std::string> read_namespace_file(std::string bytes, const std::string& path);
 
 }  // namespace agent::cli

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::int64_t nanos_a_second = 1'000'000'000;
 
-// Prints standard claims before Nomad's own. All numeric claims are timestamps.
+// Formats the claims as a table, with the standard claims before Nomad's own. All numeric claims are timestamps.
 std::string format_claims(const Json& claims) {
   std::vector<Row> rows{{"Claim Key", "Claim Value"}};
   for (const bool is_own : {false, true})

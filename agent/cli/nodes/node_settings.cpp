@@ -9,7 +9,8 @@ namespace {
 
 constexpr const char* metadata_path = "/v1/client/metadata";
 
-/// Returns the full ID of the named node, or "" for the agent's own node.
+/// Returns the full ID of the node that matches `prefix`. If `prefix` is empty, returns "", which selects the agent's
+/// own node.
 std::expected<std::string, int> wanted_node(Call& call, const std::string& prefix) {
   return prefix.empty() ? std::expected<std::string, int>("") : find_node(call, prefix);
 }

@@ -17,21 +17,21 @@ class DebugBundle {
  public:
   DebugBundle(Streams io, ApiOptions options, bool stale, bool verbose);
 
-  /// Returns false if the file has reached its size limit.
+  /// Appends `bytes` to `file` in the bundle. Returns false if the file has reached its size limit.
   bool append(const std::string& file, std::string_view bytes);
   void add_error(const std::string& file, const std::string& error);
-  /// Requests `path`, stores the response or the error as `file` in the bundle, and also returns it.
+  /// Requests `path` and returns the response or the error. The result is also stored in the bundle as `file`.
   std::expected<Json, ApiError> ask(const std::string& file, const std::string& path, Query query = {});
   /// Like ask(), but does not return the response.
   void collect(const std::string& file, const std::string& path, const Query& query = {}) {
     std::ignore = ask(file, path, query);
   }
-  /// Stores the data streamed from `path` within `time`. Creates no file if there is no data.
+  /// Streams from `path` for at most `time` and stores the data as `file`. Creates no file if no data arrives.
   std::expected<void, ApiError> download(const std::string& file, const std::string& path, const Query& query,
                                          core::Duration time);
 
-  /// Both functions write the collected files with an index of them, and then clear the bundle. The output is readable
-  /// only by its owner.
+  /// write_folder() and write_archive() write the collected files and an index, and then clear the bundle. The output
+  /// is readable only by its owner.
   std::expected<void, std::string> write_folder(const std::string& path);
   std::expected<void, std::string> write_archive(const std::string& path, const std::string& top_folder);
 

@@ -22,7 +22,8 @@ HttpCall service_call(std::string address, bool ssl, const core::world::ClientTl
   return out;
 }
 
-// Returns whether a response arrived. Any status counts, because Vault reports its health with error codes.
+// Sends the request and stores the response or the error as `file`. Returns whether a response arrived. Every HTTP
+// status is accepted, because Vault uses error statuses to report its health.
 bool store_service_answer(DebugBundle& bundle, const std::string& file, HttpCall request, const std::string& path) {
   request.url += path;
   const auto answer = bundle.io().http(request);

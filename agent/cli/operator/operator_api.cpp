@@ -12,7 +12,7 @@ namespace {
 
 struct ApiFlags {
   std::string method, filter;
-  std::vector<std::string> headers;  // "Name: value"
+  std::vector<std::string> headers;  // each has the form "Name: value"
   bool dry_run = false, verbose = false;
 };
 
@@ -59,8 +59,8 @@ std::string in_quotes(std::string_view word) {
   return out + "'";
 }
 
-/// Returns the equivalent curl command. Secrets from the environment appear as variable references; a token passed by
-/// flag is printed.
+/// Returns the equivalent curl command. Secrets from the environment appear as variable references, but a token passed
+/// with -token appears in plain text.
 std::string curl_command(Call& call, const ApiFlags& flags, const std::string& url) {
   std::vector<std::string> parts{"curl"};
   const core::world::ClientTls& tls = call.api().options().tls;

@@ -38,7 +38,7 @@ struct DebugFlags {
         .add("log-level", log_level, "Minimum log level to collect. Default TRACE.", "level")
         .add("log-include-location", location, "Include the source location in each log line. Default true.")
         .add("log-lookback", lookback,
-             "Also collect the journal of each agent's \"nomad\" systemd unit, going back this far.")
+             "Also collect the journal of each agent's \"nomad\" systemd unit for this period before now.")
         .add("log-file-export", log_file, "Also collect each agent's log_file.")
         .add("max-nodes", max_nodes, "Maximum number of clients to collect from, or 0 for no limit. Default 10.")
         .add("node-class", node_class, "Collect only from clients of this node class.", "class")
@@ -58,7 +58,7 @@ struct DebugFlags {
     return "";
   }
 
-  // Returns the flag values, omitting addresses and tokens.
+  // Returns the main capture settings for cli-flags.json. Addresses and tokens are never included.
   Json shown() const {
     return boost::json::object{{"duration", go_duration(duration.count())},
                                {"interval", go_duration(interval.count())},
@@ -134,7 +134,8 @@ struct DebugTarget {
 
 std::atomic<bool> debug_interrupted = false;
 
-// The state of one capture. Its threads share ownership, because they are not joined after an interrupt.
+// The state of one capture. The capture's threads share ownership of this object, because they are detached after an
+// interrupt and may keep using it.
 class DebugCapture {
  public:
   DebugCapture(Call& call, const DebugFlags& flags)
@@ -178,9 +179,10 @@ class DebugCapture {
     return std::max<core::Duration>(seconds(1), std::min(flags_.pprof_duration, flags_.duration));
   }
 
-  // Calls `round` until the duration has elapsed or it returns false.
+  // Calls `round` once per `interval` until -duration has elapsed, `round` returns false, or the user interrupts the
+  // capture.
   void repeat(core::Duration interval, const std::function<bool(int)>& round) {
-    constexpr std::int64_t step = 100'000'000;  // interval between checks for an interrupt
+    constexpr std::int64_t step = 100'000'000;  // nanoseconds between checks for an interrupt
     const Streams& io = bundle.io();
     const std::int64_t began = io.now(), end = began + flags_.duration.count();
     for (int number = 0; round(number); ++number) {

@@ -19,15 +19,15 @@ constexpr int rehearsal_error = 2;
 
 struct RehearseFlag {
   const char* name;
-  const char* value;  // empty for a boolean flag
+  const char* value;  // name of the value in the help text; empty for a boolean flag
   const char* help;
 };
 
 constexpr std::array rehearse_flags{
     RehearseFlag{"from", "source", "Snapshot archive or agent address to copy the cluster from. Defaults to -address."},
     RehearseFlag{"kill", "nodes",
-                 "Power off the matching machines. Accepts a name, an ID, a datacenter, \"leader\", or KEY=VALUE such "
-                 "as meta.rack=r3."},
+                 "Simulate a power failure of the matching machines. Accepts a name, an ID, a datacenter, \"leader\", "
+                 "or KEY=VALUE such as meta.rack=r3."},
     RehearseFlag{"drain", "nodes", "Drain these nodes."},
     RehearseFlag{"deadline", "duration", "Drain deadline. Default 1h."},
     RehearseFlag{"partition", "sides",
@@ -50,7 +50,8 @@ constexpr std::array rehearse_flags{
     RehearseFlag{"html", "file", "Also write an HTML report to this file."},
     RehearseFlag{"verbose", "", "Print all rows of long tables."}};
 
-// Pass the token in the environment, where other users cannot read it.
+// Returns the environment for nomad-sim, including the connection settings. The token is passed this way because other
+// users can read command-line arguments.
 std::vector<std::string> simulator_environment(Call& call) {
   const ApiOptions& options = call.api().options();
   std::map<std::string, std::string> variables = call.io().environment;

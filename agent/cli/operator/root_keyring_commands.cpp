@@ -33,7 +33,7 @@ int operator_root_keyring_list(Call& call) {
 int operator_root_keyring_remove(Call& call) {
   bool force = false;
   call.flags.add("force", force,
-                 "Remove the key even if variables are encrypted with it. They are re-encrypted first.");
+                 "Remove the key even if variables are encrypted with it. The variables are re-encrypted first.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1 || call.args[0].empty()) return call.usage("This command requires one argument: <key ID>");
   const std::string& prefix = call.args[0];

@@ -198,9 +198,9 @@ int snapshot_restore(Call& call) {
   ImportOptions options;
   call.flags.add("leave-behind", options.leave_behind,
                  "Import a snapshot from HashiCorp's Nomad even if some records must be skipped.");
-  call.flags.add(
-      "replace", options.replace,
-      "Import a snapshot from HashiCorp's Nomad even if this cluster has jobs or variables. They are deleted.");
+  call.flags.add("replace", options.replace,
+                 "Import a snapshot from HashiCorp's Nomad even if this cluster has jobs or variables. The existing "
+                 "jobs and variables are deleted.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
   auto opened = open_file(call, call.args[0]);

@@ -122,8 +122,8 @@ core::templates::Value template_data(const Json& value) { return field_value(Fie
 
 Json with_all_alloc_fields(Json alloc) {
   Json out = with_omitted_fields<core::model::Allocation>(std::move(alloc));
-  // Services is a list in our model. In Nomad's Go struct it is a map that is never filled and cannot be decoded from a
-  // list, so print null.
+  // Print null for Services. The field is a list in our model, but in Nomad's Go struct it is an unused map, which
+  // cannot be decoded from a list.
   if (auto* const fields = out.if_object()) (*fields)["Services"] = nullptr;
   return out;
 }

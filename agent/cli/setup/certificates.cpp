@@ -170,7 +170,8 @@ void read_names(const X509* certificate, CertificateInfo& into) {
   ::NAME_CONSTRAINTS_free(limits);
 }
 
-// Checks the CA's name constraints, because peers would reject a certificate that violates them.
+// Verifies the certificate against the CA, including the CA's name constraints, as a peer would. Returns an error
+// message, or "" if the certificate is valid.
 std::string refused_by(X509* authority, X509* certificate) {
   std::unique_ptr<X509_STORE, Free<::X509_STORE_free>> store(::X509_STORE_new());
   std::unique_ptr<X509_STORE_CTX, Free<::X509_STORE_CTX_free>> context(::X509_STORE_CTX_new());

@@ -12,7 +12,7 @@ namespace agent::cli {
 
 struct KeyPair {
   std::string certificate;
-  std::string key;  // ECDSA, P-256
+  std::string key;  // an ECDSA P-256 private key
 };
 
 struct NewAuthority {
@@ -20,7 +20,7 @@ struct NewAuthority {
   std::vector<std::pair<const char*, std::string>> subject;
   std::string common_name;  // the serial number is appended to make it unique
   std::int64_t days = 0;
-  std::vector<std::string> permitted_domains;  // empty permits all domains
+  std::vector<std::string> permitted_domains;  // an empty list permits all domains
 };
 std::expected<KeyPair, std::string> make_authority(const NewAuthority& wanted);
 
@@ -30,13 +30,14 @@ struct NewCertificate {
   std::vector<std::string> dns_names;
   std::vector<std::string> ip_addresses;
 };
-/// Creates a server or client certificate. Also fails if the CA's name constraints forbid the names.
+/// Creates a certificate signed by `authority`. Fails if the input is invalid or the CA's name constraints forbid one
+/// of the names.
 std::expected<KeyPair, std::string> make_certificate(const NewCertificate& wanted, const KeyPair& authority);
 
 struct CertificateInfo {
   std::string serial_number;
   std::string issuer;   // the issuer's common name
-  std::string subject;  // "CN=server.global.nomad,O=..."
+  std::string subject;  // for example, "CN=server.global.nomad,O=..."
   std::int64_t expires_unix = 0;
   std::vector<std::string> dns_names;
   std::vector<std::string> ip_addresses;

@@ -14,7 +14,7 @@ namespace agent::cli {
 /// values, or if the agent does not respond within a second.
 std::vector<std::string> completions(std::string_view line, Streams& io);
 
-/// Prints the candidates and returns true if the shell started the program for completion.
+/// If the shell started the program for completion, prints the candidates and returns true.
 bool complete_for_shell(Streams& io);
 
 }  // namespace agent::cli

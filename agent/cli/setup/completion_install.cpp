@@ -51,7 +51,7 @@ std::vector<ShellLines> shells_in(const fs::path& home) {
   return out;
 }
 
-/// Calls `change` on the file's lines and writes them back if it returns true. Returns false on error.
+/// Calls `change` on the file's lines and rewrites the file if `change` returns true. Returns false on error.
 template <class Change>
 bool change_lines(Streams& io, const fs::path& file, const Change& change) {
   std::error_code ignored;

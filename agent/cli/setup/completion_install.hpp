@@ -1,4 +1,4 @@
-// `nomad -autocomplete-install` sets up shell completion.
+// Implements `nomad -autocomplete-install` and `nomad -autocomplete-uninstall`.
 #pragma once
 
 #include "agent/cli/streams.hpp"

@@ -74,7 +74,8 @@ struct ConsulAclObject {
   }
 };
 
-/// Returns the objects in creation order. The names match HashiCorp's Nomad, so either program can manage them.
+/// Returns the objects in creation order. HashiCorp's Nomad uses the same names, so either program can manage the
+/// objects.
 std::vector<ConsulAclObject> consul_acl_objects(const std::string& jwks_url, const std::string& ca) {
   using boost::json::array;
   using boost::json::object;
@@ -108,7 +109,7 @@ std::vector<ConsulAclObject> consul_acl_objects(const std::string& jwks_url, con
        object{{"Name", role}, {"Policies", array{object{{"Name", policy}}}}}}};
 }
 
-/// Asks for confirmation, then creates or deletes the objects. Returns the exit code.
+/// Asks for confirmation unless `yes` is set, then creates or deletes the objects. Returns the exit code.
 int change_consul(Call& call, const io_real::net::http::HttpCall& consul, const std::vector<ConsulAclObject>& objects,
                   bool destroy, bool yes) {
   const std::string verb = destroy ? "deleted" : "created";

@@ -15,7 +15,7 @@
 namespace agent::cli {
 namespace {
 
-// The names match HashiCorp's Nomad, so either program can manage the objects.
+// HashiCorp's Nomad uses the same names, so either program can manage these Vault objects.
 constexpr const char* auth_path = "jwt-nomad";
 constexpr const char* workloads = "nomad-workloads";  // name of both the role and its policy
 constexpr std::uint16_t status_not_found = 404;
@@ -106,7 +106,7 @@ Json role_body() {
                              {"token_policies", boost::json::array{workloads}}};
 }
 
-/// A Vault object to create. vault_parts() lists them in dependency order.
+/// A Vault object that this command creates. vault_parts() lists the objects in dependency order.
 struct VaultPart {
   const char* what;
   std::string path;  // API path that returns status 200 if the object exists

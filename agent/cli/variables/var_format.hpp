@@ -12,8 +12,8 @@ inline constexpr const char* no_wildcard = R"(The wildcard namespace ("*") is no
 
 /// The -out and -template flags of the commands that print a variable.
 struct VarOutput {
-  std::string form;  // table, json, hcl, go-template, none
-  std::string text;  // the template
+  std::string form;  // value of -out: table, json, hcl, go-template or none
+  std::string text;  // value of -template
 
   void add_to(Call& call, const std::string& on_a_terminal);
   /// Returns an error message if the flags are invalid, or "".

@@ -61,7 +61,7 @@ class VariableLock {
                                   {"LockDelay", core::describe::duration_text(flags.delay)}};
   }
 
-  /// Returns false if the lock is already held.
+  /// Tries to acquire the lock. Returns false if the lock is already held.
   std::expected<bool, std::string> acquire() {
     const auto done = ask("lock-acquire");
     if (!done && done.error().status == 409) return false;
@@ -82,7 +82,7 @@ class VariableLock {
   }
 
  private:
-  // Retries on server errors.
+  // Sends a lock operation. Retries up to -max-retry times after connection errors and 5xx responses.
   std::expected<Json, ApiError> ask(const std::string& operation) {
     for (std::int64_t left = flags_.tries;; --left) {
       auto done = call_.api().put(path_, {{operation, ""}}, &body_);
@@ -97,7 +97,8 @@ class VariableLock {
   Json body_;
 };
 
-// Runs the program until it exits or the lock is lost. The caller prints the error.
+// Runs the program and renews the lock until the program exits. Kills the program if the lock is lost. Errors are
+// returned, not printed.
 std::expected<void, std::string> run_locked(Call& call, VariableLock& lock, const LockFlags& flags,
                                             const std::vector<std::string>& words) {
   struct sigaction action{};
@@ -138,7 +139,7 @@ int var_lock(Call& call) {
   LockFlags flags;
   call.flags.add("ttl", flags.ttl, "How long the variable stays locked without a renewal.");
   call.flags.add("delay", flags.delay, "How long an expired lock stays unavailable before it can be acquired again.");
-  call.flags.add("max-retry", flags.tries, "Maximum number of retries after server errors.");
+  call.flags.add("max-retry", flags.tries, "Maximum number of retries after connection or server errors.");
   call.flags.add("early-return", flags.early_return, "Exit instead of waiting if the lock is already held.");
   call.flags.add("backoff", flags.backoff, "Time between attempts to acquire the lock. Default 1.1 times the TTL.");
   call.flags.add("shell", flags.shell, "Run the program with $SHELL, or /bin/sh if it is not set.");

@@ -35,7 +35,8 @@ class VarSpecReader {
   VarSpecReader(Call& call, std::string form, std::function<void(const std::string&)> note)
       : call_(call), form_(std::move(form)), note_(std::move(note)) {}
 
-  /// Consumes the leading arguments: a file, `-`, or a path with an optional file. The caller prints the error.
+  /// Builds a specification from the leading arguments and removes them from `args`. They can be @FILE, `-`, or a
+  /// variable path with an optional file. Errors are returned, not printed.
   std::expected<VarSpec, std::string> take(std::vector<std::string>& args, bool takes_stdin);
   /// Adds items from KEY=VALUE arguments. A value can be @FILE, or `-` for stdin, and an empty value removes the item.
   /// An argument that is only `-` or @FILE is read as a JSON object of items.

@@ -25,8 +25,8 @@ inline constexpr Kind csi_volumes{"volumes", "/v1/volumes", "csi", "/v1/volume/c
 inline constexpr Kind csi_plugins{"plugins", "/v1/plugins", "csi", "/v1/plugin/csi/", format_plugins};
 inline constexpr Kind sticky_claims{"claims", "/v1/volumes/claims", "host", "/v1/volumes/claim/", format_claims};
 
-/// Returns the full ID and switches later requests to its namespace. Errors start with `failing`, unless the prefix is
-/// ambiguous.
+/// Returns the full ID of the object that matches `prefix`, and makes later requests use that object's namespace. Error
+/// messages start with `failing`, except the message for an ambiguous prefix.
 std::expected<std::string, std::string> find_id(Call& call, const Kind& kind, const std::string& prefix,
                                                 std::string_view failing);
 

@@ -144,7 +144,7 @@ int volume_deregister(Call& call) {
 int volume_detach(Call& call) {
   if (!call.parse()) return call.exit();
   if (call.args.size() != 2) return call.usage("This command takes two arguments: <vol id> <node id>");
-  // Do not look up a full ID, because the node may have been garbage collected.
+  // A full node ID is used without a lookup, because the node may have been garbage collected.
   const auto node = call.args[1].size() == full_id_length ? call.args[1] : find_node(call, call.args[1]);
   if (!node) return node.error();
   const auto id = find_id(call, csi_volumes, call.args[0], "Error listing volumes");

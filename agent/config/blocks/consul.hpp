@@ -50,7 +50,7 @@ struct ConsulConfig {
   bool allow_unauthenticated = true;
   std::string service_auth_method = "nomad-workloads";
   std::string task_auth_method = "nomad-workloads";
-  VaultIdentity service_identity;  // service, task and Vault identities have the same keys
+  VaultIdentity service_identity;  // Consul identity blocks have the same keys as Vault's
   VaultIdentity task_identity;
 };
 BOOST_DESCRIBE_STRUCT(ConsulConfig, (),

@@ -17,7 +17,7 @@ namespace agent::config {
 using core::Duration;
 using namespace std::chrono_literals;
 
-/// Marks a node ineligible when its plans are rejected too often.
+/// Settings for marking a node ineligible when plans for that node are rejected too often.
 struct PlanRejectionTracker {
   bool enabled = false;
   std::int32_t node_threshold = 100;

@@ -9,7 +9,7 @@ namespace {
 
 using clouds::Search;
 
-// A fallback in case the host fails to report the request's timeout.
+// Added to a request's timeout, so that the query still ends if the host never reports the timeout.
 constexpr Duration query_timeout_margin = 30s;
 constexpr Duration query_name_timeout = 2min;
 

@@ -17,13 +17,13 @@ class CloudQueries {
 
   CloudQueries(const clouds::Environment& environment, Calls& calls) : environment_(environment), calls_(calls) {}
 
-  /// Calls `then` once, immediately if the query is incomplete.
+  /// Runs the query and calls `then` once with the result. If the query is invalid, `then` is called immediately.
   void run(Turn& turn, const std::string& query, Then then);
 
  private:
   // Owned by the query's pending call.
   struct Query {
-    std::shared_ptr<clouds::Search> search;  // a running computation has exclusive access
+    std::shared_ptr<clouds::Search> search;  // must not be accessed on the event loop while a computation uses it
     Then then;
   };
 

@@ -16,7 +16,8 @@ class ConsulPresence {
 
   /// Whether Consul responded to the last request.
   bool is_there() const { return consul_ && consul_->is_there(); }
-  /// The connection for other requests to Consul. Valid only after Started, and if Consul is configured.
+  /// Returns the connection for other requests to Consul. Call this only if Consul is configured and the agent has
+  /// started.
   consul::Connection& connection();
 
   /// Starts deregistering the services. Returns false if there is nothing to wait for.

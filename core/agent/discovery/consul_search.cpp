@@ -7,8 +7,8 @@
 namespace core::agent {
 namespace {
 
-constexpr Duration search_interval = 3s;        // while a server has no leader
-constexpr Duration search_again_interval = 9s;  // after a failure
+constexpr Duration search_interval = 3s;        // time between searches while a server has no leader
+constexpr Duration search_again_interval = 9s;  // delay before retrying a failed search
 constexpr std::size_t datacenters_of_servers = 25;
 constexpr std::size_t datacenters_of_clients = 9;
 

@@ -10,9 +10,10 @@
 namespace core::agent {
 namespace {
 
-constexpr Duration lookup_interval = 15s;  // between lookups of a client's servers
+constexpr Duration lookup_interval = 15s;  // minimum time between lookups of a client's servers
 
-// Joining on the HTTP or RPC port by mistake only gives a decoding error, so add a hint.
+// Returns a hint if an address uses the default HTTP or RPC port. Joining on those ports fails with a decoding error
+// that does not explain the mistake.
 std::string_view port_hint(const std::vector<std::string>& servers) {
   const auto is_other_port = [](const std::string& server) {
     const auto parts = host_port(server, default_serf_port);
@@ -119,8 +120,8 @@ void Joiner::retry_ended(Turn& turn, int count, const std::string& error) {
   retry_join_at_ = turn.now.instant + config_.retry_interval;
 }
 
-// A successful join may have reached only this server because DNS did not list the others yet, or the others may have
-// moved. So resolve the names again while there is no leader.
+// Resolves the names and joins again while there is no leader. An earlier join may have reached only this server
+// because DNS did not list the others yet, or the other servers may have changed addresses.
 void Joiner::rejoin(Turn& turn) {
   const auto look_again = [this](Turn& later, int, const std::string&) {
     retry_join_at_ = later.now.instant + config_.retry_interval;
@@ -134,7 +135,8 @@ void Joiner::rejoin(Turn& turn) {
 void Joiner::find_servers(Turn& turn) {
   find_servers_at_ = Instant::never();
   std::vector<std::string> servers = config_.client_servers;
-  // `retry_join` sets the client's servers itself on the first attempt and while it retries.
+  // Skip the `retry_join` entries on the first lookup and while a retry is scheduled, because retry_join() resolves
+  // them then.
   if (last_lookup_ && retry_join_at_ == Instant::never())
     servers.insert(servers.end(), config_.retry_join.begin(), config_.retry_join.end());
   last_lookup_ = turn.now.instant;

@@ -1,8 +1,8 @@
 // Joins the configured servers: a server joins their gossip pool, and a client receives their addresses.
 //
 //   start_join      tried once; if it fails, the agent exits
-//   retry_join      tried until it succeeds. A server looks its names up again for as long as it has no leader
-//   client_servers  looked up at the start, and again when they gave no address or no known server answers
+//   retry_join      retried on failure; a server also resolves the names again while it has no leader
+//   client_servers  resolved at startup, and again if no address was found or no known server responds
 //
 // Only host names are resolved again, because IP addresses cannot change.
 #pragma once

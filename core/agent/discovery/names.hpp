@@ -33,7 +33,8 @@ class Names {
   Names(const Config& config, Calls& calls)
       : config_(config), calls_(calls), queries_(config.discovery_environment, calls) {}
 
-  /// Resolves all entries concurrently and calls `then` once at the end, immediately if all are IP addresses.
+  /// Resolves all entries concurrently, and calls `then` once when all have finished. If every entry is an IP address,
+  /// `then` is called immediately.
   void resolve(Turn& turn, const std::vector<std::string>& entries, std::uint16_t default_port, Then then);
 
  private:
@@ -45,7 +46,7 @@ class Names {
 
   /// Starts resolving an entry that is not an IP address. The result goes to looked_up().
   void look_up(Turn& turn, std::uint64_t id, const std::string& entry, std::uint16_t default_port);
-  /// Addresses without a port get `port`.
+  /// Records the result of one lookup. `port` is used for addresses that have no port.
   void looked_up(Turn& turn, std::uint64_t id, const std::vector<Address>& addresses, std::uint16_t port,
                  const std::string& error);
 

@@ -1,8 +1,8 @@
 // Wraps the agent's client, if client mode is enabled. Other parts of the agent read the client through `->`, and
 // modify it only through feed() and the two setters.
 //
-// Its calls to servers are queued for ClientCalls, and its exit is queued for Lifecycle. Responses to the agent's own
-// requests (task usage, metadata, volumes) are delivered before feed() returns.
+// The client's calls to servers are queued for ClientCalls, and Lifecycle polls for the client's exit. Responses to the
+// agent's own requests (task usage, metadata, volumes) are delivered before feed() returns.
 #pragma once
 
 #include <map>
@@ -36,7 +36,7 @@ class ClientHalf {
 
   bool has_call() const { return !calls_.empty(); }
   client::Call take_call() { return calls_.take(); }
-  /// Whether the client has a fatal error. The error is reported once.
+  /// Whether the client has a fatal error that take_failure() has not returned yet.
   bool has_failed() const { return !failure_.empty(); }
   std::string take_failure() { return std::exchange(failure_, {}); }
   /// Returns true once, when the client has finished leaving or shutting down.
@@ -58,7 +58,7 @@ class ClientHalf {
   std::optional<client::Client> client_;
   TokenMap tokens_;
   base::Queue<client::Call> calls_;
-  std::string node_id_;  // the last ID announced
+  std::string node_id_;  // the node ID in the last NodeIdChanged notification
   std::string failure_;
   bool left_ = false;
 };

@@ -36,7 +36,7 @@ void ServerHalf::feed(Turn& turn, const server::Event& event) {
     if (const auto* close = std::get_if<world::CloseStream>(&turn.out[at])) accepted_.erase(close->stream);
 }
 
-// Core assigns the even stream IDs. Rpc uses multiples of four and gossip uses the rest.
+// Streams opened by the core have even IDs. Rpc uses multiples of four, and gossip uses the other even numbers.
 bool ServerHalf::is_gossip(world::StreamId stream) const {
   return server_ && (stream.value % 4 == 2 || accepted_.contains(stream));
 }

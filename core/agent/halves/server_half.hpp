@@ -51,8 +51,9 @@ class ServerHalf {
 
   /// Requires server mode.
   void feed(Turn& turn, const server::Event& event);
-  /// Sends the server a request tagged with a ticket. `then(Turn&, OrRefused<Answer>&)` receives the response, later in
-  /// this turn at the earliest. A timeout is reported as a refusal, so writes must not have a timeout.
+  /// Sends the server a request tagged with a ticket. `then(Turn&, OrRefused<Answer>&)` receives the response after
+  /// ask() has returned, possibly in the same turn. A timeout is reported as a refusal, so do not set a timeout on a
+  /// write, which could still be applied.
   template <class Answer, class Question, class Then>
   void ask(Turn& turn, Calls::Owner& owner, parts::Wait wait, Question question, Then then) {
     auto heard = [then = std::move(then)](Turn& later, ServerAnswer& answer) mutable {

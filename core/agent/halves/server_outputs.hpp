@@ -34,7 +34,8 @@ class ServerOutputs {
   std::vector<server::Answered> answers_;  // responses to RegionCalls, queued until the outputs are drained
 };
 
-/// Announces RowsChanged. Runs after the other queues, so that a batch of commands wakes a blocking query only once.
+/// Sends the RowsChanged notification. It runs after the other queues are drained, so that a batch of commands wakes a
+/// blocking query only once.
 class ChangedRows {
  public:
   explicit ChangedRows(ServerHalf& server) : server_(server) {}
@@ -44,7 +45,7 @@ class ChangedRows {
   ServerHalf& server_;
 };
 
-/// Announces LeaderChanged, once the queues are empty.
+/// Sends the LeaderChanged notification after all queues are drained.
 class LeaderWatch {
  public:
   explicit LeaderWatch(const ServerHalf& server) : server_(server) {}

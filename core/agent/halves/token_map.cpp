@@ -16,7 +16,7 @@ constexpr bool has_agents_ticket =
 
 }  // namespace
 
-// A new effect with a token does not compile here until it has a row in world_calls.hpp.
+// This fails to compile for an effect that has a token but no awaits() overload in world_calls.hpp.
 template <class Effect>
 void TokenMap::open(Turn& turn, Effect& effect) {
   auto awaited = awaits(effect);

@@ -1,5 +1,5 @@
-// Translates between the agent's tickets and the call tokens of a component that assigns its own: the server, the
-// client or Consul.
+// The server, the client and the Consul component each assign their own call tokens. This map translates between those
+// tokens and the agent's tickets.
 //
 // The map sets no deadlines. The component handles late responses, and a disk write must never be considered done or
 // failed because of a timeout.
@@ -18,7 +18,7 @@ class TokenMap {
   /// Receives each response with the component's token restored. It may move from the event.
   using Receiver = std::function<void(Turn&, world::Event&)>;
 
-  /// Pass false for `is_listed` if the component lists its own waits.
+  /// Pass false for `is_listed` if the component reports its pending calls itself, so that they are not listed twice.
   TokenMap(Calls& calls, Receiver receiver, bool is_listed = true)
       : calls_(calls), receiver_(std::move(receiver)), is_listed_(is_listed) {}
   TokenMap(const TokenMap&) = delete;
@@ -33,13 +33,14 @@ class TokenMap {
  private:
   template <class Effect>
   void open(Turn& turn, Effect& effect);
-  /// Returns the ticket of work that is ending or being taken over, or zero if there is none.
+  /// Removes the mapping for `token` and returns its ticket, or zero if there is no mapping.
   world::WorkToken release(world::WorkToken token);
 
   Calls::Owner calls_;
   Receiver receiver_;
   bool is_listed_;
-  // Valid targets of EndWork: running work, and staged artifacts, which keep their token after the response.
+  // The work that EndWork can refer to: running work and staged artifacts. A staged artifact keeps its token after the
+  // download completes.
   std::map<world::WorkToken, parts::Ticket> work_;
 };
 

@@ -101,7 +101,7 @@ class Life {
   void compare(const wire::Observed& recorded) {
     const state::State* const state = rebuilt_.state();
     if (state == nullptr || (recorded.applied == state->index() && recorded.state_hash == state->hash())) return;
-    differs(fmt::format("the state was {:016x} at index {} when recorded and is {:016x} at index {} now",
+    differs(fmt::format("the state's hash was {:016x} at index {} when recorded and is {:016x} at index {} now",
                         recorded.state_hash, recorded.applied, state->hash(), state->index()));
   }
 

@@ -95,7 +95,7 @@ void ClientRequests::on(Turn& turn, const Routed<api::RenewNodeIdentity>& routed
   replies_.answer(turn, routed.request.caller, empty_object());
 }
 
-// Disk writes have no timeout.
+// This call has no timeout, because a slow disk write may still succeed.
 void ClientRequests::on(Turn& turn, const Routed<api::ChangeMetadata>& routed) {
   const Caller caller = routed.request.caller;
   const parts::Ticket ticket = replies_.calls_for(caller).open<client::MetadataKept>(
@@ -108,7 +108,7 @@ void ClientRequests::on(Turn& turn, const Routed<api::ChangeMetadata>& routed) {
   client_.feed(turn, client::MetadataChanged{{ticket.value}, std::move(routed.what.values)});
 }
 
-// The client applies its own timeout to each plugin call.
+// No timeout is needed here, because the client applies its own timeout to each plugin call.
 void ClientRequests::serve_volume_call(Turn& turn, ApiRequest& request) {
   const Caller caller = request.caller;
   const parts::Ticket ticket = replies_.calls_for(caller).open<client::VolumeAnswered>(

@@ -1,5 +1,5 @@
-// Serves non-streaming requests for this client's tasks, allocation files, node and volumes. Pending work is cancelled
-// when the caller disconnects, but a change that has started continues.
+// Serves non-streaming requests for this client's tasks, allocation files, node and volumes. If the caller disconnects,
+// pending work is cancelled, but a modification that has already started runs to completion.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -16,7 +16,8 @@ class ClientRequests {
  public:
   ClientRequests(ClientHalf& client, Replies& replies) : client_(client), replies_(replies) {}
 
-  /// Serves a volume call from the leader. It has no route; the client verifies its signature.
+  /// Serves a volume call from the leader. Volume calls bypass the API routes, and the client verifies each call's
+  /// signature.
   void serve_volume_call(Turn& turn, ApiRequest& request);
 
   void on(Turn& turn, const Routed<api::ReadFile>& routed);

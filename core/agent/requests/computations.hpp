@@ -1,11 +1,12 @@
 // Queues API requests and runs their handlers off the event loop (api::Computation).
 //
-// Each kind of request has its own lane of slots, so writes never queue behind reads and watchers use at most one
-// thread. A request first runs with a small budget in the pool for short work. If it exceeds the budget, it runs again
-// in the pool for large requests, one at a time. This bounds memory and keeps expensive requests from delaying ordinary
-// ones. Queues are round-robin by token, so a busy caller delays only itself.
+// Each kind of request has its own lane, which is a queue with a limited number of slots for running requests. So
+// writes never queue behind reads, and watchers use at most one thread. A request first runs with a small budget in the
+// pool for short work. If it exceeds the budget, it runs again in the pool for large requests, which runs one request
+// at a time. This bounds memory and keeps expensive requests from delaying ordinary ones. Each queue serves ACL tokens
+// in round-robin order, so a busy caller delays only its own requests.
 //
-// Invariant: requests wait in a lane only while all its slots are in use, or until take_next() is called.
+// Invariant: once take_next() has returned nullopt, a lane has queued requests only if all its slots are in use.
 #pragma once
 
 #include <array>
@@ -62,10 +63,10 @@ class Computations {
   };
   struct Finished {
     std::string group;
-    std::uint64_t answer_steps = 0;  // steps used, if any caller gets a response
+    std::uint64_t answer_steps = 0;  // budget steps used; 0 if no caller gets a response
     std::vector<Done> requests;      // excludes disconnected callers
   };
-  /// `state_index` is the current index of the state.
+  /// Frees the computation's slot and returns its results. `state_index` is the current index of the state store.
   Finished finish(world::ComputeToken token, std::uint64_t state_index);
 
   /// Records the rows that a command changed, so that blocking queries being computed at the time do not miss the

@@ -12,7 +12,7 @@ namespace core::agent {
 namespace {
 
 constexpr Duration answer_grace = 1s;       // time for a former leader to report a write's result
-constexpr std::size_t frame_overhead = 64;  // bytes per frame and per header
+constexpr std::size_t frame_overhead = 64;  // estimated overhead in bytes, per frame and per header
 
 std::size_t frame_bytes_of(const api::Request& request) {
   std::size_t bytes = frame_overhead + request.method.size() + request.target.size() + request.body.size();
@@ -165,8 +165,9 @@ void Forwarder::on(Turn& turn, const CallersLeft& left) {
   for (const wire::rpc::CallId call : unwanted) take_back(turn, call);
 }
 
-// A frozen leader does not close its connections. Reads, and writes still waiting for the ping, go to the new leader.
-// Other writes may have been applied, so they get a short grace period and are never resent.
+// A frozen leader does not close its connections, so requests sent to it must be handled here. Repeatable requests, and
+// writes still waiting for the ping, go to the new leader. Other writes may have been applied, so they get a short
+// grace period and are never resent.
 void Forwarder::on(Turn& turn, const LeaderChanged&) {
   const auto leader = server_.leader_address();
   std::vector<wire::rpc::CallId> again;

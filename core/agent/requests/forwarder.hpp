@@ -1,5 +1,5 @@
-// Forwards requests to other agents. Each is sent as one ApiForward, and the response is relayed to the caller in
-// parts. NextHop and Regions choose the target and the retries.
+// Forwards requests to other agents. Each request is sent as one ApiForward, and the response is relayed to the caller
+// in parts. NextHop and Regions choose the target and decide whether to retry.
 //
 // A write is sent only after the server has answered a ping. A connection looks open for a while after its peer dies,
 // and a write sent on it could not be retried, because it might have arrived.
@@ -17,7 +17,7 @@
 
 namespace core::agent {
 
-/// How long a request for another region may keep trying further servers of that region.
+/// The time limit for trying one server after another when forwarding a request to another region.
 inline constexpr Duration region_patience = 10s;
 
 /// Whether the request is a volume call from the leader to a node (core/wire/rpc/volume_call.hpp).
@@ -32,7 +32,7 @@ class Forwarder {
     ConnectionId node{};  // if `server` is unset, an open connection from the target node
     bool is_leader = false;
   };
-  /// The callback becomes responsible for replying to the caller.
+  /// Called when forwarding fails. The callback must retry the request or reply to the caller.
   using Failed = std::function<void(Turn&, ApiRequest&, const wire::rpc::Failure&)>;
 
   Forwarder(const ServerHalf& server, Rpc& rpc, Replies& replies) : server_(server), rpc_(rpc), replies_(replies) {}
@@ -54,7 +54,7 @@ class Forwarder {
     Instant give_up_at = Instant::never();  // response deadline after a leader change
     bool is_sent = false;                   // false while the ping is pending
     bool has_begun = false;                 // part of the response has arrived
-    bool is_paced = false;                  // the other side waits for the caller's messages
+    bool is_paced = false;                  // whether the caller's messages must be relayed to the target
     api::Answer gathered{};                 // the buffered response for a local caller
   };
 
@@ -62,7 +62,7 @@ class Forwarder {
   void send(Turn& turn, Forwarded forwarded, const Target& target);
   void answered(Turn& turn, RpcAnswer& answer);
   void relay(Turn& turn, Forwarded& forwarded, wire::rpc::ApiReply& part);
-  /// Cancels the call, unless it has ended.
+  /// Removes and returns the forwarded request, and cancels its RPC if the RPC is still pending.
   Forwarded take_back(Turn& turn, wire::rpc::CallId call);
 
   const ServerHalf& server_;

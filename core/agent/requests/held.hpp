@@ -1,6 +1,6 @@
-// Holds requests until a leader is elected, a failed leader is replaced, or this server catches up. Each is routed
-// again as soon as it can proceed, and at most five seconds after it arrived. After that it cannot be held again and
-// must be answered.
+// Holds requests until a leader is elected, a failed leader is replaced, or this server catches up. A request is routed
+// again as soon as it can proceed, and at most five seconds after it arrived. A request older than five seconds cannot
+// be held again.
 #pragma once
 
 #include <optional>
@@ -29,7 +29,8 @@ class Held {
   void until_leader(Now now, ApiRequest request);
   /// Holds the request for `pause` or until the leader changes. Requires can_hold().
   void retry_after(Now now, ApiRequest request, Duration pause);
-  /// Handles a token that this server cannot validate yet: retries, or replies that the server is not ready.
+  /// Holds a request whose token this server cannot validate yet. If the request cannot be held, replies that the
+  /// server is not ready.
   void until_caught_up(Turn& turn, ApiRequest request);
 
   void on(Turn& turn, const CallersLeft& left);

@@ -52,7 +52,8 @@ void Identities::remember(const std::string& secret, Who who, Instant until) {
   cache_.insert_or_assign(secret, Told{std::move(who), until});
 }
 
-// A server does not cache the result, so that it sees the token's deletion in its own state.
+// Returns when a cached result expires. On a server it expires right after this turn, so that a deleted token is not
+// accepted from the cache.
 Instant Identities::valid_until(Now now) const { return now.instant + (server_ ? Duration{1} : config_.acl.token_ttl); }
 
 void Identities::on(Turn& turn, const Routed<api::AskIdentity>& routed) {
@@ -114,7 +115,8 @@ void Identities::serve(Turn& turn, const Caller& caller, const wire::rpc::TokenW
               [reply](Turn& later, RpcAnswer& answer) { reply(later, std::move(answer.body)); });
     return;
   }
-  // The client then tries the next server. Earlier releases match on the "rpc error" prefix.
+  // This failure makes the client try the next server. Clients of earlier releases recognize it by the "rpc error"
+  // prefix.
   if (!server_->has_caught_up())
     return reply(turn, wire::rpc::Failure{std::string("rpc error: ") + not_ready_text, Code::unavailable});
   reply(turn, wire::rpc::Failure{holder.error(), Code::refused});

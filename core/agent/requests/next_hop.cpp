@@ -26,8 +26,9 @@ void NextHop::on(Turn& turn, const Routed<api::ToLeader>& routed) {
   ApiRequest& request = routed.request;
   const auto leader = server_.leader_address();
   const bool must_forward = !server_ || (leader && !server_->is_leader());
-  // The limit applies to forwarding only. During a leadership transfer a request can go from a client to a follower,
-  // the old leader and the new one, and must still wait there until that server is ready.
+  // Check the hop limit only if the request must be forwarded again. During a leadership transfer, a request can use
+  // all its hops (client, follower, old leader, new leader) and must still be able to wait for the new leader to become
+  // ready.
   if (must_forward && request.hops >= max_hops) return replies_.fail(turn, request.caller, 500, "No cluster leader");
   if (!server_) {
     if (const auto to = known_servers_.at(0)) return to_server(turn, std::move(request), *to);
@@ -45,7 +46,8 @@ void NextHop::on(Turn& turn, const Routed<api::ToNode>& routed) {
   request.node_id = routed.what.node_id;
   if (const auto path = node_paths_.find(request.node_id, turn.now.wall); path && rpc_.connections().is_open(*path))
     return send(turn, std::move(request), {.node = *path}, max_servers_tried);
-  // Another server may hold the node's connection. A server that receives such a search does not forward it.
+  // Another server may have a connection to the node. Do not forward the request if its sender is already trying each
+  // server in turn.
   const bool may_forward = request.hops == 0 || (server_ && (!is_searched_for || !request.request.forwarded));
   if (!may_forward) return replies_.no_path_to_node(turn, request.caller);
   if (const auto likely = node_paths_.server_of(request.node_id))
@@ -64,7 +66,8 @@ void NextHop::on(Turn& turn, const Routed<api::ToServer>& routed) {
 }
 
 void NextHop::failed(Turn& turn, ApiRequest& request, const wire::rpc::Failure& failure, std::size_t next) {
-  // Do not reply "No path to node", because the caller would retry on another server.
+  // The request may have been applied. Do not reply "No path to node", because the caller would then resend it through
+  // another server.
   if (!may_send_again(request, failure)) return replies_.fail(turn, request.caller, 500, failure.message);
   const bool is_for_node = !request.node_id.empty();
   // Hold the request and retry, because a new leader is usually elected soon after the old one becomes unreachable.

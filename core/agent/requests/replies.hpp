@@ -33,7 +33,8 @@ class Replies {
   void fail(Turn& turn, const Caller& caller, std::uint16_t status, std::string text);
   /// Replies "No path to node" with status 500, and with a code that lets a forwarding agent try another server.
   void no_path_to_node(Turn& turn, const Caller& caller);
-  /// Replies with status 413 if a message is too large to forward, and advises contacting the leader directly.
+  /// Replies with status 413, saying that the message is too large to forward and that the caller should contact the
+  /// leader directly.
   void too_large(Turn& turn, const Caller& caller, const char* what, std::size_t bytes, std::size_t limit);
 
   /// Returns the owner for calls made on behalf of this caller. They are cancelled when the caller is answered or

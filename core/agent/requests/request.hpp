@@ -16,10 +16,11 @@ inline constexpr std::size_t max_waiting_requests = 10'000;  // per queue
 inline constexpr std::uint32_t max_hops = 3;                 // maximum number of times a request is forwarded
 inline constexpr Duration longest_blocking_query = 10min;
 inline constexpr Duration longest_archive_call = 1h;  // timeout of a snapshot save or restore
-/// An agent-to-agent header for flow control. In a request, it means that the forwarding agent can acknowledge each
-/// part of the response. In a response, it means that each part must be acknowledged.
+/// A header for flow control between agents. In a request, it means that the forwarding agent can acknowledge each part
+/// of the response. In a response, it means that each part must be acknowledged.
 inline constexpr const char* paced_header = "x-nomad-paced";
-/// Replaces PUT between agents when the request body has not been sent yet. Release 0.2.0 responds with 405.
+/// The method used instead of PUT to forward a request whose body has not been sent yet. Agents of release 0.2.0 do not
+/// know this method and respond with 405.
 inline constexpr const char* admit_method = "ADMIT";
 
 /// The recipient of a response. Exactly one of these is set: `http`, `connection` with `call`, or `local`.
@@ -27,7 +28,7 @@ struct Caller {
   world::RequestId http;
   ConnectionId connection;
   wire::rpc::CallId call;
-  parts::Ticket local{};  // a part of this agent (local_caller)
+  parts::Ticket local{};  // set by local_caller() for requests from within this agent
   /// Whether the caller is inside this agent. Such callers receive the whole response in one piece.
   bool is_local() const { return local != parts::Ticket{}; }
   bool is_another_agent() const { return connection != ConnectionId{}; }

@@ -46,7 +46,7 @@ void Router::compute(Turn& turn, ApiRequest& request, api::Admitted admitted, co
   replies_.fail(turn, request.caller, 429, "too many queued requests");
 }
 
-// There is no timeout or cancellation: the budget bounds the work, which holds its slot until it finishes.
+// A computation cannot time out or be cancelled. Its budget limits the work, and it keeps its slot until it finishes.
 void Router::start(Turn& turn, Computations::Lane lane, std::string group, std::vector<Computations::Admitted> requests,
                    const api::View& view) {
   const parts::Ticket ticket =
@@ -88,7 +88,8 @@ void Router::computed(Turn& turn, world::ComputeToken token) {
 
 void Router::carry_out(Turn& turn, Computations::Done& done) {
   ApiRequest& request = done.request;
-  // Nothing has been written yet, so the request can go to the current leader.
+  // If this server lost leadership during the computation, route the request again. This is safe because nothing has
+  // been written yet.
   if (done.outcome && std::holds_alternative<api::Write>(*done.outcome) && !server_->is_established())
     done.outcome.reset();
   if (!done.outcome) return route_again(turn, std::move(request));

@@ -33,7 +33,7 @@ class Router {
 
   void on(Turn& turn, const RowsChanged& changed);
   void on(Turn& turn, const CallersLeft& left);
-  /// Starts the next computation that has a free slot.
+  /// Starts the next queued computation if a slot is free. Returns false if none can start.
   bool work(Turn& turn);
   void wake(Turn& turn) { watchers_.wake(turn.now.instant); }
   Instant deadline() const { return watchers_.deadline(); }

@@ -6,7 +6,7 @@
 namespace core::agent {
 namespace {
 
-constexpr Duration rest_for_a_step = 30ns;  // three times the duration of one budget step
+constexpr Duration rest_for_a_step = 30ns;  // pause per budget step, about three times a step's duration
 constexpr Duration shortest_rest = 2ms;     // shorter pauses are skipped
 
 }  // namespace

@@ -1,8 +1,8 @@
 // Groups the pending blocking queries that will get the same response (api::answer_key).
 //
-// A group is computed once for all its members, and never concurrently with itself. After an expensive response it
-// pauses for a multiple of the time taken. This coalesces bursts of writes and leaves most of the time to other
-// requests.
+// A group's response is computed once for all its members, and a group has at most one computation running. After an
+// expensive computation, the group pauses for a multiple of the computation's estimated duration. This coalesces bursts
+// of writes and leaves most of the CPU time for other requests.
 //
 // Invariant: a group is either ready, held by the caller (from take_ready() until done()), or paused.
 #pragma once
@@ -23,8 +23,8 @@ namespace core::agent {
 
 class Watchers {
  public:
-  static constexpr std::size_t max_waiting = 20'000;  // all blocking queries may wake at once
-  static constexpr std::size_t max_together = 128;    // responses sent in one turn of the loop
+  static constexpr std::size_t max_waiting = 20'000;  // large enough for all blocking queries to wake at once
+  static constexpr std::size_t max_together = 128;    // maximum number of responses sent in one turn
   static constexpr Duration longest_rest = 200ms;
 
   bool is_full() const { return waiting_ >= max_waiting; }
@@ -41,7 +41,7 @@ class Watchers {
   std::optional<Ready> take_ready();
   /// Call when the group has a slot. Returns the members to compute, which may be none if they have disconnected.
   std::vector<ApiRequest> take_members(const std::string& key);
-  /// `steps` is the cost of the group's responses, or 0 if there were none.
+  /// Call when the group's computation has ended. `steps` is the cost of its responses, or 0 if there were none.
   void done(const std::string& key, Instant now, std::uint64_t steps);
 
   void wake(Instant now);

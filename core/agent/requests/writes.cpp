@@ -17,7 +17,7 @@ constexpr Duration read_timeout = 1min;
 void Writes::on(Turn& turn, const Routed<api::Write>& routed) {
   struct Open {
     ApiRequest request;
-    api::Write write;  // without its command
+    api::Write write;  // its command has been moved into `question`
   };
   server::WriteRequested question{{}, std::make_shared<const state::Command>(std::move(routed.what.command))};
   ++open_writes_;

@@ -1,7 +1,7 @@
 // Handles requests that go through Raft on the leader: writes, and consistent reads, which first confirm leadership.
 //
-// A write has no timeout and continues if its caller disconnects. Only Raft knows the result, and it completes the
-// write at the latest when this server loses leadership.
+// A write has no timeout and continues if its caller disconnects, because only Raft can determine the result. Raft
+// reports a result no later than when this server loses leadership.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// Reports the expiry of the agent's TLS certificate as a metric, and logs it daily during the last month. Other agents
-// reject an expired certificate.
+// Reports the expiry time of the agent's TLS certificate as a metric, and logs a daily warning starting one month
+// before expiry. Other agents reject an expired certificate.
 #pragma once
 
 #include <optional>

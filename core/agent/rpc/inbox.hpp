@@ -1,5 +1,5 @@
-// Dispatches incoming RPC messages one at a time: replies to their calls, API requests to the router, token lookups to
-// Identities, and the rest to the server. Losing a connection cancels its requests.
+// Dispatches incoming RPC messages one at a time. Replies go to the pending calls, API requests to the router, token
+// lookups to Identities, and all other messages to the server. When a connection is lost, its requests are cancelled.
 #pragma once
 
 #include <vector>

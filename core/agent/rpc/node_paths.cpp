@@ -32,8 +32,8 @@ void NodePaths::claimed(ConnectionId connection, const wire::rpc::Hello& hello) 
   by_node_[hello.node_id].push_back(connection);
 }
 
-// Ignores credentials for nodes other than the one in the connection's Hello, which appear when a server forwards a
-// client's call to the leader.
+// Ignores a credential unless it belongs to the node named in the connection's Hello. Credentials of other nodes arrive
+// when a server forwards a client's call to the leader.
 void NodePaths::heard(ConnectionId connection, const wire::rpc::Body& call, WallTime now) {
   const auto [node_id, shown] = credential_in(call);
   if (shown.empty() || shown.size() > crypto::longest_token) return;

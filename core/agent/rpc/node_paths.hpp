@@ -22,8 +22,8 @@ class NodePaths {
 
   /// Returns the node's newest authenticated connection. Returns nullopt if this agent is not a server.
   std::optional<ConnectionId> find(const std::string& node_id, WallTime now);
-  /// Returns the address of a server that claims to run this node. It need not present the node's secret: the request
-  /// goes to a server's RPC address, so a false claim is harmless.
+  /// Returns the address of a server that claims to run this node. That server does not need to present the node's
+  /// secret, because the request goes to a known server's RPC address even if the claim is false.
   std::optional<Address> server_of(const std::string& node_id) const;
 
  private:
@@ -37,7 +37,7 @@ class NodePaths {
 
   ServerHalf& server_;
   std::map<ConnectionId, Claim> claims_;
-  std::map<std::string, std::vector<ConnectionId>> by_node_;  // the newest last
+  std::map<std::string, std::vector<ConnectionId>> by_node_;  // each node's connections, oldest first
 };
 
 }  // namespace core::agent

@@ -21,10 +21,10 @@ enum class PeerRole {
 std::expected<PeerRole, std::string> role_of(const std::vector<std::string>& names, const std::string& region,
                                              const std::string& our_region);
 
-/// Returns an error unless `names` identify a server of `region`. Empty means success.
+/// Returns an empty string if `names` identify a server of `region`, and an error message otherwise.
 std::string not_a_server_of(const std::string& region, const std::vector<std::string>& names);
 
-/// Returns an error if the role may not send `body`. Empty means allowed.
+/// Returns an empty string if a peer with this role may send `body`, and an error message otherwise.
 std::string may_not_say(PeerRole role, const wire::rpc::Body& body);
 
 }  // namespace core::agent

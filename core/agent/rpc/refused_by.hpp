@@ -16,7 +16,7 @@ namespace core::agent {
 class RefusedBy {
  public:
   static constexpr Duration first_pause = 250ms;
-  static constexpr Duration longest_pause = 10s;  // bounds recovery after a certificate is replaced
+  static constexpr Duration longest_pause = 10s;  // limits the time to reconnect after a certificate is replaced
 
   void refused(Now now, const Address& peer, std::string why) {
     if (peers_.size() >= most_kept) peers_.clear();

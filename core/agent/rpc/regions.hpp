@@ -46,7 +46,7 @@ class Regions {
   void add_metrics(Now now, std::vector<base::Metric>& out) const;
 
  private:
-  /// `error` is the failure from the earlier attempts.
+  /// Forwards the request to the next server of its region. If no server can be tried, replies with `error`.
   void ask_next(Turn& turn, ApiRequest request, std::vector<Address> tried, const std::string& error);
   std::vector<Address> servers_of(const std::string& region) const;
 

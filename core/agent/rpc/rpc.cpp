@@ -37,7 +37,7 @@ wire::rpc::CallId Rpc::call_back(Turn& turn, ConnectionId connection, Question q
 }
 
 void Rpc::enter(Turn& turn, wire::rpc::CallId call, std::string what, const Question& question, Then then) {
-  // The wait of a forwarded call comes from a client, so it must be clamped.
+  // Clamp `question.wait`, because in a forwarded call it is a value supplied by a client.
   const Duration limit = transport_.call_timeout() + std::clamp<Duration>(question.wait, {}, 24h);
   const parts::Ticket ticket =
       calls_.open<RpcAnswer>(turn.now.instant, parts::Wait::limited_elsewhere(std::move(what), limit), std::move(then));

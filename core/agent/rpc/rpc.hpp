@@ -30,7 +30,7 @@ class Rpc {
   struct Question {
     std::string_view what;  // shown as "waiting for WHAT at ADDRESS"
     wire::rpc::Body body;
-    Duration wait{};        // how long the peer may block
+    Duration wait{};        // how long the peer may hold the call before replying
     bool in_parts = false;  // deliver all parts of a streamed reply, not only the first
   };
   using Then = std::function<void(Turn&, RpcAnswer&)>;
@@ -80,7 +80,7 @@ class Rpc {
   Calls& table_;
   Calls::Owner calls_;
   Transport transport_;
-  world::StreamId next_stream_{4};  // multiples of four: gossip has the other even numbers
+  world::StreamId next_stream_{4};  // RPC uses multiples of four; gossip uses the other even IDs
   std::map<wire::rpc::CallId, Open> open_;
   base::Queue<Transport::Output> outputs_;
 };

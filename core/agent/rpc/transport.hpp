@@ -34,11 +34,11 @@ class Transport {
     world::RpcTls tls;
     /// Time allowed for a peer's Hello (limits.rpc_handshake_timeout). Zero disables the timeout.
     Duration handshake_timeout = 5s;
-    Duration keepalive = 30s;  // idle time with a call pending before the peer is pinged
-    /// For servers in other regions: the connect timeout, the idle time before a ping, and the ping timeout. Partitions
-    /// are more common between regions than within one.
+    Duration keepalive = 30s;  // a peer that is silent this long during a call is pinged
+    /// Used as the connect timeout, the idle time before a ping, and the ping timeout for servers in other regions. It
+    /// is short because network partitions are more common between regions than within a region.
     Duration region_patience = 3s;
-    std::size_t max_held_bytes = 256 * 1024 * 1024;  // incomplete frames across all connections
+    std::size_t max_held_bytes = 256 * 1024 * 1024;  // limit on buffered partial frames, across all connections
     // The send buffer limit while connecting: one maximum-size frame plus headroom.
     std::size_t max_waiting_bytes = wire::rpc::max_frame_bytes + 8 * 1024 * 1024;
   };
@@ -75,7 +75,8 @@ class Transport {
 
   explicit Transport(Config config) : config_(std::move(config)) {}
 
-  // Network events. These return false for streams that this Transport does not own.
+  // Handlers for network events. connected(), received() and closed() return false for a stream that this Transport
+  // does not own.
   void accepted(Now now, world::StreamId stream, const Address& peer);
   bool connected(world::StreamId stream, world::Effects& effects);
   bool received(Now now, world::StreamId stream, std::string_view bytes, std::vector<Output>& out,
@@ -93,7 +94,8 @@ class Transport {
   void expect_region(const Address& to, const std::string& region);
   /// Announces the client's node ID on all current and future outbound connections.
   void introduce(const std::string& node_id, world::Effects& effects);
-  /// Fails calls that have timed out.
+  /// Handles expired timers: fails timed-out calls, pings silent peers, and closes connections whose deadlines have
+  /// passed.
   void wake(Now now, std::vector<Output>& out, world::Effects& effects);
   Instant deadline() const;
 
@@ -108,7 +110,8 @@ class Transport {
   void open(const Address& to, world::StreamId& next_stream, world::Effects& effects) {
     connection_to(to, next_stream, effects);
   }
-  /// Sends a one-way message. The message is dropped if the peer recently rejected this agent.
+  /// Sends a one-way message. The message is dropped during the backoff that follows a rejected connection to this
+  /// peer.
   void tell(Now now, const Address& to, wire::rpc::Body&& body, world::StreamId& next_stream, world::Effects& effects);
   /// Replies to a call. Does nothing if the connection is closed.
   void reply(ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more, world::Effects& effects);
@@ -141,17 +144,17 @@ class Transport {
     std::string region{};  // region of the dialing side
     Address peer;
     wire::rpc::FrameReader reader;
-    std::string waiting;  // to be sent once connected
+    std::string waiting;  // data to send once the connection is ready
     std::set<wire::rpc::CallId> calls;
     Instant last_heard{};
     Instant last_sent{};                      // when the last call was sent
     std::optional<wire::rpc::CallId> ping{};  // the outstanding ping
     bool tls = false;                         // TLS is in use or being negotiated
     Instant reach_by = Instant::never();      // connect deadline for another region's server
-    bool reached = false;                     // TCP is connected; the handshake is in progress
+    bool reached = false;                     // TCP has connected; the TLS handshake may be incomplete
     std::vector<std::string> names{};         // names in the peer's certificate
     PeerRole role = PeerRole::any;
-    // Set once the connection is replaced. It closes after its last reply, but not before this time.
+    // Set when the connection is replaced. The connection closes after its last reply, but not before this time.
     std::optional<Instant> retired_until{};
     std::set<wire::rpc::CallId> answering{};  // the peer's pending calls on an outbound connection
     Instant plain_until = Instant::never();   // new plaintext calls are rejected after this time
@@ -188,9 +191,10 @@ class Transport {
   world::Effect opening(ConnectionId id, const Connection& connection) const;
   /// Returns an error if the connection violates the TLS settings, or else an empty string.
   std::string not_protected(const Connection& connection) const;
-  /// Like not_protected(), for a single message.
+  /// Returns an error if the TLS settings or the peer's role do not allow this message, and an empty string otherwise.
   std::string why_not_heard(Now now, const Connection& connection, const wire::rpc::Envelope& what) const;
-  /// Whether this rejection was not logged recently. Rejected peers reconnect immediately, so logging is rate-limited.
+  /// Returns true if this rejection should be logged. Logging is rate-limited, because rejected peers keep
+  /// reconnecting.
   bool is_news(Now now, const Connection& connection, const std::string& what);
   void retire(Now now, ConnectionId id, std::vector<Output>& out);
   void close_when_done(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);

@@ -15,7 +15,7 @@ namespace {
 
 // Time for a peer to finish sending after it is asked to reconnect.
 constexpr Duration time_to_reconnect = 10s;
-// The peer may keep calling on the old connection until it sees the new one.
+// How long a replaced connection stays open, because the peer may keep using it until the peer sees the new connection.
 constexpr Duration time_to_replace = 5s;
 constexpr Duration rejection_log_interval = 10s;
 constexpr std::size_t max_refusals_told = 64;

@@ -38,7 +38,8 @@ bool EventFollows::refresh_rights(Now now, Follow& follow) {
   if (!identity) return false;
   follow.what.rights = identity->rights;
   follow.token_ends = Instant::never();
-  if (identity->workload) follow.token_ends = now.instant + event_heartbeat;  // recheck, as the allocation may end
+  // recheck periodically, because the allocation may stop
+  if (identity->workload) follow.token_ends = now.instant + event_heartbeat;
   if (identity->token != nullptr && identity->token->expiration_time.is_set())
     follow.token_ends = now.instant + (identity->token->expiration_time - now.wall);
   return api::may_follow(follow.what);

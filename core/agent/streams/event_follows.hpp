@@ -32,7 +32,7 @@ class EventFollows {
   };
 
   void send_events(Turn& turn);
-  /// Reloads the token's rights. Returns false if they are no longer sufficient.
+  /// Reloads the token's rights. Returns false if the token is no longer valid or does not permit the subscription.
   bool refresh_rights(Now now, Follow& follow);
   void end_unauthorised(Turn& turn);
 

@@ -22,7 +22,7 @@ constexpr std::uint16_t close_policy_violation = 1008;
 constexpr std::uint16_t close_internal_error = 1011;
 constexpr std::size_t max_close_reason = 123;  // the websocket protocol's limit, in bytes
 
-/// Builds the websocket close message with its reason. An empty message means a normal close.
+/// Builds the payload of a websocket close message: the status code, followed by the reason truncated to fit.
 std::string closing(std::uint16_t code, std::string why) {
   if (why.size() > max_close_reason) why = base::valid_utf8(why.substr(0, max_close_reason - 2));
   return {std::string{static_cast<char>(code >> 8), static_cast<char>(code & 255)} + why.substr(0, max_close_reason)};

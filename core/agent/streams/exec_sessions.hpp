@@ -1,8 +1,9 @@
 // Serves `nomad alloc exec` sessions over a websocket, using Nomad's message format.
 //
-// Both directions have flow control. An empty message acknowledges each input message once the command has it, and the
-// caller acknowledges output the same way. The endpoints enforce the window (io-real/host/programs/sessions.hpp,
-// io-real/net/http/websocket.hpp); this class only relays messages.
+// Both directions have flow control. Each input message is acknowledged with an empty message once it has been written
+// to the command, and the caller acknowledges output in the same way. The two endpoints limit the amount of
+// unacknowledged data (io-real/host/programs/sessions.hpp, io-real/net/http/websocket.hpp). This class only relays
+// messages.
 //
 // A session has no deadline. It ends when the command exits or the caller disconnects.
 #pragma once

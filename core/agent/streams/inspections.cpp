@@ -20,7 +20,7 @@ void Inspections::on(Turn& turn, const Routed<api::Inspect>& routed) {
         {.caller = routed.request.caller, .answer = std::move(routed.what.answer)});
 }
 
-// No timeout, because the reader sets the pace and a followed journal never ends.
+// An export has no timeout, because its speed depends on the reader and an export that follows the journal never ends.
 void Inspections::on(Turn& turn, const Routed<api::ExportLogs>& routed) {
   start(turn, routed.what.what, no_limit,
         {.caller = routed.request.caller, .plain = routed.what.plain, .is_paced = routed.request.is_paced()});

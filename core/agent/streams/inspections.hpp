@@ -1,7 +1,8 @@
-// Serves profiles, host reports and log exports. The shell produces each on its own thread, and is notified if the
-// caller disconnects.
+// Serves profiles, host reports and log exports. The shell runs each request on a separate thread, and is notified if
+// the caller disconnects.
 //
-// The next part of an export is read when the caller has acknowledged the last one, so a large log is never in memory.
+// The next part of an export is read only after the caller has acknowledged the previous part, so a large log is never
+// held in memory all at once.
 #pragma once
 
 #include <functional>

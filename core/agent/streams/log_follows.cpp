@@ -167,7 +167,7 @@ void LogFollows::at_end_of_file(Turn& turn, Follow& follow) {
 void LogFollows::wait_for_more(Turn& turn, Follow& follow) {
   const model::Allocation* const alloc = client_.alloc(follow.what.alloc_id);
   const bool has_ended = alloc != nullptr && alloc->client_terminal();
-  // Nothing is written after the tasks have exited, so one final poll is enough.
+  // Poll once more after the tasks have exited, to pick up their last output.
   if (has_ended && !std::exchange(follow.is_last_look, true)) return look(turn, follow);
   if (follow.is_last_look && (alloc == nullptr || follow.what.until_task_ends)) return end(turn, follow);
   // Send a heartbeat. If it cannot be sent, the caller has disconnected.

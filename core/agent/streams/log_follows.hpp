@@ -26,7 +26,7 @@ class LogFollows {
   Instant deadline() const;
 
  private:
-  struct AtHost {};  // a listing or a read is under way
+  struct AtHost {};  // a directory listing or file read is in progress
   struct AtReader {};
   struct Paused {
     Instant until;
@@ -40,7 +40,7 @@ class LogFollows {
     Instant last_sent;
     std::variant<AtHost, AtReader, Paused> state{};
     bool has_begun = false;     // the response headers have been sent
-    bool is_last_look = false;  // the allocation has ended
+    bool is_last_look = false;  // the allocation has ended and its logs were polled once more
     std::uint32_t file = 0;     // the number at the end of the file's name
     std::uint32_t newest = 0;
     std::uint64_t offset = 0;

@@ -1,5 +1,5 @@
-// Distributes log lines to the shell and to callers of /v1/agent/monitor, each at its own level. Parts log at all
-// levels, and the lines are filtered at the end of each turn.
+// Sends log lines to the shell and to callers of /v1/agent/monitor. Each recipient has its own log level. The agent's
+// parts emit lines at all levels, and this class filters them at the end of each turn.
 #pragma once
 
 #include <cstddef>

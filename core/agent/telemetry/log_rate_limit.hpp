@@ -1,4 +1,5 @@
-// Rate-limits log lines that peers can trigger: every occurrence is counted, and one is logged per ten seconds.
+// Rate-limits log lines that peers can trigger. Every occurrence is counted, but at most one is logged every ten
+// seconds.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,8 @@ class LogRateLimit {
  public:
   static constexpr Duration interval = 10s;
 
-  /// The next logged line includes the number of suppressed lines.
+  /// Logs `line` unless a line was logged within the last `interval`. A logged line reports how many lines were
+  /// suppressed before it.
   void log(Turn& turn, world::Logged line) {
     ++count_;
     if (turn.now.instant < next_line_at_) return;

@@ -32,7 +32,7 @@ class Publishing {
   Usage& usage_;
   Instant began_;
   std::unique_ptr<telemetry::Publisher> publisher_;
-  Instant publish_at_ = Instant::never();  // never() during a reading, so a slow host delays the next one
+  Instant publish_at_ = Instant::never();  // never() while metrics are being collected, so collections never overlap
 };
 
 }  // namespace core::agent

@@ -11,7 +11,7 @@ namespace core::agent {
 namespace {
 
 struct RatedEndpoint {
-  std::string_view path;  // path prefix; with an "s" appended it is the list route
+  std::string_view path;  // path prefix; appending "s" gives the list route
   std::string_view name;
 };
 constexpr auto rated_endpoints = std::to_array<RatedEndpoint>({{"/v1/job", "job"},

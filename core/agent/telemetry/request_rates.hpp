@@ -19,7 +19,8 @@ class RequestRates {
   /// The maximum number of metric series. Once it is reached, new callers are counted under the identity "other".
   static constexpr std::size_t max_series = 1024;
 
-  /// Call after each routing. A request is counted when it is answered or written, not when it waits or is forwarded.
+  /// Call each time a request is routed. A request is counted when its outcome is a response or a write, not when it
+  /// waits or is forwarded.
   void count(const api::View& view, const api::Request& request, const api::Outcome& outcome);
   void add_metrics(std::vector<base::Metric>& out) const;
 

@@ -61,7 +61,8 @@ void Usage::read(Turn& turn, std::uint64_t id) {
   std::erase_if(tasks_, [&](const auto& entry) {
     return !entry.second.now || turn.now.instant - entry.second.now->first > max_between;
   });
-  // Count one extra for this function, because drivers may respond synchronously.
+  // The extra 1 keeps the measurement from completing before the end of this function, because drivers may respond
+  // synchronously.
   measurement.open = 1 + measurement.tasks.size() + (measurement.of_host ? 1 : 0) + (measurement.of_process ? 1 : 0);
   if (measurement.of_host)
     ask(turn, measurement.calls, world::MeasureHost{}, host_timeout,
@@ -88,7 +89,7 @@ void Usage::read_task(Turn& turn, std::uint64_t id, const world::TaskKey& key) {
         if (task.error.empty())
           tasks_[key].add(later.now.instant, task);
         else
-          tasks_.erase(key);  // the task has exited, so there will be no second reading
+          tasks_.erase(key);  // the task could not be measured, so do not wait for a second reading
         one_less(later, id);
       });
   client_.feed(turn, world::MeasureTask{{ticket.value}, key});

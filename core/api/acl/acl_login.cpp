@@ -1,8 +1,8 @@
 // Login routes for JWT and OIDC.
 //
-// An outbound HTTP request is returned as a FetchDocument outcome, and the request is routed again with the result. No
-// state is kept between the two OIDC steps: the secrets are derived from the client's nonce and a secret of this
-// server.
+// A handler that must call the identity provider returns a FetchDocument outcome, and runs again when the response
+// arrives. No state is kept between the two OIDC steps: the secrets are derived from the client's nonce and a secret of
+// this server.
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -115,7 +115,8 @@ Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::
   auto method = call.state().row<state::AuthMethods>(name);
   if (method == nullptr)
     return std::unexpected(Outcome{failure(400, fmt::format("auth-method \"{}\" not found", name))});
-  // Nomad stores algorithm names without validation, and tools rely on that, so errors are reported at login.
+  // Like Nomad, we store algorithm names without validating them, because tools rely on that. A method with only
+  // unsupported algorithms therefore fails here, at login.
   const std::vector<std::string>& algorithms = method->config.signing_algs;
   if (!algorithms.empty() && std::ranges::none_of(algorithms, &crypto::is_known_algorithm))
     return std::unexpected(
@@ -123,7 +124,7 @@ Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::
   return method;
 }
 
-/// Creates the ACL token that the claims grant.
+/// Creates an ACL token by applying the auth method's binding rules to the claims.
 Outcome create_login_token(Call& call, const model::AuthMethod& method, const json::object& claims) {
   const auto seen = mapped(claims, method.config);
   if (!seen) return failure(500, seen.error());
@@ -254,7 +255,8 @@ Outcome acl_oidc_complete(Call& call) {
     ask.headers = {{"Authorization", {"Bearer " + text_in(*answer, "access_token")}}};
     auto user = document(call, ask);
     if (!user) return std::move(user.error());
-    // OpenID Connect Core 5.3.2: the access token may have been swapped for another user's.
+    // Compare the subjects, because the access token may have been swapped for another user's (OpenID Connect Core
+    // 5.3.2).
     if (text_in(*user, "sub") != text_in(*claims, "sub"))
       return failure(500, "failed to retrieve the user info claims: the subject (sub) does not match the ID token");
     for (const auto& [name, value] : *user)

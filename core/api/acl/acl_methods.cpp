@@ -72,7 +72,7 @@ std::vector<std::string> errors_of(const Call& call, const model::BindingRule& r
   return errors;
 }
 
-/// Returns the default auth method, unless that is `method` itself.
+/// Returns the default auth method, or null if there is none or `method` is the default.
 state::Ref<model::AuthMethod> other_default(const state::State& state, const model::AuthMethod& method) {
   state::Ref<model::AuthMethod> out;
   state.rows<state::AuthMethods>("", [&](const auto& one) {
@@ -82,7 +82,7 @@ state::Ref<model::AuthMethod> other_default(const state::State& state, const mod
   return out;
 }
 
-/// Keeps the stored value of a field that the request omits.
+/// Sets `now` to `before` if the request left the field empty.
 template <class Text>
 void keep(Text& now, const Text& before) {
   if (now == Text{}) now = before;
@@ -129,7 +129,7 @@ Outcome acl_auth_method_write(Call& call) {
     keep(method->token_name_format, before->token_name_format);
     keep(method->max_token_ttl, before->max_token_ttl);
     if (member(*body, "Config") == nullptr) method->config = before->config;
-    // A client that writes back what it read sends the redacted secret. Keep the stored one.
+    // A client that reads an auth method and writes it back sends "redacted" as the secret. Keep the stored secret.
     if (method->config.oidc_client_secret == hidden_secret)
       method->config.oidc_client_secret = before->config.oidc_client_secret;
   }

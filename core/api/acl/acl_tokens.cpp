@@ -1,4 +1,4 @@
-// Routes that create, read, exchange and bootstrap ACL tokens.
+// Routes that bootstrap, list, read, write and delete ACL tokens, and that create and exchange one-time tokens.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -175,7 +175,8 @@ Outcome acl_token_write(Call& call) {
   if (!call.id.empty() && token.accessor_id != call.id)
     return failure(400, "ACL token accessor does not match request path");
   const auto before = token.accessor_id.empty() ? nullptr : call.state().row<state::AclTokens>(token.accessor_id);
-  // A token with both IDs set may be imported from another region.
+  // An unknown accessor ID is accepted only to import a client token, such as one from another region. Both IDs must
+  // then be UUIDs.
   if (before == nullptr && !token.accessor_id.empty() &&
       (!is_uuid(token.accessor_id) || !is_uuid(token.secret_id) || token.is_management()))
     return failure(400, fmt::format("cannot find token {}", token.accessor_id));

@@ -24,7 +24,7 @@ struct Identity {
   std::string node_id{};                  // set if a client presented its node identity or secret
 };
 
-/// The owner of a secret and its policies.
+/// The token or workload that a secret belongs to, and the policies that apply to it.
 struct Holder {
   state::Ref<model::AclToken> token;
   std::optional<acl::Workload> workload;

@@ -28,7 +28,8 @@ std::int64_t leeway(Duration wanted, Duration usual) {
       .count();
 }
 
-// Returns Unix seconds, clamped because some issuers express "never" with a value that would overflow.
+// Returns a time claim in Unix seconds, or 0 if it is missing. The value is clamped, because some issuers express
+// "never" with a number that would overflow.
 std::int64_t time_in(const json::object& claims, std::string_view name) {
   constexpr std::int64_t latest = std::int64_t{1} << 40;
   const json::value* const found = claims.if_contains(name);
@@ -52,7 +53,7 @@ bool is_for(const std::vector<std::string>& audiences, const json::value* claim)
          });
 }
 
-// Returns an error if the token is expired or not yet valid.
+// Returns an error if the token has no time claims, is expired, is not yet valid, or was issued in the future.
 std::optional<std::string> wrong_time(const json::object& claims, const ExpectedToken& expected, WallTime now) {
   const std::int64_t issued = time_in(claims, "iat");
   std::int64_t ends = time_in(claims, "exp");

@@ -18,8 +18,8 @@ namespace core::api {
 
 /// The requirements that a JWT must meet.
 struct ExpectedToken {
-  std::vector<std::string> audiences;   // one must match; empty accepts any
-  std::vector<std::string> issuers;     // one must match; empty accepts any
+  std::vector<std::string> audiences;   // the "aud" claim must match one, unless the list is empty
+  std::vector<std::string> issuers;     // the "iss" claim must match one, unless the list is empty
   std::vector<std::string> algorithms;  // defaults to RS256 if empty
   // Zero selects the default leeway, and a negative value disables it.
   Duration expiration_leeway{};
@@ -40,7 +40,8 @@ std::string why_not_for_client(const boost::json::object& claims, const std::str
 std::expected<boost::json::object, std::string> mapped(const boost::json::object& given,
                                                        const model::AuthMethodConfig& config);
 
-/// Interpolates claims into "${value.name}". The error names the unknown variable.
+/// Replaces each variable in `text`, such as "${value.name}", with its value. Fails on an unknown variable or an
+/// unclosed "${".
 std::expected<std::string, std::string> filled_in(std::string_view text,
                                                   const std::map<std::string, std::string>& values);
 

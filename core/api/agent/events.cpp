@@ -101,7 +101,7 @@ json::object event_payload(const model::Allocation& alloc, std::string_view topi
   }
   return out;
 }
-// Omits the items and the lock, because the lock ID allows writing the variable.
+// Omits the variable's items, which are secret, and its lock, whose ID allows writing the variable.
 json::object event_payload(const model::Variable& variable, std::string_view, bool deleted) {
   json::object metadata = variable_stub(variable);
   metadata.erase("Lock");

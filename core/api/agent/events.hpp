@@ -8,8 +8,8 @@
 
 namespace core::api {
 
-/// Whether the caller's rights cover the subscription. Naming a topic without access to it is rejected; "*" selects the
-/// topics that the caller may read.
+/// Returns true if the caller may subscribe to every requested topic. A subscription to "*" receives only the events
+/// that the caller may read.
 bool may_follow(const FollowEvents& wanted);
 
 /// Formats the matching changes as one line of JSON, or one line per updated evaluation. Returns an empty string if

@@ -19,7 +19,7 @@ struct ProfileRow {
   std::string_view name;
   Inspection what;
 };
-// Maps Go's profile names to their closest equivalents here.
+// Maps each Go pprof profile name to the closest profile that this agent can produce.
 constexpr auto profile_rows = std::to_array<ProfileRow>({{"profile", Inspection::cpu},
                                                          {"trace", Inspection::trace},
                                                          {"cmdline", Inspection::command_line},

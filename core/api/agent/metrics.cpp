@@ -59,7 +59,7 @@ void add_job_gauges(const state::State& state, const telemetry::Config& config, 
 }
 
 bool spend_on_job_gauges(Call& call) {
-  constexpr base::Cost of_a_group{.steps = 4'000, .bytes = 4'096};  // seven gauges with their labels
+  constexpr base::Cost of_a_group{.steps = 4'000, .bytes = 4'096};  // the cost of one task group's seven gauges
   bool goes_on = true;
   if (call.view.state() != nullptr && call.view.is_leader())
     call.state().scan_jobs("*", "", [&](const model::Job& job, const auto& /*owner*/) {
@@ -76,7 +76,7 @@ std::vector<Metric> counted_metrics(const View& view) {
   out.push_back(Metric::gauge_of("state.snapshotIndex", static_cast<double>(view.state()->index())));
   if (!view.is_leader()) return out;
   const AutopilotHealth health = view.autopilot_health();
-  for (const std::string family : {"nomad.autopilot.", "autopilot."}) {  // Nomad's and release 0.1's prefix
+  for (const std::string family : {"nomad.autopilot.", "autopilot."}) {  // the prefixes of Nomad and of release 0.1
     out.push_back(Metric::gauge_of(family + "healthy", health.healthy ? 1 : 0));
     out.push_back(Metric::gauge_of(family + "failure_tolerance", static_cast<double>(health.failure_tolerance)));
   }
@@ -134,7 +134,7 @@ bool asks_for_metrics(const Request& request) {
 }
 
 std::shared_ptr<const NextStep> answering_metrics(std::function<Answer(const Usage&)> answer, Usage usage) {
-  // Copy the allocations, because the client may change or remove them in the meantime.
+  // Copy the allocations, because the client may change or remove them before the step finishes.
   std::vector<std::shared_ptr<const model::Allocation>> allocs;
   for (TaskUsage& task : usage.tasks)
     task.alloc = allocs.emplace_back(std::make_shared<const model::Allocation>(*task.alloc)).get();

@@ -10,7 +10,7 @@
 namespace core::api {
 
 struct MetricsReading {
-  /// The measurements to take first. Its `answer` is unset.
+  /// The measurements that the caller must take before calling `finish`. `needs.answer` is unset.
   Measure needs;
   /// Returns the metrics under their published names. Holds no reference to the view.
   std::function<std::vector<Metric>(const Usage& usage)> finish;
@@ -18,8 +18,8 @@ struct MetricsReading {
 MetricsReading read_metrics(const View& view);
 
 bool asks_for_metrics(const Request& request);
-/// The last step of a metrics request, after measuring. It runs off the event loop, because the response grows with the
-/// number of jobs.
+/// Returns the step that builds the metrics response from the measurements. The step runs off the event loop, because
+/// the response grows with the number of jobs.
 std::shared_ptr<const NextStep> answering_metrics(std::function<Answer(const Usage&)> answer, Usage usage);
 
 }  // namespace core::api

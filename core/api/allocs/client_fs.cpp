@@ -46,13 +46,14 @@ Answer host_failure(world::ErrorCode code, const std::string& error) {
   return failure(code == world::ErrorCode::not_found ? 404 : 500, error);
 }
 
-// JSON strings must be UTF-8, so other file names are also sent in base64. They could not be requested otherwise.
+// Stores `path` under `key`. JSON strings must be UTF-8, so a path that is not valid UTF-8 is also stored in base64,
+// under `key` + "Bytes". Callers need the exact bytes to request the file.
 void put_path(json::object& out, const std::string& key, const std::string& path) {
   out[key] = path;
   if (!base::is_utf8(path)) out[key + "Bytes"] = base::to_base64(path);
 }
 
-// Owner and link are extensions to Nomad's API that allow an exact copy of a directory
+// UID, GID and LinkTarget are extensions to Nomad's API. They let a client make an exact copy of a directory
 // (core/client/alloc/migration.hpp).
 json::object file_json(const world::AllocFile& file) {
   json::object out{{"Name", ""},
@@ -78,7 +79,8 @@ Answer too_much_at_once(std::uint64_t file_size) {
                                   file_size, world::max_alloc_file_read));
 }
 
-// Returns the whole requested range or an error.
+// Reads up to `limit` bytes at `offset`. If the range is too large for one read, the request fails instead of returning
+// part of it.
 Outcome read_file(const Call& call, std::uint64_t offset, std::uint64_t limit) {
   const std::string given = call.query.get("path");
   if (given.empty()) return failure(400, "must provide a file name");
@@ -103,7 +105,7 @@ Answer not_boolean(std::string_view name) {
   return failure(400, fmt::format("Failed to parse {} field to boolean", name));
 }
 
-/// Shared code for streaming logs and other files.
+/// Sets the options in `what` from the query parameters that log streams and file streams share.
 Outcome stream(Call& call, FollowLog what) {
   const auto plain = call.query.boolean("plain", false);
   if (!plain) return not_boolean("plain");

@@ -1,4 +1,4 @@
-// Routes that control the tasks on this client and report their service checks.
+// Routes that control the tasks on this client, report their service checks and garbage collect allocations.
 #include <algorithm>
 
 #include <boost/json/array.hpp>
@@ -37,7 +37,7 @@ std::optional<Answer> no_websocket(const Call& call) {
 bool may_exec(const Call& call, const std::string& task) {
   const auto stored = call.view.state() != nullptr ? call.state().alloc(call.id) : nullptr;
   const model::Allocation* const alloc = stored != nullptr ? stored.get() : call.view.alloc(call.id);
-  if (alloc == nullptr || alloc->job == nullptr) return true;  // the request fails later
+  if (alloc == nullptr || alloc->job == nullptr) return true;  // the request fails later, when the task is not found
   const model::TaskGroup* const group = alloc->job->find_group(alloc->task_group);
   if (group == nullptr) return true;
   const bool is_on_host = std::ranges::any_of(
@@ -45,7 +45,8 @@ bool may_exec(const Call& call, const std::string& task) {
   return !is_on_host || call.may("alloc-node-exec", alloc->namespace_);
 }
 
-/// Garbage collection also accepts GET, which the router does not check for cross-site requests.
+/// Returns an error for a cross-site garbage collection request. These routes also accept GET, and the router's
+/// cross-site check skips GET requests.
 std::optional<Answer> collection_refused(const Call& call) {
   if (call.request.forwarded) return std::nullopt;
   return refused_as_cross_site_write(call.request, call.view.allowed_origin());
@@ -119,7 +120,7 @@ Outcome talk_to(Call& call, TalkToTask what) {
   if (auto refused = no_websocket(call)) return std::move(*refused);
   if (!may_exec(call, what.task)) return permission_denied();
   if (auto there = other_client(call)) {
-    // Nomad's clients expect the error on the websocket.
+    // Nomad's API clients expect to receive the error as a websocket message, so upgrade the connection anyway.
     const auto* const refused = std::get_if<Answer>(&*there);
     if (refused == nullptr) return std::move(*there);
     what.refusal = refused->body;

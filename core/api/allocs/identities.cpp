@@ -1,5 +1,5 @@
-// Signs the workload identities of a task or service for its client. This route is internal; Nomad uses an RPC for it.
-// The client authenticates with its node identity or secret.
+// Routes that sign client introduction tokens and the workload identities of tasks and services. The route for workload
+// identities is internal (Nomad uses an RPC), and the client authenticates to it with its node identity or secret.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -32,7 +32,7 @@ const model::Task* task_named(const model::Allocation& alloc, const std::string&
 
 struct OwnedService {
   const model::Service* service = nullptr;
-  const model::Task* task = nullptr;  // null for a group-level identity
+  const model::Task* task = nullptr;  // null for a group-level service
 };
 
 OwnedService service_with_identity(const model::Allocation& alloc, const std::string& name) {
@@ -52,7 +52,8 @@ std::string header_or_empty(const Request& request, const char* name) {
   return found != request.headers.end() ? found->second : "";
 }
 
-// Consul's binding rules use these claims. Only the client can interpolate the service name.
+// Adds the claims that Consul's binding rules use. If the service name contains "${", the name comes from a request
+// header, because only the client can interpolate it.
 void add_claims_for_consul(const Call& call, const model::Allocation& alloc, const model::Task* task,
                            const model::Service* service, json::object& claims) {
   const auto& block = task != nullptr && task->consul ? task->consul : alloc.job->find_group(alloc.task_group)->consul;
@@ -63,8 +64,8 @@ void add_claims_for_consul(const Call& call, const model::Allocation& alloc, con
       service->name.contains("${") ? header_or_empty(call.request, "x-nomad-service") : service->name;
 }
 
-// A token without an expiry gets a deterministic ID. It then stays identical when other tokens are renewed, unless the
-// root key changed, so no task restarts because of it.
+// Returns a deterministic ID for a token that does not expire. Signing the token again with the same root key then
+// gives the same token, so renewing a task's other tokens does not restart the task.
 std::string lasting_token_id(const model::Allocation& alloc, const std::string& task, const std::string& identity) {
   const std::string whose = fmt::format("{}/{}/{}", alloc.id, task, identity);
   return base::uuid_of(describe::hash_of(whose), describe::hash_of(whose + '/'));
@@ -124,7 +125,7 @@ Outcome task_identities(Call& call) {
     return Wait{{everything(state::Table::root_keys)}, timeout};
   const keyring::Issuer issuer{call.view.region(), call.view.issuer()};
   json::object tokens;
-  Duration shortest{};  // zero if no token expires
+  Duration shortest{};  // the shortest TTL, or zero if no token expires
   const auto add = [&](const model::WorkloadIdentity& identity) {
     if (identity.ttl > Duration{} && (shortest == Duration{} || identity.ttl < shortest)) shortest = identity.ttl;
     const bool ends = identity.ttl > Duration{};

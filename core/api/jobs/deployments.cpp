@@ -81,7 +81,8 @@ std::expected<std::vector<std::string>, Answer> texts_member(const json::object&
   return std::unexpected(failure(400, fmt::format("{}: expected a list of strings", name)));
 }
 
-/// Fails the deployment. If `rolls_back` is set, also reverts the job to an earlier version.
+/// Marks the deployment as failed. If `rolls_back` is set, also reverts the job to an earlier stable version, if there
+/// is one.
 Outcome fail(Call& call, const Wanted& wanted, state::UpdateDeployment command, std::string_view why, bool rolls_back) {
   auto rollback = server::rollback_of(call.state(), *wanted.deployment, why, rolls_back, call.now.wall);
   std::optional<std::uint64_t> reverted;

@@ -17,10 +17,11 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t max_evals_at_once = 7281;  // Nomad's limit
-constexpr std::size_t max_by_filter = 50'000;    // per Raft entry; repeat the request for more
+constexpr std::size_t max_evals_at_once = 7281;  // Nomad's limit on evaluation IDs per request
+constexpr std::size_t max_by_filter = 50'000;    // limits the Raft entry's size; repeat the request to delete more
 
-// An evaluation is safe to delete if none of its allocations is running or may be rescheduled.
+// An evaluation is safe to delete if its job is missing, stopped or dead, or if none of its allocations can still be
+// running or be rescheduled.
 bool is_safe_to_delete(const state::State& state, const model::Evaluation& eval) {
   const auto job = state.job(eval.namespace_, eval.job_id);
   if (job == nullptr || job->stop || job->status == model::JobStatus::dead) return true;
@@ -45,7 +46,7 @@ std::expected<std::vector<std::string>, Answer> ids_in(const json::object& body)
   if (given == nullptr) return out;
   if (!given->is_array()) return std::unexpected(failure(400, "EvalIDs: expected a list"));
   for (const json::value& id : given->get_array()) {
-    if (!id.is_string()) return std::unexpected(failure(400, "EvalIDs: expected strings"));
+    if (!id.is_string()) return std::unexpected(failure(400, "EvalIDs: expected a list of strings"));
     out.push_back(stored_id(id.get_string()));
   }
   if (out.size() > max_evals_at_once)
@@ -54,7 +55,7 @@ std::expected<std::vector<std::string>, Answer> ids_in(const json::object& body)
   return out;
 }
 
-// Returns the evaluations that match the filter and are safe to delete.
+// Returns the IDs of up to max_by_filter evaluations that match the filter and are safe to delete.
 std::expected<std::vector<std::string>, Answer> ids_by(RowFilter& filter, const Call& call) {
   const state::State& state = call.state();
   std::vector<std::string> out;

@@ -10,11 +10,11 @@
 namespace core::api {
 namespace {
 
-constexpr std::size_t max_gateway_entries = 100;  // per job; the job is parsed again after each write to Consul
+constexpr std::size_t max_gateway_entries = 100;  // limited because the job is parsed again after each write to Consul
 constexpr Duration gateway_entries_timeout = 30s;
 
-// Removes empty values, because older Consul releases reject unknown keys even if empty. Returns false if nothing
-// remains.
+// Removes null, false and empty fields, because older Consul releases reject unknown keys even if they are empty.
+// Returns false if nothing remains in `value`.
 bool keep_what_is_set(boost::json::value& value) {
   if (boost::json::array* const list = value.if_array()) {
     for (boost::json::value& item : *list) keep_what_is_set(item);

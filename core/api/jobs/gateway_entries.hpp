@@ -8,8 +8,8 @@
 
 namespace core::api {
 
-/// Returns nullopt once all entries are written. Otherwise returns an error, or the next write, after which the request
-/// is routed again.
+/// Returns nullopt once all entries are written. Otherwise returns an error, or the HTTP request that writes the next
+/// entry. The handler runs again when Consul responds.
 std::optional<Outcome> write_gateway_entries(const Call& call, const model::Job& job);
 
 }  // namespace core::api

@@ -11,7 +11,7 @@ namespace core::api {
 Outcome job_hold(Call& call);
 Outcome job_release(Call& call);
 
-/// Returns the warning for registering or planning a held job.
+/// Returns the warning to show when a held job is registered or planned, or nullopt if the job is not held.
 std::optional<std::string> held_warning(const state::State& state, const model::Job& job);
 
 }  // namespace core::api

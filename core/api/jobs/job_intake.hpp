@@ -21,8 +21,8 @@ std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, cons
 /// index.
 WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty);
 
-/// Sets `nomad_token_id` to the caller's token. An otherwise unchanged job keeps the stored value, so that a different
-/// token alone does not create a version.
+/// Sets `nomad_token_id` to the accessor ID of the caller's token. An otherwise unchanged job keeps the stored value,
+/// so that a different token alone does not create a version.
 void note_submitter(const Call& call, const model::Job* stored, model::Job& job);
 
 }  // namespace core::api

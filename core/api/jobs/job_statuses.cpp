@@ -133,7 +133,7 @@ describe::JsonShape make_job_status_shape() {
   out.add(describe::computed("ChildStatuses", describe::pointers_to(plain_shape<model::JobStatus>()), child_statuses));
   pick_members(out, job, {"ParentID"});
   out.add(found_member<Job>("LatestDeployment", deployment_status_shape(), [](const Job& row, const auto& scratch) {
-    return state_in(scratch).latest_deployment(row.namespace_, row.id).get();  // owned by the state
+    return state_in(scratch).latest_deployment(row.namespace_, row.id).get();  // the state keeps the deployment alive
   }));
   pick_members(out, job, {"Stop"});
   out.add(built_member<Job>("IsPack", [](const Job& row) { return row.meta.contains("pack.name"); }));

@@ -74,7 +74,7 @@ json::array diffs_of(const Versions& versions, const state::Ref<model::Job>& wit
 
 Outcome job_versions(Call& call) {
   Versions versions;
-  std::uint64_t newest_change = 0;  // an old version may be tagged later
+  std::uint64_t newest_change = 0;  // the maximum over all versions, because tagging can modify an old one
   call.state().job_versions(call.namespace_(), call.id, [&](const auto& job) {
     versions.push_back(job);
     newest_change = std::max(newest_change, job->modify_index);

@@ -46,7 +46,8 @@ Outcome list_jobs(Call& call, std::optional<std::string_view> pool) {
     const auto scan = [&](const auto& offer) { state.scan_jobs(namespace_, call.query.get("prefix"), offer, from); };
     read_ahead<model::Job>(scan, [&](const model::Job& job, state::Ref<model::Job> owner) {
       if (pool && model::pool_named(job.node_pool) != *pool) return spend_on_row(call.budget);
-      // A filter can leak a field one character at a time, so callers with only list-jobs filter on the list stub.
+      // Repeated filters can reveal a field one character at a time, so a caller without read-job may filter only on
+      // the fields of the list stub.
       if (is_filtered && seen != job.namespace_) {
         seen = job.namespace_;
         filtered = call.may("read-job", seen) ? &job_shape() : &job_stub_shape(true);

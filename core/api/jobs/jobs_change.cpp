@@ -37,7 +37,7 @@ Outcome job_deregister(Call& call) {
   const auto no_shutdown_delay = switch_of(call, "no_shutdown_delay");
   if (!no_shutdown_delay) return no_shutdown_delay.error();
   const auto job = call.state().job(call.namespace_(), call.id);
-  // Stopping a missing job succeeds, because cleanup tools do not check first.
+  // Stopping a job that does not exist succeeds, because cleanup tools do not check first whether the job exists.
   if (job == nullptr)
     return written(
         {{"EvalID", ""}, {"EvalCreateIndex", 0}, {"JobModifyIndex", 0}, {"VolumeEvalID", ""}, {"VolumeEvalIndex", 0}},
@@ -90,7 +90,7 @@ Outcome job_evaluate(Call& call) {
   const model::Evaluation eval = new_eval(call, *job, model::EvalTrigger::job_register);
   auto answer = registered(eval.id, "", call.query.pretty());
   if (!force) return Write{state::UpdateEvals{{eval}, call.now.wall}, std::move(answer)};
-  // Reschedule failed allocations that have no replacement immediately, even if no attempts are left.
+  // Immediately reschedule the failed allocations that have no replacement, even if no reschedule attempts are left.
   state::UpdateDesiredTransition command{{}, {eval}, call.now.wall};
   call.state().allocs_of_job(job->namespace_, job->id, [&](const auto& alloc) {
     if (scheduler::counts_as_failed(*alloc) && !alloc->server_terminal() && alloc->next_allocation.empty() &&
@@ -141,7 +141,7 @@ Outcome job_revert(Call& call) {
   if (auto writing = write_gateway_entries(call, **wanted)) return std::move(*writing);
   model::Job job = **wanted;
   job.version_tag.reset();
-  job.stable = false;  // until a deployment succeeds
+  job.stable = false;  // the new version becomes stable when its deployment succeeds
   note_submitter(call, current.get(), job);
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
   std::optional<model::Evaluation> eval;

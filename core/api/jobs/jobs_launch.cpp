@@ -123,7 +123,7 @@ Outcome dispatch_order(Call& call, const Order& order) {
   if (!job.is_periodic()) eval = new_eval(call, job, model::EvalTrigger::job_register);
   const std::string id = job.id;
   state::RegisterJob command{std::move(job), {}, eval, call.now.wall};
-  command.once_per_token = !token.empty();  // another request with the token may be ahead in the log
+  command.once_per_token = !token.empty();  // a request with the same token may be applied first
   return Write{std::move(command), [id, eval_id = eval ? eval->id : "", pretty, repeated](
                                        std::uint64_t index, const state::Applied& applied, const state::State& state) {
                  if (applied.error.empty()) return dispatched(id, index, eval_id, index, pretty);
@@ -152,7 +152,8 @@ Outcome job_periodic_force(Call& call) {
   if (!job->is_periodic()) return failure(500, "can't force launch non-periodic job");
   if (!job->periodic->enabled || job->stop || job->is_parameterized())
     return failure(500, fmt::format("can't force run non-tracked job \"{}\" ({})", call.id, call.namespace_()));
-  // Child IDs contain the launch time in seconds, and the current second may already be in use.
+  // A child job's ID contains its launch time in seconds. If the ID is taken, use the latest earlier second that is
+  // free.
   WallTime launch = call.now.wall;
   while (call.state().job(job->namespace_, server::child_id(*job, launch)) != nullptr) launch = launch + -1s;
   state::LaunchJob command = server::launch_of(*job, launch, true, call.now, call.rng);

@@ -89,7 +89,7 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   if (!asked_region) return std::unexpected(asked_region.error());
   const auto asked_namespace = text_member(body, "Namespace");
   if (!asked_namespace) return std::unexpected(asked_namespace.error());
-  // The router has already forwarded the request to the region in its query.
+  // If the query names a region, the router has already forwarded the request there.
   const auto in_job = [&](std::string_view name) {
     return given->is_object() ? text_member(given->get_object(), name).value_or("") : "";
   };
@@ -107,7 +107,7 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   if (auto refusal = refusal_of_names(*job)) return std::unexpected(std::move(*refusal));
   const auto stored = call.view.state() != nullptr ? call.state().job(job->namespace_, job->id) : nullptr;
   reset_server_fields(*job, stored.get());
-  // A client has no namespace state.
+  // A client agent has no state store, so it cannot look up the namespace.
   const auto in = call.view.state() != nullptr ? call.state().find_namespace(job->namespace_) : nullptr;
   if (in != nullptr) take_default_pool(*in, *job);
   if (job->priority == 0) job->priority = call.view.job_limits().default_priority;
@@ -119,8 +119,8 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   return std::move(*job);
 }
 
-// Returns a warning if the job uses Consul but no client has it. The job still runs, but its Consul services are not
-// registered.
+// Returns a warning if the job has Consul services but no client has detected Consul. The job still runs, but those
+// services are not registered.
 std::optional<std::string> consul_warning(const model::Job& job, const state::State& state) {
   std::string groups;
   for (const model::TaskGroup& group : job.task_groups)
@@ -172,7 +172,7 @@ std::expected<std::optional<std::uint64_t>, Answer> enforced_index(const json::o
   return static_cast<std::uint64_t>(*index);
 }
 
-// The values of the stored job that a registration preserves.
+// Selects which values of the stored job a registration preserves.
 struct Preserved {
   bool counts = false;
   bool resources = false;
@@ -310,8 +310,8 @@ Outcome job_register(Call& call) {
   // Do not write to Consul if the enforced job index does not match, because the registration will be rejected.
   if (!enforced->has_value() || **enforced == (stored != nullptr ? stored->job_modify_index : 0))
     if (auto writing = write_gateway_entries(call, job)) return std::move(*writing);
-  // Guard against concurrent registrations. They would make the preserved values stale, or could create the job with
-  // another type, which this request must not replace.
+  // Enforce the job's modify index, and retry on a conflict. A concurrent registration could otherwise make the
+  // preserved values stale, or create a job of another type that this request would overwrite.
   const bool rests_on_stored = preserved->counts || preserved->resources;
   const bool again = (rests_on_stored || stored == nullptr) && !enforced->has_value();
   if (again) *enforced = stored != nullptr ? stored->job_modify_index : 0;
@@ -326,7 +326,7 @@ Outcome job_register(Call& call) {
   }
   auto source = source_in(call, *body, intake->warnings);
   if (!source) return std::move(source.error());
-  // Copy the source, because the version that holds it is eventually deleted.
+  // If the request has no source, copy it from a matching earlier version, because that version is eventually deleted.
   if (stored != nullptr && member(*body, "Submission") == nullptr)
     *source = source_of(call.state(), job, stored->version);
   auto answer = registered(eval ? eval->id : "", warnings_text(intake->warnings), call.query.pretty());

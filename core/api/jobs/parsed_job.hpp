@@ -5,8 +5,8 @@
 
 namespace core::api {
 
-/// Adds the fields that the job file omits to `written`. They are null, to distinguish them from zero, unless Nomad's
-/// client library cannot represent null for them.
+/// Adds to `written` the fields that the job file omits. An added field is null, to distinguish it from an explicit
+/// zero, unless Nomad's client library cannot represent null for that field.
 boost::json::object parsed_job_json(boost::json::object written);
 
 }  // namespace core::api

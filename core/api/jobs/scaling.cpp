@@ -87,7 +87,7 @@ json::value events_of(const model::JobScalingEvents* events, const std::string& 
 
 struct ScalingOrder {
   std::string group;
-  std::int64_t job_modify_index = 0;  // 0 disables the check
+  std::int64_t job_modify_index = 0;  // the index that the job must have, or 0 to accept any
   model::ScalingEvent event;
 };
 
@@ -151,7 +151,7 @@ std::optional<Answer> validate_count(const Call& call, const model::Job& job, co
   return std::nullopt;
 }
 
-/// The response when only a scaling event was recorded.
+/// Builds the response to a scale request without a count, which only records a scaling event.
 WriteAnswer noted(std::uint64_t job_modify_index, bool pretty) {
   return [=](std::uint64_t index, const state::Applied& applied, const state::State&) {
     if (!applied.error.empty()) return failure(500, applied.error);

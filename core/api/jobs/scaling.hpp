@@ -9,7 +9,8 @@
 namespace core::api {
 
 bool may_search_scaling_policies(const Call& call);
-/// Returns the sorted IDs with this prefix of the policies visible to the caller in the request's namespace.
+/// Returns the sorted IDs of the scaling policies that start with `prefix`, are in the request's namespace and are
+/// visible to the caller.
 std::vector<std::string> find_scaling_policies(const Call& call, const std::string& prefix);
 
 }  // namespace core::api

@@ -83,7 +83,7 @@ Outcome services_list(Call& call) {
   const std::string namespace_ = call.namespace_();
   const std::string prefix_of_name = call.query.get("prefix");
   return read(call, call.state().table_index(Table::services), {everything(Table::services)}, [&] {
-    std::map<std::string, std::map<std::string, std::set<std::string>>> tags;  // by namespace and name
+    std::map<std::string, std::map<std::string, std::set<std::string>>> tags;  // keyed by namespace, then service name
     call.state().allocs_with_services(namespace_, [&](const auto& alloc) {
       if (!call.is_listed(alloc->namespace_)) return true;
       for (const model::ServiceInstance& instance : alloc->services)

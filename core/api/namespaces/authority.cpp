@@ -17,7 +17,7 @@ bool is_about_global_token(const Call& call) {
     const auto token = call.state().row<state::AclTokens>(call.id);
     return token != nullptr && token->global;
   }
-  // The handler rejects invalid bodies.
+  // Treat an invalid body as a request for a local token. The handler rejects it later.
   const auto body = body_object(call.request);
   if (!body) return false;
   if (bool_member(*body, "Global").value_or(false)) return true;

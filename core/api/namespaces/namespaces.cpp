@@ -57,7 +57,7 @@ std::string why_no_namespace(const model::Namespace& namespace_) {
   if (!namespace_.quota.empty()) return "quotas are a Nomad Enterprise feature and are not supported";
   if (const auto& pools = namespace_.node_pool_configuration)
     if (!pools->allowed.empty() && !pools->denied.empty())
-      return "invalid node pool configuration: allowed and denied cannot be both set";
+      return "invalid node pool configuration: \"allowed\" and \"denied\" cannot both be set";
   return {};
 }
 

@@ -14,7 +14,7 @@ struct RegionalUse {
   Deletion::Use use;
 };
 
-/// Checks the last entry of `open`, then continues with the rest.
+/// Runs the list queries in `open` one at a time, last first, and deletes the object if none of them finds a use.
 Outcome ask_about_uses(Call& call, Deletion deletion, std::vector<RegionalUse> open) {
   if (open.empty()) return deletion.carry_out(call);
   RegionalUse asked = std::move(open.back());

@@ -18,7 +18,7 @@ namespace watch = state::watch;
 using state::Table;
 
 constexpr std::size_t longest_name = 128;
-constexpr Duration min_identity_ttl = 10s;  // clients renew their identity with a heartbeat
+constexpr Duration min_identity_ttl = 10s;  // leaves time for a heartbeat, which renews the node's identity
 
 bool is_name(std::string_view name) {
   return !name.empty() && name.size() <= longest_name && std::ranges::all_of(name, [](char c) {

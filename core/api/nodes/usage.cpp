@@ -192,7 +192,7 @@ void add_host_metrics(const Readings<world::HostMeasured>& readings, const model
     labels[label] = value;
     return labels;
   };
-  using Figures = std::initializer_list<std::pair<const char*, const char*>>;  // the metric, and its key in the JSON
+  using Figures = std::initializer_list<std::pair<const char*, const char*>>;  // metric name and JSON key
   const auto add = [&](const std::string& family, const json::value& of, const Metric::Labels& labels,
                        Figures figures) {
     for (const auto& [name, key] : figures)
@@ -218,7 +218,7 @@ void add_host_metrics(const Readings<world::HostMeasured>& readings, const model
          {"size", "Size"},
          {"used", "Used"},
          {"used_percent", "UsedPercent"}});
-  constexpr double clock_ticks_a_second = 100;  // USER_HZ
+  constexpr double clock_ticks_a_second = 100;  // the kernel's USER_HZ
   for (const world::CpuTime& cpu : readings.now.cpus)
     out.push_back(ticks_counter("client.host.", static_cast<double>(grown(cpu.idle, cpu.total)) / clock_ticks_a_second,
                                 cpus, with("cpu", cpu.cpu)));

@@ -106,7 +106,8 @@ Outcome public_keys(Call& call) {
     // Do not return an empty key set, because verifiers would cache it.
     if (active == nullptr) return failure(500, "the region has no root key yet");
     Answer out = json_answer(call, json::object{{"keys", keyring::public_keys(call.state())}});
-    // The set changes when the next key is published, half a rotation before it becomes active.
+    // The key set changes when the next key is published, which is half a rotation period before that key becomes
+    // active.
     const WallTime changes = active->create_time + call.view.root_key_rotation() / 2;
     const Duration left = std::max(shortest_cached, (changes - call.now.wall) / 2);
     out.headers["Cache-Control"] = fmt::format("max-age={}", left / std::chrono::seconds(1));

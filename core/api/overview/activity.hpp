@@ -1,5 +1,5 @@
-// Recent activity, derived from timestamps in the state. Nothing extra is stored, so garbage collection limits the
-// history.
+// Builds the feed of recent activity from timestamps in the state. The feed is not stored, so an entry disappears when
+// its object is garbage collected.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ class ActivityFeed {
  public:
   explicit ActivityFeed(const Call& call) : call_(call) {}
 
-  /// Add only objects that the API caller may see.
+  /// Adds the object's recent activity. Pass only objects that the API caller may see.
   void add(const model::Job& job);
   void add(const model::Node& node);
   /// Returns the entries as JSON, newest first.

@@ -63,7 +63,8 @@ Outcome agent_ui_settings(Call& call) {
   const boost::json::value config = call.view.config();
   const boost::json::value* const block = config.is_object() ? config.get_object().if_contains("UI") : nullptr;
   boost::json::object out = block != nullptr && block->is_object() ? block->get_object() : boost::json::object();
-  // The sign-in page needs the label, but must not reveal the addresses of other systems.
+  // The sign-in page needs the UI label before the user has a token. Hide the Consul and Vault addresses from such
+  // callers, unless they have agent:read.
   if (call.identity.token == nullptr && !call.identity.rights->on_agents().may("read")) {
     out.erase("Consul");
     out.erase("Vault");

@@ -51,7 +51,8 @@ std::string exit_text(const model::TaskEvent& exit) {
   return fmt::format("exited with code {}", exit.exit_code);
 }
 
-/// Returns the cause of a task exit, or nullopt if an operator, a template or the scheduler requested it.
+/// Returns the cause of a task exit. Returns nullopt if the task ended without failing, or if an operator, a template
+/// or the scheduler requested the exit.
 std::optional<TaskCause> exit_cause(const std::string& task, const model::TaskState& state, std::size_t exit_at) {
   const model::TaskEvent& exit = state.events[exit_at];
   std::string what = exit_text(exit);
@@ -118,7 +119,7 @@ std::string placement_cause(const model::Job& job, const model::TaskGroup& group
   if (reasons.empty() && metric.nodes_evaluated == 0)
     return fmt::format("no node is ready and eligible in node pool \"{}\" and datacenters \"{}\"", job.node_pool,
                        fmt::join(job.datacenters, ", "));
-  if (reasons.empty()) return fmt::format("no node fits ({} evaluated)", metric.nodes_evaluated);
+  if (reasons.empty()) return fmt::format("no suitable node was found ({} evaluated)", metric.nodes_evaluated);
   reasons.resize(std::min(reasons.size(), max_placement_reasons));
   return fmt::format("{}", fmt::join(reasons, "; "));
 }

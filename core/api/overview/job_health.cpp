@@ -75,7 +75,8 @@ class Diagnosis {
       if (alloc->job != nullptr && alloc->job->create_index == job_.create_index) current.push_back(alloc.get());
       return spend_on_row(call_.budget);
     });
-    // A failed allocation counts until it is replaced. The replacement is not always linked to it.
+    // A failed allocation counts until it is replaced. `next_allocation` is not always set, so a newer allocation with
+    // the same name (and, for a system job, the same node) also counts as a replacement.
     std::map<std::pair<std::string_view, std::string_view>, std::uint64_t> newest;
     const auto place_of = [&](const model::Allocation& alloc) {
       return std::pair<std::string_view, std::string_view>(alloc.name,
@@ -151,7 +152,7 @@ class Diagnosis {
     if (call_.now.wall < started + needed + health_report_grace) return std::nullopt;
     Problem problem = alloc_problem(
         alloc, {"unhealthy", "Deployment is stuck", "",
-                fmt::format("Group \"{}\" is running, but its checks have not passed for the required {}.",
+                fmt::format("Group \"{}\" is running, but its checks have not passed continuously for {}.",
                             alloc.task_group, describe::duration_text(needed)),
                 started.unix_ns});
     problem.is_critical = false;

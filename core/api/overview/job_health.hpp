@@ -34,7 +34,7 @@ struct JobHealth {
   /// "failing", "degraded", "deploying", "starting", "healthy", "scheduled", "held", "complete" or "stopped".
   std::string_view health;
   std::int64_t desired = 0;
-  // Allocations that have not been stopped or replaced. Each is counted once.
+  // Counts of the allocations that have not been stopped or replaced. Each allocation is in only one of the counts.
   std::int64_t running = 0;
   std::int64_t starting = 0;
   std::int64_t failing = 0;
@@ -44,7 +44,7 @@ struct JobHealth {
   std::vector<Problem> problems;
 };
 
-/// Charges the call's budget for each row read.
+/// Computes the job's health, and charges the call's budget for each row read.
 JobHealth job_health(const Call& call, const model::Job& job);
 
 }  // namespace core::api

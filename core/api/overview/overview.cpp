@@ -69,7 +69,7 @@ Answer overview_answer(const Call& call) {
   call.state().jobs(call.namespace_(), "", [&](const state::Ref<model::Job>& job) {
     if (!call.is_listed(job->namespace_)) return !call.budget.is_used_up();
     activity.add(*job);
-    // Child jobs are reported through their parent.
+    // A child job is reported through its parent, unless the parent is stopped or deleted.
     if (!job->parent_id.empty()) {
       const auto parent = call.state().job(job->namespace_, job->parent_id);
       if (parent != nullptr && !parent->stop) return true;

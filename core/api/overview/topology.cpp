@@ -31,7 +31,8 @@ struct NodeShare {
   }
 };
 
-/// Jobs whose IDs contain `first` come first, then those with the most memory.
+/// Returns up to max_jobs_on_node shares. Jobs whose IDs contain the text in `first` are listed before the others, and
+/// each part is sorted by memory, largest first.
 boost::json::array largest_shares_json(std::vector<NodeShare> shares, const std::string& first) {
   std::ranges::stable_sort(
       shares, {}, [&](const NodeShare& one) { return std::pair(!one.job_id.contains(first), -one.memory_mb); });

@@ -56,7 +56,8 @@ Judgement equal(const FilterValue& given, const std::string& wanted) {
       fmt::format("error getting match value in expression: \"{}\" is not a valid {}", wanted, given.type_name()));
 }
 
-// Returns the worst-case cost. RE2 falls back to NFA simulation if a pattern does not fit its DFA.
+// Returns the worst-case cost of one comparison. For a regular expression, the cost grows with the pattern's size,
+// because RE2 falls back to NFA simulation if its DFA runs out of memory.
 std::uint64_t steps_of(const Filter::Expression& match, const FilterValue& value) {
   if (match.op != Operator::matches && match.op != Operator::in) return match.value.size() / 16;
   const std::uint64_t size = value.is_list() ? value.size() : value.text().value_or("").size();
@@ -76,7 +77,7 @@ class Evaluation {
     for (const std::string& part : one.selector) name_bytes += 16 + part.size();
     if (!budget_.spend(8 + name_bytes / 4)) return Error(too_expensive);
     if (one.kind == Kind::all_of || one.kind == Kind::any_of) {
-      const bool ends = one.kind == Kind::any_of;  // the result that short-circuits
+      const bool ends = one.kind == Kind::any_of;  // an operand with this result ends the evaluation
       for (const Filter::Expression& part : one.parts)
         if (auto said = evaluate(part, bindings); !said || *said == ends) return said;
       return !ends;
@@ -87,8 +88,8 @@ class Evaluation {
   }
 
  private:
-  // Follows the selector from `part` and evaluates the value found. Computed values live in the stack frame of their
-  // level.
+  // Follows the selector from index `part` and evaluates the value found. Each recursive call has its own `scratch`,
+  // which keeps a computed value alive during the deeper calls.
   Judgement follow(const Filter::Expression& one, std::size_t part, describe::JsonView view,
                    const Binding* bindings) const {
     const bool is_match = one.kind == Filter::Expression::Kind::match;
@@ -106,7 +107,7 @@ class Evaluation {
     }
     if (next.shape != nullptr) return follow(one, part + 1, next, bindings);
     if (part == 0) return Error(fmt::format("error finding value in datum: there is no field \"{}\"", name));
-    // A missing map key is empty, and never equals or contains a value.
+    // A missing key or index counts as an empty value, which never equals or contains anything.
     if (is_match) return (one.op == Operator::is_empty || one.op == Operator::is_nil) != one.negated;
     return one.kind == Filter::Expression::Kind::every;
   }
@@ -214,7 +215,7 @@ class Evaluation {
     const auto goes_on_after = [&](const json::value& key, describe::JsonView element) {
       const std::size_t key_bytes = key.is_string() ? key.get_string().size() : 0;
       budget_.spend((key_bytes + one.key_name.size() + one.value_name.size()) / 16);
-      // A single variable binds the list element or the map key.
+      // If only one variable is given, it is bound to the element for a list, and to the key for a map.
       const bool is_element = one.value_name.empty() && !key.is_string();
       const Binding first{one.key_name, is_element ? element : describe::view_of(key), bindings};
       const Binding second{one.value_name, element, &first};

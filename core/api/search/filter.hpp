@@ -15,7 +15,7 @@ namespace core::api {
 
 class Filter {
  public:
-  /// Syntax errors include their position.
+  /// Parses a filter. The message for a syntax error includes its position in `text`.
   static std::expected<Filter, std::string> parse(std::string_view text, base::Budget& budget);
 
   /// Whether the object matches. Fails if a field is missing or does not support the operator, or if the budget is

@@ -25,7 +25,7 @@ struct Filter::Expression {
   Kind kind = Kind::match;
   std::vector<Expression> parts;  // operands of all_of and any_of, or the body of some and every
 
-  std::vector<std::string> selector;  // ["TaskStates", "web", "State"]
+  std::vector<std::string> selector;  // for example ["TaskStates", "web", "State"]
   FilterOperator op = FilterOperator::equal;
   bool negated = false;
   std::string value;

@@ -24,7 +24,7 @@ bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 bool is_in_a_name(char c) { return is_letter(c) || is_digit(c) || c == '_' || c == '/'; }
 
-// Applies De Morgan's laws, so that only comparisons are negated.
+// Negates an expression using De Morgan's laws, so that only comparisons carry the `negated` flag.
 Expression negation(Expression one) {
   switch (one.kind) {
     case FilterKind::match:
@@ -112,13 +112,13 @@ class FilterParser {
     if (!path || !spaced_word("as")) return std::nullopt;
     out.selector = std::move(*path);
     const auto first = bound_name();
-    if (!first) return fail("expected a name");
+    if (!first) return fail("expected a variable name");
     out.key_name = *first;
     spaces();
     if (take(',')) {
       spaces();
       const auto second = bound_name();
-      if (!second) return fail("expected a second name");
+      if (!second) return fail("expected a second variable name");
       out.value_name = *second;
     }
     spaces();
@@ -148,7 +148,8 @@ class FilterParser {
     if (!wanted) return fail("expected a field, such as Name");
     const bool negated = spaced_words({"not", "in"});
     if (!negated && !spaced_word("in"))
-      return fail("expected an operator: ==, !=, in, contains, matches, is empty, is nil, or one of them with `not`");
+      return fail(
+          "expected an operator: ==, !=, [not] in, [not] contains, [not] matches, is [not] empty or is [not] nil");
     auto path = selector();
     if (!path) return fail("expected a field, such as Name");
     return Expression{.kind = FilterKind::match,
@@ -340,7 +341,7 @@ class FilterParser {
   }
   bool spaced_word(std::string_view one) { return spaced_words({one}); }
 
-  // Keeps the error of the alternative that parsed furthest.
+  // Records a syntax error. Only the error that is furthest into the text is kept.
   void note(std::string what) {
     if (!wanted_.empty() && at_ <= farthest_) return;
     farthest_ = at_;

@@ -25,14 +25,14 @@ namespace json = boost::json;
 using state::Table;
 
 constexpr std::size_t shortest_text = 2;
-constexpr std::size_t max_found = 100;  // results per context
+constexpr std::size_t max_found = 100;  // maximum number of results per context
 
 char in_lower_case(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 struct Match {
   std::size_t at = 0;  // offset of the match in the name
   std::string name;
-  std::vector<std::string> scope;  // the parent objects, starting with the namespace
+  std::vector<std::string> scope;  // identifies the object, for example by namespace and job ID
 
   // Earlier matches sort first, then shorter names.
   using Order = std::tuple<std::size_t, std::size_t, const std::string&, const std::vector<std::string>&>;
@@ -214,7 +214,8 @@ constexpr std::array kinds{SearchedKind{"allocs", Table::allocs, look_at_allocs}
                            SearchedKind{"vars", Table::variables, look_at_variables},
                            SearchedKind{"volumes", Table::csi_volumes, look_at_csi_volumes}};
 
-// Contexts that the caller cannot read are omitted. Requesting only such a context is an error.
+// Returns true if the caller may search this context. A search of all contexts skips the forbidden ones, and a search
+// of one forbidden context fails.
 bool may_look_at(const Call& call, const SearchedKind& kind) {
   if (const auto may = volumes::may_search(call, kind.name)) return *may;
   if (kind.name == "scaling_policy") return may_search_scaling_policies(call);

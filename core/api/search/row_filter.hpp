@@ -14,7 +14,7 @@ namespace core::api {
 
 class RowFilter {
  public:
-  /// Syntax errors include their position.
+  /// Parses a filter. The message for a syntax error includes its position in `text`.
   static std::expected<RowFilter, std::string> parse(std::string_view text, base::Budget& budget);
 
   /// Equivalent to Filter::matches on the row's JSON. `context` is passed to the shape's getters.

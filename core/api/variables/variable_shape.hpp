@@ -1,4 +1,4 @@
-// The JSON form of variables, and validation of their namespaces and paths.
+// The JSON form of variables, validation of their paths, and creation of the first root key.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// Routes that write, delete and lock variables. A conflict is reported with the stored variable, after a quorum has
-// confirmed leadership. The command checks again when it is applied, because another write may come first.
+// Routes that write, delete and lock variables. A conflict is reported only after a quorum has confirmed leadership.
+// The state store checks for conflicts again when it applies the command, because another write may be applied first.
 #include <optional>
 #include <utility>
 
@@ -122,7 +122,7 @@ std::optional<Outcome> conflict_of(const Call& call, const WantedVariable& wante
   const bool differs = compares && wanted.index != (before != nullptr ? before->modify_index : 0);
   const bool is_locked = before != nullptr && !before->lock.id.empty() && before->lock.id != wanted.lock.id;
   if (!differs && !is_locked) return std::nullopt;
-  // A deposed leader could report a stale conflict.
+  // Confirm leadership first, because a former leader could report a conflict based on stale state.
   if (!call.request.verified) return VerifyLeader{};
   json::object with = no_variable(wanted.namespace_, wanted.path);
   if (!differs || before == nullptr) return conflict(call, with, call.state().index());

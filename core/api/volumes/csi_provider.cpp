@@ -1,4 +1,5 @@
-// Routes that query the storage provider for snapshots and external volumes. The results are not stored.
+// Routes that list, create and delete snapshots, and list external volumes, through the CSI controller plugin. The
+// results are not stored.
 #include <fmt/format.h>
 #include <algorithm>
 #include "core/api/volumes/routes.hpp"
@@ -52,7 +53,7 @@ std::expected<csi::ListRequest, Answer> list_request(const Call& call) {
 
 Answer provider_page(const Call& call, std::string_view name, json::array entries, const std::string& next_token) {
   Answer out = finished(call, {{name, std::move(entries)}, {"NextToken", next_token}});
-  // The token comes from the plugin and may not be a valid header value.
+  // The token comes from the plugin and might contain characters that are invalid in a header.
   if (!next_token.empty() && std::ranges::all_of(next_token, [](char c) { return c >= ' ' && c <= '~'; }))
     out.headers["X-Nomad-NextToken"] = next_token;
   return out;

@@ -130,7 +130,8 @@ Outcome create_volume(Call& call, const SharedBatch& batch) {
       });
 }
 
-// As in Nomad, only an error rejects the volume, because many plugins send no confirmation.
+// Validates the volume with its controller plugin, if required, and stores it. As in Nomad, any response without an
+// error accepts the volume, because many plugins do not confirm the capabilities.
 Outcome validate_volume(Call& call, const SharedBatch& batch) {
   const CsiVolume& volume = batch->volumes[batch->at];
   const auto plugin = state::csi_plugin(call.state(), volume.plugin_id);

@@ -144,7 +144,7 @@ Outcome provision(Call& call, VolumeOperation operation, const DynamicHostVolume
   return commit_then(
       put(call, before != nullptr ? *before : volume, true),
       [=](Call& later, const Result& reserved) mutable -> Outcome {
-        // A concurrent request took the name on that node.
+        // If a concurrent request took the volume's name on the chosen node, choose another node.
         if (!reserved && asked.node_id.empty() && later.state().host_volume_on(volume.node_id, volume.name) != nullptr)
           return provision(later, operation, asked, before);
         const auto stored = later.state().row<state::HostVolumes>(state::HostVolumes::key(volume));

@@ -61,7 +61,7 @@ Outcome list_csi_volumes(Call& call) {
   if (!call.may(call.shows, call.namespace_())) return permission_denied();
   const std::string node_id = call.query.get("node_id");
   const auto wanted = [&](const model::CsiVolume& volume) {
-    if (!call.query.has("type")) return false;  // as in Nomad
+    if (!call.query.has("type")) return false;  // as in Nomad, the list is empty without `type`
     const auto is_on_node = [&](const auto& claim) { return claim.second.node_id == node_id; };
     return volume.id.starts_with(call.query.get("prefix")) && fits_query(call, "plugin_id", volume.plugin_id) &&
            (node_id.empty() || std::ranges::any_of(volume.claims, is_on_node));
@@ -127,7 +127,7 @@ Outcome csi_read(Call& call) {
 }
 
 Outcome list_plugins(Call& call) {
-  const bool wants_csi = call.query.get("type") == "csi";  // there is no other type
+  const bool wants_csi = call.query.get("type") == "csi";  // "csi" is the only plugin type
   if (wants_csi && !call.identity.rights->on_plugins().may("list")) return permission_denied();
   return read_tables(call, {Table::nodes, Table::jobs, Table::job_summaries}, [&] {
     json::array out;

@@ -15,7 +15,8 @@ struct Found {
   std::string name;
 };
 
-// Each returns the objects visible to the caller in the query's namespace.
+// The volume functions return the volumes in the query's namespace that the caller may see. find_plugins() returns all
+// plugins, so call may_search() first.
 std::vector<Found> find_host_volumes(const Call& call);
 std::vector<Found> find_csi_volumes(const Call& call);
 std::vector<Found> find_plugins(const Call& call);

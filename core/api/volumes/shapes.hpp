@@ -8,7 +8,7 @@ namespace core::api::volumes {
 
 boost::json::object volume_json(const model::DynamicHostVolume& volume);
 boost::json::object volume_stub(const model::DynamicHostVolume& volume);
-/// Omits secrets and mount flags.
+/// Omits the secrets and redacts the mount flags.
 boost::json::object volume_json(const model::CsiVolume& volume, const state::CsiPlugin& plugin);
 boost::json::object volume_stub(const model::CsiVolume& volume, const state::CsiPlugin& plugin);
 boost::json::object plugin_json(const state::CsiPlugin& plugin);

@@ -18,8 +18,8 @@ using Next = std::function<Outcome(Call&, const Result&)>;
 
 /// Commits the command and passes the result to `next`.
 Outcome commit_then(state::Command command, Next next);
-/// Calls a node. If it is unknown, down or disconnected, the error "No path to node" goes to `unreachable` if set, and
-/// otherwise to `next`.
+/// Sends `what` to a node and passes the result to `next`. If the node is unknown, down or disconnected, the error "No
+/// path to node" is passed to `unreachable`, or to `next` if `unreachable` is not set.
 Outcome ask_node(Call& call, const std::string& node_id, const wire::rpc::VolumeCall& what, Next next,
                  Next unreachable = {});
 
@@ -54,7 +54,7 @@ std::expected<T, Answer> body_member(const Call& call, std::string_view name) {
   if (!body) return std::unexpected(std::move(body.error()));
   const boost::json::value* const found = member(*body, name);
   boost::json::value given = found != nullptr ? *found : nullptr;
-  if (given.is_object()) given.get_object().erase("State");  // set by servers; the Go client sends ""
+  if (given.is_object()) given.get_object().erase("State");  // only servers set State, but the Go client sends ""
   auto value = describe::from_json<T>(given);
   if (!value) return std::unexpected(failure(400, std::string(name) + ": " + value.error().text()));
   return std::move(*value);

@@ -31,7 +31,8 @@ world::MakeAllocDir AllocFolder::order() const {
     const drivers::Row* const driver = drivers::find_row(task.spec().driver);
     if (driver == nullptr || driver->abilities.files != drivers::Files::image) continue;
     effect.secrets[name].for_any_user = true;
-    // The link makes "alloc/x" refer to the container's /alloc/x, both as a destination and as a mount source.
+    // Link the shared directory into the task directory, so that the path "alloc/x" refers to /alloc/x in the
+    // container, whether the job uses it as a destination or as a mount source.
     effect.linked_tasks.push_back(name);
   }
   effect.access = folder_access(*placement_.group, facilities_.config.options);

@@ -3,9 +3,9 @@
 //   Absent -> Making -> [migrating ->] Present -> Removed
 //               +--> Failed <--+
 //
-// After an agent restart, an existing directory is Present immediately, but is usable only once the host has restored
-// it: a reboot removes the secrets mounts, and a power loss may lose directories. The restore is retried until it
-// succeeds.
+// After an agent restart, an existing directory starts in the Present state, but cannot be used until the host has
+// restored it. This is needed because a reboot removes the secrets mounts, and directories can be lost in a power
+// failure. The restore is retried until it succeeds.
 //
 // Progress and errors are reported as task events.
 #pragma once
@@ -34,7 +34,7 @@ class AllocFolder {
   /// Creates the directory. Requires is_absent(). The allocation must already be persisted, or a restarted agent would
   /// not know about the directory and would never remove it.
   void make(Turn& turn, const Predecessor& predecessor);
-  /// Handles the host's response to make().
+  /// Handles the host's response to a request to create or restore the directory.
   void made(Turn& turn, const world::AllocDirMade& answer);
   /// Cancels any migration or restore. Call when all tasks have ended.
   void stop();

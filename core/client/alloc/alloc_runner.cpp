@@ -103,8 +103,8 @@ void AllocRunner::stop_for_disconnect(Turn& turn) {
   if (alloc().job->type != "batch" || is_told_to_stop() || is<Stopping>()) return destroy(turn);
   const TaskRunner::FailRequested fail{
       task_event::killing_failed("No response from the servers within stop_on_client_after")};
-  // A task without a process fails immediately. A running task is killed before it is marked as failed, so that its
-  // shutdown delay is skipped.
+  // Fail the tasks that are not running first. Running tasks are failed only after destroy() has begun to kill them,
+  // because destroy() skips their shutdown delay.
   for (auto& [name, task] : tasks_.all())
     if (!task.is_running() && !is_poststop(task.spec())) task.feed(turn, fail);
   destroy(turn);
@@ -317,7 +317,7 @@ bool AllocRunner::advance_network(Turn& turn) {
   if (is<Refused>()) return false;
   const bool was_gone = network_.is_gone();
   if (!network_.is_ready()) tasks_.leave_lost_network(turn, network_.is_broken());
-  // An incomplete network is not modified while a task may be running in it.
+  // Create the network only while all tasks are idle, because a task may still be running in the old network.
   const auto demand = tasks_.have_ended() ? remove : folder_.is_present() && tasks_.are_idle() ? make : none;
   if (const auto failure = network_.advance(turn, demand)) {
     tasks_.fail_setup(turn, "pre-run hook \"network\" failed: " + *failure);

@@ -4,7 +4,8 @@
 //   Waiting -> Preparing -> Running -> Stopping -> Ended          Refused
 //      +-----------+---------------------^
 //
-// Every function that takes a Turn finishes by advancing the state machine and emitting AllocChanged.
+// Unless noted otherwise, each public function that takes a Turn then advances the state machine and emits
+// AllocChanged.
 //
 // Invariants:
 // - The state in alloc() is reported to the servers only when durable() is true.
@@ -28,11 +29,11 @@ namespace core::client {
 
 class AllocRunner {
  public:
-  /// `stored` is null for a newly placed allocation. After an agent restart it is empty if the task state file is
-  /// missing; the tasks then still wait for confirmation from the servers.
+  /// `stored` is null for a new allocation. If the state file is missing after a restart, `stored` points to an empty
+  /// StoredTasks, and the tasks wait for the servers to confirm the allocation.
   AllocRunner(Turn& turn, const Facilities& facilities, model::Allocation alloc, const StoredTasks* stored);
 
-  /// Starts the allocation once no other allocation blocks it. Requires is_waiting().
+  /// Starts the allocation. Call this once no other allocation blocks it. Requires is_waiting().
   void release(Turn& turn, Predecessor predecessor);
   /// Applies a newer version from the servers. Client-owned fields, such as task states, are kept.
   void update(Turn& turn, model::Allocation newer);

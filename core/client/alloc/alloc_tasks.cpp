@@ -15,8 +15,8 @@ AllocTasks::AllocTasks(Turn& turn, const Facilities& facilities, const Placement
                        const GroupNetwork& network, const StoredTasks* stored)
     : facilities_(facilities), placement_(placement) {
   if (placement.group == nullptr) return;
-  // Restored tasks wait for the servers' allocation list, because they may have been replaced in the meantime. System
-  // jobs are never replaced, so they do not wait.
+  // Restored tasks wait for the servers' allocation list, because the allocation may have been replaced while the agent
+  // was down. Allocations of system jobs never move to another node, so their tasks do not wait.
   const bool wait_for_servers = stored != nullptr && placement.alloc.job->type != "system";
   const StoredTask nothing;
   for (const model::Task& spec : placement.group->tasks) {
@@ -55,7 +55,8 @@ void AllocTasks::leave_lost_network(Turn& turn, bool at_once) {
 bool AllocTasks::start_next(Turn& turn, bool is_stopping) {
   bool moved = false;
   for (auto& [name, task] : tasks_) {
-    // Driver fingerprinting can be slow, because it runs programs or queries a container engine.
+    // A task waits until its driver is fingerprinted. That can take a while, because fingerprinting runs programs or
+    // queries a container engine.
     if (!may_start(task, is_stopping) || !facilities_.drivers.is_detected(task.spec().driver)) continue;
     if (const auto mistake = service_without_address()) {
       fail_setup(turn, "pre-run hook \"group_services\" failed: " + *mistake);

@@ -36,7 +36,7 @@ class AllocTasks {
   /// Kills the next tasks in kill order once all earlier ones have ended. Returns true if any task changed.
   bool kill_next(Turn& turn, bool poststop_too, bool skip_delay);
 
-  /// Returns the TaskPlace for the group as a whole. Requires at least one task.
+  /// Returns the TaskPlace used to resolve group-level settings, such as group services. Requires at least one task.
   TaskPlace place_of_group() const { return group_place(tasks_.begin()->second.place()); }
   bool have_ended() const;
   bool has_any_started() const;

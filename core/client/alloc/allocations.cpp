@@ -101,7 +101,8 @@ void Allocations::on(Turn& turn, const ClientStarted& started) {
 void Allocations::put(Turn& turn, const model::Allocation& alloc) {
   if (AllocRunner* const held = find(alloc.id)) {
     if (alloc.alloc_modify_index == held->alloc().alloc_modify_index) return;
-    // The servers may have lost earlier reports if they were restored from an older snapshot.
+    // Report the status again if the servers have a different one. They may have lost earlier reports by being restored
+    // from an older snapshot.
     if (alloc.client_status != held->alloc().client_status || (held->ended() && has_a_running_task(alloc)))
       turn.tell(AllocReportLost{alloc.id});
     held->update(turn, alloc);

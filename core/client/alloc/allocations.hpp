@@ -2,10 +2,11 @@
 // that no longer exist on the servers.
 //
 // A plan may give a new allocation the resources of allocations that it stops. A new allocation therefore waits:
-// - until all changes in the servers' list are applied and the list shows no previous allocation on another node;
+// - until all changes in the servers' allocation list are applied;
+// - while that list marks it as waiting for a previous allocation on another node;
 // - while its previous allocation, or an allocation that it preempted, still runs here;
-// - while another allocation holds one of its ports or cores, or writes to one of its host volumes;
-// - while it does not fit beside the running allocations and some of those are stopping.
+// - while another allocation holds one of its ports or cores, or has a conflicting claim on a host volume;
+// - while the node lacks the resources for it and some other allocation is stopping.
 #pragma once
 
 #include <map>
@@ -31,7 +32,8 @@ class Allocations {
 
   /// Adds or updates an allocation received from the servers.
   void put(Turn& turn, const model::Allocation& alloc);
-  /// Call after put() for every change in `list`. Allocations that the list does not mark as waiting may then start.
+  /// Allows the allocations in `list` to start, except those that it marks as waiting. Call this once, after all
+  /// changed allocations in the list have been passed to put().
   void admit(Turn& turn, const wire::rpc::NodeAllocs& list);
   /// Removes an allocation that no longer exists on the servers. Kills its tasks, waits until their terminal state is
   /// persisted, deletes the directory and the record, and emits AllocRemoved.
@@ -71,7 +73,8 @@ class Allocations {
   /// Returns the name of the task's driver, or "" if the task does not exist.
   std::string driver_of(const world::TaskKey& key) const;
   bool is_being_removed(const std::string& id) const { return to_remove_.contains(id); }
-  /// True if all allocations have ended and their terminal state is persisted.
+  /// True if all allocations have ended and their terminal state is persisted. If `but_system_jobs` is set, system
+  /// allocations are ignored unless they have been asked to stop.
   bool have_all_ended(bool but_system_jobs = false) const;
   const StepCounts& step_counts() const { return step_counts_; }
 

@@ -10,7 +10,7 @@ namespace core::client {
 
 world::FolderAccess folder_access(const model::TaskGroup& group, const Options& options) {
   world::FolderAccess access;
-  std::set<std::pair<std::string, std::string>> parties;  // tasks that have the same rights on the host count once
+  std::set<std::pair<std::string, std::string>> parties;  // the distinct (driver, user) pairs of the tasks
   bool has_confined_task = false;
   for (const model::Task& task : group.tasks) {
     const drivers::Row* const row = drivers::find_row(task.driver);

@@ -8,8 +8,9 @@
 namespace core::client {
 
 /// Returns the access rules for the group's allocation directory:
-/// - The user of a task without filesystem isolation needs access. A root task may switch to any user, as web servers
-///   do, so its directory is open to all users unless the operator has configured private directories.
+/// - If a task has no filesystem isolation, the user that it runs as gets access.
+/// - A root task may switch to another user, as web servers do. The directory is then open to all users, unless
+///   the operator has configured private directories.
 /// - Setuid bits are disabled unless all tasks run on the host with the same driver and user. Such tasks could place a
 ///   setuid program elsewhere anyway, and may need one here, for example for a build in a chroot.
 world::FolderAccess folder_access(const model::TaskGroup& group, const Options& options);

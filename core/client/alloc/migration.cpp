@@ -24,7 +24,7 @@ constexpr std::size_t max_folder_depth = 200;
 constexpr std::size_t max_changes_at_once = 256;
 constexpr std::size_t max_json_on_loop = 64 * 1024;
 
-// Errors appear in task events, which must be valid UTF-8.
+// URL-escapes `bytes` if they are not valid UTF-8. Errors appear in task events, which must be valid UTF-8.
 std::string printable(const std::string& bytes) { return base::is_utf8(bytes) ? bytes : base::url_escaped(bytes); }
 
 FileChange owner_of(const std::string& path, const RemoteFile& file) {
@@ -106,15 +106,17 @@ Migration::Action Migration::on_allocation(const std::string& body) {
   const auto previous = parse_remote_allocation(body);
   if (!previous) return fail(asked_.target + " did not return JSON");
   if (previous->status == "complete" || previous->status == "failed") return walk();
-  if (previous->status == "lost") return fail("its node is down");
-  return get(Stage::node, "/v1/node/" + base::url_escaped(previous->node_id), "the status of the previous node");
+  if (previous->status == "lost") return fail("the previous allocation's node is down");
+  return get(Stage::node, "/v1/node/" + base::url_escaped(previous->node_id),
+             "the status of the previous allocation's node");
 }
 
-// The node may be down before the servers mark the allocation as lost.
+// Checks the node's status too, because the node can be down before the servers mark its allocation as lost.
 Migration::Action Migration::on_node(const std::string& body) {
   const auto status = parse_remote_node_status(body);
   if (!status) return fail(asked_.target + " did not return JSON");
-  return *status == "down" ? fail("its node is down") : ask_for_allocation(previous_poll_interval);
+  return *status == "down" ? fail("the previous allocation's node is down")
+                           : ask_for_allocation(previous_poll_interval);
 }
 
 Migration::Action Migration::on_listing(const std::string& body) {

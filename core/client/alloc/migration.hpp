@@ -6,8 +6,8 @@
 //   Migration::Action action = migration.begin();   // assign a token to the request and send it
 //   action = migration.on(now, answer);             // pass in the response; repeat until Done
 //
-// Invariants: at most one request is in flight, with at most one chunk of a file. Done without an error means that all
-// data is copied and synced. After an error the directories are emptied, so that tasks never see partial data.
+// Invariants: at most one request is in flight, and it carries at most one chunk of a file. Done without an error means
+// that all data is copied and synced. After an error the directories are emptied, so that tasks never see partial data.
 #pragma once
 
 #include <cstdint>
@@ -89,13 +89,13 @@ class Migration {
 
   Get asked_;
   int failures_ = 0;         // failed attempts of the current request
-  std::string first_error_;  // set while the request is retried with the other protocol
+  std::string first_error_;  // the original error, kept while retrying after a switch between HTTP and HTTPS
 
   std::size_t next_root_ = 0;
   std::vector<OpenFolder> folders_;  // stack from the root to the current directory
   bool is_listed_ = true;            // the current directory has been listed
   std::optional<OpenFile> file_;
-  std::vector<world::AllocFileChange> changes_;  // not sent yet
+  std::vector<world::AllocFileChange> changes_;  // file changes not yet sent to the host
   std::string error_;
 };
 

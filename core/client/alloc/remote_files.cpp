@@ -38,7 +38,8 @@ std::uint64_t remote_number(const boost::json::value& value, std::string_view na
   return error ? 0 : number;
 }
 
-// Parses Go's file mode format: letters for the type and special bits, then nine for permissions ("dgrwxr-x---").
+// Returns the file type from a Go file mode string such as "dgrwxr-x---". The string has letters for the type and
+// special bits, followed by nine characters for the permissions.
 RemoteFile::Kind kind_of_mode(std::string_view text) {
   using enum RemoteFile::Kind;
   if (text.starts_with('d')) return folder;

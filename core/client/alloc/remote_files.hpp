@@ -27,7 +27,7 @@ struct RemoteAllocation {
   std::string status;  // the allocation's client status
   std::string node_id;
 };
-// Returns nullopt if the body is not JSON.
+// These functions return nullopt if the body is not JSON.
 std::optional<RemoteAllocation> parse_remote_allocation(std::string_view body);
 std::optional<std::string> parse_remote_node_status(std::string_view body);
 

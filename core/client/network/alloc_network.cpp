@@ -11,7 +11,7 @@ namespace {
 
 constexpr int max_tries = 3;  // retry as Nomad does, because concurrent plugin runs can conflict
 constexpr Duration try_again = 1s;
-constexpr Duration poll_interval = 100ms;  // poll interval while another network is being created
+constexpr Duration poll_interval = 100ms;  // how often to check whether the node's first network is ready
 constexpr Duration rules_timeout = 30s;
 constexpr std::uint64_t rules_output = 4096;
 

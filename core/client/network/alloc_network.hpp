@@ -1,10 +1,10 @@
 // Manages the network of one allocation: its namespace and the CNI plugin setup.
 //
 // Invariants:
-// - The intent to create or remove is persisted first. After a crash at any point, the restarted agent removes the
-//   leftovers and starts over.
-// - A network is up() only when it is complete and persisted as complete. Tasks start only then.
-// - Teardown runs in reverse order, with the namespace last. is_gone() is true only when everything is removed.
+// - The intent to create or remove the network is persisted first. If the agent crashes during either operation,
+//   it removes the partial network after the restart.
+// - is_up() is true only when setup is complete. Tasks start only after that state has been persisted.
+// - Teardown runs in reverse order, with the namespace last. is_gone() is true only after teardown has finished.
 //
 // Emits AllocProgressed after each host response.
 #pragma once
@@ -46,7 +46,7 @@ class AllocNetwork {
   /// Call when the state as of the last mark_saved() has been written to disk.
   void persisted(Turn& turn);
   void wake(Turn& turn);
-  /// Return and clear a pending request for a driver to hold or release the namespace.
+  /// These functions return true once for each request that a driver hold or release the namespace.
   bool take_hold() { return std::exchange(hold_, false); }
   bool take_release() { return std::exchange(release_, false); }
   void held(Turn& turn, const drivers::NetworkHeld& held);
@@ -55,7 +55,7 @@ class AllocNetwork {
   Instant deadline() const { return retry_at_; }
 
   bool is_up() const { return phase_ == Phase::up; }
-  /// True for a restored network until held() confirms that the driver process that owns the namespace still exists.
+  /// True after an agent restart, until held() reports whether the driver process that owns the namespace is alive.
   bool awaits_holder() const { return awaits_holder_; }
   bool is_gone() const { return phase_ == Phase::none; }
   /// True if stored() has changed and must be persisted.
@@ -79,7 +79,7 @@ class AllocNetwork {
     adding,    // running CNI ADD for each plugin
     up,
     closing,   // persisting the intent to remove the network
-    left,      // left in an unknown state by a previous agent process
+    left,      // broken, or left incomplete by a previous agent process
     listing,   // listing iptables rules after a failure
     purging,   // deleting leftover iptables rules
     deleting,  // running CNI DEL for each plugin
@@ -115,7 +115,7 @@ class AllocNetwork {
   std::string config_;  // the configuration that the existing network was created with
   CniNetwork network_;  // the parsed form of config_
   CniAttachment attachment_;
-  std::size_t plugin_ = 0;  // index of the next plugin to call; while deleting, of the last one called
+  std::size_t plugin_ = 0;  // index of the next plugin during setup, or the current plugin during teardown
   bool is_clean_ = true;    // no call failed or was interrupted, so CNI DEL is enough to clean up
   int removals_ = 0;        // consecutive teardown attempts
   std::string removal_error_;

@@ -10,7 +10,7 @@
 namespace core::client {
 namespace {
 
-// The retry delay doubles each time, for a total of about 100 seconds.
+// The maximum number of teardown attempts. The delay between them doubles each time and totals about 100 seconds.
 constexpr int max_removals = 10;
 constexpr Duration first_pause = 100ms;
 constexpr Duration purge_timeout = 30s;

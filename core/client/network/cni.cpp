@@ -69,7 +69,7 @@ std::string joined(std::map<std::string, std::string> args, const std::string& n
       (*settings)["NetNS"] = network_namespace;
       own->second = json::serialize(*settings);
     }
-  args.try_emplace("IgnoreUnknown", "true");  // each plugin also receives the other plugins' arguments
+  args.try_emplace("IgnoreUnknown", "true");  // plugins must ignore arguments meant for other plugins
   std::string out;
   for (const auto& [name, value] : args) out += fmt::format("{}{}={}", out.empty() ? "" : ";", name, value);
   return out;

@@ -37,7 +37,8 @@ class CniHost {
   /// Returns the CNI configuration for a network mode such as "bridge" or "cni/lan". Returns "" for a loopback-only
   /// network, and nullopt if the network does not exist.
   std::optional<std::string> network(std::string_view mode) const;
-  /// True if the plugins for `mode` are installed.
+  /// True if the node supports the network mode. "bridge" requires can_bridge(), and "cni/NAME" requires a
+  /// configuration with that name. Always false for "none".
   bool offers(std::string_view mode) const {
     return network(mode) && (mode == "bridge" ? can_bridge() : mode != "none");
   }

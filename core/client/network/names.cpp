@@ -40,7 +40,8 @@ bool runs_in_container(const model::Task& task) {
   return row != nullptr && row->abilities.files == drivers::Files::image;
 }
 
-// Variables added by task steps are not available, because the network is created before any task starts.
+// Returns the hostname that the group's containers share. It cannot use variables added by task preparation steps,
+// because the network is created before those steps run.
 std::string hostname_of_containers(const TaskPlace& any) {
   for (const model::Task& task : any.group.tasks) {
     if (!runs_in_container(task)) continue;
@@ -59,7 +60,8 @@ std::string hostname_of_containers(const TaskPlace& any) {
   return name.substr(0, container_name_length);
 }
 
-// Resolves "host-gateway", Docker's alias for the host, which is otherwise understood only by the engine.
+// Replaces Docker's alias "host-gateway" with the host's IP address. The container engine cannot do this, because the
+// client writes /etc/hosts itself.
 std::string address_of_extra_host(const TaskPlace& place, std::string written) {
   if (written != "host-gateway") return written;
   for (const char* const attribute : {"driver.docker.bridge_ip", "unique.network.ip-address"})

@@ -76,7 +76,8 @@ std::string removal_of_rules(std::string_view listed) {
   const std::array chains{std::string_view(masquerade), std::string_view(mapped_ports)};
   const auto is_own = [&](std::string_view chain) { return std::ranges::find(chains, chain) != chains.end(); };
 
-  // Rules in the filter table identify an allocation by its address, which may have been reassigned since.
+  // Rules in the filter table identify an allocation only by its IP address. Skip any address that has been reassigned
+  // to another allocation.
   std::set<std::string_view> addresses;
   std::set<std::string_view> of_others;
   for (const Rule& rule : all.rules)

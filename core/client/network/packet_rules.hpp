@@ -1,7 +1,8 @@
 // Finds and removes the iptables rules that CNI plugins created for an allocation.
 //
-// Plugins normally remove their own rules, but a plugin killed during cleanup misses the remaining rules on its next
-// run. Chain names are derived from a digest of the network name and the allocation ID.
+// Plugins normally remove their own rules. If a plugin is killed during cleanup, however, it does not find the
+// remaining rules on its next run. This code finds them by their chain names, which contain a digest of the network
+// name and the allocation ID.
 #pragma once
 
 #include <set>

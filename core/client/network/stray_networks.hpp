@@ -1,5 +1,6 @@
-// At startup, removes network namespaces that no stored allocation owns, as happens when the state directory is
-// deleted. Also removes stale iptables rules restored at boot, which would forward ports to an unused address.
+// At startup, removes network namespaces that belong to no stored allocation, for example after the state directory was
+// deleted. Also removes stale iptables rules that the host restored at boot, because they would forward ports to an
+// unused address.
 #pragma once
 
 #include <map>

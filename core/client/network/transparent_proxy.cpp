@@ -49,7 +49,8 @@ std::int32_t port_inside(const model::Allocation& alloc, const std::string& labe
   return found->to > 0 ? found->to : found->value;
 }
 
-// Static ports and exposed paths must be reachable from outside the mesh.
+// Returns the inbound ports that bypass the proxy: those in `exclude_inbound_ports`, static ports, and the listener
+// ports of exposed paths.
 std::vector<std::string> open_inbound_ports(const TaskPlace& place, const model::ConnectProxy& proxy) {
   std::vector<std::string> labels = proxy.transparent_proxy->exclude_inbound_ports;
   for (const model::Port& port : place.group.networks.front().reserved_ports) labels.push_back(port.label);

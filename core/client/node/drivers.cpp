@@ -46,7 +46,7 @@ void Drivers::on(Turn& turn, const HostKnown& known) {
       use(turn, entry, [&](drivers::Driver& driver, drivers::Out& out) { driver.begin(turn.now, *known.host, out); });
 }
 
-// Version probes can be slow, so they must not delay tasks that use other drivers.
+// Run the drivers' version probes after startup, so that a slow probe does not delay drivers that need no probe.
 void Drivers::on(Turn& turn, const ClientStarted&) {
   world::FingerprintHost fingerprint;
   for (const auto& [name, entry] : drivers_)

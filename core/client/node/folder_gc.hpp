@@ -1,5 +1,6 @@
-// Garbage collects the directories and logs of terminal allocations when space runs low, oldest first. Unless an
-// operator forces collection, a directory is kept until the servers know that the allocation has ended.
+// Garbage collects the directories and logs of terminal allocations, oldest first, when disk space or inodes run low or
+// there are more than `gc_max_allocs` allocations. Unless an operator forces collection, a directory is kept until the
+// servers know that the allocation has ended.
 #pragma once
 
 #include <algorithm>

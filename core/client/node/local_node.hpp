@@ -15,7 +15,7 @@ class LocalNode {
   void set(model::Node node) { node_ = std::move(node); }
   /// Applies `edit`, recomputes the node class, and emits NodeChanged if the servers need the update.
   void change(Turn& turn, base::FunctionRef<void(model::Node&)> edit);
-  /// The node first registers as `initializing`, and as `ready` after this call.
+  /// Changes the node's status from `initializing` to `ready` for later registrations.
   void set_ready() { node_.status = model::NodeStatus::ready; }
 
  private:

@@ -18,7 +18,8 @@ model::Node make_node(const Config& config, std::string id, std::string secret_i
 
 /// Replaces the node's processors, memory and host networks.
 void set_hardware(model::Node& node, const Config& config, const world::HostFingerprinted& host);
-/// Without CNI plugins, the node offers bridge networking only if a driver provides it.
+/// Adds or removes the node's bridge network, depending on whether a healthy driver can provide one. Does nothing if
+/// CNI plugins provide the bridge.
 void set_group_networks(model::Node& node);
 /// Updates the node's drivers, attributes and class from a driver fingerprint.
 void set_driver(model::Node& node, const drivers::Found& found, WallTime now);
@@ -29,8 +30,8 @@ void add_attributes(model::Node& node, const std::map<std::string, std::string>&
 /// True if the change affects scheduling or the node details that the servers show.
 bool differs_for_servers(const model::Node& before, const model::Node& after);
 
-/// Returns a "v1:…" hash of the datacenter, class, pool, and all attributes and metadata without the `unique.` prefix.
-/// Nodes with the same hash are equivalent in feasibility checks.
+/// Returns a "v1:…" hash of the datacenter, class, pool, attributes and metadata, excluding `nomad.advertise.address`
+/// and keys with the `unique.` prefix. Nodes with the same hash are equivalent in feasibility checks.
 std::string computed_class(const model::Node& node);
 
 }  // namespace core::client

@@ -12,7 +12,8 @@ constexpr std::string_view default_alias = "default";
 
 bool is_link_local(std::string_view ip) { return ip.starts_with("fe80:") || ip.starts_with("169.254."); }
 
-// Returns addresses without prefix lengths. Link-local addresses are not routable, so they are only a fallback.
+// Returns the interface's addresses without prefix lengths. Link-local addresses are not routable, so they are returned
+// only if the interface has no others.
 std::vector<std::string> ips_of(const world::NetworkInterface& interface) {
   std::vector<std::string> ips;
   for (const std::string& address : interface.addresses) ips.push_back(address.substr(0, address.find('/')));

@@ -68,7 +68,8 @@ void SecretProviders::listed(Turn& turn, const world::ProgramRan& ran) {
   }
   std::set<std::string> names = provider_names_in(*listing);
   if (names.size() > max_secret_providers) {
-    turn.log(world::LogLevel::warn, "too many secret provider plugins, using only the first ones in name order",
+    turn.log(world::LogLevel::warn,
+             "too many secret provider plugins; loading them in alphabetical order up to the limit",
              {{"dir", folder_}, {"limit", std::to_string(max_secret_providers)}});
     names.erase(std::next(names.begin(), max_secret_providers), names.end());
   }

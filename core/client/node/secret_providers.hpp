@@ -36,8 +36,8 @@ class SecretProviders {
   Startup& startup_;
   Calls::Owner calls_;
   std::map<std::string, std::string> versions_;  // versions set on the node, by provider
-  std::uint64_t round_ = 0;                      // used to ignore responses from earlier rounds
-  std::size_t unanswered_ = 0;                   // pending fingerprints in this round
+  std::uint64_t round_ = 0;                      // counts detection runs, to ignore outdated responses
+  std::size_t unanswered_ = 0;                   // pending fingerprints in the current detection run
   Instant holds_start_until_ = Instant::never();
 };
 

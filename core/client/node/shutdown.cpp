@@ -16,7 +16,8 @@ constexpr Duration kill_margin = 5s;  // time for the host to force-kill tasks
 void Shutdown::on(Turn& turn, const LeaveRequested&) {
   if (!std::holds_alternative<Staying>(state_)) return;
   turn.log(world::LogLevel::info, "leaving");
-  // Without `force`, the remaining allocations only begin to stop at the deadline.
+  // Without `force`, the remaining allocations begin to stop at the drain deadline, so allow extra time for their tasks
+  // to exit.
   const Duration to_kill = config_.leave.force ? Duration{} : config_.max_kill_timeout + kill_margin;
   ask(turn, turn.now.instant + config_.leave.deadline + to_kill);
 }

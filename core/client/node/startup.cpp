@@ -75,7 +75,8 @@ void Startup::make_node_when_ready(Turn& turn) {
     return;
   }
   state_ = StoringIds{std::move(started)};
-  // This also syncs any data that the previous agent process left unsynced.
+  // Store the new IDs. If IDs already exist, sync the state directory instead, because the previous agent process may
+  // have left unsynced data.
   store_ids(turn, has_ids ? store_.settle() : store_.put_ids(id, secret));
 }
 

@@ -6,7 +6,8 @@ namespace core::client {
 namespace {
 
 constexpr Duration max_wait = 5min;
-// Polling is needed because the end of an allocation on another node does not wake this node's blocking query.
+// How often to poll while waiting for a previous allocation on another node. The blocking query does not return when
+// that allocation ends, because it watches only this node's allocations.
 constexpr Duration predecessor_poll = 500ms;
 constexpr Duration watch_timeout = 30s;
 constexpr Duration pull_retry = 30s;

@@ -59,7 +59,7 @@ class AllocWatch {
   std::uint64_t seen_index_ = 0;   // highest server index seen for any local allocation
   std::size_t batch_ = max_batch;  // batch size; reduced when a response is too large
   bool has_listed_ = false;
-  bool has_waiting_ = false;  // the last list had allocations that wait for another node
+  bool has_waiting_ = false;  // a listed allocation is waiting for its previous allocation on another node
 };
 
 }  // namespace core::client

@@ -11,7 +11,7 @@ void Disconnect::on(Turn& turn, const ClientStarted& started) {
   if (due.unix_ns > 0 && due < turn.now.wall) overdue_at_start_ = turn.now.wall - due;
 }
 
-// A registration starts the node's TTL again, unless the servers have marked the node down.
+// A registration resets the heartbeat TTL, so it counts as server contact unless the node is marked down.
 void Disconnect::on(Turn& turn, const Registered& registered) {
   if (registered.heartbeat_ttl > Duration{}) heard(turn);
 }

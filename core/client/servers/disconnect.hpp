@@ -1,8 +1,9 @@
 // Stops allocations when no heartbeat has succeeded for their `stop_on_client_after`. By then the servers have
 // rescheduled them or are about to.
 //
-// An agent restart must not extend the limit. While such allocations exist, the next heartbeat's due time is persisted
-// after each response, and a restarted agent counts from that time.
+// An agent restart must not extend this time limit. While any allocation sets `stop_on_client_after`, the client
+// persists the next heartbeat's due time after each response. A restarted agent measures the disconnection from that
+// time.
 #pragma once
 
 #include "core/client/alloc/allocations.hpp"

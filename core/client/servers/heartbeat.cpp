@@ -10,7 +10,7 @@ namespace {
 constexpr Duration first_heartbeat_within = 10s;
 constexpr Duration default_ttl = 10s;    // used if the server sends no TTL
 constexpr Duration servers_grace = 10s;  // the servers' default grace period after the TTL
-constexpr Duration min_grace = 1s;       // lower bound, for servers with a shorter grace period
+constexpr Duration min_grace = 1s;       // the shortest grace period that a server is assumed to use
 
 }  // namespace
 

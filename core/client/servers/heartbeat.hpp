@@ -14,8 +14,9 @@ class Heartbeat {
   Heartbeat(const Config& config, Calls& calls, NodeIdentity& identity, ServerLink& link, Registration& registration)
       : config_(config), identity_(identity), link_(link), registration_(registration), call_(calls, link) {}
 
-  /// The heartbeat RPC timeout. It is short enough to try three servers within the grace period after the TTL. In
-  /// nomad#17974, every client lost its allocations when the leader was unreachable for 30 seconds.
+  /// The heartbeat RPC timeout. It is short enough to try three servers within the grace period after the TTL. This
+  /// avoids Nomad issue #17974, in which all clients lost their allocations when the leader was unreachable for 30
+  /// seconds.
   static constexpr Duration timeout = 3s;
 
   void on(Turn& turn, const Registered& registered);

@@ -40,7 +40,8 @@ class Registration {
   void wake(Turn& turn);
   Instant deadline() const { return register_at_; }
 
-  /// Call when the servers reject the node's ID or secret. The node registers again no later than `when`.
+  /// Call when the servers reject the node's ID or secret. Schedules a registration for `when`, unless one is already
+  /// scheduled or in flight.
   void lost(Instant when);
   bool is_registered() const { return state_ == State::registered; }
   bool has_ever_registered() const { return has_ever_registered_; }

@@ -48,7 +48,8 @@ class ServerLink {
     std::uint32_t list_version = 0;
   };
   Address current() const { return servers_.empty() ? Address{} : servers_.first(); }
-  /// Handles a failed call to the server `asked`, and switches to the next server if a different one may succeed.
+  /// Handles a failed call. `asked` is the address of the server that was called. Switches to the next server if the
+  /// call may succeed there.
   CallFailure failed(Turn& turn, const Address& asked, const wire::rpc::Failure& failure, Tries& tries);
 
  private:
@@ -59,8 +60,8 @@ class ServerLink {
   std::uint32_t list_version_ = 0;  // incremented on each ServersSet
 };
 
-/// Sends one kind of RPC to the servers, with at most one call in flight. Fails over to the next server if a different
-/// one may succeed.
+/// Sends one kind of RPC to the servers, with at most one call in flight. After a failure that may be specific to one
+/// server, the next call goes to another server.
 class ServerCall {
  public:
   ServerCall(Calls& calls, ServerLink& link) : link_(link), calls_(calls) {}

@@ -17,7 +17,7 @@ constexpr std::uint64_t kept_output = 3 * 1024;  // bytes of the response body t
 constexpr Duration min_time = 1s;                // minimum interval and timeout; older servers may not validate this
 constexpr std::string_view deadline_exceeded = "context deadline exceeded";
 
-// Appends 64 bits in little-endian order.
+// Appends the duration as a 64-bit little-endian integer.
 void add_duration(std::string& to, Duration duration) {
   auto rest = static_cast<std::uint64_t>(duration.count());
   for (int i = 0; i < 8; ++i, rest >>= 8) to += static_cast<char>(rest & 0xff);
@@ -95,7 +95,8 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
     for (const model::ServiceCheck& check : service.checks) {
       const auto reached = check_address(place, service, check);
       std::string address = reached ? reached->text() : "";
-      if (address.starts_with(':')) address.insert(0, "127.0.0.1");  // a numeric port has no host address
+      // a check with a numeric port has no host address, so use loopback
+      if (address.starts_with(':')) address.insert(0, "127.0.0.1");
       Check one{.stub = {.id = id_of(place.alloc, check, check.task_name.empty() ? task : check.task_name),
                          .mode = check.on_update == "ignore" ? "readiness" : "healthiness",
                          .status = "pending",

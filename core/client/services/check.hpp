@@ -37,12 +37,12 @@ BOOST_DESCRIBE_STRUCT(CheckResult, (), (id, mode, status, status_code, output, t
 using CheckQuestion = std::variant<world::CallHttp, world::ConnectTcp>;
 
 struct Check {
-  CheckResult stub;        // identifies the check; has no result yet
+  CheckResult stub;        // a "pending" result that holds the check's ID and names
   CheckQuestion question;  // the request, without a call token
   std::string no_address;  // if set, the address could not be resolved and every run fails with this error
   Duration interval{};
   Duration timeout{};
-  WatchedCheck watched;  // `watched.id` is unset; use `stub.id`
+  WatchedCheck watched;  // `watched.id` is not set here; the check's ID is `stub.id`
 };
 
 /// Appends the checks of all `services` with provider "nomad" to `out`. `task` is empty for group services.

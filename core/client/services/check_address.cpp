@@ -67,7 +67,8 @@ Found in_allocation(const model::Allocation& alloc, const std::string& task, con
   return numbered(host, label, "port label not found or is not numeric");
 }
 
-// Returns nullopt if the task is not running or has no address of its own.
+// Resolves an address inside the task's container. Returns nullopt if the task is not running or has no address of its
+// own. With `only_if_advertised`, the container must also be in a named network or advertise its IPv6 address.
 std::optional<Found> in_container(const TaskPlace& place, const std::string& label, bool only_if_advertised) {
   const world::TaskHandle* const handle = place.handle;
   if (handle == nullptr || (handle->address.empty() && handle->address_ipv6.empty())) return std::nullopt;

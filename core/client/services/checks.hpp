@@ -36,7 +36,7 @@ class Checks {
     Instant asked_at{};
   };
 
-  /// Replaces an allocation's checks, keeping existing results. An empty list stops checking the allocation.
+  /// Replaces an allocation's checks. Unchanged checks keep their results. An empty list stops checking the allocation.
   void set(Turn& turn, const std::string& alloc_id, std::vector<Check> checks);
   void wake(Turn& turn);
   /// Schedules the check to run no later than `when`, unless it is already running.

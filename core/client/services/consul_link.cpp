@@ -8,7 +8,7 @@
 namespace core::client {
 namespace {
 
-// Returns only the path of a URL, for log messages. The address may contain a password.
+// Returns only the path of a URL, for log messages, because the full URL may contain a password.
 std::string path_in_url(const std::string& url) {
   const std::size_t path = std::min(url.find("/v1/"), url.size());
   return url.substr(path, url.find('?', path) - path);

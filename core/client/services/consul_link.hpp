@@ -27,11 +27,11 @@ class ConsulLink {
   consul::Consul* get() const { return consul_.get(); }
   /// True if Consul is explicitly configured or has responded since the agent started, even if it is unreachable now.
   bool has_consul() const { return consul_ && (config_.consul->expected || has_answered_); }
-  /// True once the first request to Consul has succeeded or failed.
+  /// True once the first request to Consul has succeeded or failed, or if Consul is not configured.
   bool is_probed() const { return !config_.consul || is_probed_; }
   /// Sends the requests that `make` appends to its argument. Requires a non-null get().
   void request(Turn& turn, base::FunctionRef<void(world::Effects&)> make);
-  /// True if Consul is reachable and some changes have not been synced to it yet.
+  /// True if Consul is reachable and a sync or a token logout is still pending.
   bool is_behind() const { return consul_ && (consul_->is_behind() || (consul_->is_there() && tokens_.has_logouts)); }
   ConsulTokens& tokens() { return tokens_; }
   const ConsulTokens& tokens() const { return tokens_; }

@@ -9,10 +9,12 @@
 namespace core::client {
 namespace {
 
-constexpr std::size_t max_open_logins = 8;  // includes logouts; Consul limits connections per address
+// limits concurrent logins and logouts, because Consul limits connections per address
+constexpr std::size_t max_open_logins = 8;
 constexpr Duration signing_timeout = 15s;
 constexpr Duration longest_login_retry = 20s;
-constexpr std::uint32_t max_login_errors = 5;  // Consul returns 500 for both temporary and permanent errors
+// allow a few retries, because Consul returns 500 for both temporary and permanent errors
+constexpr std::uint32_t max_login_errors = 5;
 constexpr Duration token_replication_time = 10s;
 constexpr Duration token_replication_retry = 500ms;
 constexpr Duration token_file_retry = 5s;
@@ -148,7 +150,7 @@ void ConsulLogins::wake(Turn& turn) {
   retire_unwanted(turn);
   if (version_ > saved_version_ && save_at_ <= now) save(turn);
   for (const auto& [key, login] : logins_) {
-    if (due_of(login) > now || allocs_.find(key.first) == nullptr) continue;  // AllocRemoved will follow
+    if (due_of(login) > now || allocs_.find(key.first) == nullptr) continue;  // a removed allocation needs no login
     login.secret.empty() ? sign(turn, key) : confirm(turn, key);
   }
   if (may_log_out())

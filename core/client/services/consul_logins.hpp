@@ -33,7 +33,7 @@ class ConsulLogins {
 
  private:
   struct Attempt {
-    Instant due{};  // never() while a call is pending or if no work is left
+    Instant due{};  // time of the next attempt; never() while a call is pending or if no work is left
     std::uint32_t failures = 0;
     std::uint64_t version = 0;  // the call waits until this version of the token file is persisted
   };
@@ -76,7 +76,7 @@ class ConsulLogins {
   std::size_t open_calls_ = 0;
   std::uint64_t version_ = 0;  // version of the latest file contents
   std::uint64_t saved_version_ = 0;
-  Instant save_at_{};  // never() while a write is in progress
+  Instant save_at_{};  // earliest time of the next write; never() while a write is in progress
 };
 
 }  // namespace core::client

@@ -125,7 +125,7 @@ std::expected<std::optional<consul::Check>, std::string> add_sidecar(const TaskP
   return listens;
 }
 
-// `label` is the service's port label.
+// Builds the proxy configuration of a Connect gateway. `label` is the service's port label.
 std::expected<boost::json::object, std::string> gateway_config(const TaskPlace& place, const model::Service& written,
                                                                const std::string& label,
                                                                const model::ConnectGatewayProxy& proxy) {

@@ -64,7 +64,8 @@ void add_script(const Offering& at, const model::ServiceCheck& check, const cons
   at.out.scripts.push_back(std::move(script));
 }
 
-// Jobs stored by earlier releases can have exposed checks but no sidecar.
+// True if the check sets `expose` but the group has no proxy task. Jobs stored by earlier releases can have such
+// checks.
 bool asks_missing_proxy(const Offering& at, const model::ServiceCheck& check) {
   return check.expose && std::ranges::none_of(at.place.group.tasks, model::is_proxy);
 }

@@ -24,13 +24,13 @@ struct ConsulCheck {
 struct ConsulOffer {
   std::vector<consul::Registration> services;
   std::vector<ScriptChecks::Script> scripts;
-  std::vector<ConsulCheck> checks;               // includes skipped checks, which never get a status
+  std::vector<ConsulCheck> checks;  // includes checks that could not be registered, which never get a status
   std::map<std::string, ConsulLoginKey> logins;  // by service ID, for services that have their own token
-  /// Errors for skipped entries, such as "service \"web\": invalid port ...".
+  /// Errors for services and checks that could not be registered, such as "service \"web\": invalid port ...".
   std::vector<std::string> errors;
 };
 
-/// `workload` is the task name or "group-NAME". `service` must be interpolated.
+/// Returns the service's ID in Consul. `workload` is the task name or "group-NAME". `service` must be interpolated.
 std::string consul_service_id(const std::string& alloc_id, std::string_view workload, const model::Service& service);
 
 /// Adds the Consul services in `services` to `out`. `workload` is the task name or "group-NAME". `mark` is stored in

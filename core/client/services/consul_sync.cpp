@@ -51,7 +51,7 @@ void ConsulSync::offer(Turn& turn, const std::string& alloc_id) {
         *runner, [&](const TaskPlace& place, const std::vector<model::Service>& services, const std::string& workload) {
           add_consul_services(place, services, workload, mark, offered);
         });
-    // A group service may be registered before the task that runs its script check has started.
+    // Skip script checks whose task is not running. A group service may be registered before that task has started.
     std::erase_if(offered.scripts, [&](const ScriptChecks::Script& script) {
       const auto task = runner->tasks().all().find(script.program.inside->task);
       return task != runner->tasks().all().end() && !is_up(task->second);

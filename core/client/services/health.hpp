@@ -1,7 +1,8 @@
 // Determines whether an allocation is healthy. Deployments and node drains proceed when enough allocations are healthy.
 //
-// An allocation is healthy once its tasks have run and its Nomad and Consul checks have passed continuously for
-// `min_healthy_time`. It is unhealthy if a task ends or `healthy_deadline` passes. The result is final.
+// An allocation is healthy once its tasks have run and, if required, its checks have passed continuously for
+// `min_healthy_time`. It is unhealthy if a task fails, a long-running task exits, or `healthy_deadline` passes. The
+// result is final.
 #pragma once
 
 #include <algorithm>

@@ -11,7 +11,7 @@
 
 namespace core::client {
 
-/// `workload` is the name of the task that has the services, or "group-NAME".
+/// A callback that receives the services of one task or of the group. `workload` is the task name or "group-NAME".
 using Offer =
     base::FunctionRef<void(const TaskPlace&, const std::vector<model::Service>&, const std::string& workload)>;
 /// Calls `offer` for each task that is up, and for the group once its network is ready. Skips workloads that are about

@@ -48,7 +48,7 @@ std::vector<world::RunProgram> ScriptChecks::take_due(Now now) {
 
 std::optional<std::string> ScriptChecks::ran(Now now, const world::ProgramRan& answer) {
   const auto found = std::ranges::find_if(all_, [&](const auto& one) { return one.second.running == answer.token; });
-  if (found == all_.end()) return std::nullopt;  // the task has ended in the meantime
+  if (found == all_.end()) return std::nullopt;  // the check was removed while its script ran
   One& one = found->second;
   one.running.reset();
   one.due = now.instant + one.script.interval;

@@ -31,7 +31,7 @@ class ScriptChecks {
   std::vector<world::RunProgram> take_due(Now now);
   /// Records a script's result. Returns the check's ID, or nullopt if the check has been removed.
   std::optional<std::string> ran(Now now, const world::ProgramRan& answer);
-  /// Reports a check's last result, if any, to Consul.
+  /// Reports a check's last result to Consul. A check that has not run yet is reported as critical.
   void report(const std::string& check_id, consul::Connection& connection, world::Effects& effects) const;
   CheckStatus status_of(const std::string& check_id) const;
   /// Reports the last results for `services`, which have just been registered.

@@ -27,7 +27,8 @@ class VaultPresence {
   const Config& config_;
   LocalNode& node_;
   Calls::Owner calls_;
-  std::vector<vault::Presence> clusters_;  // not resized after startup
+  // never resized after startup, because callbacks hold references to the elements
+  std::vector<vault::Presence> clusters_;
   std::set<std::string> probed_;
 };
 

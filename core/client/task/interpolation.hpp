@@ -16,8 +16,8 @@ model::VolumeMount interpolated(const TaskEnv& env, const model::VolumeMount& wr
 /// Returns the network options that the driver reads from the task's interpolated `config`.
 drivers::NetworkOptions network_options(const TaskPlace& place, const TaskEnv& env);
 
-/// Returns the variables added by task steps that task or group services may refer to. The task's other secrets are
-/// excluded.
+/// Returns the variables that task steps added and that the task's services or the group's script checks refer to. The
+/// task's other secrets are excluded.
 Variables added_variables_in_services(const TaskPlace& place, const TaskEnv& env);
 
 }  // namespace core::client

@@ -91,7 +91,7 @@ void Preparation::resume(StepTurn& turn) {
   turn.task_runs = true;
   for (; next < steps_.size() && (next == 0 || !steps_[next - 1].step->holds_later_steps()); ++next)
     if (steps_[next].row->span == StepSpan::whole_run) steps_[next].step->begin(turn);
-  std::erase_if(turn.news, is_step_done);  // the task is already running
+  std::erase_if(turn.news, is_step_done);  // a running task must not be started again
   to_resume_ = next < steps_.size() ? std::optional(next) : std::nullopt;
   for (std::size_t place = first; place < next; ++place) steps_[place].step->started(turn);
 }

@@ -19,7 +19,7 @@ class Preparation {
   /// `stored` is the value of stored() from before the agent restarted.
   explicit Preparation(StoredStep stored) : stored_(std::move(stored)) {}
 
-  /// Starts at the first step. `turn.prepared` must be fresh.
+  /// Starts the first step. `turn.prepared` must not contain output from an earlier run.
   void begin(StepTurn& turn);
   /// Call after a step has handled a response. Starts the next step if the current one is done.
   void go_on(StepTurn& turn);

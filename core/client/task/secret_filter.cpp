@@ -132,8 +132,8 @@ void SecretFilter::add(std::string_view value) {
   }
   const std::string_view head = value.substr(0, max_form_bytes);
   add_form(std::string(head));
-  // Base64 encodes groups of three bytes, and the secret may begin at any place in a group. Match only its complete
-  // groups, because the others depend on the surrounding data.
+  // Base64 encodes groups of three bytes, and the secret may begin at any offset in a group. Match only the groups that
+  // lie entirely within the secret, because partial groups depend on the surrounding data.
   for (std::size_t skipped = 0; skipped < 3 && skipped + min_length <= head.size(); ++skipped) {
     const std::string_view groups = head.substr(skipped, (head.size() - skipped) / 3 * 3);
     add_form(base::to_base64(groups));

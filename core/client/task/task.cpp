@@ -145,7 +145,8 @@ world::TaskLimits Task::limits() const {
 
 world::TaskStop Task::stop() const { return {runner_.config().kill_signal, runner_.config().kill_timeout}; }
 
-// Reapply all limits to a task restored after an agent restart, because they may have been changed externally.
+// Updates the task's limits when the shared cores change. After an agent restart the limits are always reapplied once,
+// because they may have been changed externally.
 void Task::follow_shared_cores(Turn& turn) {
   if (!runner_.has_process()) return;
   world::AdjustTask wanted{key(), limits()};

@@ -15,7 +15,8 @@ namespace core::client {
 
 class Task final : StepHost {
  public:
-  /// `stored` is empty for a new task. With `waits_for_servers` it does not start before ServersContacted.
+  /// `stored` is empty for a new task. If `waits_for_servers` is true, the task does not start until it receives
+  /// ServersContacted.
   Task(Turn& turn, const Facilities& facilities, const Placement& placement, const GroupNetwork& network,
        const model::Task& spec, const StoredTask& stored, bool waits_for_servers);
 
@@ -87,16 +88,17 @@ class Task final : StepHost {
   TaskRunner runner_;
   Preparation preparation_;
   SecretFilter secrets_;
-  std::optional<Prepared> prepared_;              // the steps' output for this run
-  Variables remembered_;                          // see TaskPlace::remembered
-  world::TaskHandle handle_;                      // handle of the last run
-  Instant assume_running_at_ = Instant::never();  // if recovery is still pending then, assume the task runs
-  bool waits_to_prepare_ = false;                 // the steps have not started yet
-  std::optional<Instant> driver_awaited_until_;   // end of the wait for the driver; never() once expired
-  std::optional<std::string> shared_cores_;       // this run's cpuset; unset after an agent restart
+  std::optional<Prepared> prepared_;  // the steps' output for this run
+  Variables remembered_;              // see TaskPlace::remembered
+  world::TaskHandle handle_;          // handle of the last run
+  // when to assume that the task is running, if recovery has not finished
+  Instant assume_running_at_ = Instant::never();
+  bool waits_to_prepare_ = false;                // the steps have not started yet
+  std::optional<Instant> driver_awaited_until_;  // end of the wait for the driver; never() once expired
+  std::optional<std::string> shared_cores_;      // this run's cpuset; unset after an agent restart
   bool has_changes_ = false;
   TaskRunner::Awaited awaited_ = TaskRunner::Awaited::nothing;
-  std::optional<PendingEvent> pending_;  // lists and logs the wait for `awaited_`
+  std::optional<PendingEvent> pending_;  // reports the wait for `awaited_` in the pending call list and the log
 };
 
 }  // namespace core::client

@@ -31,7 +31,8 @@ struct AddedVariables {
   Variables secrets{};   // by "secret.NAME.KEY"
 };
 
-/// The context of a task or its group (group_place). It holds references, so do not store it.
+/// The allocation, node and other context of a task, or of its group (see group_place()). It holds references, so do
+/// not store it.
 struct TaskPlace {
   const model::Allocation& alloc;  // includes the job
   const model::TaskGroup& group;
@@ -75,7 +76,7 @@ class TaskEnv {
   /// Adds to AddedVariables::provided and interpolates `meta` and `env` again. `place` must be the one passed to the
   /// constructor.
   void provide(const TaskPlace& place, const Variables& more);
-  /// Like provide(), but replaces AddedVariables::secrets.
+  /// Replaces AddedVariables::secrets and rebuilds the environment, as provide() does.
   void set_secrets(const TaskPlace& place, Variables secrets);
   /// Returns the value of a reference such as "${secret.db.password}", or null if it is unknown.
   const std::string* secret(std::string_view reference) const;
@@ -112,10 +113,10 @@ class TaskEnv {
   mutable std::size_t expanded_ = 0;                // total bytes expanded by all calls
 };
 
-/// Resolves a path from the job to one relative to the allocation directory ("web/local/x", "alloc/data"), as Nomad
-/// does. Relative paths start in the task directory. A path that escapes the allocation is joined to the task directory
-/// instead, unless it is a source. Returns nullopt if it still escapes. For a task with its own root filesystem,
-/// TASK/alloc resolves to the shared directory that is mounted there.
+/// Converts a path from the job to a path relative to the allocation directory ("web/local/x", "alloc/data"), as Nomad
+/// does. Relative paths start in the task directory. A path outside the allocation directory is joined to the task
+/// directory, unless `is_source` is true. Returns nullopt if the result is still outside. For a task with its own root
+/// filesystem, TASK/alloc resolves to the shared directory that is mounted there.
 std::optional<std::string> path_in_alloc(const TaskPlace& place, std::string_view written, bool is_source);
 
 /// Like path_in_alloc() for many paths of one task, but builds the environment only once.

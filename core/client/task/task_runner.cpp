@@ -217,7 +217,7 @@ void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
     emit(now, event.event, effects);
     wait_for_turn(now, effects);
   } else if (deferred() != nullptr) {
-    deferred()->restart = event;  // the start may already use the old inputs
+    deferred()->restart = event;  // restart later, because the process may have started with the old inputs
   } else if (is<Running>()) {
     emit(now, event.event, effects);
     awaits_turn_ = event.in_turn;
@@ -306,7 +306,8 @@ void TaskRunner::start_again(Now now, const std::string& reason, Duration delay,
   emit(now, task_event::restarting(delay, reason), effects);
 }
 
-// An operator requested this restart, so do not wait for the servers.
+// Makes the task wait for Begin as part of a group restart. An operator requested the restart, so the task does not
+// wait for the servers.
 void TaskRunner::wait_for_turn(Now now, Effects& effects) {
   awaits_turn_ = true;
   waits_for_servers_ = false;
@@ -344,7 +345,7 @@ void TaskRunner::die_killed(Now now, Effects& effects) {
 }
 
 void TaskRunner::die(Now now, Dead how, Effects& effects) {
-  check(!dead(), "a task enters state Dead only from another state");
+  check(!dead(), "a dead task cannot enter state Dead again");
   life_ = how;
   state_.state = TaskRunState::dead;
   state_.finished_at = now.wall;

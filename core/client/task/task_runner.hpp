@@ -73,10 +73,10 @@ class TaskRunner {
   struct KillRequested {
     bool no_shutdown_delay = false;
   };
-  /// Restart the task, for the reason in `event`. The restart is immediate unless `by_policy` is set, in which case the
-  /// restart policy applies. With `in_turn`, the task restarts with its group in lifecycle order, even if it is dead,
-  /// and waits for Begin again. The kill signal is sent after the shutdown delay, during which services are
-  /// deregistered; `with_group` adds the group's shutdown delay.
+  /// Restart the task, for the reason in `event`. If `by_policy` is set, the restart policy applies; otherwise there is
+  /// no restart delay. If `in_turn` is set, the task waits for Begin again, so that its group restarts in lifecycle
+  /// order. This also restarts a dead task, unless it was killed. The kill signal is sent after the shutdown delay,
+  /// during which services are deregistered. `with_group` adds the group's shutdown delay.
   struct RestartRequested {
     model::TaskEvent event;
     bool by_policy = false;
@@ -173,7 +173,7 @@ class TaskRunner {
     std::optional<KillRequested> kill;
     std::optional<RestartRequested> restart;
   };
-  /// Why a process is stopped.
+  /// Whether and how the task restarts after its process has been stopped.
   struct Ending {
     StoredRestart restart = StoredRestart::none;  // `none` for a permanent stop
     bool with_group = false;
@@ -257,7 +257,7 @@ class TaskRunner {
   model::TaskState state_;
   TaskCounts counts_;
   std::variant<Waiting, Preparing, Storing, Starting, Recovering, Running, Stopping, Resting, Dead> life_;
-  // These two flags span several states.
+  // These two flags are stored outside `life_`, because they apply in several states.
   bool waits_for_servers_;
   bool awaits_turn_ = false;  // the group restarted and this task has not started since
 };

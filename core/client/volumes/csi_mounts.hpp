@@ -55,7 +55,7 @@ class CsiMounts {
   std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
 
  private:
-  /// The phases of a mount, in order. `restored`, `mounted` and `failed` are idle.
+  /// The phases of a mount, in order. No work runs in `restored`, `mounted` or `failed`.
   enum class Phase {
     restored,
     claim,
@@ -74,7 +74,7 @@ class CsiMounts {
     Phase phase = Phase::restored;
     model::VolumeRequest request;
     std::shared_ptr<const model::CsiVolume> volume;  // from the claim response
-    std::uint64_t record = 0;                        // number of the state change to persist first
+    std::uint64_t record = 0;                        // the mount waits until VolumeRecords::saved reaches this number
     parts::Ticket claim;                             // the last claim call
     bool has_work = false;                           // a helper program is running
     bool is_released = false;                        // its allocation has ended
@@ -90,14 +90,14 @@ class CsiMounts {
   void run(Turn& turn, Mount& mount, world::RunProgram program);
   void ran(Turn& turn, Mount& mount, const world::ProgramRan& answer);
   static world::RunProgram program_of(const Mount& mount, const RunningPlugin& plugin);
-  /// True if another mount of the same volume satisfies `is`.
+  /// True if the predicate `is` returns true for another mount of the same volume.
   bool any_other(const Mount& mount, const std::function<bool(const Mount&)>& is) const;
 
   const VolumeSettings& settings_;
   const ServerLink& link_;
   VolumeRecords& records_;
   Calls::Owner calls_;
-  /// A mount is erased only when it has no pending call.
+  /// A mount is erased only when it has no pending call, because callbacks hold a reference to it.
   std::map<std::pair<std::string, std::string>, Mount> mounts_;  // by allocation ID and volume ID
   std::set<std::string> changed_;                                // allocation IDs
 };

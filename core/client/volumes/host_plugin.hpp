@@ -20,7 +20,8 @@ std::expected<std::string, std::string> read_fingerprint(const world::ProgramRan
 std::expected<world::RunProgram, std::string> host_volume_program(const VolumeSettings& settings,
                                                                   wire::rpc::VolumeOperation operation,
                                                                   const model::DynamicHostVolume& volume);
-/// Sets the path and capacity in `volume`. Returns the error, or "" on success.
+/// Parses the result of a volume operation. After a successful create, sets the path and capacity in `volume`. Returns
+/// the error, or "" on success.
 std::string read_outcome(const VolumeSettings& settings, wire::rpc::VolumeOperation operation,
                          const world::ProgramRan& ran, model::DynamicHostVolume& volume);
 

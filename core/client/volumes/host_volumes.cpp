@@ -88,7 +88,7 @@ void HostVolumes::advance(Turn& turn) {
 
 void HostVolumes::start(Turn& turn, Operation& operation) {
   operation.started = true;
-  // A volume that was only registered is deregistered without touching its path.
+  // A volume without a plugin was registered for an existing path, so deleting the volume leaves the path untouched.
   if (operation.kind == VolumeOperation::delete_host_volume && operation.volume.plugin_id.empty())
     return finish(operation, "");
   auto program = host_volume_program(settings_, operation.kind, operation.volume);
@@ -111,7 +111,8 @@ void HostVolumes::finish(Operation& operation, std::string error) {
   operation.record = ++records_.changed;
   volumes_.erase(volume.id);
   if (operation.kind == VolumeOperation::delete_host_volume) return;
-  // Volume names are unique per node, so an older volume with this name was deleted while the node was disconnected.
+  // Volume names are unique per node, so an older volume with this name must have been deleted while the node was
+  // disconnected. Remove its record.
   std::erase_if(volumes_, [&](const auto& other) { return other.second.volume.name == volume.name; });
   Known& known = volumes_[volume.id] = {volume};
   if (operation.kind == VolumeOperation::register_host_volume) known.volume.plugin_id.clear();

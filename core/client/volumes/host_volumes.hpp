@@ -22,13 +22,14 @@ class HostVolumes {
   HostVolumes(const VolumeSettings& settings, Calls& calls, VolumeRecords& records)
       : settings_(settings), records_(records), calls_(calls) {}
 
-  /// Creates each stored volume again, because a reboot may have removed its mount. Plugins must be idempotent. The
-  /// node keeps advertising the volume meanwhile, so that the servers do not stop system jobs that use it.
+  /// Runs the create operation again for the stored volumes, because a reboot may have removed their mounts. Plugins
+  /// must be idempotent. The node keeps advertising the volumes meanwhile, so that the servers do not stop system jobs
+  /// that use them.
   void restore(const std::vector<model::DynamicHostVolume>& stored);
-  /// Looks for plugins again.
+  /// Lists the plugins in the plugin directory and queries their versions.
   void fingerprint(Turn& turn);
   void call(world::HostToken token, wire::rpc::VolumeOperation operation, const model::DynamicHostVolume& volume);
-  /// Starts queued operations and responds to finished ones.
+  /// Starts queued operations and sends the responses for finished operations.
   void advance(Turn& turn);
 
   /// True while an operation is pending. Tasks must not mount the volume then.
@@ -45,7 +46,8 @@ class HostVolumes {
     wire::rpc::VolumeOperation kind;
     model::DynamicHostVolume volume;
     bool started = false;
-    std::optional<std::uint64_t> record{};  // set when finished: the change to persist before responding
+    // set when the operation finishes; the response waits until this change number is persisted
+    std::optional<std::uint64_t> record{};
     std::string error{};
   };
   struct Known {

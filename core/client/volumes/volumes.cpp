@@ -35,7 +35,8 @@ bool Volumes::needs_plugin_of(const model::TaskGroup& group, const model::Alloca
     return alloc.desired_transition.migrate.value_or(false) || is_ending(user);
   };
   for (const model::Task& task : group.tasks) {
-    // Two plugins that use each other's volumes must not wait for each other.
+    // Do not keep a plugin running if its own allocation has mounted volumes. Otherwise two plugins that use each
+    // other's volumes would deadlock.
     if (!task.csi_plugin_config || !mounts_.still_mounted(alloc.id).empty()) continue;
     const RunningPlugin* const plugin = plugins_.find(task.csi_plugin_config->id, CsiPlugins::Service::node);
     if (plugin != nullptr && plugin->info.alloc_id == alloc.id &&

@@ -45,7 +45,7 @@ std::string set_plain(Parts& parts) {
   body["OpenStdin"] = config.interactive;
   if (!config.work_dir.empty()) body["WorkingDir"] = config.work_dir;
   if (config.healthchecks.disable) body["Healthcheck"] = {{"Test", {"NONE"}}};
-  // The engine uses these settings when it shuts down.
+  // The engine uses this signal and timeout to stop the container when the engine itself shuts down.
   if (!parts.order.stop.signal.empty()) body["StopSignal"] = parts.order.stop.signal;
   body["StopTimeout"] = engine::stop_seconds(parts.order);
 

@@ -24,7 +24,8 @@ boost::json::object network_holder(const NetworkOrder& order);
 std::expected<Creation, std::string> make_creation(const TaskOrder& order, const TaskConfig& config,
                                                    const PluginConfig& plugin, const HostFacts& host);
 
-// Each of these builds one part of the container configuration and returns an error, or "" on success.
+// The inputs and outputs of the add_* functions below. Each function builds one part of the container configuration and
+// returns an error, or "" on success.
 
 struct Parts {
   const TaskOrder& order;

@@ -25,7 +25,7 @@ std::string set_memory(Parts& parts) {
   host["Memory"] = memory;
   host["MemoryReservation"] = unlimited || hard > 0 ? limits.memory_mb * mib : 0;
   host["MemorySwap"] = memory;                             // the limit covers memory plus swap, so this disables swap
-  if (parts.host.cgroup_v1) host["MemorySwappiness"] = 0;  // not supported by cgroups v2
+  if (parts.host.cgroup_v1) host["MemorySwappiness"] = 0;  // cgroups v2 does not support swappiness
   return "";
 }
 

@@ -14,7 +14,7 @@
 
 namespace core::drivers::engine {
 
-/// The context passed to every step: the current time and the outputs for effects and news.
+/// The context passed to every step: the current time, and the lists that collect effects and events.
 struct Turn {
   Now now;
   Out& out;
@@ -22,7 +22,7 @@ struct Turn {
 
 using Answer = world::EngineAnswered;
 
-/// The number of low bits that count calls in a call or program ID. The remaining high bits hold the engine's index.
+/// In a call or program ID, this many low bits hold a sequence number. The high bits hold the engine's index.
 inline constexpr int id_bits = 48;
 constexpr std::uint64_t first_id(std::size_t engine) { return std::uint64_t{engine} << id_bits; }
 constexpr std::size_t engine_of(std::uint64_t id) { return id >> id_bits; }
@@ -50,7 +50,7 @@ class Api {
   /// share its namespaces; `with_dependents` removes those too.
   world::CallEngine remove_request(std::string_view container, bool with_dependents) const;
   world::EngineCallId send(world::CallEngine call, Turn& turn);
-  /// Allocates a call ID for another kind of engine effect.
+  /// Allocates a call ID for an effect that does not go through send(), such as log collection.
   world::EngineCallId next_call() { return ++last_call_; }
   /// Records that a response, or its first part, has arrived.
   void heard(const Answer& answer) { unanswered_.erase(answer.call); }
@@ -87,7 +87,8 @@ boost::json::value body_of(const Answer& answer);
 /// Returns the exit code from the response to a wait_request.
 std::int32_t exit_code_of(const Answer& answer);
 
-/// These look up a JSON pointer such as "/State/Running". They return null or an empty value if it is missing.
+/// These functions look up a JSON pointer such as "/State/Running". If the value is missing, they return null, false,
+/// "" or 0.
 const boost::json::value* value_at(const boost::json::value& value, std::string_view pointer);
 bool flag_at(const boost::json::value& value, std::string_view pointer);
 std::string text_at(const boost::json::value& value, std::string_view pointer);

@@ -17,7 +17,7 @@ std::string clean_path(std::string_view path);
 struct Bind {
   std::string source;
   std::string target;
-  std::string options;  // "ro,z"
+  std::string options;  // comma-separated, such as "ro,z"
 
   /// Parses "source:target" or "source:target:options".
   static std::optional<Bind> parse(std::string_view written);
@@ -29,8 +29,8 @@ struct Bind {
 Bind bind_of(const TaskOrder& order, const world::TaskMount& mount, bool with_label = true);
 /// Returns "rprivate", "rslave" or "rshared".
 std::string propagation_of(const world::TaskMount& mount);
-/// True for the /etc/hosts or /etc/resolv.conf that the client generates. A job may mount its own file there, and
-/// engines reject duplicate mounts.
+/// True for the /etc/hosts or /etc/resolv.conf that the client generates. Drivers skip such a mount if the job mounts
+/// its own file at that path, because engines reject duplicate mounts.
 bool is_name_file(const world::TaskMount& mount);
 bool binds_to(const Words& volumes, const std::string& target);
 
@@ -48,7 +48,8 @@ class HostPaths {
   /// Returns true if the job may mount `path`. Unless volumes are enabled, only paths in its own allocation directory
   /// are allowed.
   bool allow(const std::string& path, const std::string& written);
-  /// Verifies that a path created by the agent has not been replaced by a symlink, even if volumes are enabled.
+  /// Adds a check that `path`, if it is in the allocation directory, has not been replaced by a symlink. The check
+  /// applies even if volumes are enabled.
   void guard_own(const std::string& path);
   /// Returns the binds for /alloc, /local and /secrets.
   std::array<Bind, 3> task_binds();

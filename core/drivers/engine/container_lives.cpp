@@ -143,7 +143,7 @@ void Containers::recover(Turn& turn, const world::TaskKey& key, const world::Tas
   plan.key = key;
   plan.logs = logs;
   Life& life = add(turn, std::move(plan));
-  life.addresses = handle;     // the engine reports no address for a container in another's network
+  life.addresses = handle;     // the engine reports no address for a container that joins another container's network
   life.id = handle.container;  // if the ID was not saved, the container is found by name
   life.stage = Stage::adrift;
   life.lost_at = turn.now.instant + engine_timeout;
@@ -163,7 +163,8 @@ void Containers::kill_now(Turn& turn, Life& life) {
 }
 
 void Containers::on_killed(Turn& turn, Life& life, const Answer& answer) {
-  const bool again_later = broke(answer) || answer.status >= 500;  // otherwise it has exited or is exiting
+  // any other response means the container is exiting or gone
+  const bool again_later = broke(answer) || answer.status >= 500;
   if (again_later && life.stage == Stage::runs) again(turn, life, kill_pause, &Containers::look);
 }
 
@@ -215,8 +216,8 @@ void Containers::end(Turn& turn, Life& life, world::TaskExited exit) {
 
 void Containers::tell_end(Turn& turn, Life& life) {
   if (std::exchange(life.exit_told, true)) return;
-  // Delay the removal until the client has persisted the exit. If the agent crashes earlier, it must query the engine
-  // again.
+  // Delay the removal so that the client has time to persist the exit. If the agent crashes before that, it needs the
+  // container to read the exit code again.
   again(turn, life, removal_delay, &Containers::remove);
   not_held(turn, life, "the network container exited");
   tell(turn, *life.exit);

@@ -56,7 +56,8 @@ class Containers {
   void release_network(Turn& turn, const std::string& alloc_id);
 
   void on_image(Turn& turn, const Images::Result& result);
-  /// Call when the engine becomes reachable. Refreshes the state of the containers.
+  /// Call when the engine becomes reachable. Retries pending removals and inspects the containers whose state is
+  /// unknown.
   void on_engine_up(Turn& turn);
   bool handle(Turn& turn, const Answer& answer);
   void wake(Turn& turn);
@@ -89,8 +90,8 @@ class Containers {
     std::uint64_t number = 0;  // distinguishes runs of the same task
     Stage stage = Stage::prepares;
     std::string id;
-    std::string predecessor;      // the container of the task's last run
-    world::TaskHandle addresses;  // as reported by the engine
+    std::string predecessor;      // an earlier container of this task that must be removed first
+    world::TaskHandle addresses;  // the IP addresses that the engine reported
     Image image;
     Epoch epoch;        // the epoch in which the container was last seen running
     bool told = false;  // the start has been reported
@@ -98,11 +99,11 @@ class Containers {
     Instant killed_at;
     Instant kill_due = Instant::never();
     Instant signalled_at;     // when the last signal was requested
-    Duration signal_delay{};  // how long the signal took to deliver; the kill is delayed by as much
+    Duration signal_delay{};  // how long the signal took to deliver; the kill is delayed by this time
     std::size_t unanswered_signals = 0;
     bool image_again = false;
     unsigned attempts = 0;
-    Instant joins_until = Instant::never();  // end of the wait for tasks that share their namespaces
+    Instant joins_until = Instant::never();  // deadline for `joined_tasks` to be running
     std::vector<std::string> signals;        // signals queued before the container was running
     world::EngineCallId call;                // the pending request
     world::EngineCallId collecting;          // the log collection call, or 0 if there is none

@@ -136,7 +136,8 @@ std::int64_t stop_seconds(const TaskOrder& order) {
   return std::chrono::ceil<std::chrono::seconds>(order.stop.timeout).count();
 }
 
-// Shares are scaled down if the node's total MHz exceed the kernel's range.
+// One MHz equals one CPU share. If the node's total MHz exceed the kernel's maximum for cpu.shares, shares are scaled
+// down to fit.
 std::int64_t cpu_shares(const TaskOrder& order, const HostFacts& host) {
   constexpr std::int64_t minimum = 2;
   constexpr std::int64_t maximum = 262'144;

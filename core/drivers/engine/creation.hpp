@@ -20,7 +20,8 @@ namespace core::drivers::engine {
 
 /// Marks a container as managed by Nomad and identifies its allocation.
 inline constexpr std::string_view alloc_label = "com.hashicorp.nomad.alloc_id";
-/// Holds the allocation directory, which distinguishes this agent's containers from another agent's on the same engine.
+/// This label holds the allocation directory's path, which distinguishes this agent's containers from those of other
+/// agents on the same engine.
 inline constexpr std::string_view folder_label = "com.hashicorp.nomad.alloc_dir";
 /// Set if the driver fetched the container's image and may garbage collect it.
 inline constexpr std::string_view fetched_label = "com.hashicorp.nomad.image_fetched";
@@ -32,7 +33,7 @@ struct HostFacts {
   std::uint64_t cpu_mhz = 0;
   std::uint32_t cpu_cores = 1;
   bool cgroup_v1 = false;
-  std::string all_cores{};  // "0-3"
+  std::string all_cores{};  // the cpuset of all cores, such as "0-3"
   std::string boot_id{};
   bool has_systemd = false;
 };
@@ -90,7 +91,8 @@ struct Ulimit {
 std::expected<Ulimit, std::string> parse_ulimit(std::string_view name, std::string_view written);
 
 bool is_address(const std::string& text);
-/// True if the client mounts a file at `target`, such as "/etc/hosts". That file already contains the job's settings.
+/// True if the client mounts something at `target`. If it mounts /etc/hosts or /etc/resolv.conf, the generated file
+/// already contains the job's settings.
 bool is_mounted(const TaskOrder& order, std::string_view target);
 
 boost::json::object as_object(const Pairs& pairs);

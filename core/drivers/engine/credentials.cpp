@@ -15,7 +15,7 @@ namespace {
 
 namespace json = boost::json;
 
-// Docker Hub's name in login files, for historical reasons.
+// For historical reasons, `docker login` files use this key for Docker Hub.
 constexpr std::string_view hub_key = "https://index.docker.io/v1/";
 
 std::string encoded(const json::object& auth) {

@@ -23,7 +23,7 @@ class Credentials {
   Credentials(const Settings& settings, Programs& programs)
       : config_(settings.auth), hub_by_host_(settings.hub_login_by_host), programs_(programs) {}
 
-  /// `then` is called immediately if no program has to run.
+  /// Looks up the credentials for `image`. Calls `then` before returning if the lookup needs no login file or helper.
   void find(Turn& turn, const ImageName& image, const RegistryLogin& own, Then then);
 
  private:

@@ -15,7 +15,7 @@ namespace core::drivers::engine {
 
 /// The image that a task needs and how to fetch it.
 struct ImageWish {
-  ImageName name{};       // may be empty with `archive`, to use the image in the archive
+  ImageName name{};       // may be empty if `archive` is set; the archive then supplies the name
   bool fresh = false;     // pull or load even if the image exists locally
   std::string archive{};  // image archive: an absolute host path or a path in the allocation directory
   RegistryLogin login{};
@@ -24,7 +24,7 @@ struct ImageWish {
   std::string pull_options{};  // appended to the pull query, such as "&Arch=arm64"
 };
 
-/// An image that the engine has.
+/// An image in the engine's local storage.
 struct Image {
   std::string name;
   std::string id;
@@ -45,7 +45,7 @@ class Dialect {
   virtual std::vector<Question> questions(const Api& api) const = 0;
   virtual world::CallEngine inspect_image(const Api& api, std::string_view name) const = 0;
   virtual world::CallEngine pull(const Api& api, const ImageWish& wish) const = 0;
-  /// Builds the image load request without its body, the archive.
+  /// Builds the request that loads an image. The caller attaches the archive as the request body.
   virtual world::CallEngine load(const Api& api, const ImageWish& wish) const = 0;
   /// Builds the request that creates a container from `body` (Creation::body).
   virtual world::CallEngine create(const Api& api, const std::string& name, boost::json::object body,

@@ -1,8 +1,8 @@
 // Fingerprints the container engine and tracks its availability.
 //
-// Instead of polling, it holds an idle event stream open, which breaks when the engine stops. The I/O layer then waits
-// for the socket to accept connections again. A hung engine keeps the stream open, so the engine is also probed when
-// another call is slow.
+// EngineWatch keeps an idle event stream open, which breaks when the engine stops. The I/O layer then waits for the
+// socket to accept connections again. A hung engine keeps the stream open, so the engine is also probed when another
+// call is slow. An engine without an event stream is polled.
 #pragma once
 
 #include <utility>

@@ -11,7 +11,7 @@
 
 namespace core::drivers::engine {
 
-/// Holds the Epoch::text() at the time the container was created.
+/// This label holds Epoch::text() of the epoch in which the container was created.
 inline constexpr std::string_view epoch_label = "com.hashicorp.nomad.epoch";
 
 /// An empty field means unknown.

@@ -33,7 +33,7 @@ class Execs {
   void finish(Turn& turn, world::EngineCallId call, std::string error);
 
   Api& api_;
-  std::map<world::EngineCallId, Exec> execs_;  // keyed by pending call
+  std::map<world::EngineCallId, Exec> execs_;  // keyed by the ID of each exec's pending call
 };
 
 /// The stdout and stderr of a demultiplexed Docker stream.

@@ -9,8 +9,9 @@
 
 namespace core::drivers::engine {
 
-// Returns true if all tasks whose namespaces this container joins are running. Otherwise the container waits:
-// indefinitely for a task that is already starting, and up to a minute for any other task.
+// Returns true if all tasks whose namespaces this container joins are running. Otherwise the container waits for up to
+// a minute and then fails to start. The timeout is extended while the other task is fetching its image or its state is
+// unknown.
 bool Containers::has_joined_tasks(Turn& turn, Life& life) {
   constexpr Duration pause = 250ms;
   constexpr Duration timeout = 1min;
@@ -30,7 +31,8 @@ bool Containers::has_joined_tasks(Turn& turn, Life& life) {
   return true;
 }
 
-// True if the task's container can be created now. Otherwise it is created once the network is ready.
+// Returns true if the task's container can be created now. Otherwise the task waits for the group's network, or fails
+// to start if the task was killed or the shared network container has exited.
 bool Containers::has_network(Turn& turn, Life& life) {
   if (!life.plan.network_image) return true;
   life.joins_network = true;

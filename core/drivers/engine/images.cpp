@@ -185,8 +185,8 @@ void Images::release(Turn& turn, const world::TaskKey& key) {
     auto& [id, held] = *each;
     const bool last = held.by.erase(key) > 0 && held.by.empty();
     if (last && held.fetched && settings_.gc.image) held.removed_at = turn.now.instant + settings_.gc.image_delay;
-    // Erase only an entry that this release left unused and that will not be removed. Other unused entries may have a
-    // removal request in flight.
+    // Erase the entry only if this was its last reference and the image is not scheduled for removal. Other unused
+    // entries must stay, because their removal request may be in flight.
     each = last && held.removed_at == Instant::never() ? held_.erase(each) : std::next(each);
   }
 }

@@ -62,7 +62,8 @@ class Images {
   using Step = void (Images::*)(Turn&, const world::TaskKey&, const Answer&);
 
   void ask(Turn& turn, const world::TaskKey& key, world::CallEngine call, Step then);
-  /// `told` is the image's name or ID as reported by the engine, or empty.
+  /// Inspects the task's image. `told` is the name or ID that the engine reported; if it is empty, the requested name
+  /// is used.
   void look(Turn& turn, const world::TaskKey& key, const std::string& told, Step then);
   void on_looked(Turn& turn, const world::TaskKey& key, const Answer& answer);
   void bring(Turn& turn, const world::TaskKey& key);
@@ -86,10 +87,10 @@ class Images {
   std::map<world::TaskKey, std::uint64_t> login_lookups_;  // the ID of each task's pending credential lookup
   std::uint64_t last_login_lookup_ = 0;
   std::map<world::EngineCallId, std::pair<world::TaskKey, Step>> asked_;
-  std::map<std::string, Pull> pulls_;  // by the image's name and the options of the pull
-  std::map<std::string, Held> held_;   // by the image's id
+  std::map<std::string, Pull> pulls_;  // keyed by image name plus pull options
+  std::map<std::string, Held> held_;   // keyed by image ID
   std::map<world::EngineCallId, std::string> removals_;
-  std::map<world::EngineCallId, std::string> name_lookups_;  // for images that could not be removed by ID
+  std::map<world::EngineCallId, std::string> name_lookups_;  // tag lookups for images that could not be removed by ID
   std::vector<Result> results_;
 };
 

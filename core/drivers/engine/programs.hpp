@@ -1,5 +1,5 @@
-// Runs short-lived host programs for the driver, to call credential helpers and to read files outside allocation
-// directories.
+// Runs short-lived host programs for the driver: credential helpers, `systemctl`, and `cat` to read files outside
+// allocation directories.
 #pragma once
 
 #include <functional>

@@ -16,8 +16,8 @@ constexpr Duration pending_pause = 10s;
 
 std::int64_t seconds(WallTime at) { return at.is_set() ? at.unix_ns / 1'000'000'000 : 0; }
 
-// True if the container belongs to this agent, judging by its allocation directory, and to this driver. Several agents
-// may share an engine, and Docker's socket may be a link to Podman's.
+// True if the container's labels show that this agent and this driver created it. Both are checked, because several
+// agents may share an engine and Docker's socket may be a link to Podman's.
 bool is_of(const boost::json::value& container, const Settings& settings) {
   const std::string alloc = text_at(container, fmt::format("/Labels/{}", alloc_label));
   return !alloc.empty() && text_at(container, fmt::format("/Labels/{}", driver_label)) == settings.mark &&

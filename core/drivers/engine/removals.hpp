@@ -20,7 +20,8 @@ class Removals {
   void remove(Turn& turn, const std::string& container, const std::string& name = "");
   /// True if a removal request for the container with this name is in flight.
   bool is_removing(const std::string& name) const;
-  /// Like remove(), for a container that may still be being created. Retries later if it does not exist yet.
+  /// Like remove(), but for a container whose create request may still be in flight. Retries later if the container
+  /// does not exist yet.
   void remove_pending(Turn& turn, const std::string& name);
   /// Cancels pending retries for `name`, so that they cannot remove a new container with that name.
   void reuse(const std::string& name);

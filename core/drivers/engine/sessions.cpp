@@ -91,7 +91,7 @@ bool Sessions::handle(Turn& turn, const Answer& answer) {
     out.throttled_periods = number("/cpu_stats/throttling_data/throttled_periods");
     out.throttled_ns = number("/cpu_stats/throttling_data/throttled_time");
     out.memory["Usage"] = number("/memory_stats/usage");
-    // cgroups v1 names these fields "rss" and "cache".
+    // cgroups v1 reports "rss" and "cache"; cgroups v2 reports "anon" and "file".
     const std::uint64_t rss = number("/memory_stats/stats/rss");
     out.memory["RSS"] = rss != 0 ? rss : number("/memory_stats/stats/anon");
     // Podman reports only the total usage.

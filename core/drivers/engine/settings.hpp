@@ -59,8 +59,8 @@ struct Settings {
   GcConfig gc;
   bool hub_login_by_host = false;  // `auth.config` may call Docker Hub "docker.io", as `podman login` does
   bool collects_logs = true;
-  bool advertises_all_addresses = false;  // if false, only addresses in user-defined networks
-  Duration call_timeout = 5min;           // Nomad's timeout for all calls except wait
+  bool advertises_all_addresses = false;  // if false, advertise only addresses in user-defined networks
+  Duration call_timeout = 5min;           // the default timeout of an engine request, as in Nomad
 };
 
 }  // namespace core::drivers::engine

@@ -13,7 +13,7 @@
 namespace core::drivers::java {
 
 struct TaskConfig {
-  std::string class_;  // "class" in a job
+  std::string class_;  // written as `class` in a job file
   std::string class_path;
   std::string jar_path;
   std::vector<std::string> jvm_options;
@@ -37,7 +37,7 @@ BOOST_DESCRIBE_STRUCT(PluginConfig, (), (default_pid_mode, default_ipc_mode, all
 
 /// The parsed output of `java -version`.
 struct Version {
-  std::string version;  // "17.0.15"
+  std::string version;  // such as "17.0.15"
   std::string runtime;
   std::string vm;
 };

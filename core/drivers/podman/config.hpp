@@ -43,7 +43,7 @@ struct TaskConfig {
   Duration image_pull_timeout = 5min;
   std::string socket = "default";
 
-  boost::json::value entrypoint;  // a list; a string in older job files
+  boost::json::value entrypoint;  // a list of strings, or a single string in older job files
   std::string command;
   Words args;
   std::string working_dir;
@@ -131,7 +131,8 @@ struct PluginConfig {
   bool disable_log_collection = false;
   NetworkingConfig networking;
   Words dns_servers;
-  // HashiCorp's Podman plugin does not have these two settings and allows everything, so the defaults here do too.
+  // HashiCorp's Podman plugin lacks the next two settings and allows privileged mode and all capabilities. The defaults
+  // match that behavior.
   bool allow_privileged = true;
   std::optional<Words> allow_caps;  // defaults to all capabilities
 };

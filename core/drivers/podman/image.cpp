@@ -9,7 +9,7 @@
 namespace core::drivers::podman {
 namespace {
 
-// Names after "docker://" are always fully qualified: "redis" becomes "docker.io/library/redis".
+// Expands a short Docker Hub name that follows "docker://": "redis" becomes "docker.io/library/redis".
 void qualify(engine::ImageName& name) {
   if (name.registry() != "docker.io") return;
   std::string_view path = name.repository;

@@ -1,4 +1,5 @@
-// Configures a container's network and IPC namespaces, which it may share with other tasks.
+// Configures a container's ports, name resolution, and network and IPC namespaces. The namespaces may be shared with
+// other tasks.
 #include <algorithm>
 #include <cctype>
 #include <utility>

@@ -43,7 +43,8 @@ std::expected<PluginConfig, std::string> read_plugin(const Setup& setup) {
   return config;
 }
 
-// An invalid `config` goes to the default socket, which rejects it.
+// Returns the socket name in a task's `config`. An invalid `config` selects the default socket, which then rejects the
+// task.
 std::string socket_name(const boost::json::value& config) {
   return read_config<TaskConfig>(config).value_or(TaskConfig{}).socket;
 }
@@ -130,7 +131,8 @@ class Podman final : public Driver {
   std::expected<PluginConfig, std::string> config_;
   Socket::All sockets_;                      // empty if the configuration is invalid
   std::vector<std::optional<Found>> found_;  // the last fingerprint of each socket
-  /// The candidate sockets of each task. Handles do not record the socket, so recovery searches all of them.
+  /// The sockets that may have each task's container. Task handles do not record the socket, so recovery searches all
+  /// sockets.
   std::map<world::TaskKey, SocketIndexes> places_;
 };
 

@@ -75,7 +75,7 @@ engine::Settings settings_of(const PluginConfig& plugin, std::string alloc_dir) 
           .call_timeout = plugin.client_http_timeout};
 }
 
-// HashiCorp's plugin also accepts "unix:/path".
+// Converts "unix:/path", which HashiCorp's plugin accepts, to "unix:///path".
 std::string endpoint_of(const std::string& path) {
   constexpr std::string_view scheme = "unix:";
   return path.starts_with(scheme) && !path.starts_with("unix://") ? "unix://" + path.substr(scheme.size()) : path;

@@ -35,7 +35,7 @@ std::string add_program(Spec& spec) {
   spec.body["user"] = spec.order.task.user;
   spec.body["work_dir"] = config.working_dir;
   spec.body["terminal"] = config.tty;
-  // Podman passes these on to systemd, which stops the container when the machine shuts down.
+  // Podman passes the stop signal and timeout to systemd, which stops the container when the machine shuts down.
   if (const auto signal = world::signal_number(spec.order.stop.signal)) spec.body["stop_signal"] = *signal;
   spec.body["stop_timeout"] = engine::stop_seconds(spec.order);
   spec.body["init"] = config.init;
@@ -96,7 +96,8 @@ std::string add_mounts(Spec& spec) {
   for (const world::TaskMount& mount : spec.order.mounts) {
     if (engine::is_name_file(mount) && engine::binds_to(config.volumes, mount.target)) continue;
     paths.guard_own(mount.source);
-    // A group's tasks share the generated hosts and resolv.conf files. Always label them, as Podman does with its own.
+    // A group's tasks share the generated hosts and resolv.conf files, so these files always get the shared SELinux
+    // label "z". Podman also labels the files that it generates.
     const bool is_shared = engine::is_name_file(mount) && paths.in_allocation(mount.source);
     add("bind", engine::bind_of(spec.order, mount, !config.privileged), is_shared ? "z" : label);
   }
@@ -150,7 +151,7 @@ std::expected<json::object, std::string> memory_limits(const Spec& spec) {
 }
 
 std::expected<json::object, std::string> cpu_limits(const Spec& spec) {
-  constexpr std::int64_t shortest = 1000;  // the kernel's limits, in microseconds
+  constexpr std::int64_t shortest = 1000;  // the kernel's minimum and maximum CFS period, in microseconds
   constexpr std::int64_t longest = 1'000'000;
   json::object out{{"cpus", engine::cores_of(spec.order.limits)}};
   // Skip CPU shares for rootless containers, because unprivileged users usually cannot set them.

@@ -25,15 +25,16 @@ std::expected<engine::Creation, std::string> make_spec(const TaskOrder& order, c
                                                        const PluginConfig& plugin, const engine::HostFacts& host,
                                                        const ServiceFacts& service);
 
-/// True if jobs may use privileged mode, devices and similar features. These bypass capability limits, so `allow_caps`
-/// without "all" forbids them, as `allow_privileged = false` does.
+/// True if jobs may use privileged mode, devices and similar features. This requires `allow_privileged`, and also that
+/// `allow_caps` allows all capabilities, because these features bypass capability limits.
 bool allows_privileged(const PluginConfig& plugin);
 /// Describes the setting that forbids privileged features, for error messages.
 std::string_view why_unprivileged(const PluginConfig& plugin);
 /// True if jobs may use paths outside their allocation directory.
 bool allows_host_paths(const PluginConfig& plugin);
 
-// Builders for the parts of the spec that are in separate files. Each returns an error, or "" on success.
+// The state shared by the functions below. Each function checks or builds one part of the spec and returns an error, or
+// "" on success.
 
 struct Spec {
   const TaskOrder& order;

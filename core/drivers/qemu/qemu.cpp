@@ -29,7 +29,7 @@ std::unexpected<Refused> refuse(std::string why) {
   return std::unexpected(Refused{.error = std::move(why), .invalid = true});
 }
 
-// Commas in an option value are escaped by doubling.
+// Escapes a QEMU option value by doubling its commas.
 std::string option_text(std::string_view text) {
   std::string out;
   for (const char byte : text) out.append(byte == ',' ? 2 : 1, byte);
@@ -96,7 +96,7 @@ class Qemu final : public ProcessDriver {
 
   PluginConfig plugin_;
   std::string trouble_;                           // the plugin configuration error, if any
-  std::map<std::string, std::string> emulators_;  // executable path by architecture, such as "x86_64"
+  std::map<std::string, std::string> emulators_;  // maps an architecture, such as "x86_64", to its emulator's path
 };
 
 Found Qemu::judge(const world::HostFingerprinted& host) {

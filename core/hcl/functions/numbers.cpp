@@ -57,13 +57,14 @@ CallResult parse_int(Arguments arguments, Budget& budget) {
 
 // range(end), range(start, end), range(start, end, step).
 CallResult range(Arguments arguments, Budget&) {
-  if (arguments.size() > 3) return call_error("takes one to three arguments");
+  if (arguments.size() > 3) return call_error("expected one to three arguments");
   const Number start = arguments.size() > 1 ? arguments[0].as_number() : Number(0);
   const Number end = arguments[arguments.size() > 1 ? 1 : 0].as_number();
   const Number step = arguments.size() > 2 ? arguments[2].as_number() : Number(end < start ? -1 : 1);
   const bool falls = step < Number(0);
   if (step == Number(0)) return call_error("step must not be zero", 2);
-  if (start != end && (end < start) != falls) return call_error("step has the wrong sign to get from start to end", 2);
+  if (start != end && (end < start) != falls)
+    return call_error("step must be positive if end is greater than start, and negative if end is less than start", 2);
   Value::List out;
   for (Number at = start; falls ? at > end : at < end;) {
     if (out.size() == max_range_items)

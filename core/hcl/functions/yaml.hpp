@@ -7,12 +7,12 @@
 
 namespace core::hcl {
 
-/// Returns one block-style document, identical to Nomad's output. Strings are double-quoted, or use `|` if they span
-/// lines.
+/// Encodes `value` as one block-style document, identical to Nomad's output. Multi-line strings use the `|` style where
+/// possible. All other strings are double-quoted.
 std::string to_yaml(const Value& value);
 
-/// Parses a single YAML document. Infinite numbers, lists as keys and unknown tags are errors. Each alias is charged to
-/// the budget at its expanded size.
+/// Parses a single YAML document. Infinity, NaN, keys that are not scalars, and unknown tags are errors. Each alias is
+/// charged to the budget at its expanded size.
 CallResult from_yaml(const std::string& text, Budget& budget);
 
 }  // namespace core::hcl

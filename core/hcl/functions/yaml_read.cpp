@@ -54,7 +54,7 @@ int days_of(int year, int month) {
   return month == 4 || month == 6 || month == 9 || month == 11 ? 30 : 31;
 }
 
-// Converts a date with an optional time to an RFC 3339 string.
+// Converts a date with an optional time to an RFC 3339 string. Returns nullopt if `word` is not a valid timestamp.
 std::optional<std::string> plain_time(const std::string& word) {
   static const RE2 date(R"((\d{4})-(\d{1,2})-(\d{1,2})(.*))");
   static const RE2 with_zone(R"([Tt](\d{1,2}):(\d{1,2}):(\d{1,2})(?:\.\d+)?(Z|[+-]\d\d:\d\d))");
@@ -153,7 +153,7 @@ class YamlReader {
     return out;
   }
 
-  // Returns the parser's error if there is one, or else `otherwise`.
+  // Returns a call error with the parser's message. Uses the message `otherwise` if the parser reported no error.
   CallResult failed(const std::string& otherwise) {
     fy_diag* const diag = fy_parser_get_diag(parser_.get());
     void* at = nullptr;

@@ -51,7 +51,8 @@ class YamlWriter {
   }
 
  private:
-  // `inline_start` means that the output is already positioned at `indent` for the collection's first line.
+  // Writes a value. If `inline_start` is true, a collection's first item continues the current line, which must already
+  // reach column `indent`.
   void node(const Value& value, std::size_t indent, bool inline_start) {
     switch (value.kind()) {
       case Value::Kind::null:
@@ -139,7 +140,7 @@ class YamlWriter {
       out_ += rest.substr(0, end);
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
-    column_ = yaml_width;  // the column is not used again until the next line starts
+    column_ = yaml_width;  // any value works, because column_ is not read until the next line starts
   }
 
   void quoted(const std::string& value, std::size_t indent, bool may_fold) {

@@ -91,7 +91,8 @@ Result modulo(Arguments arguments, Context&) {
       [](std::uint64_t a, std::uint64_t b) { return a % b; });
 }
 
-/// Returns the smaller or larger argument unconverted, or the first if they are equal.
+/// Implements `minimum` and `maximum`. Returns the smaller or larger argument, or the first if they are equal. A signed
+/// integer is returned as an int64.
 template <bool largest>
 Result extreme(Arguments arguments, Context&) {
   constexpr auto name = largest ? "maximum" : "minimum";

@@ -48,7 +48,8 @@ Result contains(Arguments arguments, Context& context) {
   return Value(holds(arguments[1], arguments[0]));
 }
 
-/// Returns `found` if any wanted element is present (or absent, if `looks_for_present` is false).
+/// Looks for an element of the first argument that is present in the second argument (or absent from it, if
+/// `looks_for_present` is false). Returns `found` if there is such an element, and `!found` otherwise.
 template <bool looks_for_present, bool found>
 Result contains_some(Arguments arguments, Context& context) {
   if (!context.spend(size_of(arguments[0]) * (1 + size_of(arguments[1]) / 8))) return Context::too_much();
@@ -100,7 +101,8 @@ Result by_port(Arguments arguments, Context&) {
   });
 }
 
-/// Returns a service's metadata value for a key. The `|int` suffix pads a number so that it sorts as a string.
+/// Returns a service's metadata value for a key. If the key ends in `|int`, the value is padded with zeros so that
+/// string order matches numeric order.
 std::expected<std::string, std::string> metadata(const Value& service, std::string_view key) {
   const bool number = key.ends_with("|int");
   if (number) key.remove_suffix(4);

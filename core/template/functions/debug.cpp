@@ -79,7 +79,8 @@ Result print_like_spew(Arguments arguments, Context& context) {
   return Value(print_formatted(arguments[0].text(), arguments.subspan(1), context.room()));
 }
 
-/// Rejects the consul-template functions that act on the client's host.
+/// Fails with `reason`. Used for the unsupported consul-template functions that run programs or write files on the
+/// client's host.
 template <const std::string_view& reason>
 Result refused(Arguments, Context&) {
   return Fault(std::string(reason));

@@ -16,7 +16,7 @@ Result length_of(Arguments arguments, Context&) {
   return Fault(fmt::format("len of type {}", arguments[0].type().name));
 }
 
-/// Converts a value to an index into a sequence of `size` elements.
+/// Converts a value to an index from 0 to `size`. `size` itself is allowed because it is a valid slice bound.
 std::expected<std::size_t, std::string> position(const Value& value, std::size_t size) {
   std::int64_t at = 0;
   if (value.kind() == Type::Kind::integer) {

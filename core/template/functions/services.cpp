@@ -1,5 +1,5 @@
-// Consul and Vault functions. Each call creates a dependency, unless its argument is empty (for example, an unset
-// variable).
+// Consul and Vault functions. Each call creates a dependency, unless a required name or path is empty (for example,
+// because a variable is unset).
 #include <fmt/format.h>
 
 #include "core/template/consul_records.hpp"
@@ -41,7 +41,7 @@ Result key_or_default(Arguments arguments, Context& context) {
   return !found || truth(*found) ? found : Result(arguments[1]);
 }
 
-// safeLs and safeTree wait until the result is non-empty.
+// Lists the KV pairs under a prefix. safeLs and safeTree make rendering wait until the list is non-empty.
 Result pairs(const std::string& function, Arguments arguments, Context& context) {
   if (has_empty_name(arguments)) return Value::zero(types::pairs);
   const Dependency wanted = of_consul(function, arguments[0].text());
@@ -55,7 +55,7 @@ Result instances(const char* function, Arguments arguments, Context& context) {
   return context.read(of_consul(function, all_of(arguments, "|")), Value::zero(types::health_services));
 }
 
-// The name defaults to the local Consul agent's node.
+// Looks up a Consul node by name. If no name is given, uses the local Consul agent's node.
 Result node(Arguments arguments, Context& context) {
   std::string name = all_of(arguments, "");
   if (name.empty()) {

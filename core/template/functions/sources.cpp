@@ -94,7 +94,7 @@ Result nomad_variable_exists(Arguments arguments, Context& context) {
   return Value(*found && !(*found)->is_nil());
 }
 
-/// The safe variant waits until the list is non-empty.
+/// Implements nomadVarList and nomadVarListSafe. nomadVarListSafe makes rendering wait until the list is non-empty.
 template <bool safe>
 Result nomad_variable_list(Arguments arguments, Context& context) {
   if (arguments.size() > 1) {

@@ -30,7 +30,8 @@ Result changed(Arguments arguments, Context&) {
 inline void add(Functions& out, std::string_view name, Function function) {
   out["sprig_" + std::string(name)] = std::move(function);
 }
-/// Adds a function and its `must` variant. Unlike in sprig, both fail on errors.
+/// Adds a function and its `must` variant, such as `first` and `mustFirst`. Unlike in sprig, both variants return
+/// errors.
 inline void add_with_must(Functions& out, const std::string& name, const Function& function) {
   add(out, name, function);
   add(out, "must" + std::string(1, static_cast<char>(name[0] - 'a' + 'A')) + name.substr(1), function);

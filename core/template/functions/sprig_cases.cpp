@@ -44,7 +44,7 @@ std::string swap_case(std::string_view from) {
   return each(from, [](std::uint32_t code, std::uint32_t) { return is_upper(code) ? to_lower(code) : to_upper(code); });
 }
 
-/// Converts `HTTPServer` to `http_server`.
+/// Converts the text to lowercase words joined by `connector`. For example, `HTTPServer` becomes `http_server`.
 template <char connector>
 std::string joined_words(std::string_view from) {
   const auto all = code_points(from);
@@ -56,7 +56,7 @@ std::string joined_words(std::string_view from) {
       continue;
     }
     const auto before = i > 0 ? all[i - 1] : U'_';
-    // A number joins the preceding word unless lowercase letters follow: `bld4_floor`, `http_2xx`.
+    // A number stays attached to the preceding word (`bld4_floor`), unless lowercase letters follow it (`http_2xx`).
     const auto end =
         std::find_if(all.begin() + static_cast<std::ptrdiff_t>(i), all.end(), [](char32_t c) { return !is_digit(c); });
     const bool begins_number = is_digit(code) && is_letter(before) && end != all.end() && is_lower(*end);
@@ -72,7 +72,7 @@ std::string joined_words(std::string_view from) {
 std::string camel_case(std::string_view from) {
   std::string out;
   const auto all = code_points(from);
-  bool lowers = false;  // an uppercase word keeps only its first capital
+  bool lowers = false;  // true within a word's leading capitals; all but the first are lowercased
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto code = all[i];
     if (is_connector(code)) {

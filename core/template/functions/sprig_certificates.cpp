@@ -60,10 +60,11 @@ std::expected<void, std::string> add_names(CertificateRequest& request, const Va
 
 enum class Issued { authority, self_signed, by_authority };
 
-// Arguments: common name, IP addresses and DNS names (except for a CA), days, signing CA (if any), key (if any).
+// Issues a certificate. The arguments are, in order: the common name, the IP addresses and DNS names (both omitted for
+// a CA), the validity in days, the signing CA (if any) and the private key (if `has_key`).
 template <Issued issued, bool has_key>
 Result issue(Arguments arguments, Context& context) {
-  constexpr std::int64_t max_days = 73'000;  // nanosecond timestamps overflow in 2262
+  constexpr std::int64_t max_days = 73'000;  // 200 years, because nanosecond timestamps overflow in 2262
   if (!context.spend(has_key ? signature_steps : key_steps)) return Context::too_much();
   CertificateRequest request;
   request.common_name = arguments[0].text();

@@ -37,7 +37,7 @@ std::string_view kind_name(const Value& value) {
 
 Result kind_of(Arguments arguments, Context&) { return Value(kind_name(arguments[0])); }
 
-/// Wraps a function whose argument at index `place` must be a list.
+/// Calls `work` with the list in the argument at index `place`. Returns an error if that argument is not a list.
 template <std::size_t place, Result (*work)(const List&, Arguments, Context&), const char* const& verb>
 Result on_list(Arguments arguments, Context& context) {
   const auto& list = arguments[place];

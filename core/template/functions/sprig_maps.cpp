@@ -1,4 +1,4 @@
-// sprig's map functions. `set` and `unset` modify the map in place.
+// Implements sprig's map functions. `set`, `unset` and the merge functions modify their first argument in place.
 #include <algorithm>
 
 #include "core/template/containers.hpp"
@@ -79,7 +79,7 @@ Result merge_all(Arguments arguments, Context& context) {
   return arguments[0];
 }
 
-/// `dig "a" "b" DEFAULT MAP` returns the value at a.b.
+/// `dig "a" "b" DEFAULT MAP` returns MAP["a"]["b"], or DEFAULT if either key is missing.
 Result dig(Arguments arguments, Context&) {
   if (arguments.size() < 3) return Fault("dig needs at least three arguments");
   Value here = arguments.back();

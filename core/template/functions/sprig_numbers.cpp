@@ -14,7 +14,7 @@ std::uint64_t bits(const Value& value) { return static_cast<std::uint64_t>(integ
 Value whole(std::uint64_t value) { return Value(static_cast<std::int64_t>(value), types::int64); }
 Value whole(std::int64_t value) { return Value(value, types::int64); }
 
-/// Folds the arguments from left to right.
+/// Converts the arguments to integers and combines them with `step`, from left to right.
 template <std::uint64_t (*step)(std::uint64_t, std::uint64_t)>
 Result fold(Arguments arguments, Context&) {
   std::uint64_t out = arguments.empty() ? 0 : bits(arguments[0]);

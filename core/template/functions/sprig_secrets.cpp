@@ -19,7 +19,7 @@
 namespace core::templates::sprig {
 namespace {
 
-constexpr std::uint64_t bcrypt_steps = 100'000;  // about 60 ms
+constexpr std::uint64_t bcrypt_steps = 100'000;  // the step budget charged for one hash, which takes about 60 ms
 constexpr std::uint64_t scrypt_steps = 400'000;
 constexpr std::size_t aes_block = 16;
 constexpr std::string_view base32_alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
@@ -48,7 +48,8 @@ Result shuffled(Arguments arguments, Context& context) {
   return Value(std::move(out));
 }
 
-// As in sprig, these functions return error messages as their result.
+// Hashes the last argument with bcrypt. As in sprig, a password that is too long does not fail the template: the error
+// message is returned in place of the hash.
 Result bcrypt_hash(Arguments arguments, Context& context) {
   constexpr std::size_t longest = 72;
   constexpr unsigned long cost = 10;
@@ -125,7 +126,7 @@ Result derive_password(Arguments arguments, Context& context) {
   return Value(std::move(out));
 }
 
-// AES-256 in CBC mode. The key is the password, truncated or zero-padded.
+// Encrypts or decrypts with AES-256 in CBC mode. `key` is truncated or zero-padded to 32 bytes.
 std::optional<std::string> aes_cbc(std::string key, std::string_view vector, std::string_view input, bool encrypts) {
   key.resize(crypto::key_bytes);
   const std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)> cipher(EVP_CIPHER_CTX_new(),

@@ -81,7 +81,7 @@ Result adler32(Arguments arguments, Context& context) {
   return Value(std::to_string(high << 16U | low));
 }
 
-// An invalid expression matches nothing.
+// Works like `regexMatch`, but returns false instead of an error if the regular expression is invalid.
 Result matches_if_valid(Arguments arguments, Context& context) {
   const Result matches = functions().at("regexMatch").call(arguments, context);
   return matches || context.is_hopeless() ? matches : Result(Value(false));

@@ -24,7 +24,7 @@ Result equal(Arguments arguments, Context& context) {
   return Value(*same);
 }
 
-/// An encoding error yields an empty string, except in the `must` variants.
+/// Encodes the argument as JSON. If encoding fails, returns an error if `must` is set, and an empty string otherwise.
 template <const JsonStyle& style, bool must>
 Result to_json(Arguments arguments, Context& context) {
   auto out = write_json(arguments[0], style, context.room());

@@ -83,7 +83,7 @@ Result selected(Arguments arguments, Context&) {
 
 Result attribute_of_first(Arguments arguments, Context&) {
   if (&arguments[1].type() != &one_type && &arguments[1].type() != &list_type)
-    return Fault("expected interfaces, got " + std::string(arguments[1].type().name));
+    return Fault("expected an interface address or a list of them, got " + std::string(arguments[1].type().name));
   return joined(unpacked(arguments[1]), arguments[0].text(), "", true);
 }
 
@@ -178,7 +178,8 @@ std::string check_address_template(std::string_view text) {
 
 Value interfaces_value(const Interfaces& host) { return *sockaddr_functions::packed(host); }
 
-// A call may parse networks or a regular expression for every address, so steps are weighted accordingly.
+// Each function in the expression may parse networks or a regular expression once per address. Each step therefore
+// costs more for a longer expression and for a host with more addresses.
 Result evaluate_addresses(std::string_view expression, const Value& host, Context& outer) {
   const std::uint64_t weight = (100 + expression.size()) * (1 + host.list().size());
   const std::string text = "{{ " + std::string(expression) + " }}";

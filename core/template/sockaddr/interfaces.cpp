@@ -34,7 +34,7 @@ constexpr std::string_view unforwardable_networks =
 constexpr std::string_view not_global_networks =
     "0.0.0.0 255.255.255.255 127.0.0.0/8 169.254.0.0/16 224.0.0.0/4 ::/127 fe80::/10 ff00::/8";
 
-// Only networks in which an interface can have an address are listed.
+// The networks that each RFC defines. Networks that are not used for interface addresses may be omitted.
 constexpr NamedNetworks rfc_networks[] = {
     {"1122", "0.0.0.0/8 127.0.0.0/8"},
     {"1918", "10.0.0.0/8 172.16.0.0/12 192.168.0.0/16"},

@@ -1,4 +1,5 @@
-// Finds the parts of a value that older readers do not support. Called only after the encoder has detected one.
+// Finds the parts of a value that older readers do not support. This runs only after the encoder has detected that such
+// a part exists.
 #include <string>
 #include <utility>
 #include <vector>
@@ -72,7 +73,7 @@ class Finder {
     }
   }
 
-  // Zero values are not encoded, so older readers lose nothing.
+  // Whether the encoder writes this field. Empty fields are not written, so they do not affect older readers.
   static bool is_written(const FieldPlan& f, const void* at) {
     if (f.shape == Shape::list) return f.type->list_size(at) != 0;
     if (f.shape == Shape::map) return f.type->map_size(at) != 0;

@@ -36,7 +36,7 @@ BOOST_DESCRIBE_STRUCT(VolumeCall, (), (operation, host_volume, csi_volume, alloc
 /// The response bytes, or an error message if the call failed.
 using VolumeResult = std::expected<std::string, std::string>;
 
-/// No route matches this target, so users cannot send it to a node.
+/// The ApiForward target of a volume call. It matches no HTTP route, so users cannot send such a call to a node.
 inline constexpr std::string_view volume_call_target = "volume-call";
 
 /// Encodes the call as an ApiForward and signs it with the node's secret, which only the node and the servers know.

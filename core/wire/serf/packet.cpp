@@ -177,7 +177,7 @@ void Compound::close() {
 }
 
 std::string Compound::take() {
-  base::check(!ends_.empty(), "a compound has a part");
+  base::check(!ends_.empty(), "a compound message has at least one part");
   if (ends_.size() == 1) return std::move(body_);
   std::string out;
   out.reserve(compound_header_bytes + ends_.size() * compound_part_bytes + body_.size());

@@ -23,8 +23,8 @@ bool set_access(const Folder& alloc, const std::vector<uid_t>& users, bool any_u
 /// Adds a user to the ACL.
 bool admit_user(const std::filesystem::path& alloc_dir, const std::string& alloc_id, uid_t user);
 
-/// Bind-mounts the directory on itself with `nosuid`, unless it is already mounted or the agent lacks permission. No
-/// task may be using it.
+/// Bind-mounts the directory on itself with `nosuid`, unless it is already mounted or the agent lacks permission. Call
+/// this only while no task is using the directory.
 bool mount_nosuid(const std::filesystem::path& alloc);
 
 /// Removes the `nosuid` mount and all mounts below it.

@@ -32,8 +32,8 @@ struct Planned {
 // As in Nomad, task-writable directories are owned by "nobody", so all task users have the same access.
 constexpr uid_t nobody = 65534;
 
-// Creates one directory and sets its mode and owner. `shown` is the path for error messages. If tasks have used the
-// directory, their changes are kept, unless the agent never finished setting it up.
+// Creates one directory and sets its mode and owner. `shown` is the path for error messages. If `is_used` is set, an
+// existing directory is left as the tasks left it, unless the agent never finished setting it up.
 std::string make_folder(const Folder& root, const Planned& wanted, const std::string& shown, bool is_used) {
   constexpr mode_t unfinished = 0700;
   const Folder parent = root.exact_folder(wanted.path.parent_path());
@@ -69,8 +69,8 @@ std::vector<Planned> folders_of(const std::vector<std::string>& tasks) {
   return folders;
 }
 
-// Moves a directory over the empty one at the destination. Anything else is skipped, because a task may have replaced
-// the directory with a symlink.
+// Moves the directory `parent/name` from one allocation to another, replacing the empty directory there. Does nothing
+// if the source is missing or is not a directory, for example because a task replaced it with a symlink.
 std::string move_folder(const Folder& from, const Folder& to, const std::string& parent, const char* name) {
   const auto failed = [&] { return errno_text("rename " + parent + '/' + name, errno); };
   const Folder old_parent = from.exact_folder(parent);
@@ -131,7 +131,8 @@ std::string link_shared_folder(const Folder& root, const std::string& task, cons
   return is_linked ? "" : errno_text("symlink " + (path / task / "alloc").string(), errno);
 }
 
-// Empty the directory before unmounting it, because unmounting would also detach a task's mounts.
+// Removes the allocation directory. If it is a mount point, it is emptied first, because unmounting it would also
+// detach any mounts that a task left inside.
 bool remove_top_folder(const fs::path& alloc_dir, const std::string& alloc_id) {
   const auto remove = [&] { return Folder::at(alloc_dir).remove(alloc_id) || errno == ENOENT; };
   if (remove()) return true;

@@ -55,7 +55,8 @@ bool bring_up_loopback() {
   return ::ioctl(socket.get(), SIOCSIFFLAGS, &request) == 0;
 }
 
-// Uses a temporary thread, so that no other thread has to switch namespaces.
+// Creates a network namespace and mounts it at `path`. A temporary thread does the work, so that no other thread has to
+// switch namespaces.
 std::string make_at(const fs::path& path) {
   std::string failed;
   std::thread([&] {

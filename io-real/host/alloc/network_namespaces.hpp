@@ -19,7 +19,8 @@ struct MadeNamespace {
 /// the agent's `alloc_dir`, which identifies the agent.
 std::expected<MadeNamespace, std::string> make_network_namespace(const std::string& alloc_id,
                                                                  const std::filesystem::path& owner);
-/// Returns "" on success, or if the namespace does not exist.
+/// Removes the allocation's network namespace. Returns an error message, or "" on success or if `owner` has no such
+/// namespace.
 std::string remove_network_namespace(const std::string& alloc_id, const std::filesystem::path& owner);
 /// Returns the allocations that have a namespace, even a partly created one.
 std::vector<std::string> find_network_namespaces(const std::filesystem::path& owner);

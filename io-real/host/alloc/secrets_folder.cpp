@@ -49,7 +49,8 @@ std::optional<bool> is_seen_by_others(const fs::path& path) {
   return holds->is_shared || (!holds->is_slave && holds->root == "/");
 }
 
-// Attaches the tmpfs only when it is fully set up, because a task may be listing the directory.
+// Mounts a tmpfs on `folder`. The tmpfs is fully set up before it is attached, because a task may be listing the
+// directory.
 bool put_memory(const Fd& folder, const SecretsFolder& wanted) {
   const std::string size = std::to_string(wanted.size_mb) + 'm';
   const char* const mode = wanted.for_any_user ? "0777" : "0700";
@@ -64,7 +65,8 @@ std::string text_of(const SecretsFolder& wanted) {
   return std::to_string(wanted.size_mb) + (wanted.for_any_user ? " any user\n" : "\n");
 }
 
-// Checks the marker's owner, because a task could create a file of that name in an ordinary directory.
+// Returns true if the marker file exists and the agent's user owns it. The owner matters because a task could create a
+// file with the same name.
 std::optional<bool> has_marker(const Folder& folder) {
   struct stat status{};
   if (::fstatat(folder.get(), size_file, &status, AT_SYMLINK_NOFOLLOW) == 0) return status.st_uid == ::geteuid();

@@ -1,8 +1,8 @@
 // A task's secrets directory. It is a tmpfs if the agent can mount one, which keeps secrets off the disk.
 //
-// A marker file is stored under the mount. A directory in use without the marker stays an ordinary directory until the
-// next reboot: either release 0.2.0 created it, or the agent cannot mount. Only release 0.3.0 reads the marker's
-// contents, which a power loss may truncate.
+// The agent writes a marker file to the directory before mounting the tmpfs over it. If a directory is in use and has
+// no marker, either release 0.2.0 created it or the agent cannot mount, and it stays on disk until the next reboot. A
+// power loss may truncate the marker, but only release 0.3.0 reads its contents.
 #pragma once
 
 #include <filesystem>

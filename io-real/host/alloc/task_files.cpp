@@ -69,8 +69,8 @@ Folder overlay_in_root(const fs::path& state_dir, const core::world::TaskKey& ke
   return system.f_type == OVERLAYFS_SUPER_MAGIC ? std::move(folder) : none(0);
 }
 
-// Whether writes to `overlay` end up in `upper`. This avoids writing to a volume mounted there. Sets errno if it
-// returns false.
+// Creates a file named `probe` in `overlay` and returns true if it appears in `upper`. This check prevents writing to a
+// volume that is mounted at the overlay's path. Sets errno if it returns false.
 bool writes_through_to(const Folder& overlay, const Folder& upper, const std::string& probe) {
   struct stat status{};
   const auto is_in_upper = [&] { return ::fstatat(upper.get(), probe.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0; };
@@ -93,7 +93,7 @@ bool replace(const Folder& folder, const std::string& name, const core::world::W
   const auto id = [](const std::optional<std::int64_t>& wanted) { return static_cast<uid_t>(wanted.value_or(-1)); };
   const bool is_given = !write.owner.empty() && give_to(file, folder, write.owner);
   const bool has_failed = !write.owner.empty() && !is_given && may_pass(errno);
-  // Clear setuid and setgid, because the file is owned by root and other host users may reach it.
+  // Clear setuid and setgid, because the file may be owned by root and reachable by other host users.
   const mode_t mode = write.mode & (is_given ? 0700 : 01777);
   const bool written = !has_failed && write_all(file.get(), write.bytes) &&
                        ((!write.uid && !write.gid) || ::fchown(file.get(), id(write.uid), id(write.gid)) == 0) &&
@@ -153,7 +153,8 @@ core::world::TaskFileRead read_task_file(const fs::path& alloc_dir, const core::
 
 namespace {
 
-// Closing a socket with unread input, such as the greeting of QEMU's monitor, can discard the data that was written.
+// Waits briefly for the peer to close the connection, and discards its output, such as the greeting of QEMU's monitor.
+// Closing a socket with unread input can lose the data that was written to it.
 void wait_until_read(const Fd& socket) {
   constexpr int timeout_ms = 500;
   ::shutdown(socket.get(), SHUT_WR);

@@ -7,13 +7,14 @@
 
 namespace io_real::host {
 
-/// Uses the records in `state_dir` to find out whether the task has an isolated root.
+/// Writes a file atomically. The task's record in `state_dir` shows whether the task has an isolated root.
 core::world::TaskFileWritten write_task_file(const std::filesystem::path& alloc_dir,
                                              const std::filesystem::path& state_dir,
                                              const core::world::WriteTaskFile& write);
 core::world::TaskFileRead read_task_file(const std::filesystem::path& alloc_dir, const core::world::ReadTaskFile& read);
 
-/// Writes the signal's message to its socket. Returns false if nothing is listening.
+/// Writes `signal.message` to the task's Unix socket `signal.socket`. Returns false if the connection or the write
+/// fails.
 bool write_to_task_socket(const std::filesystem::path& alloc_dir, const core::world::SignalTask& signal);
 
 }  // namespace io_real::host

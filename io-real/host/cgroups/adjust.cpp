@@ -29,9 +29,9 @@ std::string parent_of(const LaunchPad& pad, const core::world::TaskKey& key, con
       .lexically_relative(is_unified ? mounts.unified : mounts.freezer);
 }
 
-// Returns the cores to assign to a task that is no longer pinned. They must be listed, because the kernel rejects an
-// empty cpuset for a cgroup with processes. Returns "" if the task was never pinned, or nullopt with errno set on
-// failure.
+// Returns the cores to assign to a task that is no longer pinned. An explicit list is needed, because the kernel
+// rejects an empty cpuset for a cgroup with processes. Returns "" if the task was never pinned, or nullopt with errno
+// set on failure.
 std::optional<std::string> cores_to_release_to(const CgroupMounts& mounts, const std::string& parent,
                                                const core::world::TaskKey& key) {
   const auto read_cores = [](const std::filesystem::path& file) -> std::optional<std::string> {

@@ -6,8 +6,8 @@
 
 namespace io_real::host {
 
-/// The task stays in its current cgroups, because its memory charges would not move with it. With cgroup v1 it may join
-/// additional cgroups that its supervisor does not track.
+/// Applies new limits to a running task. The task stays in its current cgroups, because the kernel would not move its
+/// memory accounting to a new one. With cgroup v1 it may join additional cgroups that its supervisor does not track.
 core::world::TaskAdjusted adjust_task(const LaunchPad& pad, TaskScope& scope, const core::world::AdjustTask& wanted);
 
 /// Removes the cgroups that adjust_task added, after the task has exited.

@@ -26,7 +26,7 @@ bool can_kill(const std::string& folder) {
   return exists(folder + "/cgroup.kill") || exists(folder + "/freezer.state");
 }
 
-// Returns a cgroup and its descendants, deepest first.
+// Returns a cgroup and its descendants, with children before their parents.
 std::vector<std::string> tree_of(const std::string& folder, std::error_code& error) {
   std::vector<std::string> groups{folder};
   for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end; at.increment(error))

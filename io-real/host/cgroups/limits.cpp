@@ -16,7 +16,7 @@ using core::world::TaskLimits;
 
 constexpr const char* subtree_control = "cgroup.subtree_control";
 constexpr std::int64_t bytes_in_mb = 1024 * 1024;
-constexpr std::int64_t min_shares = 2;  // the kernel's bounds of cpu.shares
+constexpr std::int64_t min_shares = 2;  // the kernel's minimum and maximum for cpu.shares
 constexpr std::int64_t max_shares = 262'144;
 
 struct Memory {
@@ -84,7 +84,7 @@ class Groups {
     unified_.folder = above + '/' + name_;
     for (auto& setting : settings) unified_.settings.push_back(std::move(setting));
   }
-  // The controller is unavailable. Its settings produce the same warnings as failed writes.
+  // Records the settings of an unavailable controller, so that apply_limit_groups warns that they are not enforced.
   void missing(std::vector<GroupSetting> settings) {
     groups_.push_back({.folder = "", .settings = std::move(settings)});
   }
@@ -165,7 +165,8 @@ std::vector<std::string> apply_limit_groups(const std::vector<ControlGroup>& gro
   const auto warn = [&](const GroupSetting& setting, const std::string& why) {
     if (!setting.enforces.empty()) warnings.push_back("The task's " + setting.enforces + " is not enforced: " + why);
   };
-  // Optional settings may be unsupported on a host, but a transient error still causes a warning.
+  // A host may not support an optional setting, so a failed write of one causes a warning only if the error is
+  // transient.
   const auto warn_of_error = [&](const GroupSetting& setting, const std::string& what, int error) {
     if (setting.enforces.empty() && may_pass(error))
       warnings.push_back(errno_text("The task's control group is not fully set up: " + what, error));

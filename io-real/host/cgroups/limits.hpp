@@ -15,9 +15,9 @@ namespace io_real::host {
 
 /// A value to write to a cgroup file.
 struct GroupSetting {
-  std::string file;      // "memory.max"
-  std::string value;     // if empty, copied from the parent
-  std::string enforces;  // named in the warning if the write fails, such as "memory limit"; may be empty
+  std::string file;      // the file name, such as "memory.max"
+  std::string value;     // if empty, the parent cgroup's value is used
+  std::string enforces;  // the limit to name in a warning if the write fails, such as "memory limit"; may be empty
 };
 
 /// A cgroup that is set up to enforce limits, in addition to the cgroup used to kill the task.

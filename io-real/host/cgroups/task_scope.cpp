@@ -30,11 +30,11 @@ struct Spawned {
   pid_t pid = 0;
   Fd process;
   Fd input;
-  std::string said;  // output up to `is_holding` or the process's exit
+  std::string said;  // what the process printed, up to and including `is_holding`
 };
 
-// Runs the command until it prints `is_holding` or exits. It runs through a shell, which looks the program up in PATH
-// and sets argv[0].
+// Starts the command and waits until it prints `is_holding`, exits or times out. The command runs through a shell,
+// which looks the program up in PATH and sets argv[0].
 std::expected<Spawned, std::string> run_until_holding(std::vector<std::string> command) {
   command.insert(command.begin(), {"-c", R"(exec "$@")", "sh"});
   Pipe input;
@@ -120,7 +120,8 @@ TaskScope::Place TaskScope::place() {
     }
   }
   if (holder_.process) return {slice_path_ + '/' + unit_, supervisors_, ""};
-  // The kernel does not let systemd disable controllers that a cgroup has enabled for its children.
+  // Without the scope, put the tasks in an intermediate "tasks" cgroup. It enables the controllers for its children, so
+  // the kernel does not let systemd disable them in the slice.
   return {slice_path_ + "/tasks", "",
           "The task will not receive its kill_signal at host shutdown, because systemd did not start " + unit_ + ": " +
               error_};
@@ -147,7 +148,8 @@ std::expected<TaskScope::Holder, std::string> TaskScope::join() const {
 }
 
 std::expected<TaskScope::Holder, std::string> TaskScope::create() const {
-  // A leftover scope would still have controllers enabled for its children, and such a cgroup cannot contain processes.
+  // Remove the cgroup of an inactive scope first. It may still have controllers enabled for its children, and the
+  // kernel does not allow processes in such a cgroup.
   const std::filesystem::path scope = std::filesystem::path(supervisors_).parent_path();
   if (::access(scope.c_str(), F_OK) == 0 && !is_active(unit_)) {
     for (const auto& group : paths_in(scope)) ::rmdir(group.c_str());

@@ -8,8 +8,9 @@
 //   nomad.slice/nomad-tasks.scope/ALLOC.TASK.scope   a task
 //
 // The scope is separate from the agent's unit, so it needs no settings in the unit file and outlives the agent. At
-// shutdown, systemd stops it after the agent and before the network. Its kill signal also reaches tasks, so it is the
-// harmless SIGCONT. When systemd sends that signal, each supervisor stops its task as the job specifies.
+// shutdown, systemd stops the scope after the agent and before the network. systemd sends the scope's kill signal to
+// the tasks too, so that signal is set to SIGCONT, which is harmless. When a supervisor receives it, the supervisor
+// stops its task as the job specifies.
 #pragma once
 
 #include <chrono>
@@ -31,11 +32,11 @@ class TaskScope {
     std::string cgroup_parent;  // from Host::Config
     CgroupMounts mounts;
     bool may_ask_systemd = false;
-    std::chrono::seconds stop_timeout{};  // after this, systemd kills the remaining processes
+    std::chrono::seconds stop_timeout{};  // how long systemd waits before killing the scope's processes
   };
   struct Place {
-    std::string parent;       // for cgroup_candidates and limit_groups
-    std::string supervisors;  // the supervisors' cgroup; if empty, they stay in the agent's
+    std::string parent;       // the parent cgroup to pass to cgroup_candidates and limit_groups
+    std::string supervisors;  // the supervisors' cgroup; if empty, they stay in the agent's cgroup
     std::string warning;      // set if the scope could not be created
   };
 

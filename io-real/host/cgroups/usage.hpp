@@ -7,7 +7,7 @@
 
 namespace io_real::host {
 
-/// Blocks if a file system is unresponsive.
+/// Reads the host's CPU, memory and disk usage. Blocks if a file system is unresponsive.
 core::world::HostMeasured measure_host(const std::filesystem::path& alloc_dir, const core::world::MeasureHost& what);
 
 /// Reads a task's usage. The task is looked up through its record in `state_dir`.

@@ -152,7 +152,7 @@ int Runner::run_inside() {
   for (const auto& group : task.groups) join_cgroup(group);
   if (!enter_network(process, task.pid)) fail("setns");
   if (task.capabilities) {
-    // The PID namespace applies only to children, so the program runs in a forked process.
+    // Entering a PID namespace affects only new child processes, so the program runs in a forked process.
     if (::setns(process.get(), CLONE_NEWNS | CLONE_NEWCGROUP | CLONE_NEWIPC | CLONE_NEWPID) != 0) fail("setns");
   }
   const pid_t child = ::fork();
@@ -243,8 +243,8 @@ std::expected<StartedSession, std::string> begin_with_pipes(const ProgramSpec& s
 
 constexpr int terminal_flags = O_RDWR | O_NOCTTY | O_CLOEXEC;
 
-// An isolated task has its own /dev/pts, and only terminals from there have a path inside the task. Falls back to a
-// host terminal if a volume hides that directory.
+// Opens a PTY master. For an isolated task, uses the task's own /dev/pts, so that the terminal has a path inside the
+// task. Falls back to a host terminal if a volume hides that directory.
 Fd open_terminal_master(const TaskPlace& task) {
   if (!task.capabilities) return Fd(::posix_openpt(terminal_flags));
   const Folder root = Folder::at(fmt::format("/proc/{}/root", task.pid));
@@ -262,7 +262,7 @@ std::expected<StartedSession, std::string> begin_in_terminal(const ProgramSpec& 
   if (!other_end || ::unlockpt(other_end.get()) != 0) return failed();
   const Fd terminal = lifted(Fd(::ioctl(other_end.get(), TIOCGPTPEER, terminal_flags)));
   if (!terminal) return failed();
-  // Programs such as screen reopen the terminal by path.
+  // Make the task's user the owner of the terminal, because programs such as `screen` reopen it by path.
   if (const auto& user = spec.inside->user;
       user && ::fchown(terminal.get(), static_cast<uid_t>(user->uid), static_cast<gid_t>(-1)) != 0 && may_pass(errno))
     return failed();

@@ -1,5 +1,5 @@
-// Runs a short program on the host or inside a task. It starts through a helper process (spawn.hpp), which first enters
-// the task's cgroups, namespaces and root. It is killed when the agent exits.
+// Runs a short program on the host or inside a task. The program starts through a helper process (spawn.hpp), which
+// first enters the task's cgroups, namespaces and root if there is a task. The program is killed when the agent exits.
 #pragma once
 
 #include <sys/types.h>
@@ -29,8 +29,8 @@ struct StartedProgram {
   Fd failure;  // yields an error message if exec failed
 };
 
-/// Starts the program, which blocks for a few milliseconds. `path` is the host's search path for commands without a
-/// slash, such as "/usr/bin:/bin".
+/// Starts the program. This call blocks for a few milliseconds. `path`, such as "/usr/bin:/bin", is the host's search
+/// path for commands without a slash.
 std::expected<StartedProgram, Failure> start_program(const std::filesystem::path& state_dir, const std::string& path,
                                                      const core::world::RunProgram& program);
 
@@ -49,7 +49,7 @@ struct StartedSession {
 std::expected<StartedSession, std::string> start_session(const std::filesystem::path& state_dir,
                                                          const core::world::OpenSession& session);
 
-/// Kills the program's process group. The caller must still reap it.
+/// Kills the program's process group. The caller must still reap the program.
 void kill_program(pid_t pid);
 
 /// Waits for the program and returns its exit code, or 128 plus the signal number.

@@ -93,7 +93,7 @@ void Programs::read_on(const std::shared_ptr<Running>& program, Stream& stream) 
                          });
 }
 
-// The map owns the programs, so `this` is valid whenever the weak pointer can be locked.
+// `running_` owns the programs, so `this` is valid whenever the weak pointer can be locked.
 void Programs::wait_for_end(const std::shared_ptr<Running>& program, core::Duration timeout) {
   program->process.when_readable([this, weak = std::weak_ptr(program)] {
     if (const auto ended = weak.lock()) finish(ended, {});

@@ -114,7 +114,7 @@ class Sessions::Running : public std::enable_shared_from_this<Running> {
   Output errors_;
   int ahead_ = outputs_ahead;  // chunks that may still be sent without an acknowledgement
   std::deque<std::string> waiting_;
-  std::size_t written_ = 0;  // bytes written of the first queued chunk
+  std::size_t written_ = 0;  // how many bytes of the first chunk in `waiting_` have been written
   bool writing_ = false;
   bool input_ends_ = false;
   std::optional<int> exit_code_;

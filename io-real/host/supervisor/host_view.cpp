@@ -42,7 +42,7 @@ Fd HostView::mount_of(const Fd& source, const Fd& empty) const {
   const auto gid = static_cast<gid_t>(reader_.gid);
   const auto gid_before = static_cast<gid_t>(::setfsgid(gid));
   const auto uid_before = static_cast<uid_t>(::setfsuid(uid));
-  // These calls return the previous value and never report errors.
+  // setfsuid and setfsgid return the previous ID and never report errors, so call them again to verify the change.
   const bool is_reader = static_cast<uid_t>(::setfsuid(uid)) == uid && static_cast<gid_t>(::setfsgid(gid)) == gid;
   // Overlayfs requires at least two lower layers if there is no upper layer.
   const std::string layers = link_to(source) + ':' + link_to(empty);

@@ -1,8 +1,8 @@
 // Restricts which host files an isolated task can read.
 //
 // An isolated task runs as root or has capabilities such as dac_override and setuid, so file modes do not restrict it.
-// It still must not read root-only host files such as the agent's TLS keys. It gets the read access that its user has
-// on the host; a root task gets that of `nobody`.
+// It still must not read root-only host files such as the agent's TLS keys. The task can therefore read only what its
+// user can read on the host. A task that runs as root can read only what `nobody` can.
 #pragma once
 
 #include <sys/stat.h>

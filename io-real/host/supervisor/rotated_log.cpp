@@ -79,7 +79,8 @@ RotatedLog::End RotatedLog::end() const {
 
 void RotatedLog::remove_old() const {
   if (index_ < limits_.max_files) return;
-  // Delete from the newest expired file downwards. No files exist below the first gap.
+  // Delete the expired files from newest to oldest. Stop at the first missing file, because the older ones were already
+  // deleted.
   for (auto kept_from = index_ - limits_.max_files + 1; kept_from > 0; --kept_from)
     if (::unlinkat(folder_.get(), file_name(kept_from - 1).c_str(), 0) != 0) return;
 }

@@ -27,13 +27,14 @@ class ShutdownWatch {
   static std::int64_t now();
   /// Handles a signal that the supervisor received. Returns the signal to send to the task, if any.
   std::optional<int> hear(const signalfd_siginfo& signal, std::int64_t now);
-  /// Returns true once, when the task must be killed.
+  /// Returns true if the task's kill timeout has expired. Later calls return false.
   bool take_kill(std::int64_t now);
   /// Returns how many milliseconds the supervisor may sleep, up to `longest`.
   int sleep_ms(std::int64_t now, int longest) const;
   /// Returns true if systemd is stopping the task scope.
   bool is_stopping() const { return is_stopping_; }
-  /// Returns true if a SIGTERM was received in the last 100 seconds, in which case the host may be shutting down.
+  /// Returns true if the supervisor is outside the task scope and received a SIGTERM in the last 100 seconds, in which
+  /// case the host may be shutting down.
   bool had_sigterm(std::int64_t now) const;
 
  private:

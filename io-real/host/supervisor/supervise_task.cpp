@@ -190,13 +190,13 @@ std::optional<StartFailure> Supervisor::start() {
 std::optional<StartFailure> Supervisor::release_task(Fd gate, const Fd& words) {
   const auto started = start_ticks(task_);
   if (!started && may_pass(errno)) return StartFailure{"read the task's start time"};
-  // A child that was killed immediately has no start time. Its exit is still recorded.
+  // A child that was killed immediately has no start time. The supervisor still records the child's exit.
   record_.task = {task_, started.value_or(0)};
   if (!replace_file(spec_.record_path, format_record(record_), false)) return StartFailure{"record"};
   if (!agent_listens()) return StartFailure{"the agent has exited", 0};
   write_all(gate.get(), "go");
   gate.reset();
-  // The pipe closes when the task's program executes.
+  // Read the child's messages until the pipe closes, which happens when the child calls exec or exits.
   while (const auto word = read_child_message(words)) {
     if (word->failed) return StartFailure{word->what, word->error};
     warnings_.push_back(word->what);
@@ -246,7 +246,7 @@ void Supervisor::retry_logs() {
 // Copies available output to the log files. Returns false if there is none.
 bool Supervisor::pump(Output& output) {
   if (!output.pipe) return false;
-  char buffer[read_bytes];  // only pages that have been written use memory
+  char buffer[read_bytes];  // left uninitialized, so that unused pages take no memory
   const auto count = ::read(output.pipe.get(), buffer, sizeof buffer);
   if (count > 0) output.log->write({buffer, static_cast<std::size_t>(count)});
   if (count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR)) output.pipe.reset();
@@ -276,7 +276,7 @@ void Supervisor::end_if_unknown() {
 }
 
 void Supervisor::obey(int signal) const {
-  // The PID cannot be reused until the task is reaped.
+  // Do not signal a task that has been reaped, because its PID may have been reused.
   if (task_reaped_ || signal <= 0 || signal >= NSIG) return;
   ::kill(task_, signal);
   if (signal != SIGKILL) return;
@@ -304,8 +304,8 @@ bool Supervisor::reap_children() {
   return child == 0 || errno != ECHILD;
 }
 
-// Kills leftover processes: first the task's group, then our adopted children. This repeats because their children are
-// adopted in turn.
+// Kills leftover processes: first those in the task's cgroup, then the orphans that the supervisor adopted. The second
+// step repeats, because killing an orphan makes the supervisor adopt that orphan's children.
 void Supervisor::sweep() {
   const auto give_up = clock_ns(CLOCK_MONOTONIC) + sweep_limit_ns;
   kill_cgroup(record_.cgroup);

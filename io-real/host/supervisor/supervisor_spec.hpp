@@ -39,9 +39,9 @@ struct HostPath {
 
 /// The root directory and namespaces of an isolated task (task_root.hpp).
 struct IsolationSpec {
-  std::string task_dir;              // becomes the root
-  std::string shared_dir;            // becomes /alloc
-  std::vector<HostPath> host_paths;  // parents before children
+  std::string task_dir;              // mounted as the task's root directory
+  std::string shared_dir;            // mounted at /alloc inside the task
+  std::vector<HostPath> host_paths;  // sorted so that parent directories come first
   std::vector<core::world::TaskMount> mounts;
   std::vector<std::uint64_t> capabilities;  // numbers of the allowed capabilities
   bool host_pid = false;
@@ -60,13 +60,14 @@ struct SupervisorSpec {
   bool may_lack_limits = false;  // suppresses the warning if no cgroup is available
   std::string own_cgroup;        // the cgroup that the supervisor itself joins, if any
   StopSpec stop;
-  std::optional<ProcessName> guards;  // if set, act as this supervisor's guardian (guardian.hpp) and start no task
+  // if set, start no task and act as the guardian of the named supervisor (guardian.hpp)
+  std::optional<ProcessName> guards;
   std::int64_t oom_score_adj = 0;
-  std::uint64_t open_files = 0;  // the task's soft RLIMIT_NOFILE; 0 inherits the agent's
+  std::uint64_t open_files = 0;  // the task's soft RLIMIT_NOFILE; if 0, the task inherits the agent's limit
   std::optional<TaskUser> user;  // defaults to the agent's user
   std::optional<IsolationSpec> isolation;
   std::string network_namespace;  // a path, or empty for the host network
-  std::string hostname;           // empty keeps the host's name
+  std::string hostname;           // if empty, the task keeps the host's name
 
   bool logs_disabled = false;
   std::string log_folder;

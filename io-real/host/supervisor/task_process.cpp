@@ -71,7 +71,7 @@ void Child::take_output(const Fd& output, const Fd& errors) const {
       const int done = ::fchown(each->get(), static_cast<uid_t>(spec_.user->uid), static_cast<gid_t>(spec_.user->gid));
 }
 
-// Must run before the root is set up, because /sys shows the network namespace that mounted it.
+// Must run before the root is set up, because /sys shows the network devices of the process that mounted it.
 void Child::take_network() {
   if (!spec_.network_namespace.empty()) {
     const Fd network(::open(spec_.network_namespace.c_str(), O_RDONLY | O_CLOEXEC));
@@ -103,16 +103,16 @@ void Child::take_user() {
   if (!entered) fail("chdir " + spec_.directory);
 }
 
-// Kill the task if its supervisor dies, because its exit could not be reported. Call this after changing the user,
-// which clears the setting.
+// Makes the kernel kill the task if its supervisor dies, because nothing could then report the task's exit. Call this
+// after changing the user, because that change clears the parent-death signal.
 void Child::tie_to_supervisor() const {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   pollfd supervisor{.fd = words_.get(), .events = 0, .revents = 0};
   if (::poll(&supervisor, 1, 0) != 0) ::_exit(127);  // the supervisor is already dead
 }
 
-// Undo the raised limit inherited from the agent, because programs that use select() fail with descriptors above 1024.
-// The task can raise the limit itself.
+// Sets the soft limit on open files. The agent's raised limit would break programs that use select(), which supports
+// only descriptors below 1024. The task can raise the limit itself.
 void limit_open_files(std::uint64_t count) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;

@@ -104,7 +104,7 @@ class TaskRoot {
   std::vector<Volume> volumes_;
   std::size_t work_folders_ = 0;
   Folder task_;  // the task directory on the host
-  Folder root_;  // its bind mount, which becomes the task's root
+  Folder root_;  // a bind mount of the task directory, which becomes the task's root
 };
 
 // Opens the mount point `target` in the root, creating it if necessary.
@@ -195,8 +195,8 @@ bool TaskRoot::add_host_path(const HostPath& path) {
   return S_ISDIR(status.st_mode) ? add_folder(path, source, status) : add_file(within_root(path.target), source);
 }
 
-// Returns the target of a host symlink if the task also has that target, such as /bin -> usr/bin. Otherwise returns
-// nullopt and sets errno.
+// If the host symlink points into another path that is mounted in the task, returns the link target to use there, such
+// as "usr/bin" for /bin. Otherwise returns nullopt and sets errno.
 std::optional<std::string> TaskRoot::link_within(const HostPath& path) const {
   std::error_code error;
   const auto real = fs::canonical(path.source, error);
@@ -231,7 +231,8 @@ bool TaskRoot::add_file(const std::string& target, const Fd& source) {
 // Opens or creates an overlay's upper directory. The task sees its owner and mode, so they are copied from the host.
 // The directory is created with mode 0, which lets the next start detect an interrupted setup.
 Fd TaskRoot::upper_folder(const fs::path& target, const struct stat& host) const {
-  if (!target.has_filename() && !target.empty()) return upper_folder(target.parent_path(), host);  // "etc/"
+  // drop a trailing "/"
+  if (!target.has_filename() && !target.empty()) return upper_folder(target.parent_path(), host);
   Fd at = root_.open_as_root(target, O_PATH);
   if (!at && errno == ENOENT) {
     const Fd parent = point(target.parent_path(), true);
@@ -252,7 +253,8 @@ bool TaskRoot::add_folder(const HostPath& path, const Fd& source, const struct s
   const Fd view = make_view(source);
   Fd overlay = view ? make_overlay(target, view) : Fd();
   const bool is_over_view = static_cast<bool>(overlay);
-  // The kernel stacks at most two overlays, and the host's files may already be on one.
+  // Try again without the restricted view. The kernel stacks at most two overlays, and the host's files may already be
+  // on an overlay.
   if (!overlay && !may_pass(errno)) overlay = make_overlay(target, source);
   if (!overlay && may_pass(errno)) return false;
   if (!overlay) warnings_.push_back("The task cannot write to " + path.target + ": " + errno_text("overlayfs", errno));

@@ -19,8 +19,9 @@
 namespace io_real::host {
 
 /// Moves the calling process into the task's root, with new mount and cgroup namespaces and optionally an IPC
-/// namespace. It must be PID 1 of its PID namespace, unless it shares the host's. Returns "" on success, or the failed
-/// step with errno set. Non-fatal problems are added to `warnings`.
+/// namespace. The process must be PID 1 of its PID namespace, unless the task uses the host's PID namespace. Returns ""
+/// on success. On failure, returns the name of the failed step and sets errno. Non-fatal problems are added to
+/// `warnings`.
 std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
                             std::vector<std::string>& warnings);
 
@@ -28,7 +29,8 @@ std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskU
 /// the path escapes.
 bool enter_folder_in_root(const std::string& path);
 
-/// Returns the candidate paths in the task directory for an absolute or relative command: "/local/x" and "/x".
+/// Returns the paths at which to look for a command in the task directory. For "x" or "/x", they are "/local/x" and
+/// "/x".
 std::vector<std::string> places_of_command(const std::string& command);
 
 /// Looks for a command in /local, in / and, for a bare name, in the standard directories, and makes it executable.

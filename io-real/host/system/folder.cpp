@@ -42,7 +42,7 @@ class Removal {
     if (depth > deepest) return move_to_top(parent, name);
     const Fd place = open_within(parent, name, O_PATH | O_DIRECTORY, 0, RESOLVE_NO_XDEV | RESOLVE_NO_SYMLINKS);
     if (!place) return failed(errno == EXDEV ? EBUSY : errno);
-    // An agent that is not root cannot empty a read-only folder.
+    // Make the directory writable, because a non-root agent cannot empty a read-only directory.
     if (::geteuid() != 0) ::chmod(link_to(place).c_str(), S_IRWXU);
     if (depth == 0) top_ = place.get();
     auto names = list_folder(place.get());
@@ -124,7 +124,8 @@ std::string Folder::path_of(const Fd& opened) const {
   return whole.starts_with(top) ? whole.substr(top.size()) : "";
 }
 
-// The kernel has confined resolution to the allocation. The resolved path shows which task owns the file.
+// Fails with EXDEV if this handle is restricted to a task and the file is outside both the task's directory and
+// `alloc`. The kernel has already ensured that the file is inside the allocation directory.
 Fd Folder::within_bounds(Fd opened) const {
   if (!opened || task_.empty()) return opened;
   const std::string path = path_of(opened);
@@ -142,7 +143,8 @@ Fd Folder::open(const std::string& path, int flags) const {
   if (!place || (flags & O_PATH) != 0) return place;
   struct stat status{};
   if (::fstat(place.get(), &status) != 0) return {};
-  // A task may create device files. The agent never opens one.
+  // A task may create device files. Return only the O_PATH descriptor for them, so that the agent never opens the
+  // device.
   if (S_ISBLK(status.st_mode) || S_ISCHR(status.st_mode)) return place;
   return Fd(::open(link_to(place).c_str(), (flags & ~O_NOFOLLOW) | O_CLOEXEC));
 }

@@ -52,7 +52,8 @@ class Folder {
   Folder folder(const std::string& path) const;
   /// Opens a subdirectory, rejecting any symlink in the path.
   Folder exact_folder(const std::string& path) const;
-  /// Opens a folder and creates the missing parts with mode 0755. Their paths are added to `made`.
+  /// Opens a directory, creating any missing components with mode 0755. The paths of the new directories are added to
+  /// `made`.
   Folder make_folders(const std::filesystem::path& path, std::vector<std::string>* made = nullptr) const;
 
   /// Recursively removes `name` without following symlinks. Mount points and their parents are left in place, and the
@@ -65,7 +66,7 @@ class Folder {
   Fd within_bounds(Fd opened) const;
 
   Fd fd_;
-  std::string task_;  // if set, access is restricted to this task
+  std::string task_;  // if set, paths must resolve into this task's directory or the shared `alloc`
 };
 
 /// Returns the sorted names in an open directory. Returns nullopt and sets errno on failure.

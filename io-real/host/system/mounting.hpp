@@ -1,5 +1,5 @@
-// Mounts that are configured while detached and then attached, so a partial mount is never visible and no path is
-// resolved twice. Requires Linux 5.12 or later. All functions set errno on failure.
+// Creates and configures mounts while they are detached, and then attaches them. A partly configured mount is therefore
+// never visible, and no path is resolved twice. Requires Linux 5.12 or later. All functions set errno on failure.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Serializes described structs for another process of the same binary, so the format is unversioned. Numbers are in
-// native byte order, and strings and lists are length-prefixed.
+// Serializes Boost.Describe structs. The reader always comes from the same build as the writer, so the format has no
+// version. Numbers are in native byte order, and strings and lists are length-prefixed.
 #pragma once
 
 #include <cstdint>

@@ -16,7 +16,8 @@ std::optional<std::uint64_t> capability_number(const std::string& name);
 /// Switches to the user's IDs and drops the agent's privileges. Returns false and sets errno on failure.
 bool become_user(const TaskUser& user);
 
-/// Like become_user, but keeps `capabilities` across execve. No others can be gained, even through setuid programs.
+/// Like become_user, but keeps `capabilities` across execve. The process cannot gain other capabilities, even through
+/// setuid programs.
 bool become_confined_user(const TaskUser& user, const std::vector<std::uint64_t>& capabilities);
 
 }  // namespace io_real::host

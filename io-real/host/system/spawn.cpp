@@ -25,7 +25,7 @@ int add_files(posix_spawn_file_actions_t& files, std::initializer_list<int> desc
                              : ::posix_spawn_file_actions_adddup2(&files, descriptor, number);
     ++number;
   }
-  // Asio does not set close-on-exec on its sockets.
+  // Close all other descriptors, because Asio does not set close-on-exec on its sockets.
   if (error == 0) error = ::posix_spawn_file_actions_addclosefrom_np(&files, number);
   // The helper's working directory must not keep a file system busy.
   if (error == 0) error = ::posix_spawn_file_actions_addchdir_np(&files, "/");

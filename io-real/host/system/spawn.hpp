@@ -1,5 +1,5 @@
-// Re-executes this binary as a helper process. This is thread-safe, and runs the same version even if the file has been
-// replaced.
+// Starts helper processes, usually by re-executing this binary. The functions are thread-safe. A re-executed helper
+// runs the agent's version even if the binary on disk has been replaced.
 #pragma once
 
 #include <sys/types.h>
@@ -19,11 +19,11 @@ Fd lifted(Fd low);
 /// Returns a memfd that contains `bytes`, positioned at the start. The descriptor has been passed through lifted().
 Fd memory_file(const std::string& bytes);
 
-/// Whether a helper starts with all signals blocked or with none.
+/// Whether a helper starts with all signals blocked (`blocked`) or unblocked (`taken`).
 enum class HelperSignals { blocked, taken };
 
-/// Executes this binary with `args`, in a new session and with an empty environment. It inherits only `descriptors`, as
-/// 0, 1, ... (-1 for none). Returns 0 or an errno.
+/// Executes this binary with `args` in a new session, with no environment variables except LD_LIBRARY_PATH. The helper
+/// inherits only `descriptors`, renumbered from 0; an entry of -1 opens /dev/null. Returns 0 or an errno.
 int spawn_helper(std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
                  HelperSignals signals = HelperSignals::blocked);
 

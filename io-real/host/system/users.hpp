@@ -31,8 +31,8 @@ void complete_user_variables(std::vector<std::string>& env, const User& user);
 /// Copies USER, LOGNAME and HOME from `of_task` to `env`.
 void copy_user_variables(std::vector<std::string>& env, const std::vector<std::string>& of_task);
 
-/// Returns the user's first ID that is in a deny list such as "0,1000-1999", formatted as "uid 0", or "" if there is
-/// none.
+/// Checks the user's UID and GIDs against deny lists such as "0,1000-1999". Returns the first denied ID, such as "uid
+/// 0" or "gid 1000", or "" if none is denied.
 std::string find_denied_id(const TaskUser& user, const std::string& denied_uids, const std::string& denied_gids);
 
 }  // namespace io_real::host

@@ -43,7 +43,7 @@ std::unexpected<LaunchError> refuse(std::string text, bool recoverable = false) 
   return std::unexpected(LaunchError{std::string(failed_to_launch) + std::move(text), recoverable});
 }
 
-// Sets errno if it returns false.
+// Returns true if the path exists and is not a directory. Otherwise returns false and sets errno.
 bool is_file(const fs::path& path) {
   struct stat status{};
   return ::stat(path.c_str(), &status) == 0 && (!S_ISDIR(status.st_mode) || (errno = EISDIR, false));
@@ -76,8 +76,8 @@ std::expected<std::string, LaunchError> made_executable(const fs::path& task_dir
 }
 
 // Makes the task's user the owner of the secrets directory and the Vault token, because only their owner can read them.
-// Skips either if an earlier run of the task has replaced it, for example with a link. Returns false and sets errno on
-// a transient error.
+// Skips the directory or the token if an earlier run of the task replaced it, for example with a link. Returns false
+// and sets errno on a transient error.
 bool hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
   const auto hand_over = [&](const Fd& what) {
     return ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid)) == 0 || !may_pass(errno);
@@ -119,7 +119,7 @@ std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path
   if (!start.isolation && ::geteuid() == 0 &&
       !admit_user(alloc.parent_path(), start.key.alloc_id, static_cast<uid_t>(user->ids.uid)))
     return refuse(errno_text("chmod " + alloc.string(), errno), may_pass(errno));
-  // A non-root agent can still start tasks as its own user.
+  // Do not switch users if a non-isolated task runs as the agent's user, so that a non-root agent can start it.
   if (start.isolation || user->ids.uid != ::geteuid()) spec.user = user->ids;
   (start.isolation ? set_user_variables : complete_user_variables)(spec.env, *user);
   return {};
@@ -218,8 +218,9 @@ std::expected<std::string, LaunchError> find_command(const std::string& command,
                                                      std::string_view path) {
   if (command.empty()) return refuse("the task has no command");
   if (command.find('\0') != std::string::npos) return refuse("the command name contains a NUL byte");
-  // Unlike in Nomad, a task's file never shadows a host file at an absolute path. Other users may be able to write to
-  // the task directory, and a QEMU job could replace the emulator.
+  // Unlike in Nomad, a file in the task directory never overrides a host file that is named by an absolute path.
+  // Otherwise another user with write access to that directory could replace the command, and a QEMU job could replace
+  // the emulator.
   const bool is_absolute = command.front() == '/';
   if (is_absolute && is_file(command)) {
     const bool own = fs::path(command).lexically_normal().string().starts_with(task_dir.string() + '/');
@@ -263,7 +264,8 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& sco
   const Fd report_end = lifted(Fd(ends[1]));
   if (!report_end) return refuse_for_now();
   pid_t pid = 0;
-  // The allocation and task arguments are for `ps`. The record path identifies the owning agent.
+  // The allocation ID and task name only identify the process in `ps`. The record path shows which agent owns the
+  // supervisor.
   if (const int failed =
           spawn_supervisor(pad.supervisor, {supervise_argument, start.key.alloc_id, start.key.task, spec->record_path},
                            memory, report_end, pid);

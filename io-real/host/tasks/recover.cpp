@@ -27,9 +27,9 @@ Fd open_named(const ProcessName& name) { return open_process(static_cast<pid_t>(
 
 bool await_end(const Fd& process) { return wait_for_end(process, end_timeout_ms) || (errno = ETIMEDOUT, false); }
 
-// Kills the processes of a task whose supervisor is gone. Cgroup names are unique per allocation, so they are safe to
-// kill after a reboot too. A process is killed only if its PID and start time match. Returns false and sets errno if
-// the task may still be running.
+// Kills the processes of a task whose supervisor is gone. Killing the cgroup is safe even after a reboot, because its
+// name is unique to the allocation. The task's process group is killed only if the PID and start time match the record.
+// Returns false and sets errno if the task may still be running.
 bool kill_orphans(const TaskRecord& record) {
   int error = 0;
   kill_cgroup(record.cgroup);
@@ -45,7 +45,7 @@ bool kill_orphans(const TaskRecord& record) {
 
 using RecordRead = std::expected<std::optional<TaskRecord>, int>;
 
-// Retries, because missing a recorded exit would make the task run twice.
+// Reads the record and retries on transient errors, because missing a recorded exit would make the task run twice.
 RecordRead read_with_retries(const std::filesystem::path& path) {
   return with_retries([&] { return read_record(path); });
 }
@@ -95,7 +95,8 @@ Recovered ending(const std::filesystem::path& state_dir, const TaskKey& key) {
 }
 
 bool end_leftover(const std::filesystem::path& path) {
-  // An unreadable record does not prove that the task is gone. Assuming so could start a second copy.
+  // Fail if the record is unreadable. The task may still be running, and the caller could otherwise start a second
+  // copy.
   const RecordRead read = read_record(path);
   if (!read) return errno = read.error(), false;
   const std::optional<TaskRecord>& record = *read;

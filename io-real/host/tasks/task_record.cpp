@@ -83,8 +83,8 @@ std::optional<std::string> unescaped(std::string_view text) {
   return out;
 }
 
-// All string fields are written here. A value with a newline is escaped, and its name gets a trailing backslash. Other
-// values are written verbatim so that earlier releases can read them.
+// Appends a string field to the record. A value that contains a newline is escaped, and the field's name gets a
+// trailing backslash. Other values are written verbatim so that earlier releases can read them.
 void add_text(std::string& record, std::string_view name, std::string_view text) {
   const bool escapes = text.contains('\n');
   record.append("\n").append(name).append(escapes ? "\\ " : " ");
@@ -221,7 +221,7 @@ bool store_end(const std::filesystem::path& path, const TaskRecord& record) {
     if (!old) return errno = error, false;
     if (!write_all(old.get(), text) || ::fsync(old.get()) != 0 || !sync_folder(task)) return false;
   }
-  // Task starts do not sync, so the record's parent directories are not durable yet.
+  // Sync the parent directories too, because they were not synced when they were created at the task's start.
   const std::filesystem::path alloc = task.parent_path();
   return sync_folder(alloc) && sync_folder(alloc.parent_path()) && sync_folder(alloc.parent_path().parent_path());
 }

@@ -37,7 +37,7 @@ struct TaskRecord {
   std::vector<std::string> limit_groups;  // cgroup paths in other hierarchies
   // The next three fields are needed to run commands inside the task later.
   std::string directory;
-  std::optional<TaskUser> user;                            // unset for the agent's user
+  std::optional<TaskUser> user;                            // unset if the task runs as the agent's user
   std::optional<std::vector<std::uint64_t>> capabilities;  // set only for an isolated task
   std::optional<TaskEnd> end;
 

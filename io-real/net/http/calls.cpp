@@ -208,7 +208,7 @@ void OpenHttp::connected(const std::string& error) {
   if (!error.empty()) return finish(error, world::ErrorCode::not_connected);
   connected_ = true;
   if (!context_) return send();
-  const std::string name = verified_name(what_.tls, host_);  // empty accepts any name
+  const std::string name = verified_name(what_.tls, host_);  // if empty, any name is accepted
   tls_.emplace(dialer_->socket(), *context_);
   ErrorCode is_name;
   asio::ip::make_address(name, is_name);

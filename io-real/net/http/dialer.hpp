@@ -22,8 +22,9 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
 
   Dialer(boost::asio::io_context& loop, Done done) : loop_(loop), socket_(loop), timer_(loop), done_(std::move(done)) {}
 
-  /// Tries the host's addresses in order. Each except the last gets a share of `timeout` (20 s if zero), so an
-  /// unresponsive address does not block the others. The caller must time out the last attempt.
+  /// Tries the host's addresses in order. Every attempt except the last is limited to a share of `timeout` (20 s if
+  /// zero), so that an unresponsive address does not block the others. The caller must enforce the timeout of the last
+  /// attempt.
   void dial(const std::string& host, std::uint16_t port, std::chrono::nanoseconds timeout = {});
   void dial_unix(const std::string& path);
   /// Cancels the dial. The callback is not called.
@@ -39,12 +40,12 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
 
   boost::asio::io_context& loop_;
   Socket socket_;
-  boost::asio::steady_timer timer_;  // limits the attempt at one address
+  boost::asio::steady_timer timer_;  // times out the connection attempt to the current address
   std::chrono::nanoseconds timeout_{};
   std::size_t trying_ = 0;
   Done done_;
   std::vector<Endpoint> endpoints_;
-  std::vector<std::string> names_;  // address names for errors: "tcp 10.0.0.5:80"
+  std::vector<std::string> names_;  // the endpoints as shown in errors, such as "tcp 10.0.0.5:80"
   std::string first_error_;
   std::string doing_ = "dial tcp";
 };

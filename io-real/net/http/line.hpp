@@ -38,7 +38,7 @@ class Line {
 
   /// Performs the TLS handshake. Errors use Go's format: "tls: failed to verify certificate: x509: ...".
   std::expected<void, std::string> secure(const TlsContext& context, const std::string& server_name, Deadline deadline);
-  /// It is not an error if the peer responds early and closes, because its response can still be read.
+  /// Sends `bytes`. It is not an error if the peer closes the connection early, because its response can still be read.
   std::expected<void, std::string> send(std::string_view bytes, Deadline deadline);
 
   enum class Got { bytes, end, timeout };
@@ -50,7 +50,7 @@ class Line {
 
   Socket socket_;
   std::unique_ptr<TlsChannel> tls_;
-  std::string early_;  // data received with the end of the handshake
+  std::string early_;  // application data that arrived together with the last handshake message
 };
 
 }  // namespace io_real::net::http

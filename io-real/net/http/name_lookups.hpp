@@ -30,7 +30,7 @@ class NameLookups : public boost::asio::execution_context::service {
   /// `loop` must be an io_context. `blocking` is the resolver function, which runs on separate threads.
   explicit NameLookups(boost::asio::execution_context& loop, LookUp blocking = look_up);
 
-  /// `done` is called on the loop's thread, never synchronously.
+  /// Resolves `name` and calls `done` on the loop's thread, never before this function returns.
   void find(const std::string& name, Done done);
 
  private:

@@ -26,7 +26,8 @@ class TlsContexts {
   std::map<std::string, Context> by_files_;
 };
 
-/// Returns Go's error message if the peer's certificate was rejected, and `otherwise` if not.
+/// Returns Go's error message if the peer's certificate was rejected. In all other cases, returns the `otherwise`
+/// argument.
 std::string refused_certificate(const SSL* connection, const std::string& server_name, const std::string& otherwise);
 
 }  // namespace io_real::net::http

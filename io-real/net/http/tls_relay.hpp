@@ -1,5 +1,5 @@
-// Presents a TLS connection as a plain socket. WebSockets use Beast, where each additional stream type adds seconds of
-// compile time. Internal to this directory.
+// Wraps a TLS connection in a plain socket, so that the WebSocket code needs only one Beast stream type. Each
+// additional type would add seconds of compile time. Internal to this directory.
 #pragma once
 
 #include <functional>

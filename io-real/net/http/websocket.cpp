@@ -22,7 +22,7 @@ namespace {
 constexpr int messages_ahead = 8;
 constexpr std::size_t max_message_bytes = std::size_t{1} << 20;
 constexpr std::size_t max_handshake_bytes = std::size_t{16} << 10;
-constexpr std::size_t max_reason_bytes = 114;  // the limit is 123; repairing truncated UTF-8 can add bytes
+constexpr std::size_t max_reason_bytes = 114;  // the protocol allows 123, but repairing truncated UTF-8 can add bytes
 constexpr std::chrono::seconds handshake_time{10};
 constexpr std::chrono::seconds silence{60};  // idle timeout, for keep-alive pings
 

@@ -1,8 +1,8 @@
 // An API request that has been upgraded to a WebSocket. It takes over the socket from Connection. Internal to this
 // directory.
 //
-// Flow control: an empty ApiStreamed acknowledges a received message, and only a few may be unacknowledged. An empty
-// ApiReceived acknowledges each sent message.
+// Flow control: core acknowledges each incoming message with an empty ApiStreamed, and reading pauses while too many
+// are unacknowledged. This class acknowledges each outgoing message with an empty ApiReceived.
 //
 // A browser cannot set headers on a WebSocket. With `ws_handshake=true`, the WebSocket is accepted first, and the
 // request is passed to core only after the first message, {"version": 1, "auth_token": "..."}, has supplied the token.

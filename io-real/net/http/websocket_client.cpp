@@ -152,7 +152,7 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
   std::string host_;
   std::string target_;
   std::shared_ptr<Dialer> dialer_;
-  std::unique_ptr<TlsChannel> tls_;  // held until the socket is connected
+  std::unique_ptr<TlsChannel> tls_;  // kept here until the socket connects, then passed to relay_tls
   std::string tls_error_;
   std::optional<WebSocketStream> stream_;
   beast::websocket::response_type response_;

@@ -17,9 +17,9 @@ struct WebSocketCall {
   /// Can be called from any thread. Blocks while the send queue is full.
   using Send = std::function<void(std::string message)>;
 
-  std::string url;             // "http://127.0.0.1:4646/v1/..."
+  std::string url;             // such as "http://127.0.0.1:4646/v1/..."
   std::string unix_socket;     // if set, this socket path is dialled instead of the URL's host
-  core::world::ClientTls tls;  // for "https://..."
+  core::world::ClientTls tls;  // used if the URL's scheme is https
   std::map<std::string, std::string> headers;
   std::function<void(Send)> opened;
   std::function<void(std::string_view message)> on_message;

@@ -1,5 +1,5 @@
-// The stream and handler types shared by the WebSocket client and server. Each additional pair would add seconds of
-// compile time. Internal to this directory.
+// The stream and handler types of the WebSocket client and server. Both use the same types, because each additional
+// Beast instantiation would add seconds of compile time. Internal to this directory.
 #pragma once
 
 #include <cstddef>

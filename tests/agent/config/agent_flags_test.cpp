@@ -1,4 +1,4 @@
-// Every flag of `nomad agent` has an effect on the configuration.
+// Tests that the flags of `nomad agent` change the configuration.
 #include "agent/config/agent_flags.hpp"
 
 #include <optional>
@@ -13,7 +13,7 @@
 namespace agent::config {
 namespace {
 
-/// Returns nullopt if the flag rejects the value.
+/// Returns the configuration that these arguments produce, or nullopt if they are rejected.
 std::optional<AgentConfig> config_with(const std::vector<std::string>& arguments) {
   const auto flags = parse_agent_flags(arguments);
   if (!flags) return std::nullopt;

@@ -23,7 +23,7 @@ JOBS = 10_000
 WATCHERS = 30
 WRITES = 30
 ROUNDS = 5
-PAGE_ROUNDS = 101  # a page takes less than a millisecond
+PAGE_ROUNDS = 101  # many rounds are needed, because fetching a page takes less than a millisecond
 FILTER = urllib.parse.quote('Name contains "77"')
 
 WRITE = Figure(f"a write while {WATCHERS} blocking queries watch a list of {WATCHED_JOBS:,} jobs, mean", "ms")
@@ -129,7 +129,7 @@ def watched_writes(agent: agents.Agent, numbers: range, gzip: bool, health: Heal
             times = []
             for number in numbers:
                 times.append(connection.milliseconds("PUT", "/v1/jobs", listed_job(number)))
-                time.sleep(0.005)  # keeps writes going while the watchers are served
+                time.sleep(0.005)  # spread the writes out, so that they overlap with the responses to the watchers
             began = time.perf_counter()
             pipe.send(connection.index)
             answer_of(pipe, "the watchers to see the last write")

@@ -123,7 +123,7 @@ def running(program: str, folder: str) -> Figures:
             time.sleep(2)
             return family_mebibytes(pid)
 
-        # The first task also pages in the code that starts tasks.
+        # Measure the baseline with one task running, because the first task also pages in the code that starts tasks.
         before = with_tasks("first", 1)
         grown = with_tasks("more", RUNNING_TASKS) - before
         for name in ("first", "more"):

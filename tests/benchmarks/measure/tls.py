@@ -73,7 +73,7 @@ def measure(nomad, tool, folder):
             agents.wait_until(servers, "a leader", lambda: cluster.leader_of(servers) is not None)
         leaders = [cluster.leader_of(servers) for servers in (plain, secure)]
         let_everybody_register(nomad, leaders[1], folder)
-        # From here on, only the load generator uses the cluster, over HTTPS.
+        # Enable HTTPS only now, because the setup above uses plain HTTP.
         for server in secure:
             with open(server.config) as old:
                 text = old.read().replace("  rpc = true", "  http = true\n  rpc = true")

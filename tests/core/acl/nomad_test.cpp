@@ -47,7 +47,8 @@ std::string answer(const Rights& rights, const std::string& question) {
   return list(rights.as_operator());
 }
 
-// Sorts the names, so that the comparison ignores order.
+// Returns the capability names in sorted order. Omits "list" for agent, node and quota queries, and "write" for plugin
+// queries.
 std::vector<std::string> sorted(const std::string& names, const std::string& question) {
   std::istringstream words(names);
   std::vector<std::string> all;

@@ -38,7 +38,8 @@ TEST_F(Clusters, KeepTheirOwnWhenAServerOfOneJoinsTheOther) {
   EXPECT_FALSE(has_job(stray, "payroll"));
 }
 
-// The data directory binds a server to its cluster. Without it, the server joins as a new one.
+// The data directory records which cluster a server belongs to. A server that has lost the directory joins as a new
+// server.
 TEST_F(Clusters, TakeInAServerThatHasLostItsDisk) {
   start(3);
   register_job("payroll", 10);

@@ -59,7 +59,7 @@ class EndedMemory : public Servers {
   std::size_t bytes_of_a_server_after(int jobs) {
     start(0);
     world().script_task = [](NodeId, const io_sim::Launch&) { return io_sim::TaskLife{.runs = 300ms}; };
-    // Lower the limit of the in-memory log, which a real server reaches only after a few thousand jobs.
+    // Keep the in-memory Raft log short. With the default limit, the log would keep growing for a few thousand jobs.
     const NodeId node = start_server(1, "", [](Config& config) {
       config.server->snapshot_threshold = 1;
       config.server->snapshot_interval = 30s;

@@ -12,7 +12,7 @@ namespace {
 
 class Forwarding : public Servers {
  protected:
-  /// Uses slow disks, so that a write is still being committed after `until_proposed`.
+  /// Starts three servers with slow disks, so that a write is not yet committed when `until_proposed` has elapsed.
   void start_with_slow_disks() {
     io_sim::Timings timings = Servers::timings();
     timings.disk_sync = io_sim::Distribution::constant(40ms);

@@ -105,7 +105,7 @@ class RpcRights : public Servers {
                     rpc::protocol_byte + rpc::encode_frame({{}, false, hello}) + rpc::encode_frame({{1}, false, what}));
     run(1s);
   }
-  /// Returns the response of a fresh server that only the node's client has contacted.
+  /// Starts a new server, registers one node, sends `what` as `speaker`, and returns the server's response.
   std::string answer_to(const Speaker& speaker, const rpc::Body& what) {
     start(1);
     world::Reloaded tls;

@@ -18,7 +18,7 @@ class HostWithLongFiles : public world::Machine {
   HostWithLongFiles(Config config, std::uint64_t seed) : agent_(std::move(config), seed) {}
 
   void handle(Now now, const world::Event& event, world::Effects& effects) override {
-    if (std::holds_alternative<world::ApiReceived>(event)) return;  // a simulated caller acknowledges each part
+    if (std::holds_alternative<world::ApiReceived>(event)) return;  // drop the caller's acknowledgements
     world::Effects made;
     agent_.handle(now, event, made);
     while (!made.empty()) {

@@ -38,7 +38,7 @@ struct Endpoint {
     return transport.call(now, *Address::parse(whom), wire::rpc::RaftPeersWanted{}, 1h, next_stream, effects);
   }
 
-  // Helpers that return the logged message and the error sent to the peer.
+  // logged() returns the first error that was logged. told() returns the error that was sent to the peer.
   std::string logged() const {
     for (const auto& effect : effects)
       if (const auto* line = std::get_if<world::Logged>(&effect))

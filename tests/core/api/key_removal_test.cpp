@@ -1,5 +1,5 @@
-// Tests each use of a root key against each way to remove it: garbage collection, `keyring remove`, and `keyring remove
-// -force`.
+// Tests whether a root key that is in use can be removed. Covers each kind of use with garbage collection, `keyring
+// remove` and `keyring remove -force`.
 #include <functional>
 
 #include "core/keyring/items.hpp"
@@ -32,7 +32,8 @@ class KeyRemoval : public Api {
     world.apply(state::ChangeVariable{model::VariableChange::set, variable, world.now});
   }
 
-  /// Calls `use` while the key is active, or after the next rotation if `afterwards` is set.
+  /// Returns true if `way` removes the old key. Calls `use` while that key is active, or after the next rotation if
+  /// `afterwards` is set.
   bool is_removed(Way way, const std::function<void(World&)>& use, bool afterwards) {
     ::tests::DutyBench<server::Keyring> bench;
     World& world = bench.world;

@@ -62,7 +62,7 @@ TEST_F(Lists, AllocationsComeOldestFirst) {
   EXPECT_EQ(json::parse(get("/v1/allocations?reverse=true&per_page=1").body).at(0).at("ID").as_string(), newest.id);
 }
 
-// "prod-eu.job" sorts before "prod.job" as text, and comes after it in the list.
+// As a string, "prod-eu.job" sorts before "prod.job", but the list puts the namespace "prod" before "prod-eu".
 TEST_F(Lists, PagesGoOnInANamespaceWhoseNameBeginsWithAnother) {
   for (const auto& [in, id] : {std::pair{"prod", "job1"}, {"prod", "job2"}, {"prod-eu", "job3"}, {"prod-eu", "job4"}}) {
     model::Job job;

@@ -34,7 +34,7 @@ class Overview : public Api {
     eval_id = boost::json::parse(answer.body).at("EvalID").as_string();
   }
 
-  /// Places the allocation app.g[0] and lets its client report this state of its task.
+  /// Places the allocation app.g[0] and applies a client update with the given status and task state.
   std::string place(model::ClientStatus status, const model::TaskState& task, const std::string& previous = "") {
     model::Allocation alloc;
     alloc.id = rng.uuid();

@@ -68,7 +68,7 @@ class Region : public TestView {
   model::RootKey make_root_key(std::string key_id, WallTime at) const override {
     return keyring::make_root_key("secret", std::move(key_id), at);
   }
-  // This agent is the client that runs the allocations, too.
+  // This agent also acts as the client that runs the allocations.
   const model::Allocation* alloc(const std::string& id) const override { return held.alloc(id).get(); }
   std::optional<json::value> checks(const std::string& /*alloc_id*/) const override { return json::object{}; }
   std::string issuer() const override { return "https://nomad.example"; }
@@ -229,7 +229,7 @@ class Rights : public testing::Test {
 
   std::vector<Probe> probes_of(const std::string& method, const std::string& path) const;
   std::string answer_of(const Caller& caller, const std::string& method, const Probe& probe);
-  /// Lists the given callers, or the excluded callers if that list is shorter.
+  /// Formats `names` as a list, or lists the callers that are not in `names` if that is shorter.
   std::string listed(const std::vector<std::string>& names) const;
   std::string table();
 };
@@ -383,7 +383,8 @@ std::vector<Probe> Rights::probes_of(const std::string& method, const std::strin
   return out;
 }
 
-// Returns the denial or the result of the request. Permissions also determine how many items a list contains.
+// Describes the response to a request: a denial or a result. For a list, the number of items also depends on the
+// caller's permissions.
 std::string Rights::answer_of(const Caller& caller, const std::string& method, const Probe& probe) {
   Probe real = probe;
   for (const auto& [word, id] : ids)

@@ -1,4 +1,5 @@
-// A response is computed once for several watchers, and is shared only with watchers that it is valid for.
+// Tests that a response is computed once for several blocking queries, and is shared only if it is correct for each of
+// them.
 #include "core/api/admission.hpp"
 #include "core/api/limits.hpp"
 #include "tests/core/api/fixture.hpp"

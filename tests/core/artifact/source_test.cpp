@@ -109,7 +109,8 @@ TEST(ArtifactUrl, CredentialsAreNotShown) {
   EXPECT_EQ(redacted("github.com/user/repo"), "github.com/user/repo");
 }
 
-// Any input is either parsed or rejected, and a parsed source never has an escaping path.
+// Parsing does not crash on any input, and the subdirectory and file name of a parsed source never contain a ".."
+// component.
 RC_GTEST_PROP(ArtifactSource, AnyTextIsReadOrRefused, (const std::string& text)) {
   for (const std::string prefix : {"", "http://", "git::", "http://h/x.zip//", "github.com/a/b?"})
     for (const char* const mode : {"any", "file", "dir"}) {

@@ -17,7 +17,7 @@ TEST(Snappy, GivesBackWhatItWasGiven) {
   }
 }
 
-// Google's encoder writes "abcabcabcabcabcabcabcabc" as three literals and an overlapping copy.
+// Google's encoder writes "abcabcabcabcabcabcabcabc" as a three-byte literal and an overlapping copy.
 TEST(Snappy, ReadsCopies) {
   const std::string block(
       "\x18\x08"

@@ -107,7 +107,7 @@ TEST(Checks, ThatHangHoldUpNoOthers) {
   for (int i = 0; i < 1000; ++i) hanging.push_back(tcp_check("hangs-" + std::to_string(i), 1s, 2s));
   bench.set(std::move(hanging), "hangs");
   std::multimap<Instant, world::ConnectTcp> open;
-  // Each check gets its response when its timeout expires.
+  // Advances time. Each hanging check fails when its timeout expires.
   const auto go_on = [&](Duration time, bool well) {
     std::size_t answered_well = 0;
     const Instant end = bench.now.instant + time;
@@ -248,7 +248,8 @@ TEST(ClientChecks, RestartTheTaskAsItsPolicyAllows) {
   EXPECT_TRUE(rig.client_->check_results(checked).empty());
 }
 
-// Nomad's check IDs do not include the service, so it runs only one of two services' checks named "alive".
+// Nomad's check IDs do not include the service. If two services both have a check named "alive", Nomad runs only one of
+// them. This client runs both.
 TEST(ClientChecks, OfTwoServicesMayBeNamedAlike) {
   Rig rig;
   rig.run(1s);

@@ -1,7 +1,7 @@
 // Every string field of a task group must be either interpolated or listed as not interpolated.
 //
-// A field counts as interpolated if the client behaves the same for a value and for a reference to it, and differently
-// for a reference to another value.
+// A field counts as interpolated if the client behaves the same for a literal value and for a variable with that value,
+// but differently when the variable has another value.
 #include <algorithm>
 #include <functional>
 
@@ -77,9 +77,9 @@ std::vector<std::string> interpolated_fields() {
                                       "checks.body"});
 }
 
-// A name that ends in a dot stands for a whole block. `connect` is not covered by this test. The
-// `env` of a secret is tested end to end. The scheduler resolves the references of constraints, affinities, spreads and
-// host networks.
+// Returns the fields that this test does not expect the client to interpolate. A name that ends in a dot stands for a
+// whole block. This test does not cover `connect`, and the `env` of a secret is tested end to end. The scheduler
+// resolves the references in constraints, affinities, spreads and host networks.
 std::vector<std::string> other_fields() {
   return with_both_kinds_of_services(
       {"name",
@@ -154,7 +154,8 @@ struct TextChange {
       for (auto& entry : value.get_object()) apply(entry.value());
   }
 
-  // The type tables return const pointers, but the group being walked is not const.
+  // The const_cast is safe: the type tables return const pointers, but the task group that they point into is not
+  // const.
   void apply(const describe::Type& type, const void* at, const std::string& path) const {
     if (at == nullptr) return;
     void* const place = const_cast<void*>(at);  // NOLINT(cppcoreguidelines-pro-type-const-cast)

@@ -31,7 +31,7 @@ class MigrationTest : public testing::Test {
     answers[listing(path)] = {ok('[' + entries + ']')};
   }
 
-  // The last response for each target is repeated.
+  // Returns the next prepared response for the request's target. The last response for each target is repeated.
   world::HttpAnswered answer(const Migration::Get& get) {
     ++requests;
     now += get.pause;

@@ -92,7 +92,7 @@ TEST(ClientServices, OfTheGroupStayWhileItsTaskWaitsToStartAgain) {
   rig.place(offerer, job_with_both());
   rig.run(1s);
   ASSERT_EQ(names_told(rig), (Names{"task", "group"}));
-  EXPECT_FALSE(rig.told(offerer).services[1].while_pending);  // older servers can store this
+  EXPECT_FALSE(rig.told(offerer).services[1].while_pending);  // unset, for older servers
   rig.exit_task(offerer, "t", 1);
   rig.run(1s);
   EXPECT_EQ(rig.told(offerer).client_status, model::ClientStatus::pending);

@@ -224,7 +224,7 @@ TEST(Allocations, MayBeForbiddenToRunWithoutTheServers) {
   EXPECT_EQ(rig.running("a2"), 1);
 }
 
-// The normal silence between two heartbeats is not a disconnect.
+// The normal interval between two heartbeats does not count as a disconnect.
 TEST(Allocations, RunOnBetweenHeartbeatsHoweverShortTheyMayRunAlone) {
   Rig rig;
   model::Job job = Rig::job_of({Rig::task("t")});
@@ -313,7 +313,8 @@ TEST(Allocations, GiveTheirGroupTimeToHearThatTheyStop) {
   EXPECT_EQ(rig.running("a1"), 0);
 }
 
-// B is stopped before it starts, so its replacement waits for A and takes over A's data.
+// Allocation "b" replaces "a" but is stopped before it starts. Its replacement "c" therefore waits for "a" and takes
+// over the data of "a".
 TEST(Steps, DataIsThatOfTheLastOneThatRan) {
   Rig rig;
   model::Job job = Rig::job_of({Rig::task("t")});

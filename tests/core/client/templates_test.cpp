@@ -212,7 +212,7 @@ model::Template signalling(const std::string& text, const std::string& to) {
   return out;
 }
 
-// Counts the signals sent. The task survives them.
+// Returns the number of signals that the client has sent to the task.
 std::size_t signals_sent(const Templated& rig) {
   return static_cast<std::size_t>(std::ranges::count_if(rig.effects_seen_, [](const world::Effect& effect) {
     return std::holds_alternative<world::SignalTask>(effect);

@@ -35,7 +35,7 @@ class BesideVault : public Rig {
       one.once = once;
     }
     run(2s);
-    forget_history();  // provider discovery got `program_output_`, too, and may have logged it
+    forget_history();  // discard the log of provider discovery, which may contain `program_output_`
     place("a1", Rig::job_of({task}));
   }
   void restart_agent() {

@@ -80,7 +80,7 @@ TEST(Waits, ASilentServerIsNamedInTheLog) {
                        "timed out after 3s waiting for a server to respond to the heartbeat"));
 }
 
-// A timer that outlives its state would keep waking the agent forever.
+// If the max_run_duration timer outlived its allocation, it would keep waking the agent forever.
 TEST(Waits, TheRunLimitEndsWithTheAllocation) {
   Rig rig;
   rig.run(20s);

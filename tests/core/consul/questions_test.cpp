@@ -1,4 +1,5 @@
-// Templates share each Consul query, which is repeated with the index of the last response.
+// Tests that templates share identical Consul queries, and that each query is repeated with the index of its last
+// response.
 #include <gtest/gtest.h>
 
 #include <boost/json/parse.hpp>

@@ -14,7 +14,7 @@
 namespace core::cron {
 namespace {
 
-constexpr std::int64_t january_2027 = 1'800'000'000;  // the 15th, 08:00 UTC
+constexpr std::int64_t january_2027 = 1'800'000'000;  // 2027-01-15T08:00:00Z
 constexpr std::int64_t hours = 3600;
 
 std::string big_endian_bytes(std::int64_t number, int size) {

@@ -41,7 +41,7 @@ TEST(Format, LaysTextsOutAsNomadDoes) {
   }
 }
 
-// Formatting changes only whitespace, for any input.
+// Formatting changes only spaces and tabs in the sample job files.
 TEST(Format, ChangesBlanksAlone) {
   const auto without_blanks = [](std::string text) {
     std::erase_if(text, [](char c) { return c == ' ' || c == '\t'; });

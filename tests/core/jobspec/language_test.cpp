@@ -216,7 +216,7 @@ TEST(Language, ReadsTheEncodingsOfWindows) {
     for (std::size_t i = 0; i < text.size(); ++i) {
       const auto byte = static_cast<unsigned char>(text[i]);
       if (byte < 0x80) put(byte);
-      if (byte == 0xc3) put(0xfc);  // the only two-byte character
+      if (byte == 0xc3) put(0xfc);  // U+00FC is the only two-byte character in the test input
       if (byte == 0xf0) {
         put(0xd83d);
         put(0xde00);
@@ -283,7 +283,7 @@ TEST(Language, CountsAreDecimals) {
   EXPECT_EQ(parse_good(small_job("meta { x = 0.1 + 0.2 }")).meta.at("x"), "0.3");
 }
 
-// This matches Nomad's parser. Its drivers expect lists of such objects.
+// Nomad's parser also wraps an object in a list, because Nomad's drivers expect lists of objects.
 TEST(Language, AnObjectInConfigIsTheSameAsABlock) {
   const core::model::Job job = parse_good(
       "job \"a\" {\ngroup \"g\" {\ntask \"t\" {\ndriver = \"docker\"\nconfig {\nlabels = { a = \"b\" }\n"

@@ -110,7 +110,7 @@ TEST(NomadArchive, SurvivesAnExportAndASecondImport) {
   expect_the_shop(second);
   first.jobs("*", "", [&](const state::Ref<model::Job>& job) {
     model::Job again = *second.job(job->namespace_, job->id);
-    // stopping a job on export updates its submit time
+    // The export stops a held job, which changes the job's submit time.
     if (state::is_held(first, *job)) again.submit_time = job->submit_time;
     EXPECT_EQ(describe::to_json(again), describe::to_json(*job));
     EXPECT_EQ(state::is_held(second, *job), state::is_held(first, *job)) << job->id;

@@ -17,7 +17,7 @@ struct ServiceRepair : testing::Test, WebJob {
     node.datacenter = datacenter;
     world.add(node);
   }
-  /// Imitates the deployment watcher for an allocation that failed before it was healthy.
+  /// Marks an allocation unhealthy and failed, then allows it to be rescheduled, as the deployment watcher does.
   void fail_and_allow_another(const std::string& id) {
     report_health(id, false);
     crash(id);

@@ -1,5 +1,5 @@
-// Tests each setting that forbids replacing an allocation on a disconnected node against each cause of replacement.
-// Preemption and task failure are excluded, because both need a connected node.
+// Tests whether an allocation on a disconnected node is replaced, for each combination of `disconnect` settings and
+// reason for replacement. Preemption and task failure are excluded, because both need a connected node.
 #include <functional>
 
 #include <gtest/gtest.h>
@@ -35,7 +35,7 @@ const model::DisconnectStrategy without_replacement{.lost_after = 1h, .replace =
 
 TEST(SecondCopy, StartsOnlyWhereTheGroupOrAnOperatorAllowsIt) {
   const std::vector<std::function<void(Stage&)>> ways{
-      [](Stage& stage) { stage.pass_time(10min); },  // the reschedule policy
+      [](Stage& stage) { stage.pass_time(10min); },  // the reschedule delay expires
       [](Stage& stage) { stage.update(); },
       [](Stage& stage) {  // an update that excludes the node
         stage.job.constraints.push_back({"${node.unique.id}", "n1", "="});
@@ -49,7 +49,7 @@ TEST(SecondCopy, StartsOnlyWhereTheGroupOrAnOperatorAllowsIt) {
       [](Stage& stage) { stage.wish(stage.original->id, {.migrate = true}); },  // alloc stop
       [](Stage& stage) { stage.drain(stage.original, 1h); },
       [](Stage& stage) { stage.pass_time(2h); }};  // the allocation is lost
-  // One letter per cause. 'S' means that a second copy starts.
+  // Each string has one character per entry of `ways`. 'S' means that a second copy starts.
   const std::vector<std::pair<model::DisconnectStrategy, std::string>> rules{
       {{.lost_after = 1h}, "SSSS-SSS"}, {without_replacement, "-----SSS"}, {{.stop_on_client_after = 1h}, "-------S"}};
   for (const auto& [disconnect, expected] : rules) {

@@ -53,7 +53,8 @@ struct ServiceHistory : WebJob {
     evaluate();
   }
 
-  /// The deployment watcher allows a retry if an allocation fails before reporting its health.
+  /// Fails an allocation. If it has not reported its health yet, also marks it unhealthy and allows rescheduling, as
+  /// the deployment watcher does.
   void fail(const Alloc& alloc) {
     const bool has_health = alloc->deployment_status && alloc->deployment_status->healthy;
     if (!has_health) report_health(alloc->id, false);

@@ -7,7 +7,7 @@ namespace {
 using namespace tests;
 using model::ClientStatus;
 
-// One node of 4000 MHz.
+// The cluster has one node with 4000 MHz of CPU.
 struct Stopping : testing::Test {
   World world;
   Stopping() { world.add(make_node("n1")); }

@@ -361,7 +361,7 @@ struct ChangingNodes : OnAllNodes, testing::WithParamInterface<std::uint64_t> {
     } else if (step == 2) {
       set_eligible(node_id, node->scheduling_eligibility != model::Eligibility::eligible);
     } else if (step == 3) {
-      // the canaries may not be healthy yet
+      // Ignore the result, because the promotion fails if the canaries are not healthy yet.
       world.state.apply(++world.index, state::PromoteDeployment{deployment().id, {}, {}, world.now});
     } else if (step == 5) {
       finish_stops();

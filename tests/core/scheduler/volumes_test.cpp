@@ -119,7 +119,7 @@ TEST(CsiVolumes, TakeASecondWriterOnlyWhenTheFirstIsReleased) {
   using enum model::CsiClaimState;
   World world;
   add_csi_volume(world, "data", "multi-node-single-writer");
-  // The jobs ask for more than the volume allows.
+  // The claims request multi-writer access, but the volume allows only one writer.
   const auto is_applied = [&](const char* alloc_id, model::CsiClaimState to, bool read_only = false) {
     const model::CsiClaim claim{
         .alloc_id = alloc_id, .mode = {"file-system", "multi-node-multi-writer"}, .read_only = read_only, .state = to};

@@ -27,7 +27,7 @@ struct WebJob {
   void deploy(const model::Job& job);
 
   void report_health(const std::string& alloc_id, bool healthy);
-  /// Marks every allocation healthy that is on a ready node and has not reported health yet.
+  /// Marks allocations as healthy if they are on a ready node and have not reported their health yet.
   void report_all_healthy();
   /// Reports that the client has stopped the allocation as requested.
   void report_killed(const std::string& alloc_id);
@@ -44,7 +44,7 @@ struct WebJob {
   model::Deployment deployment() const { return *world.state.latest_deployment("default", "web"); }
   /// Returns the live allocations of a release, sorted by allocation index.
   std::vector<Alloc> of_release(const std::string& release) const;
-  /// All live allocations as "INDEX:RELEASE", in order: "0:a 0:b 1:a".
+  /// Returns all live allocations as sorted "INDEX:RELEASE" pairs, such as "0:a 0:b 1:a".
   std::string live() const;
   model::JobStatus job_status() const { return world.state.job("default", "web")->status; }
 };

@@ -13,7 +13,8 @@ namespace {
 using namespace core;
 using namespace core::server;
 
-// Server "a" of the voters "a", "b" and "c". Entry 1 is their configuration, and every other entry is a command.
+// Runs server "a" in a cluster with the voters "a", "b" and "c". Log entry 1 is the Raft configuration, and all later
+// entries are commands.
 class CommitWitnessTest : public testing::Test {
  protected:
   CommitWitnessTest() { restart(); }
@@ -42,7 +43,7 @@ class CommitWitnessTest : public testing::Test {
     const auto encoded = encode_command({command}, 1, Wish::of_a_user, "");
     return {{term}, {index}, encoded->kind, encoded->payload};
   }
-  // The leader of `term` sends entries of that term, after entries of term 1.
+  // Delivers entries `first` to `last` of `term` from the leader `from`. The preceding entry, if any, has term 1.
   void append(const char* from, std::uint64_t term, std::uint64_t first, std::uint64_t last, std::uint64_t commit) {
     std::vector<raft::Entry> entries;
     for (std::uint64_t index = first; index <= last; ++index) entries.push_back(entry(term, index));
@@ -79,15 +80,15 @@ class CommitWitnessTest : public testing::Test {
     consensus_->disk_done(now(), {batch.token, ""}, out_, effects_);
   }
 
-  // Entries 1 to 5 of term 1 were committed before the restart. Afterwards the log ends at `held`, and the commit index
-  // is unknown.
+  // Commits entries 1 to 5 of term 1 and restarts the server. Afterwards the log ends at index `held`, and the commit
+  // index is unknown.
   void restart_after_five_commits(std::uint64_t held = 5) {
     append("b", 1, 1, 5, 5);
     pass(200ms);
     restart();
     append("b", 1, 1, held, 0);
   }
-  // The log has entries 1 to 3 of term 1. The leader has stopped responding, and this server has requested pre-votes.
+  // Commits entries 1 to 3 of term 1, then waits until the election timeout expires and this server requests pre-votes.
   void lose_the_leader() {
     append("b", 1, 1, 3, 3);
     pass(2s);

@@ -18,8 +18,8 @@ namespace server = core::server;
 
 constexpr int ended_jobs = 60;
 
-/// One job ends every ten minutes: batch jobs (some with two versions), stopped services, and services without
-/// allocations.
+/// Returns a world with jobs that ended ten minutes apart: batch and sysbatch jobs (some with two versions), stopped
+/// services, and services without allocations.
 World with_ended_jobs() {
   World world;
   world.add_nodes(1);

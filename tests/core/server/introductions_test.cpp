@@ -12,7 +12,7 @@ namespace {
 
 namespace keyring = core::keyring;
 
-/// Registers a node in `pool`, using the identity it had in the pool "lab".
+/// Returns true if a node can register in `pool` with the identity that it had in the pool "lab".
 bool is_admitted(bool is_known, const std::string& pool, const std::string& introduced_to) {
   DutyBench<core::server::Nodes> bench;
   bench.settings().introduction.enforcement = "strict";

@@ -13,7 +13,7 @@ namespace {
 using model::RootKeyState;
 using model::VariableChange;
 
-/// Applies a duty's proposals after the duty returns.
+/// A fake leader that queues a duty's proposals and applies them after the call to the duty returns.
 class SingleServerLeader final : public Leader {
  public:
   SingleServerLeader() { config_.keyring.secret = {"secret"}; }

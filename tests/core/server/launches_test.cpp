@@ -52,7 +52,7 @@ TEST(Launches, HappenOnceForEachTime) {
   const core::Now now{{}, world.now};
   const auto command = core::server::launch_of(*world.state.job("default", "report"), now.wall, true, now, rng);
   world.apply(command);
-  world.apply(command);  // from a leader that missed the earlier launch
+  world.apply(command);  // a leader that missed the first launch repeats it
   int children = 0;
   int evals = 0;
   world.state.jobs("default", "report/", [&](const auto&) { return ++children > 0; });

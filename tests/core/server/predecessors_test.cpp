@@ -9,7 +9,7 @@ namespace {
 using namespace tests;
 using model::ClientStatus;
 
-// `old` runs on n1, and an update has moved its job to n2.
+// The allocation `old` runs on n1, and a job update has placed its replacement on n2.
 struct Predecessors : testing::Test {
   World world;
   std::string old;

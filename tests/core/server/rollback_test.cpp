@@ -11,7 +11,8 @@ using namespace tests;
 struct Rollback : testing::Test {
   World world;
 
-  /// Deploys version 0 successfully, then registers `job`.
+  /// Registers version 0 and marks it stable, then registers `job`. Returns the rollback for a failed deployment of
+  /// `job`.
   core::server::Rollback after(model::Job job) {
     world.apply(state::RegisterJob{make_job("web", 2), std::nullopt, std::nullopt, world.now});
     world.apply(state::SetJobStability{"default", "web", 0, true, world.now});
@@ -24,7 +25,7 @@ struct Rollback : testing::Test {
   }
 };
 
-// The allocations would stay in place, but their services would change.
+// Adding a service is an in-place update. It replaces no allocations, but must still be rolled back.
 TEST_F(Rollback, TakesBackAChangeThatWasMadeInPlace) {
   model::Job changed = make_job("web", 2);
   changed.task_groups[0].services.emplace_back().name = "front";

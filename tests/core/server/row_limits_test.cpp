@@ -86,7 +86,7 @@ TEST(RowLimits, TheMessageAndTheMetadataOfAScalingEventShareOneLimit) {
   EXPECT_TRUE(names_limit(refusal_of_event(event), "the message and metadata", state::max_scaling_event_bytes));
 }
 
-// The state keeps 20 events of each group, so only many groups fill the row.
+// The state keeps only 20 events per group, so the test needs many groups to reach the row size limit.
 TEST(RowLimits, TheOldestScalingEventsMakeRoomForNewOnes) {
   state::State state;
   const std::uint64_t count = state::max_row_bytes / state::max_scaling_event_bytes + 10;

@@ -45,7 +45,7 @@ TEST_F(TwinsTest, OfTwoThatLiveTheFirstStays) {
   EXPECT_EQ(beats(2), Verdict::second);
   EXPECT_EQ(registers(2), Verdict::second);
   EXPECT_EQ(beats(1), Verdict::fine);
-  // The first client may be restarted.
+  // The first client is still accepted after it restarts.
   EXPECT_EQ(registers(3), Verdict::fine);
   EXPECT_EQ(beats(3), Verdict::fine);
 }

@@ -33,7 +33,7 @@ RC_GTEST_PROP(Packing, GivesAnyJobBack, ()) { check_round_trip<model::Job>(); }
 RC_GTEST_PROP(Packing, GivesAnyAllocationBack, ()) { check_round_trip<model::Allocation>(); }
 RC_GTEST_PROP(Packing, GivesAnyEvaluationBack, ()) { check_round_trip<model::Evaluation>(); }
 
-constexpr int pool = 4;  // IDs of each kind; the last one is initially unused
+constexpr int pool = 4;  // number of IDs of each kind; the last ID is initially unused
 using Draw = std::array<int, 6>;
 
 std::string job_id(int n) { return n % pool == 0 ? "p" : "p/dispatch-" + std::to_string(n % pool); }
@@ -129,7 +129,7 @@ Command drawn_command(const Draw& n) {
   }
 }
 
-/// Returns the hash of every row from every reader, and of every snapshot record.
+/// Calls the state's read methods and returns the hashes of the rows that they yield and of all snapshot records.
 std::vector<std::uint64_t> all_that_is_read(const State& state) {
   std::vector<std::uint64_t> out{state.hash(), state.job_count(), state.eval_count(), state.alloc_count()};
   const auto note = [&](const auto& row) { return out.push_back(row ? describe::hash_of(*row) : 0), true; };

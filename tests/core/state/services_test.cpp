@@ -66,7 +66,7 @@ TEST(StateServices, ASnapshotKeepsThem) {
   EXPECT_EQ(restored->hash(), store.state.hash());
 }
 
-// Servers of earlier releases refuse the indexes of tables that they do not have.
+// Servers of earlier releases reject a snapshot that has an index for a table that they do not know.
 TEST(StateServices, ASnapshotWithoutAnyHasNoIndexOfThem) {
   Store store;
   store.running_job("web", {"a1"});

@@ -13,7 +13,8 @@ namespace {
 
 using namespace core::templates;
 
-/// Values keyed by dependency name. Any other dependency is reported as not yet known.
+/// A template source that looks up values by dependency name. A missing value is reported as not yet known.
+/// Dependencies of the kinds `consul` and `outside` are passed to the base class.
 class Known final : public Source {
  public:
   std::map<std::string, Value> values;

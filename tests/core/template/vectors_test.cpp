@@ -5,7 +5,7 @@
 //     == text            or: == error
 //     A
 //
-// An empty line follows each text. All cases use the same environment: NAME=web, PORT=8080 and an empty EMPTY.
+// An empty line follows each text. All cases use the same environment: NAME=web, PORT=8080 and EMPTY="".
 #include <gtest/gtest.h>
 
 #include <filesystem>

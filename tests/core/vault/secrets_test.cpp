@@ -26,7 +26,8 @@ struct Reading {
   std::vector<world::CallHttp> due() {
     return secrets.take_due(now, config, access, [&] { return world::WorkToken{++last}; });
   }
-  /// Returns the due request as "GET /v1/...", or the request count if it is not exactly one.
+  /// Returns the due request as "GET/v1/...", followed by its body if it has one. Returns "N requests" unless exactly
+  /// one request is due.
   std::string next() {
     const auto calls = due();
     if (calls.size() != 1) return std::to_string(calls.size()) + " requests";
@@ -89,7 +90,7 @@ TEST(VaultSecrets, AreRenewedAtTwoThirdsAndReadAnewAtTheirEnd) {
   EXPECT_EQ(reading.secrets.deadline() - reading.now.instant, 60s);
   reading.pass(60s);
   reading.due();
-  // The renewal is short, because the lease is close to its maximum TTL.
+  // Vault grants only 15 seconds, because the lease is close to its maximum TTL.
   reading.answer(200, R"({"lease_id":"l1","renewable":true,"lease_duration":15})");
   EXPECT_EQ(reading.secrets.deadline() - reading.now.instant, 10s);
   reading.pass(10s);

@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 constexpr Duration usual_latency = 20ms;
 constexpr Duration settled = 65s;       // recovery time: the longest retry delay plus one response
-constexpr Duration end_of_lease = 10s;  // a token never expires if this last part of its lease has no faults
+constexpr Duration end_of_lease = 10s;  // a token must not expire if no fault occurs in the last 10 s of its lease
 
 struct Trouble {
   enum class Kind { away, silent, sealed, slow, no_renewals, asleep, clock_jumps };
@@ -198,7 +198,8 @@ TEST(VaultSession, LogsInAtAMountThatIsWrittenWithSlashesAroundIt) {
   EXPECT_EQ(session.take_due(now, config).value().url, "http://vault/v1/auth/teams/jwt/login");
 }
 
-// Vault reports whole seconds, and also reports 0 for a token that never expires.
+// Vault reports whole seconds, so a lease of less than a second appears as 0. The session must not mistake this for a
+// token that never expires, which also has a lease of 0.
 TEST(VaultSession, LogsInAnewWhenARenewalGivesLessThanASecond) {
   vault::Session session{{.role = "", .name_space = "", .may_expire = false}};
   Rng rng{1};

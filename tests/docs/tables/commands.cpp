@@ -42,7 +42,7 @@ std::string_view answered_by(core::api::By by) {
 std::string commands_table() {
   std::string out = "| command | description |\n| --- | --- |\n";
   for (const agent::cli::Command& command : agent::cli::commands()) {
-    if (command.run == nullptr && command.name != "agent") continue;  // only groups other commands
+    if (command.run == nullptr && command.name != "agent") continue;  // skip command groups
     std::string anchor(command.name);
     std::ranges::replace(anchor, ' ', '-');
     out += fmt::format("| [`nomad {}`](#nomad-{}) | {} |\n", command.name, anchor, command.synopsis);

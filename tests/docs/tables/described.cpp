@@ -15,7 +15,7 @@ using core::describe::Kind;
 using core::describe::Type;
 
 std::string written(std::string_view field) {
-  if (field.ends_with('_')) field.remove_suffix(1);  // "template_": the name is a C++ keyword
+  if (field.ends_with('_')) field.remove_suffix(1);  // C++ keywords have a suffix, as in "template_"
   return std::string(field);
 }
 

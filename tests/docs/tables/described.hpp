@@ -9,10 +9,10 @@
 namespace tests::docs {
 
 struct Leaf {
-  std::string key;        // "client.host_volume.path"
-  std::string json_path;  // "Client.HostVolume.Path"
+  std::string key;        // such as "client.host_volume.path"
+  std::string json_path;  // such as "Client.HostVolume.Path"
   std::string place;      // the enclosing blocks: `client > host_volume "NAME"`
-  std::string takes;      // "duration"
+  std::string takes;      // the value's type, such as "duration"
   std::string fallback;   // the default value, or empty
 
   /// Formats the default for a table cell.

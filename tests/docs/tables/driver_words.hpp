@@ -12,7 +12,8 @@ struct DriverWords {
   std::string_view words;
 };
 
-/// Return the description of a key in `plugin "DRIVER" { config { } }` or in a task's `config`, or "" if it has none.
+/// These functions return the description of a key in `plugin "DRIVER" { config { } }` or in a task's `config`, or ""
+/// if the key has none.
 std::string_view words_of_setting(std::string_view driver, std::string_view key);
 std::string_view words_of_task_key(std::string_view driver, std::string_view key);
 

@@ -70,7 +70,8 @@ const Type* held(const Type& type) {
   }
 }
 
-// The HCL keys of these blocks differ from their fields: an operator's name can be a key.
+// Returns true for blocks whose HCL keys differ from their fields. In a constraint or affinity, the name of a
+// comparison operator can be a key.
 bool has_own_form(const Type& type) { return type.name == "Constraint" || type.name == "Affinity"; }
 
 class Blocks {

@@ -32,8 +32,8 @@ RECORDS = [RECORD + b"whole\n",
 
 
 def archives() -> list[bytes]:
-    """Returns one snapshot for each layer that archive_fuzz.cpp supports, and each record appended to the first
-    record."""
+    """Returns one input for each layer that archive_fuzz.cpp supports, plus inputs that pair the snapshot's first
+    record with each later record."""
     with tarfile.open(TESTS / "core/server/first-release/state.snap") as saved:
         state_file = saved.extractfile("state.bin")
         assert state_file is not None

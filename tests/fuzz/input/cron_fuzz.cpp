@@ -1,5 +1,6 @@
-// Fuzzes cron specs. The input is a four-byte start time, one byte for the zone, and the spec. The spec must be
-// rejected with a message, or its next time must be after the start and the same from every moment in between.
+// Fuzzes cron specs. The input is a four-byte start time, one byte for the zone, and the spec. An invalid spec must be
+// rejected with a message. Otherwise the next launch time must be after the start, and a later start before that launch
+// must give the same result.
 #include <array>
 #include <cstdint>
 #include <cstdlib>

@@ -1,5 +1,5 @@
-// Fuzzes list filters. A filter must be rejected with a message, or give the same result at the same cost twice. A
-// filter that exceeds its budget has no result.
+// Fuzzes list filters. An invalid filter must be rejected with a message. Evaluating a valid filter twice must give the
+// same result and cost. A filter that exceeds its budget has no result.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>

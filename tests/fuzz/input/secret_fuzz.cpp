@@ -1,5 +1,5 @@
-// Fuzzes the output of a secret provider. The result is items or an error, which may quote only the output's `error`
-// field.
+// Fuzzes the parser for a secret provider's output. The parser must return items or an error. The error may quote only
+// the output's `error` field.
 #include <cstddef>
 #include <cstdint>
 #include <string>

@@ -11,7 +11,7 @@ from typing import Any
 
 import support
 
-NODES = {"a1": "a", "a2": "a", "b1": "b"}  # name to zone, which is the node's datacenter
+NODES = {"a1": "a", "a2": "a", "b1": "b"}  # maps each node name to its zone (datacenter)
 
 # By default, HashiCorp's Nomad checks for updates, looks for Consul, and collects task statistics every second.
 COMMON = """
@@ -25,7 +25,7 @@ telemetry {
   collection_interval = "30m"
 }
 """
-# A busy machine must not make a node miss its heartbeat: histories have no faults.
+# Histories do not include node failures, so a long grace period keeps nodes from being marked down on a busy machine.
 SERVER = """
 server {
   enabled          = true
@@ -86,7 +86,7 @@ def _is_ready(node: Any) -> bool:
 
 @contextlib.contextmanager
 def running_cluster(program: str) -> Iterator[Api]:
-    os.environ.update(GOGC="400", GOMAXPROCS="1")  # halves the processor time of each task's start in HashiCorp's Nomad
+    os.environ.update(GOGC="400", GOMAXPROCS="1")  # halves the CPU time that HashiCorp's Nomad needs to start a task
     folder = tempfile.mkdtemp(prefix="nomad-histories-")
     quiet = ["-log-level=warn"]
     server = support.Agent(folder, "server", COMMON + SERVER, quiet)

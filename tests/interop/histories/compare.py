@@ -36,7 +36,8 @@ class Verdict:
 
 
 def _apply_rules(case: Case) -> tuple[Case, list[str], bool]:
-    """Returns the case without known differences, their names, and whether the next step starts from the same state."""
+    """Returns the case with known differences removed, the names of the rules that matched, and whether both sides
+    start the next step in the same state."""
     met, lasting = [], False
     for rule in RULES:
         changed = rule.remove(case) if case.ours != case.theirs else case
@@ -68,7 +69,8 @@ def _judge_history(seed: int, ours: list[Point], plays: list[list[Point]]) -> It
         else:
             yield Verdict(seed, at, Outcome.LISTED if met else Outcome.SAME, met)
         agreed = len({views[at].carried() for views in their_views}) == 1
-        # Once one side has an extra version, equal numbers mean different versions until the job is removed.
+        # Once one side has an extra job version, the same version number refers to different versions on the two sides
+        # until the job is removed.
         versions = {tuple(job.version for job in play[at].jobs if job.job == JOB_ID) for play in (ours, *plays)}
         same_versions = len(versions) == 1 and (same_versions or versions == {()})
         together = goes_on and same_versions

@@ -20,7 +20,7 @@ class Step:
     action: str
     job: Job | None = None  # the job that "run" registers
     name: str = ""  # a group, a zone or an idempotency token
-    number: int = 0  # a version, a change of a count, or a position among allocations
+    number: int = 0  # a job version, a count delta, or an index into the allocations
 
 
 def batch_of(seed: int) -> int:
@@ -104,7 +104,8 @@ def _changed(rng: Random, job: Job) -> Job:
 
 
 def _actions(job: Job, before: list[Step]) -> dict[str, int]:
-    """Returns the weights for the next step, based on the job's estimated state, so that few steps are rejected."""
+    """Returns the random weight of each action for the next step. The weights depend on the job's estimated state, so
+    that the server rejects few steps."""
     done = [step.action for step in before if step.action not in CLUSTER_ACTIONS]
     if done[-1] == "purge":
         return {"change": 1, "run": 1}

@@ -11,9 +11,9 @@ JOB_ID = "job"
 GROUPS = ("g", "h")
 SECOND = 1_000_000_000
 HOUR = 3600
-SHORT_DEADLINE = 20  # seconds: enough for one rescheduling, whose delay is at least 5 s
+SHORT_DEADLINE = 20  # seconds; allows one reschedule, which is delayed by at least 5 s
 
-# The command of the main task for each behaviour of a version.
+# Maps each Group.behaviour to the command of the group's main task.
 COMMANDS = {"runs": "/bin/sleep", "completes": "/bin/true", "exits": "/bin/false", "cannot-start": "/bin/no-such-program",
             "no-node": "/bin/sleep", "no-memory": "/bin/sleep"}
 # The kinds of helper task, each as (lifecycle hook, whether it is a sidecar, behaviour).
@@ -104,7 +104,8 @@ def api_form(job: Job, namespace: str) -> Json:
     made: Json = {"ID": JOB_ID, "Name": JOB_ID, "Namespace": namespace, "Type": job.type, "Datacenters": ["*"],
                   "TaskGroups": [_group(group) for group in job.groups]}
     if job.launch == "periodic":
-        made["Periodic"] = {"Enabled": True, "SpecType": "cron", "Specs": ["0 0 29 2 *"]}  # only forced launches
+        # rarely due, so tests force each launch
+        made["Periodic"] = {"Enabled": True, "SpecType": "cron", "Specs": ["0 0 29 2 *"]}
     if job.launch == "parameterized":
         made["ParameterizedJob"] = {"Payload": "optional"}
     return made

@@ -11,10 +11,10 @@ from typing import NamedTuple
 from .cluster import NODES, Api
 from .jobs import JOB_ID, SECOND, SHORT_DEADLINE, Json
 
-STILL = 4.0  # seconds without a change; longer than min_healthy_time and the delay of a restart
-STILL_BEFORE_HEALTH = 13.0  # used while health is undecided, because min_healthy_time defaults to 10 s
+STILL = 4.0  # seconds without a change until a history is settled; exceeds min_healthy_time and the restart delay
+STILL_BEFORE_HEALTH = 13.0  # replaces STILL while health is undecided; min_healthy_time defaults to 10 s
 HORIZON = 120.0  # seconds; timers further in the future do not fire during a history
-PATIENCE = 100.0  # a history that still changes after this time is marked restless
+PATIENCE = 100.0  # seconds to wait for a history to settle before setting Point.restless
 
 
 class Alloc(NamedTuple):
@@ -50,7 +50,7 @@ class Deployment(NamedTuple):
 
 @dataclass
 class Point:
-    """The response to a step, and the state at the next quiet point. Lists are in order of creation."""
+    """The response to a step, and the state once the cluster has settled. Lists are in order of creation."""
 
     status: int = 0
     refusal: str = ""
@@ -88,13 +88,14 @@ def _is_at_rest(lists: Lists, still: float) -> bool:
     if any(-STILL < _seconds_until(group.get("RequireProgressBy")) < HORIZON for group in groups):
         return False
     if any(group["PlacedAllocs"] == 0 and 0 < group["ProgressDeadline"] < HORIZON * SECOND for group in groups):
-        return still >= SHORT_DEADLINE + STILL  # such a deadline is not shown in RequireProgressBy
+        return still >= SHORT_DEADLINE + STILL  # RequireProgressBy is unset before the first placement
     undecided = any(group["PlacedAllocs"] > group["HealthyAllocs"] + group["UnhealthyAllocs"] for group in groups)
     return still >= (STILL_BEFORE_HEALTH if undecided else STILL)
 
 
 def wait_for_rest(api: Api, namespaces: list[str]) -> set[str]:
-    """Returns the namespaces that did not settle. The lists are read only when the log has grown."""
+    """Waits for the namespaces to settle, and returns any that did not. Reads the API lists again only when the applied
+    Raft index has changed."""
     began = time.monotonic()
     index, found = -1, _read_lists(api, {})
     changed = dict.fromkeys(namespaces, began)
@@ -128,7 +129,8 @@ def _deployment(one: Json) -> Deployment:
 
 
 class Observer:
-    """Reads quiet points. It tracks the children of each job, because their IDs differ between runs."""
+    """Reads the settled state after each step. Labels child jobs by launch order, because their IDs differ between
+    runs."""
 
     def __init__(self, api: Api) -> None:
         self._api = api

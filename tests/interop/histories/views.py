@@ -22,8 +22,8 @@ class AllocView(NamedTuple):
     desired: str
     client: str
     canary: bool
-    rescheduled: int  # how many attempts its instance has used
-    new: bool  # made since the previous point
+    rescheduled: int  # number of reschedules before this allocation
+    new: bool  # created during this step
     purged: bool  # its job has been purged
 
     def __str__(self) -> str:
@@ -60,16 +60,16 @@ class View:
         return self.with_allocs([one._replace(number=-1) if one.group in groups else one for one in self.allocs])
 
     def carried(self) -> View:
-        """The state that the next step starts from."""
+        """Returns the part of the state that carries over to the next step."""
         kept = [one._replace(new=False) for one in self.allocs if one.desired == "run"]
         return replace(self.with_allocs(kept), status=0, deployments=self.deployments[-1:])
 
 
 def views_of(steps: list[Step], points: list[Point]) -> Iterator[View]:
-    """Each view omits allocations stopped before its step, so that a difference appears only once. After garbage
-    collection, the view includes everything that remains."""
+    """Yields one view per step. A view omits allocations stopped before its step, so that a difference appears only
+    once. After garbage collection, the view includes everything that remains."""
     purged: set[str] = set()
-    # With too few nodes, it is random which indexes are placed.
+    # A distinct_hosts group can have more instances than nodes, and then the placed allocation indexes are random.
     crowded = {group.name for step in steps if step.job for group in step.job.groups if group.distinct_hosts}
     for step, before, point in zip(steps, [Point(), *points], points):
         known = {one.id for one in before.allocs}

@@ -53,7 +53,7 @@ capability {
 
 
 class Cluster:
-    """One server of either program, and the command line of the same program."""
+    """One server and its matching CLI, from either this program or HashiCorp's Nomad."""
 
     def __init__(self, program: str, server: support.Agent, journal: str) -> None:
         self.program, self.server, self.journal = program, server, journal
@@ -110,7 +110,8 @@ def fill_with_settings(cluster: Cluster) -> str:
 
 
 def fill_with_jobs(cluster: Cluster, volume_file: str) -> None:
-    """Returns when the services run, `backfill` has begun, and the other batch jobs have ended."""
+    """Creates the volume and the jobs. Waits until the services and `backfill` are running, and the other batch jobs
+    have finished."""
     cluster.type("volume", "create", volume_file)
     for name in "web", "collector", "ledger", "setup", "backfill", "sweep", "convert", "catalog", "mesh":
         cluster.run(name)
@@ -121,7 +122,7 @@ def fill_with_jobs(cluster: Cluster, volume_file: str) -> None:
                            if name in ("setup", "sweep") or name.startswith("convert/")), "the batch jobs have ended")
     wait_until(lambda: all(one["Status"] == "successful" for one in cluster.server.read("/v1/deployments?namespace=*")
                            if one["JobID"] in ("web", "collector", "ledger")), "the deployments have ended")
-    # The deployments of jobs that fit on no node would never finish.
+    # Fail the remaining deployments. Their jobs do not fit on any node, so they would never finish.
     for one in cluster.server.read("/v1/deployments"):
         if one["Status"] == "running":
             cluster.put(f"/v1/deployment/fail/{one['ID']}", {"DeploymentID": one["ID"]})

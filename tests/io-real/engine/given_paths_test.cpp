@@ -28,7 +28,7 @@ class GivenPathsTest : public testing::Test {
 TEST_F(GivenPathsTest, ALinkThatLeadsToNothingYetIsRefused) {
   call_.paths = {{"web/local/missing", false, "missing"}};
   EXPECT_EQ(refusal_of_paths(allocs_, call_), "");
-  // This link escapes once the engine has created the first mount source.
+  // This symlink points outside the allocation directory once the engine has created the first mount source.
   std::filesystem::create_symlink("missing/../../../..", allocs_ / "a1/web/local/link");
   call_.paths.push_back({"web/local/link", false, "link"});
   EXPECT_EQ(refusal_of_paths(allocs_, call_), "link");

@@ -1,4 +1,4 @@
-// The test program is also the process that collects its containers' output.
+// This program runs the tests. When started with collect_argument, it acts as a container's log collector instead.
 #include <sys/prctl.h>
 
 #include <csignal>

@@ -128,7 +128,7 @@ TEST_F(Outputs, AreCollectedAfterAStopUntilTheEngineIsSilent) {
     loop.run_for(std::chrono::milliseconds(100));
     EXPECT_TRUE(host::write_all(connection.get(), frame(1, "2026-01-01T00:00:0" + digit + "Z " + digit + '\n')));
   }
-  loop.run();  // until the process has ended
+  loop.run();  // returns when the collector process exits
   EXPECT_EQ(file("a/alloc/logs/web.stdout.0"), "1\n2\n3\n");
 }
 

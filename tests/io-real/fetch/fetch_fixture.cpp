@@ -58,7 +58,7 @@ std::string Server::line() const {
 
 FetchTest::FetchTest() {
   std::string name = "/tmp/nomad-fetch-XXXXXX";
-  EXPECT_NE(::mkdtemp(name.data()), nullptr);  // private to its owner, as a data directory may be
+  EXPECT_NE(::mkdtemp(name.data()), nullptr);  // mode 0700, which a data directory may also have
   root = name;
   open_if_root_cannot_mount(root);
   config.alloc_dir = root / "allocs";

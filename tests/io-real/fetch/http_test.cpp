@@ -170,7 +170,7 @@ TEST_F(FetchTest, EndWorkEndsIt) {
   EXPECT_EQ(server->line(), "dripping");
   fetcher->carry_out(core::world::EndWork{artifact.token});
   EXPECT_EQ(server->line(), "hung up");
-  // The next result belongs to the next download.
+  // The cancelled download reports no result, so the next result belongs to the next download.
   const auto next = order("/text");
   fetcher->carry_out(next);
   EXPECT_EQ(next_answer().token, next.token);

@@ -38,7 +38,7 @@ TEST_F(FolderTest, ATaskReachesItsOwnFolderAndTheSharedOne) {
 TEST_F(FolderTest, ATaskReachesNeitherAnotherTaskNorTheHost) {
   fs::create_symlink("../../db/secrets/key", root / "a1/web/local/sibling");
   fs::create_symlink(root / "outside/file", root / "a1/web/local/absolute");
-  // Each of these two link targets looks harmless on its own.
+  // Each symlink target appears to stay inside the allocation, but following both leads outside.
   fs::create_symlink("../..", root / "a1/web/local/up");
   fs::create_symlink("up/../outside", root / "a1/web/local/chained");
   const Folder folder = Folder::of_task(root, "a1", "web");

@@ -40,8 +40,8 @@ class IsolationTest : public HostTest {
   }
 };
 
-// Checks all processes, because the kernel keeps a mount while any process has it. `name` must be unique, because other
-// tests run in parallel. The secrets mount lasts as long as the allocation.
+// Returns true if any process has a mount whose path contains `name`. Ignores secrets mounts, which last as long as the
+// allocation. `name` must be unique, because other tests run in parallel.
 bool is_mounted_anywhere(const std::string& name) {
   for (const auto& entry : fs::directory_iterator("/proc")) {
     const std::string text = read_small_file(entry.path() / "mountinfo").value_or("");
@@ -115,7 +115,8 @@ TEST_F(IsolationTest, CannotLeaveItsRoot) {
             "0\nstill here\n");
 }
 
-// The task's first process still has host directories open when it resolves the task's directory.
+// The task's first process still has host directories open when it resolves `work_dir`, so a path through /proc/self/fd
+// must be rejected.
 TEST_F(IsolationTest, DoesNotStartOutsideItsRoot) {
   std::string up;
   for (int i = 0; i < 12; ++i) up += "/..";

@@ -1,5 +1,5 @@
-# For package_test.cmake: projects that were written against the package of an earlier release still build.
-# tests/compatibility/README.md describes the files that are read here.
+# Helpers for package_test.cmake. They check that projects written for an earlier release's package still build.
+# tests/compatibility/README.md describes the input files.
 get_filename_component(released ${CMAKE_CURRENT_LIST_DIR}/../../compatibility ABSOLUTE)
 
 # Sets `out` to the recorded files of all releases whose names end in `suffix`.
@@ -46,8 +46,8 @@ function(digest_of_sources folder out)
   set(${out} ${digest} PARENT_SCOPE)
 endfunction()
 
-# Configures each release's examples with the arguments after `scratch`. Builds and runs them, unless their sources equal those
-# in `passed_examples` or those of a release before: compiling the same files again would show nothing.
+# Configures each release's examples with the CMake arguments that follow `scratch`. Then builds and runs the examples,
+# unless identical sources were already tested, in `passed_examples` or for an earlier release.
 function(check_released_examples passed_examples scratch)
   digest_of_sources(${passed_examples} passed)
   released_files(-examples.tar.xz archives)

@@ -36,7 +36,7 @@ TEST(Histories, KeepEveryPromiseInASeededCampaign) {
     sum.refused += played.refused;
     sum.placed += played.placed;
   }
-  // Jobs that are refused, or never run, would prove nothing.
+  // Check that most requests were accepted and that allocations were placed. Otherwise the test would prove nothing.
   EXPECT_LT(sum.refused * 20, sum.requests);
   EXPECT_GT(sum.placed, sum.requests);
 }

@@ -1,5 +1,5 @@
-// Tests that a run's story and the report's per-job timelines show versions, deployments, drains, restarts and health
-// concisely.
+// Tests that a run's text summary and the report's job timelines concisely show versions, deployments, drains, restarts
+// and health.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>

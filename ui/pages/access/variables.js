@@ -31,7 +31,7 @@ export function variableList(prefix, namespace) {
 
 /** @type {Page} */
 export function variablesPage({ prefix = '' }) {
-  // Permissions depend on the path, which is not known yet.
+  // The new variable's path is not known yet, so show the button if the token can write to any path.
   const mayCreate = capabilities()?.MayWriteVariables ?? true;
   return [
     pageHeader({
@@ -93,7 +93,7 @@ export function variablePage(params) {
 
 /** @param {import('../../parts/forms.js').Values} values @param {{value: string}[]} rows as they were loaded */
 function itemsOf(values, rows) {
-  // A text area turns CR LF into LF. A value that was not edited keeps its bytes.
+  // A text area converts CR LF to LF, so use the original value if the user did not edit it.
   const texts = values.all('value').map((text, at) => text === rows[at].value.replace(/\r\n?/g, '\n') ? rows[at].value : text);
   const items = values.all('key').map((key, at) => [key, texts[at]]).filter(([key, text]) => key || text);
   if (items.some(([key]) => !key)) throw new Error('Each value needs a key.');

@@ -143,7 +143,7 @@ function editor(source, variables, job) {
     state.planned = undefined;
     redraw();
   };
-  // The editor stays in the document, hidden, so that it keeps its text.
+  // While the plan is shown, the editor is hidden instead of removed, so that its text is preserved.
   return [
     h('div', { key: state.discards, hidden: Boolean(state.planned) }, card('', form('plan', [
       field('Job file (HCL or JSON)', 'source',
@@ -181,7 +181,7 @@ function variablesOf({ Variables, VariableFlags }) {
 /** @param {Job} job */
 export function definitionTab(job) {
   const isEditing = query('edit') && can('register-job', job.Namespace);
-  // An editor keeps the version that it was opened with.
+  // While the user is editing, keep the job version that was opened, even if a newer version arrives.
   const opened = remember('definition', () => ({ job }));
   if (!isEditing) opened.job = job;
   const read = peek(path`/v1/job/${job.ID}/submission`, { namespace: job.Namespace, version: opened.job.Version },

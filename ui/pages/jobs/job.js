@@ -93,7 +93,7 @@ export function jobPage(params) {
       actions: jobButtons(job, health),
     }),
     jobTabs(job, health, isTab ? params.tab : 'allocations'),
-    // Nomad's UI uses this path segment for a task group's name.
+    // If the path segment is not a tab name, treat it as a task group name, as Nomad's UI does.
     guard('tab', () => isTab ? TABS[params.tab](job, health) : allocationsTab(job, params.tab)),
   ];
 }

@@ -10,7 +10,7 @@
 namespace core::agent::clouds {
 namespace {
 
-// Requests a token for the configured service principal, or else for the machine's managed identity.
+// Builds a token request for the configured service principal or, if there is none, for the machine's managed identity.
 world::CallHttp azure_token_request(const Settings& settings, const std::string& resource) {
   const base::DiscoveryQuery& query = settings.query;
   const auto setting = [&](std::string_view argument, const std::string& variable) {

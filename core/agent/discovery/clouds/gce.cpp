@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::uint64_t max_key_file_bytes = 1 << 20;
 
-// Signs a JWT with the service account's key and exchanges it for an access token (RFC 7523).
+// Signs a JWT with the service account's key, and returns a request that exchanges the JWT for an access token (RFC
+// 7523).
 Next exchange_of_key(WallTime now, const std::string& path, const Text& file) {
   if (!file) return Failed{file.error()};
   const boost::json::value account = json_of(file).value_or(nullptr);

@@ -36,7 +36,8 @@ class Program final : public Provider {
     if (!output) return Failed{output.error()};
     Listed listed;
     for (const std::string& word : words_of(*output))
-      listed.hosts.emplace_back(templates::trim_any(word, "\"", true, true));  // jq prints quotes
+      // strip the quotes that tools such as jq print
+      listed.hosts.emplace_back(templates::trim_any(word, "\"", true, true));
     return listed;
   }
 

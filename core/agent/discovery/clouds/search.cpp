@@ -22,7 +22,7 @@ constexpr ProviderRow provider_rows[] = {
     {"exec", make_program}, {"gce", make_gce},     {"srv", make_srv}};
 static_assert(std::ranges::equal(provider_rows, base::discovery_providers, {}, &ProviderRow::name));
 
-// Returns the start of an external error message as one line.
+// Truncates an external error message and converts it to a single line.
 std::string excerpt(std::string_view text) {
   constexpr std::size_t longest = 400;
   std::string out(text.substr(0, longest));

@@ -4,7 +4,8 @@
 //   Search::Action action = search.begin(now.wall);   // set the request's token and send it
 //   action = search.on(now.wall, answer);             // pass in the response; repeat until Found
 //
-// Invariants: one request is open at a time. Errors show no argument of the query, because those may be secrets.
+// Invariants: at most one request is pending at a time. Errors never quote the query, because its arguments may contain
+// secrets.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// provider=srv: looks up the SRV records of a service.
+// Implements provider=srv, which looks up the SRV records of a service.
 #include <utility>
 
 #include <fmt/format.h>

@@ -28,7 +28,7 @@ std::string failure_text(const model::Artifact& failed, std::string_view why) {
   return fmt::format("failed to download artifact \"{}\": {}", artifact::redacted(failed.getter_source), why);
 }
 
-// These HTTP statuses indicate a transient server or proxy error.
+// True if the download was interrupted, or failed with an HTTP status that indicates a transient error.
 bool is_worth_a_retry(const world::ArtifactFetched& failed) {
   constexpr std::uint16_t transient_statuses[] = {408, 425, 429, 500, 502, 503, 504};
   return failed.interrupted || std::ranges::count(transient_statuses, failed.status) > 0;
@@ -96,11 +96,11 @@ class Artifacts final : public Step {
  private:
   struct Download {
     model::Artifact artifact;
-    world::FetchArtifact fetch;  // the next attempt
+    world::FetchArtifact fetch;  // the request for the next attempt
     Instant ends;                // deadline for all attempts together
     std::uint32_t attempts = 0;
     Duration pause = first_download_pause;
-    Instant retry_at = Instant::never();  // never() while a call is pending
+    Instant retry_at = Instant::never();  // time of the next attempt; never() while a call is pending
   };
 
   // Starts more downloads, up to the concurrency limit. After a failure no new download starts, but running ones finish

@@ -9,7 +9,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration default_timeout = 5s;
-constexpr std::uint64_t output_limit = 4096;  // the output is not used
+constexpr std::uint64_t output_limit = 4096;  // small, because the script's output is discarded
 
 void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const world::ProgramRan& answer) {
   const std::string what = fmt::format("{} with arguments [{}]", script.command, fmt::join(script.args, " "));

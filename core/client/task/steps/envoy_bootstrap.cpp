@@ -19,7 +19,8 @@ namespace core::client {
 namespace {
 
 constexpr Duration bootstrap_timeout = 60s;
-constexpr Duration first_bootstrap_retry = 100ms;  // the service is usually still being registered
+// short, because the first attempt usually fails only while the service is being registered
+constexpr Duration first_bootstrap_retry = 100ms;
 constexpr Duration longest_bootstrap_retry = 5s;
 constexpr std::size_t longest_bootstrap_error = 500;
 

@@ -15,8 +15,8 @@ namespace core::client {
 std::string proxy_service_id(const TaskPlace& place, const model::Service& service);
 /// Returns NOMAD_ENVOY_ADMIN_ADDR_NAME and NOMAD_ENVOY_READY_ADDR_NAME.
 Variables envoy_variables(const TaskPlace& place, const model::Service& service);
-/// The command contains no ACL token, because its arguments and environment are saved for debugging. `env` is the
-/// task's environment.
+/// Builds the bootstrap command. It contains no ACL token, because its arguments and environment are saved for
+/// debugging. `env` is the task's environment.
 world::RunProgram envoy_command(const TaskPlace& place, const TaskEnv& env, const model::Service& service,
                                 const consul::Config& consul);
 

@@ -16,7 +16,8 @@ namespace core::client {
 namespace {
 
 constexpr Duration missing_tokens_told_after = 3s;
-constexpr std::string_view renewal_mark = "renewal ";  // prefix of a time in nanoseconds, or 0 for no expiry
+// prefixes the stored renewal time (Unix nanoseconds, or 0 for no expiry)
+constexpr std::string_view renewal_mark = "renewal ";
 
 void for_each_identity(const model::Task& task, const std::function<void(const model::WorkloadIdentity&)>& visit) {
   if (task.identity) visit(*task.identity);
@@ -163,7 +164,7 @@ class Identities final : public Step {
   bool waits_ = false;  // the task's start is waiting for this step
   std::map<std::string, std::string> tokens_;
   Variables variables_;               // the variables that the current run started with
-  std::set<std::string> changed_;     // identities whose token has changed since the task started
+  std::set<std::string> changed_;     // renewed identities whose `change_mode` has not been applied yet
   std::optional<WallTime> renew_at_;  // renewal time of the tokens given to the task
   WallTime next_renewal_;             // renewal time of `tokens_`
   StepCalls writes_;

@@ -14,8 +14,8 @@ struct SecretFile {
   std::string bytes;
 };
 
-/// Writes the files in order, readable only by the task's user if that user is known. `then` receives the first error,
-/// or "".
+/// Writes the files one at a time, last to first. Only the task's user can read them, except in container tasks, where
+/// they are world-readable. `then` receives the first error, or "".
 void write_secret_files(StepTurn& turn, StepCalls& calls, std::vector<SecretFile> files,
                         const std::function<void(StepTurn&, const std::string& error)>& then);
 

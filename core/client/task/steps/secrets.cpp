@@ -70,7 +70,7 @@ std::expected<SecretRead, std::string> secret_read_of(const model::Secret& secre
                      .name_space = setting->empty() ? name_space : *setting}};
 }
 
-// Values that are not strings are printed as a template prints them.
+// Extracts a secret's items from a response. Values that are not strings are formatted as in a template.
 std::expected<SecretItems, std::string> secret_items_in(const templates::Value& answer, const SecretRead& read) {
   const templates::Value* data = &answer;
   if (answer.kind() == templates::Type::Kind::record && !answer.is_typed_nil()) data = answer.record().find("Data");

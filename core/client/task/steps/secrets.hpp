@@ -1,7 +1,7 @@
 // Fetches a task's `secret` blocks: Nomad and Vault secrets concurrently, then those of external providers in order.
 //
-// Secrets are fetched once per agent process and are not watched or written to disk by this step. An error never fails
-// a task that is already running: the step retries, and later steps wait.
+// This step fetches a task's secrets once and does not watch them for changes. It caches them in a SealedFile for agent
+// restarts. An error never fails a task that is already running: the step retries, and later steps wait.
 #pragma once
 
 #include "core/client/task/steps/step.hpp"

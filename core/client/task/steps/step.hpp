@@ -134,7 +134,7 @@ class StepCalls {
     turn.out.emplace_back(std::move(effect));
     return ticket;
   }
-  /// Assigns a token to the effect. The caller must send it.
+  /// Like send(), but only assigns a call token to `effect`. The caller must send the effect.
   template <class Answer, class Effect, class Then>
   parts::Ticket open(StepTurn& turn, Effect& effect, const std::string& what, Then then) {
     if constexpr (std::same_as<Effect, world::WriteTaskFile>) set_owner(effect, turn.place.task);

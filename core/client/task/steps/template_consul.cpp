@@ -81,7 +81,8 @@ constexpr ConsulFunction consul_functions[] = {
     {"importedServices", ConsulForm::name, "/v1/imported-services?partition=", whole_answer<templates::consul_imports>},
 };
 
-// Errors match consul-template's wording where possible.
+// Parses and validates the argument of a Consul template function. Errors match consul-template's wording where
+// possible.
 std::expected<ConsulArgument, std::string> argument_of(const ConsulFunction& function,
                                                        const templates::Dependency& wanted) {
   const std::string text = wanted.arguments.empty() ? "" : wanted.arguments.front();

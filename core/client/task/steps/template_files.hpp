@@ -1,4 +1,5 @@
-// The template source for files: template sources, destinations and the `file` function.
+// Reads the files that templates depend on: their `source` and `destination` files, and the files passed to the `file`
+// function.
 //
 // A result is the file's contents, or JSON null if the file is unreadable. Files are polled every two seconds.
 #pragma once

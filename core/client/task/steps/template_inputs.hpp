@@ -52,7 +52,7 @@ class TemplateInputs {
   /// Closes all queries.
   void clear(StepTurn& turn);
 
-  /// These three forward to the TemplateSource functions of the same name.
+  /// save(), restore() and forget_restored() call the function of the same name on each TemplateSource.
   boost::json::object save() const;
   void restore(Now now, const boost::json::object& saved);
   void forget_restored();
@@ -60,7 +60,7 @@ class TemplateInputs {
  private:
   struct Entry {
     TemplateInput input;
-    std::size_t source = 0;  // valid only if the input has a query
+    std::size_t source = 0;  // index into `sources_`; valid only if the input has a query
     std::string name{};      // the name shown in events and logs
     std::set<User> users{};
   };

@@ -17,7 +17,8 @@ class TemplateMemory {
  public:
   using Then = std::function<void(StepTurn&)>;
 
-  /// Call for a task restored after an agent restart, before `inputs` is used.
+  /// Loads the saved state into this object and `inputs`. Call this for a task restored after an agent restart, before
+  /// `inputs` is used.
   void load(StepTurn& turn, TemplateInputs& inputs, Then then);
   /// Saves the state. Call this before writing the rendered files, so that no file depends on unsaved state. Most tasks
   /// have nothing to save.

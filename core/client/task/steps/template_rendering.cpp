@@ -21,7 +21,8 @@ std::string failure_text(const model::Template& spec, const templates::Error& er
 
 }  // namespace
 
-// Each template gets its own copy of the values, because it may modify maps.
+// Supplies an Order's inputs to its template. Each template gets its own copy of the values, because a template may
+// modify maps.
 class TemplateRendering::Given final : public templates::Source {
  public:
   using Found = std::expected<std::optional<templates::Value>, std::string>;
@@ -131,7 +132,7 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, WallTime
   out.text = std::move(std::get<templates::Rendered>(*outcome).text);
   out.digest = digest_of(*out.text);
   left.output -= std::min(left.output, out.text->size());
-  // Only these functions use the clock or random numbers.
+  // Only `timestamp` and the Sprig functions can use the clock or random numbers.
   if (text.contains("timestamp") || text.contains("sprig_")) out.timed = {time, out.digest};
   return out;
 }

@@ -37,7 +37,7 @@ class TemplateRendering final : public world::Work {
     TemplateSource::Answer source{};              // the template text, if it comes from a file
     TemplateSource::Answer destination{};         // the destination's contents, if their digest is needed
     bool keeps_destination = false;               // use an existing destination as the result
-    std::optional<TimedText> earlier{};           // reuse this time if it reproduces the same output
+    std::optional<TimedText> earlier{};  // the previous rendering; its time is reused if that gives the same output
   };
   struct Setting {
     std::shared_ptr<const std::map<std::string, std::string>> environment;

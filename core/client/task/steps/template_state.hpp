@@ -63,7 +63,7 @@ class TemplateState {
   bool is_pending() const { return is_pending_; }
   Instant render_at() const { return stage_ == Stage::idle ? render_at_ : Instant::never(); }
   Instant act_at() const { return act_at_; }
-  /// Returns "" if there is nothing to persist.
+  /// Returns the state to persist across agent restarts, or "" if there is none.
   std::string stored() const;
 
  private:

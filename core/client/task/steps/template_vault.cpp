@@ -25,7 +25,7 @@ std::string trimmed(std::string text, std::string_view what) {
   return text;
 }
 
-// Errors match consul-template's wording.
+// Converts a template function call to a Vault query. Errors match consul-template's wording.
 std::expected<Question, std::string> question_of(const templates::Dependency& wanted) {
   Question out;
   const std::string written = wanted.arguments.empty() ? "" : wanted.arguments.front();

@@ -136,10 +136,10 @@ class Templates final : public Step {
     std::string destination;  // relative to the allocation directory
     std::uint32_t mode = default_mode;
     TemplateState state;
-    bool overwrites_source = false;  // if set, the source is read only once
+    bool overwrites_source = false;  // the destination is also the source, so the source is read only once
     bool restarts = false;           // a change restarts the task
     TemplateSource::Answer source{};
-    std::vector<templates::Dependency> used{};       // dependencies of the last output
+    std::vector<templates::Dependency> used{};       // dependencies of the last complete rendering
     std::vector<std::string> missing{};              // inputs missing in the last rendering
     std::map<std::string, std::string> variables{};  // environment variables, if `env` is set
 
@@ -203,8 +203,8 @@ class Templates final : public Step {
     return {};
   }
 
-  // Sets the template's dependencies. Those of its last complete rendering are kept too, so that their leases are not
-  // dropped while new inputs are missing.
+  // Sets the template's dependencies. The dependencies of its last complete rendering are kept too, so that their
+  // leases stay alive while new inputs are missing. Returns true if a new dependency already has a result.
   bool use(StepTurn& turn, const One& one, std::vector<templates::Dependency> all) {
     const model::Template& spec = one.spec(turn);
     if (spec.once && one.state.has_rendered()) return inputs_.use(turn, one.index, {});
@@ -320,8 +320,9 @@ class Templates final : public Step {
 
   void take(StepTurn& turn, One& one, TemplateRendering::Result result) {
     const Instant now = turn.now.instant;
-    // A template without inputs has only one output, so a different file was edited by the task, and is left alone.
-    // With inputs, it could also be an output that the previous agent wrote just before it stopped.
+    // A template without inputs always renders the same text. If its file differs, the task edited it, so keep the
+    // file. This does not apply to a template with inputs, because the agent may have written newer output just before
+    // it restarted.
     const bool is_constant = result.text && result.asked.empty() && one.spec(turn).source_path.empty();
     if (is_constant && result.found && !result.found->empty() && one.state.stored() == result.digest)
       result.found = result.digest;
@@ -364,8 +365,8 @@ class Templates final : public Step {
 
   // ---- actions on the task
 
-  // Applies the change modes that are due. A restart makes pending signals and scripts unnecessary. It waits until
-  // every template has rendered, because the task cannot start before that.
+  // Applies the change modes that are due. A restart makes pending signals and scripts unnecessary. The restart is
+  // delayed until every template has rendered, because the task could not start earlier.
   void act(StepTurn& turn) {
     std::set<std::string> signals;
     std::vector<One*> scripted;
@@ -403,7 +404,7 @@ class Templates final : public Step {
     if (!one.missing.empty()) report_missing_at_ = std::min(report_missing_at_, turn.now.instant + missing_told_after);
   }
 
-  // Missing inputs are reported as task events while they block the start, and in the agent log afterwards.
+  // Reports missing inputs as a task event until every template has rendered once, and in the agent log afterwards.
   void report_missing(StepTurn& turn) {
     report_missing_at_ = Instant::never();
     std::set<std::string> missing;
@@ -438,7 +439,7 @@ class Templates final : public Step {
   std::shared_ptr<TemplateRendering> pass_;  // null unless a pass is running
   StepCalls pass_call_;
   StepCalls writes_;              // never cancelled, because a poststop task may read the files
-  std::uint32_t generation_ = 0;  // used to ignore write results for an earlier `all_`
+  std::uint32_t generation_ = 0;  // incremented when `all_` is cleared, so that results of older writes are ignored
   ChangeScripts scripts_;
   bool task_waits_ = false;
   bool holds_actions_ = true;  // actions are deferred until the task has started

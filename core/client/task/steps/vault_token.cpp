@@ -33,7 +33,7 @@ class VaultToken final : public Step {
       set_variables(turn);
     } else {
       session_->need(turn.now);
-      // The task's previous token is still valid, so reuse and renew it.
+      // If the task's previous token is still valid, reuse it.
       if (session_->is_valid(turn.now)) return on_token_ready(turn);
       report_at_ = turn.now.instant + missing_identity_report_delay;
     }

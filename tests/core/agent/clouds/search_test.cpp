@@ -8,7 +8,7 @@
 namespace core::agent::clouds {
 namespace {
 
-constexpr WallTime noon{1'795'694'400'123'456'789};  // 2026-11-26T12:00:00Z and a fraction
+constexpr WallTime noon{1'795'694'400'123'456'789};  // 2026-11-26T12:00:00.123456789Z
 
 class SearchTest : public testing::Test {
  protected:

@@ -1,5 +1,5 @@
-// Heap allocation budgets for list and register requests. They catch performance regressions without timing. Lower them
-// when the code improves, and do not raise them. SHOW_ALLOCATIONS=1 prints the counts.
+// Heap allocation budgets for list and register requests. The budgets catch performance regressions without measuring
+// time. Lower them when the code improves, and do not raise them. SHOW_ALLOCATIONS=1 prints the counts.
 #include <cstdlib>
 #include <string>
 

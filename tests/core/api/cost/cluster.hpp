@@ -16,7 +16,7 @@
 namespace core::api::tests {
 
 struct Served {
-  /// Status 200 with no body if the request continues outside the API: on a node, on disk or as a stream.
+  /// Has status 200 and no body if the API passes the request on to a node, the disk or a stream.
   Answer answer;
   base::Cost spent;
   HeapUse heap;        // from admission to response, including writes
@@ -29,7 +29,7 @@ std::expected<std::shared_ptr<const state::Command>, std::string> through_log(co
 /// A single-server test cluster. Copying it is cheap, and the copy is independent of the original.
 class Cluster {
  public:
-  /// Creates about `rows` rows in each table, and as many allocations of the job `web`.
+  /// Creates about `rows` rows in each table, and about `rows` allocations of the job `web`.
   explicit Cluster(std::size_t rows);
 
   Request request_of(const Input& input, std::size_t size);

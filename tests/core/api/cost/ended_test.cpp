@@ -47,7 +47,7 @@ TEST(EndedJobs, AreListedTheSameWhenTheyArePacked) {
 
 #ifndef NOMAD_SANITIZER_ALLOCATES
 TEST(EndedJobs, AreNotHeldByAListThatLeavesThemOut) {
-  constexpr std::uint64_t bytes_of_a_row = 500;  // lower bound for an unpacked row
+  constexpr std::uint64_t bytes_of_a_row = 500;  // minimum size of an unpacked row
   const Cluster cluster = cluster_with_ended_jobs();
   for (const std::string target :
        {"/v1/jobs?filter=Name+%3D%3D+web", "/v1/jobs/statuses?filter=Name+%3D%3D+web",

@@ -29,7 +29,7 @@ Measured measure(Cluster cluster, const Input& input, std::size_t size) {
   const std::clock_t began = std::clock();
   Served served = cluster.serve(std::move(request));
   const std::clock_t cpu = std::clock() - began;
-  // A request that is refused early would be cheap at any size.
+  // Check the response, because a request that is rejected early would be cheap at any size and pass the test.
   const std::string_view refusal = expected_refusal(input.route);
   const Answer& answer = served.answer;
   EXPECT_TRUE(refusal.empty() ? answer.status < 400 : answer.body.contains(refusal))
@@ -103,7 +103,8 @@ TEST(Growth, CostGrowsNoFasterThanTheState) {
   }
 }
 
-// Planning and registering compare the job with the stored version, which is equally large.
+// Planning and registering compare the job with its stored version, so the test stores a version of the same size
+// first.
 TEST(Growth, CostGrowsNoFasterThanAJobThatIsChanged) {
   const Cluster empty(2);
   const auto route = std::ranges::find(routes(), "PUT /v1/job/:id", name_of_route);

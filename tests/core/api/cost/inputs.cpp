@@ -22,7 +22,7 @@ const std::string nested_lists = "<<[>>1<<]>>";
 const std::string filter_of_terms = "filter=<<CreateIndex+!%3D+#+and+>>CreateIndex+!%3D+0";
 const std::string exec_task = R"("Driver": "exec", "Config": {"command": "/bin/true"})";
 
-// The first match wins.
+// Maps a path prefix to the ID to substitute into the path. The first matching prefix is used.
 constexpr std::pair<std::string_view, std::string_view> ids_in_paths[] = {
     {"/v1/job/:id/dispatch", "batch"},
     {"/v1/job/:id/hold", "nightly"},
@@ -55,7 +55,7 @@ constexpr std::pair<std::string_view, std::string_view> ids_in_paths[] = {
     {"/ui/", "jobs"},
 };
 
-// Requests that read no body, with the query that they need. Other GET routes need not be listed.
+// Maps each route that reads no body to the query string it needs. GET routes that need no query string can be omitted.
 const std::map<std::string, std::string, std::less<>> routes_without_body{
     {"GET /v1/job/:id/submission", "version=0"},
     {"GET /v1/job/:id/versions", "diffs=true"},

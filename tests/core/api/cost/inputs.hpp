@@ -43,8 +43,8 @@ std::string_view expected_refusal(std::string_view route);
 /// Returns write requests near the limits on stored data.
 const std::vector<Edge>& edges();
 
-/// Returns a body that registers a job with group `g` and task `t`. The arguments add JSON members to each of the
-/// three.
+/// Returns a request body that registers a job with group `g` and task `t`. `of_job`, `of_group` and `of_task` are
+/// extra JSON members for the job, the group and the task.
 std::string job_body(std::string_view id, std::string_view of_job = "", std::string_view of_group = "",
                      std::string_view of_task = "");
 

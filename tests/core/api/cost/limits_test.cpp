@@ -105,7 +105,7 @@ TEST(Limits, WhatIsTooLargeToBeStoredIsRefused) {
   }
 }
 
-// Each request gets half of the steps that it needs, and then half of the bytes.
+// Runs each request with a budget of half the steps that it needs, and again with half the bytes that it needs.
 TEST(Limits, EveryRouteStopsAtItsBudget) {
   const Cluster cluster(5);
   std::size_t stopped = 0;

@@ -61,7 +61,7 @@ TEST_F(Interruption, ANewNetworkDoesNotTakeTheHolderThatIsBeingRemoved) {
   rig.with_driver([&](auto& driver, auto now, auto& out) {
     driver.release_network(now, job.alloc.id, out);
     driver.hold_network(now, order, out);
-    std::ranges::reverse(out.world);  // so that the removal comes last
+    std::ranges::reverse(out.world);  // run the removal last
   });
   rig.pass(30s);
   ASSERT_EQ(rig.news.size(), 1U);

@@ -52,7 +52,7 @@ class DockerRig {
   std::string boot_id = "first";  // applied at the next restart_agent()
   bool has_systemd = false;       // applied at the next restart_agent()
   io_sim::Engine engine;
-  std::map<std::string, io_sim::TaskLife> lives;  // by task
+  std::map<std::string, io_sim::TaskLife> lives;  // simulated behavior, by task name
   std::vector<core::drivers::News> news;
   std::optional<std::string> link_at;           // path of an escaping symlink, relative to the allocation directory
   std::vector<std::string> asked;               // requests, such as "POST /containers/create?name=web-..."

@@ -1,5 +1,5 @@
-// Compiled like an external project, without NOMAD_OWN_BUILD. There, jobs are aggregates, commands work with the
-// std::variant functions, and both can be passed to the libraries.
+// This file is compiled like an external project, without NOMAD_OWN_BUILD. It checks that in such a build jobs are
+// aggregates, commands work with the std::variant functions, and both can be passed to the libraries.
 #include <type_traits>
 #include <variant>
 

@@ -96,7 +96,7 @@ class Case:
         return replace(self, ours=replace(self.ours, jobs=jobs))
 
     def allowing_stable(self, ours: bool) -> Case:
-        """Allows the job version to be stable on only one side, ours or Nomad's."""
+        """Allows the job version to be stable on only one side: our side if `ours` is True, otherwise Nomad's."""
         def cleared(view: View) -> View:
             return replace(view, jobs=tuple(one._replace(stable=False) if one.stable else one for one in view.jobs))
         mine, other = job_of(self.ours), job_of(self.theirs)
@@ -111,15 +111,15 @@ class Case:
         return replace(self, theirs=replace(self.theirs, deployments=self.theirs.deployments[:-1]))
 
     def with_deployment_status(self, version: int, status: str) -> Case:
-        """Sets the status of our deployment of that version."""
+        """Sets the status of our deployment for job version `version`."""
         changed = tuple(one._replace(status=status) if one.version == version else one for one in self.ours.deployments)
         return replace(self, ours=replace(self.ours, deployments=changed))
 
 
 @dataclass(frozen=True)
 class Rule:
-    """`remove` returns the case without the difference, or unchanged if it does not find exactly that difference.
-    Whatever else differs at the same point is still reported."""
+    """One known difference from Nomad. `remove` returns the case without that difference, or the unchanged case if the
+    difference is absent. Other differences after the same step are still reported."""
 
     name: str  # text from the rule's row in the manual
     remove: Callable[[Case], Case]

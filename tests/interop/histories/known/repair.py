@@ -1,4 +1,4 @@
-"""Differences in when, and as which version, the allocations of services and batch jobs are replaced."""
+"""Differences in when service and batch allocations are replaced, and in the job version of the replacements."""
 
 from __future__ import annotations
 
@@ -87,7 +87,8 @@ def _rescheduled_beside_deployment(case: Case) -> Case:
 
 
 def _rescheduled_apart(case: Case) -> Case:
-    """One instance used up its attempts and failed the deployment before another instance's delay ended."""
+    """Handles the case where one instance used up its reschedule attempts and failed the deployment before another
+    instance's reschedule delay ended."""
     ours = current_deployment(case.our_points[-1])
     if ours is None or ours.status != "failed":
         return case

@@ -22,7 +22,8 @@ def _eligible_zone(steps: list[Step]) -> str:
 
 
 def _failed_again(case: Case) -> Case:
-    """Both sides must have failures of this version in the zone, and ours at most two per node in one step."""
+    """Ignores differing numbers of failed system allocations. Both sides must have failures of the same version in the
+    zone, and our side may add at most two per node in one step."""
     def kind(one: AllocView) -> AllocView:
         return one._replace(canary=False, new=False)
 
@@ -38,7 +39,8 @@ def _failed_again(case: Case) -> Case:
 
 
 def _old_version_stays(case: Case, concerned: list[AllocView]) -> Case:
-    """The `concerned` allocations run an old version on our side, and Nomad has stopped them."""
+    """Ignores the `concerned` allocations if they still run an old job version on our side and Nomad has stopped
+    them."""
     job = job_of(case.ours)
     changed = case.pairing(lambda mine, other: mine in concerned and mine.runs and job is not None and mine.version != job.version
                            and other == mine._replace(desired="stop", client="complete"))

@@ -33,8 +33,8 @@ void restore_image(const DiskImage& image, const std::filesystem::path& root) {
 }
 
 DiskModel::DiskModel(const std::filesystem::path& root) : root_(::open(root.c_str(), O_PATH | O_CLOEXEC)) {
-  // A private copy of the mount reveals the files under the agent's mounts. A process that cannot create the copy has
-  // no such mounts.
+  // A non-recursive copy of the mount shows the files that the agent's mounts would hide. If this process cannot create
+  // the copy, the agent cannot create mounts either.
   if (Fd copy = clone_mount(root_, false); copy && change_mount(copy, 0, MS_PRIVATE, false)) root_ = std::move(copy);
   struct stat status{};
   EXPECT_EQ(::fstat(root_.get(), &status), 0);
@@ -49,7 +49,8 @@ void DiskModel::look() {
     if (const ino_t number = look_at(root_.get(), name); number != 0) latest_[top_].names[name] = number;
 }
 
-// Returns 0 if the entry is gone or has another type, such as an overlay whiteout.
+// Records the entry and returns its inode number. Returns 0 if the entry is missing or is not a file, directory or
+// symlink (for example, an overlay whiteout).
 ino_t DiskModel::look_at(int folder, const std::string& name) {
   Fd file(::openat(folder, name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   struct stat status{};

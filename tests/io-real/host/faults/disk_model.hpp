@@ -28,13 +28,14 @@ void restore_image(const DiskImage& image, const std::filesystem::path& root);
 
 class DiskModel {
  public:
-  /// Selects whether unsynced data survives.
+  /// Selects whether unsynced directory entries (`names`) and file contents (`bytes`) survive the power cut.
   struct Luck {
     bool names = false;
     bool bytes = false;
   };
 
-  /// Treats `root` and its two folders as synced. Mounts under it are not part of the disk.
+  /// Treats the current contents of `allocs` and `state` in `root` as synced. File systems mounted under `root` are not
+  /// modeled.
   explicit DiskModel(const std::filesystem::path& root);
 
   /// Reads the current contents of the disk.

@@ -12,11 +12,11 @@
 namespace io_real::host {
 namespace {
 
-// Several processes make the calls, so their overall order varies. Calls with the same name and path have a fixed
-// order.
+// Identifies the call to fail by its name, path and occurrence. A global position would not be repeatable, because
+// several processes make calls concurrently.
 struct Fault {
   std::string call;  // "rename /state/tasks/ALLOC/web/record"
-  int nth = 0;       // starts at 1
+  int nth = 0;       // which occurrence of the call fails, starting at 1
   int error = 0;
   bool fills_disk = false;  // Every call that needs space fails until the step ends or the error is reported.
 };
@@ -118,7 +118,8 @@ TEST_P(FailingCall, IsReportedOrOvercome) {
     reached += life.has_failed_call ? 1 : 0;
   }
   std::cout << reached << " calls failed in " << played << " lives, of " << faults.size() << " possible faults\n";
-  // A few calls depend on timing: a supervisor may read two lines of output at once.
+  // Some faults are never reached, because a few calls depend on timing. For example, a supervisor may read two lines
+  // of output in one call.
   EXPECT_GT(reached * 4, played * 3);
 }
 

@@ -1,8 +1,8 @@
 // Intercepts the file and mount system calls of a Host, and can replace their results.
 //
-// It uses seccomp user notification, which needs no privileges. The filter applies to one thread of this object and to
-// the threads and processes it starts: a Host's workers and supervisors. The rest of the test is unaffected. Calls from
-// the task's own program pass through.
+// The interceptor uses seccomp user notification, which needs no privileges. The filter applies to the interceptor's
+// worker thread and to the threads and processes that it starts: a Host's workers and supervisors. The rest of the test
+// is unaffected. Calls from the task's own program pass through.
 #pragma once
 
 #include <condition_variable>
@@ -19,9 +19,9 @@ namespace io_real::host {
 
 struct SystemCall {
   enum class Kind {
-    look_up,   // stat and the like
-    read,      // also an open that creates nothing
-    change,    // needs no new space
+    look_up,   // reads metadata, such as stat
+    read,      // reads data, or opens without creating
+    change,    // modifies the disk without needing new space
     allocate,  // may need new space
     sync,
     mount,  // makes a mount or a namespace
@@ -34,8 +34,8 @@ struct SystemCall {
 
 class Interceptor {
  public:
-  /// Returns nullopt to let the kernel execute the call. Otherwise the call is skipped and returns this errno, or
-  /// succeeds for 0. Called on another thread of this object, for one call at a time.
+  /// Returns nullopt to let the kernel execute the call. Any other value skips the call: 0 reports success, and an
+  /// errno reports that error. Runs on the interceptor's handler thread, for one call at a time.
   using Decide = std::function<std::optional<int>(const SystemCall&)>;
 
   explicit Interceptor(Decide decide);

@@ -22,7 +22,7 @@ namespace {
 
 using namespace core::world;
 
-// Fails the calls of one name whose path contains `part`, while `is_active`.
+// While `is_active` is true, fails every system call named `name` whose path contains `part`.
 class LastingFault {
  public:
   LastingFault(std::string_view name, std::string part, int error)
@@ -116,7 +116,8 @@ TEST_F(LastingFaultTest, ARemovalIsNotTriedAgainOnceTheFolderIsMadeAgain) {
     make(other);
     agent.carry_out(RemoveAllocDir{alloc_id});
     make(alloc_id);
-    // This removal is retried, and its retry comes after any retry of the first removal.
+    // The removal of `other` also fails and is retried. Once it succeeds, any retry of the first removal has already
+    // run.
     agent.carry_out(RemoveAllocDir{other});
     EXPECT_TRUE(is_there(other));
     fault.is_active = false;

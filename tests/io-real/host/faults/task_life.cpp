@@ -76,10 +76,11 @@ std::string TaskLife::play() {
     end_task(0);
     start_agent();
     recover_ended();
-    // Records and logs are the same for both task kinds, and building a root file system takes hundreds of calls.
+    // Only plain tasks run these steps. Records and logs are the same for both task kinds, and building a root file
+    // system takes hundreds of calls.
     if (!machine_.is_isolated()) {
       start_task();
-      start_agent();  // the new agent does not know about that run
+      start_agent();  // the new agent is not asked to recover the running task
       start_task();
       end_task(killed);
     }
@@ -299,7 +300,8 @@ void TaskLife::check_disk() {
   require(record && record->end && record->task.pid == stage_.handle.pid, "the reported end is not synced");
 }
 
-// RemoveAllocDir has no response. A listing completes after it and keeps the agent's loop running.
+// RemoveAllocDir has no response, so wait for a ListAllocDir instead. It completes after the removal, and waiting for
+// it runs the agent's event loop.
 void TaskLife::remove_folders() {
   note([this] { stage_.is_being_removed = true; });
   step("remove the folders", [this] {

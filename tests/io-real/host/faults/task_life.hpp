@@ -1,7 +1,7 @@
 // Runs a task's lifecycle through real Hosts whose system calls are intercepted.
 //
-// Each step sends an effect as core would. If the result is an error, a subclass must accept it, and the retry must
-// succeed. After each step, the result is verified against the machine.
+// Each step sends an effect as core would. If the result is an error, the subclass's accept() must return true for it,
+// and the retry must succeed. After each step, the result is checked against the actual files and processes.
 #pragma once
 
 #include <functional>
@@ -20,7 +20,7 @@ namespace io_real::host {
 
 /// The progress of a task's lifecycle.
 struct LifeStage {
-  bool has_folder = false;            // as reported by the Host
+  bool has_folder = false;            // the Host has reported creating the allocation directory
   int run = 0;                        // the latest run that the Host was asked to start
   core::world::TaskHandle handle;     // handle of that run; pid is 0 until reported
   std::optional<int> true_exit_code;  // set once the run is exiting or has exited
@@ -55,7 +55,7 @@ class TaskLife {
   std::string play_after_boot(const DiskImage& image, const LifeStage& stage, bool has_begun);
 
  protected:
-  // These are called with `mutex_` locked.
+  // The virtual functions below are called with `mutex_` locked.
   /// Returns an errno if the call should fail.
   virtual std::optional<int> intercept(const SystemCall& /*call*/) { return std::nullopt; }
   /// Returns true if an injected fault explains this error or warning, and then clears that fault.

@@ -11,7 +11,7 @@
 namespace io_real::host {
 
 enum class TaskKind {
-  plain,     // as the agent's user, without control groups: any user can run it
+  plain,     // runs as the agent's user without cgroups, so it needs no privileges
   isolated,  // has a root file system, a user, limits, a volume and in-memory secrets
 };
 /// Returns the skip reason if this machine cannot run such a task, or an empty string.
