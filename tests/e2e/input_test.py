@@ -105,7 +105,7 @@ class Input(support.TestCase):
         self.write("ACL.HCL", "acl {\n enabled = true\n}")
         code, output, errors = support.run(["config", "validate", self.folder])
         self.assertEqual(code, 0, errors)
-        self.assertIn("ACL.HCL is not read: its name must end in .hcl or .json, in lower case", output + errors)
+        self.assertIn("ACL.HCL is ignored: its name must end in .hcl or .json, in lower case", output + errors)
 
     def test_bad_archives_are_refused_with_little_memory(self):
         commands = [(support.NOMAD, "operator", "snapshot", "inspect"), (support.NOMAD, "operator", "migrate", "check")]

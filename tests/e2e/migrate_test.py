@@ -1,5 +1,6 @@
 """Ephemeral disk data migrates to the replacement allocation, on the same node or on another."""
 
+import json
 import os
 import unittest
 
@@ -46,7 +47,7 @@ class MigrateTest(support.TestCase):
         cluster.clients[1].crash()
         fourth = self.place(agent, "client0", 3)
         self.assertNotIn("found", agent.logs(fourth))
-        self.assertIn("its node is down", str(self.task_state(agent, fourth)["Events"]))
+        self.assertIn("the previous allocation's node is down", json.dumps(self.task_state(agent, fourth)["Events"]))
 
 
 if __name__ == "__main__":

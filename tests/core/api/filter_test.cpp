@@ -75,8 +75,8 @@ TEST(Filter, Matches) {
 
 TEST(Filter, SaysWhereItMakesNoSense) {
   EXPECT_EQ(filter_result("Name"),
-            "at character 5: expected an operator: ==, !=, in, contains, matches, is empty, is nil, or one of them "
-            "with `not`");
+            "at character 5: expected an operator: ==, !=, [not] in, [not] contains, [not] matches, "
+            "is [not] empty or is [not] nil");
   EXPECT_EQ(filter_result("Name == "), "at character 9: expected a value");
   EXPECT_EQ(filter_result("Name == \"a"), "at character 9: unterminated string");
   EXPECT_EQ(filter_result("(Name == a"), "at character 11: expected a closing parenthesis");

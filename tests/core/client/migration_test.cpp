@@ -119,9 +119,9 @@ TEST_F(MigrationTest, WaitsForThePreviousAllocationToEnd) {
   answers["/v1/allocation/old"] = {running};
   EXPECT_EQ(run(), "timed out after 24h0m0s");
   answers["/v1/node/n"] = {ok(R"({"Status":"down"})")};
-  EXPECT_EQ(run(), "its node is down");
+  EXPECT_EQ(run(), "the previous allocation's node is down");
   answers["/v1/allocation/old"] = {ok(R"({"ClientStatus":"lost"})")};
-  EXPECT_EQ(run(), "its node is down");
+  EXPECT_EQ(run(), "the previous allocation's node is down");
 }
 
 TEST_F(MigrationTest, RetriesWhatMayPassAndNothingElse) {

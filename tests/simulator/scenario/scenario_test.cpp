@@ -48,7 +48,7 @@ TEST(Scenario, BytesThatNoTextHasAreRefused) {
   const std::string nul = "cluster: {servers: 3}\nuntil: 3s\n" + std::string(1, '\0') + "\ntimline: []\n";
   EXPECT_EQ(read_scenario("a.yaml", nul).error(), "a.yaml:3:1: found the byte 0x00, expected text in UTF-8");
   EXPECT_EQ(read_scenario("a.yaml", "\xff\xfe-").error(),
-            "a.yaml:1:1: found a character that is not UTF-16, expected text in UTF-8");
+            "a.yaml:1:1: found an invalid UTF-16 character, expected text in UTF-8");
 }
 
 TEST(Scenario, BombsAndDepthAreRefused) {
@@ -301,7 +301,7 @@ TEST(Scenario, IsNotCutShortByAnotherEncoding) {
   for (const char* const damage : {"#", "\x01\xd8"}) {  // half of a unit, and half of a pair
     const auto damaged = read_scenario("a.yaml", utf16 + damage);
     ASSERT_FALSE(damaged.has_value());
-    EXPECT_TRUE(damaged.error().starts_with("a.yaml:3:1: found a character that is not UTF-16")) << damaged.error();
+    EXPECT_TRUE(damaged.error().starts_with("a.yaml:3:1: found an invalid UTF-16 character")) << damaged.error();
   }
 }
 
