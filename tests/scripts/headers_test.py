@@ -36,6 +36,13 @@ class HeadersTest(checkout.TestCase):
         self.assertIn("1 headers", output)
         self.assertIn("core/c.hpp does not compile alone", output)
 
+    def test_a_comment_is_no_change_unless_it_hides_code(self) -> None:
+        self.write("core/a.hpp", "// It's new.\n" + GOOD.replace(" size();", "\n  size();  // new"))
+        self.assertIn("0 headers", self.run_here("scripts/check", "--changed", code=0))
+        for comment in "// ", "// continued \\\n":
+            self.write("core/a.hpp", comment + GOOD)
+            self.assertIn("core/a.hpp does not compile alone", self.run_here("scripts/check", "--changed", code=1))
+
     def test_a_full_run_notices_a_change_of_an_included_header_and_moves_the_record_only_when_clean(self) -> None:
         clean = self.commit()
         self.run_here("scripts/check", code=0)

@@ -1,4 +1,4 @@
-"""Writes the seed corpus for the filter, cron, task record, archive, HCL and template fuzzers.
+"""Writes a seed corpus for each fuzzer that main() lists.
 
 Usage: corpus.py FOLDER
 """
