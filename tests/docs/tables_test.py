@@ -36,10 +36,10 @@ def library() -> str:
     return "\n".join(rows)
 
 
-def help_sections(program: str) -> str:
-    """Returns the help of every command as Markdown sections. The general options appear only once."""
+def help_sections(program: str, names: list[str]) -> str:
+    """Returns the help of the named commands and their subcommands as Markdown sections. The general options appear only once."""
     general, sections = "", ""
-    for name, own, shared in manual.commands(program, []):
+    for name, own, shared in (one for words in names for one in manual.commands(program, words.split())):
         sections += f"## {name}\n\n```text\n{own.strip()}\n```\n\n"
         if shared:
             sections += "It also takes the [general options](#general-options).\n\n"
@@ -58,9 +58,9 @@ def generate(name: str) -> str:
         case "environment":
             return environment.tables(ROOT)
         case "help":
-            return help_sections(os.environ["NOMAD_BIN"])
+            return help_sections(os.environ["NOMAD_BIN"], re.findall(r"\[`nomad ([^`]+)`\]", generate("commands")))
         case "simulator-help":
-            return help_sections(os.environ["NOMAD_SIM_BIN"])
+            return help_sections(os.environ["NOMAD_SIM_BIN"], [""])
         case "scenarios":
             return output_of(os.environ["NOMAD_SIM_BIN"], "schema", "--tables")
         case _:
