@@ -37,7 +37,7 @@ def library() -> str:
 
 
 def help_sections(program: str, names: list[str]) -> str:
-    """Returns the help of the named commands and their subcommands as Markdown sections. The general options appear only once."""
+    """Returns the help of the named commands and their subcommands as Markdown. The general options appear once."""
     general, sections = "", ""
     for name, own, shared in (one for words in names for one in manual.commands(program, words.split())):
         sections += f"## {name}\n\n```text\n{own.strip()}\n```\n\n"
