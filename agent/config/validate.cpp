@@ -124,7 +124,7 @@ void check_discovery(const char* key, const Texts& entries, bool takes_queries, 
     else if (std::ranges::count(core::base::discovery_providers, query->provider) == 0)
       why = fmt::format("provider \"{}\" is not one of {}", query->provider,
                         fmt::join(core::base::discovery_providers, ", "));
-    if (!why.empty()) warnings.push_back(fmt::format("WARNING: ignoring an entry of {}: {}", key, why));
+    if (!why.empty()) warnings.push_back(fmt::format("WARNING: {} has an entry that is ignored: {}", key, why));
   }
 }
 

@@ -1,4 +1,4 @@
-// Line icons on a 24x24 grid. They are decorative and always accompany text.
+// Line icons on a 24x24 grid. They are decorative, so a control with only an icon needs an aria-label.
 import { h } from '../lib/dom.js';
 
 const CIRCLE = 'M12 3a9 9 0 1 0 0 18a9 9 0 1 0 0-18';
