@@ -1,4 +1,5 @@
-// How long one evaluation takes, for 1,200 allocations on 5,000 nodes. The budgets are in docs/internals/performance.md.
+// How long one evaluation takes, for 1,200 allocations on 5,000 nodes. The budgets are in
+// docs/internals/performance.md.
 #include <benchmark/benchmark.h>
 
 #include "tests/core/scheduler/world.hpp"
