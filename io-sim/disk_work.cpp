@@ -12,7 +12,7 @@ namespace world = core::world;
 namespace {
 
 bool is_sync(const world::DiskOp& op) {
-  return std::holds_alternative<world::Sync>(op) || std::holds_alternative<world::SyncDirectory>(op);
+  return core::base::holds_alternative<world::Sync>(op) || core::base::holds_alternative<world::SyncDirectory>(op);
 }
 
 }  // namespace

@@ -87,7 +87,7 @@ void World::carry_out(NodeId id, world::Effects& effects) {
   const std::uint64_t began = life(id);
   for (world::Effect& effect : effects) {
     if (life(id) != began) return;
-    std::visit(carrier, effect);
+    core::base::visit(carrier, effect);
   }
 }
 

@@ -325,7 +325,7 @@ void World::receive(NodeId id, world::Event&& event) {
 
 // A socket holds so much and drops what comes later: who stood still for long has an old view, not a complete one.
 void World::hold(Node& node, world::Event event) {
-  if (const auto* datagram = std::get_if<world::DatagramReceived>(&event)) {
+  if (const auto* datagram = core::base::get_if<world::DatagramReceived>(&event)) {
     const std::size_t takes = datagram->bytes.size() + datagram_overhead;
     if (node.datagrams_held + takes > socket_buffer) return;
     node.datagrams_held += takes;
@@ -335,8 +335,8 @@ void World::hold(Node& node, world::Event event) {
 
 void World::take_in(NodeId id, const world::Event& event) {
   if (fault_points_.armed()) {
-    const auto* datagram = std::get_if<world::DatagramReceived>(&event);
-    const auto* streamed = std::get_if<world::StreamReceived>(&event);
+    const auto* datagram = core::base::get_if<world::DatagramReceived>(&event);
+    const auto* streamed = core::base::get_if<world::StreamReceived>(&event);
     if (datagram != nullptr && reached(Edge::received, id, datagram->bytes)) return;
     if (streamed != nullptr && reached(Edge::received, id, streamed->bytes)) return;
   }
@@ -382,10 +382,11 @@ void World::handle(NodeId id, const world::Event& event) {
     core::describe::hash(trace_, core::describe::type_of<world::Effect>(), &effect);
   for (Watcher* watcher : watchers_) watcher->handled(id, now_, event, effects);
   const std::uint64_t life = node.life;
-  const bool persisted = std::holds_alternative<world::DiskBatchDone>(event);
+  const bool persisted = core::base::holds_alternative<world::DiskBatchDone>(event);
   if (fault_points_.armed()) {
     if (persisted && reached(Edge::persist_heard, id)) return;
-    if (std::holds_alternative<world::DatagramReceived>(event) || std::holds_alternative<world::StreamReceived>(event))
+    if (core::base::holds_alternative<world::DatagramReceived>(event) ||
+        core::base::holds_alternative<world::StreamReceived>(event))
       if (reached(Edge::taken_in, id)) return;
   }
   on_sync_ = persisted;
@@ -395,7 +396,7 @@ void World::handle(NodeId id, const world::Event& event) {
   spare_effects_ = std::move(effects);
   if (node.life != life || !node.machine) return;
   const core::Instant deadline = node.machine->deadline();
-  if (deadline != node.wake_at || std::holds_alternative<world::Woken>(event)) schedule_wake(id, deadline);
+  if (deadline != node.wake_at || core::base::holds_alternative<world::Woken>(event)) schedule_wake(id, deadline);
   keep_busy(id);
 }
 

@@ -188,8 +188,8 @@ class Sifter {
   void add_attribute(hcl::Attribute attribute, const std::string& path, std::vector<hcl::Attribute>& all) {
     const auto earlier = std::ranges::find(all, attribute.name, &hcl::Attribute::name);
     if (earlier == all.end()) return all.push_back(std::move(attribute));
-    const auto* const first = std::get_if<hcl::TupleCons>(&earlier->value->node);
-    const auto* const second = std::get_if<hcl::TupleCons>(&attribute.value->node);
+    const auto* const first = core::base::get_if<hcl::TupleCons>(&earlier->value->node);
+    const auto* const second = core::base::get_if<hcl::TupleCons>(&attribute.value->node);
     if (first != nullptr && second != nullptr) {  // concatenate the lists
       hcl::TupleCons both = *first;
       both.items.insert(both.items.end(), second->items.begin(), second->items.end());

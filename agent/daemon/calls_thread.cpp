@@ -64,7 +64,7 @@ CallsThread::~CallsThread() = default;
 
 void CallsThread::carry_out(io_real::loop::WorkEffect effect) {
   boost::asio::post(impl_->context, [impl = impl_.get(), effect = std::move(effect)] {
-    std::visit([impl](const auto& each) { impl->on(each); }, effect);
+    core::base::visit([impl](const auto& each) { impl->on(each); }, effect);
   });
 }
 

@@ -50,7 +50,7 @@ struct HostThread::Impl {
   template <class OneOf>
   void post(OneOf effect) {
     boost::asio::post(context, [this, effect = std::move(effect)] {
-      std::visit([this](const auto& each) { this->on(each); }, effect);
+      core::base::visit([this](const auto& each) { this->on(each); }, effect);
     });
   }
 

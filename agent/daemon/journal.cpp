@@ -121,7 +121,7 @@ void Journal::work() {
 }
 
 void Journal::write_items(std::vector<Item>& items) {
-  for (Item& item : items) std::visit([this](auto& kind) { take(kind); }, item);
+  for (Item& item : items) core::base::visit([this](auto& kind) { take(kind); }, item);
   write(writer_.finish_block());
   // A state that is large beside the ring is not written again before as much has happened.
   const bool is_full = segment_bytes_ - moment_bytes_ >= std::max(limits_.bytes / segments, moment_bytes_);

@@ -23,10 +23,10 @@ const char* name_of(world::Signal signal) {
 // About how much memory an event takes while it waits to be written.
 std::size_t weight_of(const world::Event& event) {
   std::size_t out = sizeof event;
-  if (const auto* received = std::get_if<world::StreamReceived>(&event)) out += received->bytes.size();
-  if (const auto* datagram = std::get_if<world::DatagramReceived>(&event)) out += datagram->bytes.size();
-  if (const auto* request = std::get_if<world::ApiRequested>(&event)) out += request->body.size();
-  if (const auto* file = std::get_if<world::AllocFileRead>(&event)) out += file->bytes.size();
+  if (const auto* received = core::base::get_if<world::StreamReceived>(&event)) out += received->bytes.size();
+  if (const auto* datagram = core::base::get_if<world::DatagramReceived>(&event)) out += datagram->bytes.size();
+  if (const auto* request = core::base::get_if<world::ApiRequested>(&event)) out += request->body.size();
+  if (const auto* file = core::base::get_if<world::AllocFileRead>(&event)) out += file->bytes.size();
   // What an agent reads when it starts may be as long as it likes: there is no other time to record it.
   return out;
 }
@@ -62,7 +62,7 @@ void Recorder::on_event(core::Now now, const world::Event& event) {
 }
 
 void Recorder::tell_signal(const world::Event& event) {
-  const auto* signalled = std::get_if<world::Signalled>(&event);
+  const auto* signalled = core::base::get_if<world::Signalled>(&event);
   if (signalled == nullptr) return;
   say_(std::string("==> Caught signal: ") + name_of(signalled->signal));
   if (signalled->signal == world::Signal::hangup) {

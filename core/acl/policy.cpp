@@ -161,7 +161,7 @@ class Reader {
     std::vector<std::string> found;
     const hcl::Attribute* attribute = body.find("capabilities");
     if (!attribute) return found;
-    const auto* list = std::get_if<hcl::TupleCons>(&attribute->value->node);
+    const auto* list = base::get_if<hcl::TupleCons>(&attribute->value->node);
     if (!list) {
       error(attribute->value->range, "Invalid capabilities: expected a list, such as [\"read\"]");
       return found;

@@ -113,7 +113,7 @@ class Agent::Assembly final : public Dispatcher {
     Turn turn{now, effects, *this};
     if (get<Lifecycle>().admits(turn, event)) {
       if (stood_still > Duration{}) get<Lifecycle>().stood_still(turn, stood_still);
-      std::visit([&](const auto& what) { dispatch(turn, what); }, event);
+      base::visit([&](const auto& what) { dispatch(turn, what); }, event);
       finish(turn);
     }
     calls_.flush(turn);
@@ -123,13 +123,13 @@ class Agent::Assembly final : public Dispatcher {
   Instant deadline() const { return clock_.outside(own_deadline()); }
 
   void notify(Turn& turn, const Notice& notice) override {
-    std::visit([&](const auto& what) { parts_.tell(turn, what); }, notice);
+    base::visit([&](const auto& what) { parts_.tell(turn, what); }, notice);
   }
   void route(Turn& turn, ApiRequest request, bool timed_out) override {
     get<Router>().route(turn, std::move(request), timed_out);
   }
   void carry_out(Turn& turn, ApiRequest& request, api::Outcome outcome) override {
-    std::visit([&]<class T>(T& what) { parts_.tell(turn, Routed<T>{request, what}); }, outcome);
+    base::visit([&]<class T>(T& what) { parts_.tell(turn, Routed<T>{request, what}); }, outcome);
   }
   std::unique_ptr<api::View> view(Turn& turn) override { return get<Views>().view(turn); }
   std::vector<base::Metric> metrics(Now now) override {

@@ -17,10 +17,10 @@ bool Lifecycle::admits(Turn& turn, const world::Event& event) {
     start(turn);
     return true;
   }
-  const auto* const deregistering = std::get_if<Deregistering>(&state_);
+  const auto* const deregistering = base::get_if<Deregistering>(&state_);
   if (deregistering == nullptr) return !is<Ended>();
   const bool is_done = consul_.continue_deregistering(turn, event);
-  if (is_done || deregistering->until <= turn.now.instant || std::holds_alternative<world::Signalled>(event))
+  if (is_done || deregistering->until <= turn.now.instant || base::holds_alternative<world::Signalled>(event))
     end(turn, deregistering->exit);
   return false;
 }
@@ -97,7 +97,7 @@ void Lifecycle::end(Turn& turn, ExitWanted exit) {
 }
 
 Instant Lifecycle::deadline() const {
-  if (const auto* deregistering = std::get_if<Deregistering>(&state_))
+  if (const auto* deregistering = base::get_if<Deregistering>(&state_))
     return std::min(deregistering->until, consul_.deadline());
   return is<Fresh>() ? Instant{} : Instant::never();
 }

@@ -47,7 +47,7 @@ class Lifecycle {
 
   template <class State>
   bool is() const {
-    return std::holds_alternative<State>(state_);
+    return base::holds_alternative<State>(state_);
   }
   void start(Turn& turn);
   void client_left(Turn& turn);

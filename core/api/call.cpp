@@ -188,7 +188,7 @@ Outcome read(const Call& call, std::uint64_t index, std::vector<state::Touched> 
 Outcome read_from_zero(const Call& call, std::uint64_t index, std::vector<state::Touched> on,
                        const std::function<Answer()>& make) {
   Outcome out = read(call, index, std::move(on), make);
-  if (auto* const answer = std::get_if<Answer>(&out); answer != nullptr && index == 0)
+  if (auto* const answer = base::get_if<Answer>(&out); answer != nullptr && index == 0)
     answer->headers["X-Nomad-Index"] = "0";
   return out;
 }

@@ -133,7 +133,7 @@ void Computation::run() {
     one.outcome.emplace(
         serve(*view_, one.request, one.admitted, one.occasion, rng_, one.budget, shares ? &shared : nullptr));
     spent.steps += one.budget.spent().steps;
-    if (const auto* const answer = std::get_if<Answer>(&*one.outcome)) spent.bytes += answer->body.size();
+    if (const auto* const answer = base::get_if<Answer>(&*one.outcome)) spent.bytes += answer->body.size();
     if (!one.budget.spend(0) || spent.steps > maximum.steps || spent.bytes > maximum.bytes) break;
   }
   // Release the view off the event loop, because it may hold the last reference to an old state.

@@ -72,7 +72,7 @@ bool is_for_own_tasks(const Call& call) {
 }
 
 std::string name_of(const Needs& needs) {
-  return std::visit(
+  return base::visit(
       []<class Of>(const Of& one) -> std::string {
         if constexpr (std::same_as<Of, needs::Nothing>)
           return "none";
@@ -99,7 +99,7 @@ std::string name_of(const Needs& needs) {
 bool are_met(const Needs& needs, const Call& call) {
   const Rights& rights = *call.identity.rights;
   if (rights.is_management()) return true;
-  return std::visit(
+  return base::visit(
       [&]<class Of>(const Of& one) {
         if constexpr (std::same_as<Of, needs::Management>)
           return false;

@@ -147,11 +147,11 @@ std::optional<Outcome> refused(Call& call, const Needs& needs) {
     return std::nullopt;
   }
   // What a node may read depends on its allocations, and only servers know those.
-  const auto* const in_namespace = std::get_if<needs::InNamespace>(&needs);
+  const auto* const in_namespace = base::get_if<needs::InNamespace>(&needs);
   if (!call.view.is_server() && !call.request.forwarded && in_namespace != nullptr && in_namespace->or_successor &&
       secret.contains('/'))
     return ToLeader{};
-  const bool is_for_all = std::holds_alternative<needs::Nothing>(needs);
+  const bool is_for_all = base::holds_alternative<needs::Nothing>(needs);
   auto identity = call.view.identity(is_for_all ? "" : secret);
   if (!identity) {
     if (is_for_all) return std::nullopt;
@@ -165,7 +165,7 @@ std::optional<Outcome> refused(Call& call, const Needs& needs) {
 
 std::size_t max_body_of(const Route& route) {
   if (route.max_body != 0) return route.max_body;
-  if (std::holds_alternative<needs::Nothing>(route.needs) || std::holds_alternative<needs::AnyToken>(route.needs))
+  if (base::holds_alternative<needs::Nothing>(route.needs) || base::holds_alternative<needs::AnyToken>(route.needs))
     return max_open_body_bytes;
   return route.is_computed ? max_body_bytes : max_loop_body_bytes;
 }
@@ -183,7 +183,7 @@ Outcome run_handler(Call& call, const Route& route) {
   if (call.request.next != nullptr) return call.request.next->run(call, call.request.step_result);
   if (route.is_computed)
     if (auto refusal = spend_on_body(call.budget, call.request.body)) return std::move(*refusal);
-  if (const auto* const in_namespace = std::get_if<needs::InNamespace>(&route.needs)) {
+  if (const auto* const in_namespace = base::get_if<needs::InNamespace>(&route.needs)) {
     call.shows = in_namespace->capability;
     call.sees_own_namespace = in_namespace->or_task && is_for_own_tasks(call);
     if (in_namespace->of == Of::the_body) {
@@ -284,8 +284,8 @@ std::string answer_key(const Request& request, const Admitted& admitted) {
   // or a client may see more than its rights say.
   const Identity& caller = admitted.identity;
   const bool is_personal = caller.workload || !caller.node_id.empty() ||
-                           std::holds_alternative<needs::AnyToken>(route.needs) ||
-                           std::holds_alternative<needs::Nothing>(route.needs);
+                           base::holds_alternative<needs::AnyToken>(route.needs) ||
+                           base::holds_alternative<needs::Nothing>(route.needs);
   key += is_personal ? " secret " : " rights ";
   if (is_personal) add(secret_of(request));
   if (is_personal || caller.token == nullptr) return key;
@@ -302,7 +302,7 @@ Outcome serve(const View& view, const Request& request, const Admitted& admitted
   call.shared_answer = shared_answer;
   Outcome outcome = run_handler(call, *admitted.route);
   if (budget.is_used_up()) return over_budget(budget);
-  if (const auto* write = std::get_if<Write>(&outcome))
+  if (const auto* write = base::get_if<Write>(&outcome))
     if (std::string why = server::refusal_of_rows(write->command); !why.empty()) return failure(413, std::move(why));
   return outcome;
 }

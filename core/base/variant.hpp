@@ -8,8 +8,9 @@
 //   using Event = base::Variant<EventKinds, base::Copies::yes>;
 //   extern template class base::Variant<EventKinds, base::Copies::yes>;   // and without `extern` in one source
 //
-// Access it like std::variant: index(), std::get, std::get_if, std::holds_alternative, std::visit. There are two
-// differences: construction needs the exact type of an alternative, and std::get with the wrong type fails a check.
+// Access it with index(), base::get, base::get_if, base::holds_alternative and base::visit. It differs from
+// std::variant in two ways: construction needs the exact type of an alternative, and get() with the wrong type fails a
+// check.
 #pragma once
 
 #include <cstddef>
@@ -17,6 +18,7 @@
 #include <initializer_list>
 #include <new>
 #include <type_traits>
+#include <utility>
 #include <variant>
 
 #include "core/base/check.hpp"
@@ -122,6 +124,13 @@ class Variant {
   Variant(T&& value) : index_(Kinds::template index_of<std::remove_cvref_t<T>>) {
     ::new (static_cast<void*>(storage_)) std::remove_cvref_t<T>(static_cast<T&&>(value));
   }
+  template <AlternativeOf<Kinds> T, class... Arguments>
+  explicit Variant(std::in_place_type_t<T>, Arguments&&... arguments) : index_(Kinds::template index_of<T>) {
+    ::new (static_cast<void*>(storage_)) T(static_cast<Arguments&&>(arguments)...);
+  }
+  template <std::size_t at, class... Arguments>
+  explicit Variant(std::in_place_index_t<at>, Arguments&&... arguments)
+      : Variant(std::in_place_type<typename Kinds::template At<at>>, static_cast<Arguments&&>(arguments)...) {}
   Variant(const Variant& other)
     requires(copies == Copies::yes);
   Variant(Variant&& other) noexcept;
@@ -197,89 +206,102 @@ Variant<List, copies>::~Variant() {
   Kinds::destroy(index_, storage_);
 }
 
-}  // namespace core::base
+// These four functions also accept a std::variant, so a caller need not know which kind it has.
+using std::get;
+using std::get_if;
+using std::holds_alternative;
+using std::visit;
 
-// Programs that link nomad::simulator access events and effects with these functions, so they must keep working. The
-// standard does not guarantee that overloads may be added to namespace std; tests/core/base/variant_test.cpp checks
-// them with the supported compilers.
-namespace std {
-
-template <class T, class Kinds, core::base::Copies copies>
-  requires core::base::AlternativeOf<T, Kinds>
-bool holds_alternative(const core::base::Variant<Kinds, copies>& variant) {
+template <class T, class Kinds, Copies copies>
+  requires AlternativeOf<T, Kinds>
+bool holds_alternative(const Variant<Kinds, copies>& variant) {
   return variant.index() == Kinds::template index_of<T>;
 }
 
-template <class T, class Kinds, core::base::Copies copies>
-  requires core::base::AlternativeOf<T, Kinds>
-T* get_if(core::base::Variant<Kinds, copies>* variant) {
+template <class T, class Kinds, Copies copies>
+  requires AlternativeOf<T, Kinds>
+T* get_if(Variant<Kinds, copies>* variant) {
   if (variant == nullptr || variant->index() != Kinds::template index_of<T>) return nullptr;
   return __builtin_launder(static_cast<T*>(variant->address()));
 }
 
-template <class T, class Kinds, core::base::Copies copies>
-  requires core::base::AlternativeOf<T, Kinds>
-const T* get_if(const core::base::Variant<Kinds, copies>* variant) {
+template <class T, class Kinds, Copies copies>
+  requires AlternativeOf<T, Kinds>
+const T* get_if(const Variant<Kinds, copies>* variant) {
   if (variant == nullptr || variant->index() != Kinds::template index_of<T>) return nullptr;
   return __builtin_launder(static_cast<const T*>(variant->address()));
 }
 
-template <class T, class Kinds, core::base::Copies copies>
-T& get(core::base::Variant<Kinds, copies>& variant) {
-  T* const held = std::get_if<T>(&variant);
-  core::base::check(held != nullptr, "the variant holds the requested alternative");
+template <class T, class Kinds, Copies copies>
+T& get(Variant<Kinds, copies>& variant) {
+  T* const held = base::get_if<T>(&variant);
+  check(held != nullptr, "the variant holds the requested alternative");
   return *held;
 }
 
-template <class T, class Kinds, core::base::Copies copies>
-const T& get(const core::base::Variant<Kinds, copies>& variant) {
-  return std::get<T>(const_cast<core::base::Variant<Kinds, copies>&>(variant));
+template <class T, class Kinds, Copies copies>
+const T& get(const Variant<Kinds, copies>& variant) {
+  return base::get<T>(const_cast<Variant<Kinds, copies>&>(variant));
 }
 
-template <class T, class Kinds, core::base::Copies copies>
-T&& get(core::base::Variant<Kinds, copies>&& variant) {
-  return static_cast<T&&>(std::get<T>(variant));
+template <class T, class Kinds, Copies copies>
+T&& get(Variant<Kinds, copies>&& variant) {
+  return static_cast<T&&>(base::get<T>(variant));
 }
 
-template <size_t index, class Kinds, core::base::Copies copies>
-auto* get_if(core::base::Variant<Kinds, copies>* variant) {
-  return std::get_if<typename Kinds::template At<index>>(variant);
+template <std::size_t index, class Kinds, Copies copies>
+auto* get_if(Variant<Kinds, copies>* variant) {
+  return base::get_if<typename Kinds::template At<index>>(variant);
 }
 
-template <size_t index, class Kinds, core::base::Copies copies>
-const auto* get_if(const core::base::Variant<Kinds, copies>* variant) {
-  return std::get_if<typename Kinds::template At<index>>(variant);
+template <std::size_t index, class Kinds, Copies copies>
+const auto* get_if(const Variant<Kinds, copies>* variant) {
+  return base::get_if<typename Kinds::template At<index>>(variant);
 }
 
-template <size_t index, class Kinds, core::base::Copies copies>
-auto& get(core::base::Variant<Kinds, copies>& variant) {
-  return std::get<typename Kinds::template At<index>>(variant);
+template <std::size_t index, class Kinds, Copies copies>
+auto& get(Variant<Kinds, copies>& variant) {
+  return base::get<typename Kinds::template At<index>>(variant);
 }
 
-template <size_t index, class Kinds, core::base::Copies copies>
-const auto& get(const core::base::Variant<Kinds, copies>& variant) {
-  return std::get<typename Kinds::template At<index>>(variant);
+template <std::size_t index, class Kinds, Copies copies>
+const auto& get(const Variant<Kinds, copies>& variant) {
+  return base::get<typename Kinds::template At<index>>(variant);
 }
+
+template <class Visitor, class Kinds, Copies copies>
+decltype(auto) visit(Visitor&& visitor, Variant<Kinds, copies>& variant) {
+  return Kinds::template visit<detail::Plain>(static_cast<Visitor&&>(visitor), variant.index(), variant.address());
+}
+
+template <class Visitor, class Kinds, Copies copies>
+decltype(auto) visit(Visitor&& visitor, const Variant<Kinds, copies>& variant) {
+  return Kinds::template visit<detail::Constant>(static_cast<Visitor&&>(visitor), variant.index(),
+                                                 const_cast<void*>(variant.address()));
+}
+
+template <class Visitor, class Kinds, Copies copies>
+decltype(auto) visit(Visitor&& visitor, Variant<Kinds, copies>&& variant) {
+  return Kinds::template visit<detail::Moved>(static_cast<Visitor&&>(visitor), variant.index(), variant.address());
+}
+
+}  // namespace core::base
 
 template <class Kinds, core::base::Copies copies>
-struct variant_size<core::base::Variant<Kinds, copies>> : integral_constant<size_t, Kinds::count> {};
+struct std::variant_size<core::base::Variant<Kinds, copies>> : std::integral_constant<std::size_t, Kinds::count> {};
 
-template <class Visitor, class Kinds, core::base::Copies copies>
-decltype(auto) visit(Visitor&& visitor, core::base::Variant<Kinds, copies>& variant) {
-  return Kinds::template visit<core::base::detail::Plain>(static_cast<Visitor&&>(visitor), variant.index(),
-                                                          variant.address());
-}
+template <std::size_t index, class Kinds, core::base::Copies copies>
+struct std::variant_alternative<index, core::base::Variant<Kinds, copies>> {
+  using type = typename Kinds::template At<index>;
+};
 
-template <class Visitor, class Kinds, core::base::Copies copies>
-decltype(auto) visit(Visitor&& visitor, const core::base::Variant<Kinds, copies>& variant) {
-  return Kinds::template visit<core::base::detail::Constant>(static_cast<Visitor&&>(visitor), variant.index(),
-                                                             const_cast<void*>(variant.address()));
-}
-
-template <class Visitor, class Kinds, core::base::Copies copies>
-decltype(auto) visit(Visitor&& visitor, core::base::Variant<Kinds, copies>&& variant) {
-  return Kinds::template visit<core::base::detail::Moved>(static_cast<Visitor&&>(visitor), variant.index(),
-                                                          variant.address());
-}
-
+// Programs written for earlier releases call std::visit and the others on events and effects. The standard does not
+// allow additions to namespace std, so this project's own code never sees these.
+#ifndef NOMAD_OWN_BUILD
+namespace std {
+using core::base::get;
+using core::base::get_if;
+using core::base::holds_alternative;
+using core::base::visit;
 }  // namespace std
+#endif

@@ -181,7 +181,7 @@ class Client::Machine {
     if (has_stopped_) return;
     Turn turn{now, rng_, effects};
     if (!std::exchange(has_begun_, true)) get<Startup>().begin(turn);
-    std::visit([&](const auto& what) { dispatch(turn, what); }, event);
+    base::visit([&](const auto& what) { dispatch(turn, what); }, event);
     settle(turn);
   }
 
@@ -222,7 +222,7 @@ class Client::Machine {
     const bool any = !turn.notices.empty();
     while (!turn.notices.empty())
       for (const Notice& notice : std::exchange(turn.notices, {}))
-        std::visit([&](const auto& what) { dispatch(turn, what); }, notice);
+        base::visit([&](const auto& what) { dispatch(turn, what); }, notice);
     return any;
   }
 

@@ -325,7 +325,7 @@ Type& make_type(std::variant<A...>*) {
   Type& type = new_variant(sizeof(T), {&type_of<A>...});
   type.index = [](const void* at) { return static_cast<const T*>(at)->index(); };
   type.alternative = [](const void* at) -> const void* {
-    return std::visit([](const auto& held) -> const void* { return &held; }, *static_cast<const T*>(at));
+    return base::visit([](const auto& held) -> const void* { return &held; }, *static_cast<const T*>(at));
   };
   type.emplace_alternative = [](void* at, std::size_t index) -> void* {
     void* inside = nullptr;

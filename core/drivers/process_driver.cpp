@@ -67,7 +67,7 @@ void ProcessDriver::run(Now, world::RunProgram program, Out& out) {
 void ProcessDriver::open_session(Now, const world::OpenSession& session, Out& out) { out.world.emplace_back(session); }
 
 void ProcessDriver::tell_session(Now, const SessionWord& word, Out& out) {
-  std::visit([&](const auto& what) { out.world.emplace_back(what); }, word);
+  base::visit([&](const auto& what) { out.world.emplace_back(what); }, word);
 }
 
 void ProcessDriver::measure(Now, const world::MeasureTask& what, Out& out) { out.world.emplace_back(what); }

@@ -69,8 +69,8 @@ class HandOver {
     add(state::SnapshotLevel{server::known_level(0), NOMAD_VERSION});
     running_.dump([this](const state::Record& record) {
       // Stop at the parts of an unfinished restore. They come last, and their rows belong to another state.
-      if (std::holds_alternative<state::RestorePartRecord>(record)) return false;
-      std::visit([this](const auto& one) { take(one); }, record);
+      if (base::holds_alternative<state::RestorePartRecord>(record)) return false;
+      base::visit([this](const auto& one) { take(one); }, record);
       return true;
     });
     for (const auto& [key, job] : jobs_) add_rows_of(job);

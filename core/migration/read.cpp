@@ -100,7 +100,7 @@ class StateReader {
     const auto [holder, at] = make_record(kind, entry);
     reading_.unknown.clear();
     if (Read read = read_go(holder, tree, at, reading_); !read) return read;
-    if (auto* const alloc = std::get_if<state::AllocRecord>(&entry.record)) alloc->job = *job;
+    if (auto* const alloc = base::get_if<state::AllocRecord>(&entry.record)) alloc->job = *job;
     const std::size_t notes_before = out_.left_behind.size();
     if (!kind.is_history) note_unknown_fields(title);
     std::string why_not = complete(entry.record, tree);
@@ -145,13 +145,13 @@ class StateReader {
   /// Finishes converting a decoded record, for example by unwrapping a root key. Returns why the row cannot be
   /// imported, or an empty string on success.
   std::string complete(state::Record& record, const json::value& tree) {
-    if (auto* const current = std::get_if<state::JobRecord>(&record)) current->job = imported(*current->job);
-    if (auto* const version = std::get_if<state::JobVersionRecord>(&record)) version->job = imported(*version->job);
-    if (auto* const scaled = std::get_if<state::ScalingEventsRecord>(&record))
+    if (auto* const current = base::get_if<state::JobRecord>(&record)) current->job = imported(*current->job);
+    if (auto* const version = base::get_if<state::JobVersionRecord>(&record)) version->job = imported(*version->job);
+    if (auto* const scaled = base::get_if<state::ScalingEventsRecord>(&record))
       scaled->events = std::make_shared<const model::JobScalingEvents>(server::shortened(*scaled->events));
-    if (const auto* const policy = std::get_if<state::AclPolicyRecord>(&record))
+    if (const auto* const policy = base::get_if<state::AclPolicyRecord>(&record))
       if (const auto rules = acl::parse(policy->policy->rules); !rules) return rules.error();
-    if (auto* const root = std::get_if<state::RootKeyRecord>(&record)) {
+    if (auto* const root = base::get_if<state::RootKeyRecord>(&record)) {
       auto key = std::make_shared<model::RootKey>(*root->key);
       if (const Read read = unwrap_into(*key, member_of(tree, "WrappedKeys")); !read) return read.error();
       // Nomad treats a deprecated key as inactive, whereas our leader would delete it.
@@ -201,11 +201,11 @@ class StateReader {
     head_.table_indexes.assign(state::table_count, head_.index);
     head_.table_indexes[static_cast<std::size_t>(state::Table::acl_bootstrap)] = bootstrap_index_;
     const auto keys =
-        state_of([](const state::Record& record) { return std::holds_alternative<state::RootKeyRecord>(record); });
+        state_of([](const state::Record& record) { return base::holds_alternative<state::RootKeyRecord>(record); });
     if (!keys) return std::unexpected(keys.error());
     std::vector<state::Record> kept;
     for (state::Record& record : records_)
-      if (auto* const variable = std::get_if<state::VariableRecord>(&record); !variable || reseal(*keys, *variable))
+      if (auto* const variable = base::get_if<state::VariableRecord>(&record); !variable || reseal(*keys, *variable))
         kept.push_back(std::move(record));
     records_ = std::move(kept);
     auto all = state_of([](const state::Record&) { return true; });

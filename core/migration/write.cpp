@@ -115,19 +115,19 @@ class StateWriter {
   }
 
   void take(const state::Record& record) {
-    if (const auto* const current = std::get_if<state::JobRecord>(&record)) return write_job(*current->job);
-    if (const auto* const version = std::get_if<state::JobVersionRecord>(&record))
+    if (const auto* const current = base::get_if<state::JobRecord>(&record)) return write_job(*current->job);
+    if (const auto* const version = base::get_if<state::JobVersionRecord>(&record))
       return write_row(state::JobVersionRecord{std::make_shared<const model::Job>(exported(*version->job))});
-    if (const auto* const embedded = std::get_if<state::EmbeddedJob>(&record)) return jobs_.push_back(embedded->job);
-    if (const auto* const alloc = std::get_if<state::AllocRecord>(&record)) {
+    if (const auto* const embedded = base::get_if<state::EmbeddedJob>(&record)) return jobs_.push_back(embedded->job);
+    if (const auto* const alloc = base::get_if<state::AllocRecord>(&record)) {
       if (alloc->job != 0) write_row(record, {{"Job", write_go(exported(*jobs_[alloc->job - 1]))}});
       return;
     }
-    if (const auto* const root = std::get_if<state::RootKeyRecord>(&record)) return write_key(*root);
-    if (const auto* const variable = std::get_if<state::VariableRecord>(&record)) return write_variable(*variable);
-    if (!std::holds_alternative<state::NodePoolRecord>(record) &&
-        !std::holds_alternative<state::NamespaceRecord>(record) &&
-        !std::holds_alternative<state::SchedulerConfigRecord>(record))
+    if (const auto* const root = base::get_if<state::RootKeyRecord>(&record)) return write_key(*root);
+    if (const auto* const variable = base::get_if<state::VariableRecord>(&record)) return write_variable(*variable);
+    if (!base::holds_alternative<state::NodePoolRecord>(record) &&
+        !base::holds_alternative<state::NamespaceRecord>(record) &&
+        !base::holds_alternative<state::SchedulerConfigRecord>(record))
       write_row(record);
   }
 

@@ -62,7 +62,7 @@ void OpenArchive::run() {
   const auto read =
       for_each_record(archive->snapshot, [&](state::SnapshotEntry entry, std::size_t bytes) -> std::string {
         // It would fit no entry of the log.
-        if (auto* row = std::get_if<state::ScalingEventsRecord>(&entry.record); row && bytes > state::max_row_bytes) {
+        if (auto* row = base::get_if<state::ScalingEventsRecord>(&entry.record); row && bytes > state::max_row_bytes) {
           row->events = std::make_shared<const model::JobScalingEvents>(shortened(*row->events));
           bytes = state::max_row_bytes;
         }

@@ -94,9 +94,10 @@ void CommitWitness::look(Instant now, const raft::Raft& raft) {
 }
 
 bool CommitWitness::is_about_votes(const raft::Message& message) {
-  return std::holds_alternative<raft::RequestPreVote>(message) || std::holds_alternative<raft::RequestVote>(message) ||
-         std::holds_alternative<raft::RequestPreVoteReply>(message) ||
-         std::holds_alternative<raft::RequestVoteReply>(message);
+  return base::holds_alternative<raft::RequestPreVote>(message) ||
+         base::holds_alternative<raft::RequestVote>(message) ||
+         base::holds_alternative<raft::RequestPreVoteReply>(message) ||
+         base::holds_alternative<raft::RequestVoteReply>(message);
 }
 
 bool CommitWitness::helps_a_short_log(const raft::Raft& raft, const raft::Message& message) const {
@@ -106,15 +107,15 @@ bool CommitWitness::helps_a_short_log(const raft::Raft& raft, const raft::Messag
     const CommitMark end{request.last_term, request.last_index};
     return own_end <= end && end < floor_;
   };
-  if (const auto* request = std::get_if<raft::RequestPreVote>(&message)) return is_short(*request);
-  if (const auto* request = std::get_if<raft::RequestVote>(&message)) return is_short(*request);
-  if (const auto* reply = std::get_if<raft::RequestPreVoteReply>(&message)) return reply->granted;
-  const auto* reply = std::get_if<raft::RequestVoteReply>(&message);
+  if (const auto* request = base::get_if<raft::RequestPreVote>(&message)) return is_short(*request);
+  if (const auto* request = base::get_if<raft::RequestVote>(&message)) return is_short(*request);
+  if (const auto* reply = base::get_if<raft::RequestPreVoteReply>(&message)) return reply->granted;
+  const auto* reply = base::get_if<raft::RequestVoteReply>(&message);
   return reply != nullptr && reply->granted;
 }
 
 bool CommitWitness::proves_own_rollback(const raft::Raft& raft, const raft::Message& message) {
-  const auto* heartbeat = std::get_if<raft::Heartbeat>(&message);
+  const auto* heartbeat = base::get_if<raft::Heartbeat>(&message);
   return heartbeat != nullptr && heartbeat->term >= raft.term() && heartbeat->commit > raft.last_index();
 }
 
@@ -124,8 +125,8 @@ std::vector<world::DiskOp> CommitWitness::mark_as_older_copy(const std::string& 
 }
 
 bool CommitWitness::is_second_leader(const raft::ServerId& from, const raft::Message& message) const {
-  const auto* append = std::get_if<raft::AppendEntries>(&message);
-  const auto* heartbeat = std::get_if<raft::Heartbeat>(&message);
+  const auto* append = base::get_if<raft::AppendEntries>(&message);
+  const auto* heartbeat = base::get_if<raft::Heartbeat>(&message);
   const bool leads_that_term =
       (append != nullptr && append->term == noted_.term) || (heartbeat != nullptr && heartbeat->term == noted_.term);
   return leads_that_term && noted_leader_ != 0 && storage::crc32c(from) != noted_leader_;
@@ -133,7 +134,7 @@ bool CommitWitness::is_second_leader(const raft::ServerId& from, const raft::Mes
 
 std::optional<CommitWitness::Loss> CommitWitness::take_loss(const raft::Raft& raft, const raft::ServerId& from,
                                                             const raft::Message& message) {
-  const auto* append = std::get_if<raft::AppendEntries>(&message);
+  const auto* append = base::get_if<raft::AppendEntries>(&message);
   const bool has_second_leader = is_second_leader(from, message);
   if (!has_second_leader && (append == nullptr || append->term < raft.term())) return std::nullopt;
   const CommitMark committed = own(raft);

@@ -148,12 +148,12 @@ void Consensus::disk_done(Now now, const world::DiskBatchDone& done, std::vector
     return digest(now, std::move(said), out, effects);
   }
   const storage::Wal::Outcome outcome = wal_.on(done);
-  if (const auto* failed = std::get_if<storage::Wal::Failed>(&outcome)) {
+  if (const auto* failed = base::get_if<storage::Wal::Failed>(&outcome)) {
     broken_ = true;
     out.push_back(Broken{failed->reason});
     return;
   }
-  run(now, raft::Persisted{std::get<storage::Wal::Durable>(outcome).sequence}, out, effects);
+  run(now, raft::Persisted{base::get<storage::Wal::Durable>(outcome).sequence}, out, effects);
 }
 
 void Consensus::computed(Now now, const world::Computed& computed, std::vector<Output>& out, world::Effects& effects) {
@@ -166,7 +166,7 @@ void Consensus::computed(Now now, const world::Computed& computed, std::vector<O
 void Consensus::digest(Now now, std::vector<Snapshotting::Output> said, std::vector<Output>& out,
                        world::Effects& effects) {
   for (Snapshotting::Output& one : said) {
-    std::visit(
+    base::visit(
         [&]<class T>(T& what) {
           if constexpr (std::same_as<T, Snapshotting::Taken>) {
             effects.push_back(world::Logged{world::LogLevel::info,
@@ -197,7 +197,7 @@ void Consensus::digest(Now now, std::vector<Snapshotting::Output> said, std::vec
 void Consensus::deliver(Now now, const raft::ServerId& from, raft::Message message, std::vector<Output>& out,
                         world::Effects& effects) {
   if (broken_ || !raft_ || !may_deliver(from, message, out, effects)) return;
-  auto* const append = std::get_if<raft::AppendEntries>(&message);
+  auto* const append = base::get_if<raft::AppendEntries>(&message);
   if (config_.pure_results != nullptr && append != nullptr && !append->entries.empty()) {
     std::vector<raft::Entry> entries(append->entries.begin(), append->entries.end());
     share_payloads(entries);
@@ -231,7 +231,7 @@ bool Consensus::may_deliver(const raft::ServerId& from, const raft::Message& mes
     const std::string reason = fmt::format(
         "this server's data is an older copy: it had acknowledged entry {} to the leader, but its log ends at {}. "
         "Letting it vote could lose writes. Move the directory {} away and restart the server to join as a new one",
-        std::get<raft::Heartbeat>(message).commit.value, raft_->last_index().value, own_folder);
+        base::get<raft::Heartbeat>(message).commit.value, raft_->last_index().value, own_folder);
     write_aside(witness_.mark_as_older_copy(reason), effects);
     return stop(reason);
   }
@@ -435,7 +435,7 @@ void Consensus::tend(Now now, world::Effects& effects) {
 }
 
 void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Effects& effects) {
-  std::visit(
+  base::visit(
       [&]<class T>(T& what) {
         if constexpr (std::same_as<T, raft::Send>) {
           out.push_back(Send{std::move(what.to), std::move(what.message)});
@@ -535,7 +535,7 @@ void Consensus::apply(const raft::Entry& entry, std::vector<Output>& out, world:
   }
   if (raft_->is_leader() && entry.term == raft_->term() && entry.kind == raft::EntryKind::noop)
     out.push_back(TermReached{});
-  if (!out.empty() && std::holds_alternative<TermReached>(out.back())) metrics_.caught_up();
+  if (!out.empty() && base::holds_alternative<TermReached>(out.back())) metrics_.caught_up();
 }
 
 std::vector<base::Metric> Consensus::metrics(Instant now) const {

@@ -86,9 +86,9 @@ void CsiClaims::serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWa
 void CsiClaims::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
   const state::State& state = leader_.state();
   if (state.table_index(state::Table::csi_volumes) == 0) return;
-  const auto* const status = std::get_if<state::UpdateNodeStatus>(&command);
+  const auto* const status = base::get_if<state::UpdateNodeStatus>(&command);
   if ((status != nullptr && status->status == model::NodeStatus::down) ||
-      std::holds_alternative<state::DeregisterNodes>(command) || std::holds_alternative<state::DeleteEvals>(command))
+      base::holds_alternative<state::DeregisterNodes>(command) || base::holds_alternative<state::DeleteEvals>(command))
     return look_at_all(now);
   for (const state::Touched& touched : result.touched) {
     if (touched.table == state::Table::csi_volumes) look_at(now, state.row<state::CsiVolumes>(touched.key));

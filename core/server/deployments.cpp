@@ -64,7 +64,7 @@ void Deployments::begin(Now now, Effects&) {
 
 void Deployments::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
   // Releasing a job that was not held changes no rows, and must not restart its progress deadline.
-  const auto* const hold = std::get_if<state::HoldJob>(&command);
+  const auto* const hold = base::get_if<state::HoldJob>(&command);
   if (hold != nullptr && !hold->held && result.error.empty() && !result.touched.empty()) note_release(now, *hold);
   for (const state::Touched& row : result.touched) {
     if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);

@@ -81,9 +81,9 @@ void add_garbage(std::vector<Change>& to, const state::DeleteEvals& garbage, con
 
 /// Whether a row selected for collection was kept because it was in use again at apply time.
 bool was_spared(const Change& garbage, const state::State& state) {
-  if (const auto* job = std::get_if<state::Ref<model::Job>>(&garbage.row))
+  if (const auto* job = base::get_if<state::Ref<model::Job>>(&garbage.row))
     return state.job((*job)->namespace_, (*job)->id) != nullptr;
-  return state.node(std::get<state::Ref<model::Node>>(garbage.row)->id) != nullptr;
+  return state.node(base::get<state::Ref<model::Node>>(garbage.row)->id) != nullptr;
 }
 
 /// The event types of the ACL tables.
@@ -118,27 +118,27 @@ void EventLog::before(const state::Command& command, const state::State& state) 
     if (auto alloc = state.alloc(id); alloc != nullptr && alloc->lists_services() && !alloc->services.empty())
       offering_.emplace(id, std::move(alloc));
   };
-  if (const auto* reported = std::get_if<state::UpdateAllocsFromClient>(&command))
+  if (const auto* reported = base::get_if<state::UpdateAllocsFromClient>(&command))
     for (const model::Allocation& alloc : reported->allocs) remember(alloc.id);
-  if (const auto* plan = std::get_if<state::ApplyPlanResult>(&command)) {
+  if (const auto* plan = base::get_if<state::ApplyPlanResult>(&command)) {
     for (const model::AllocStop& stop : plan->stops) remember(stop.alloc_id);
     for (const model::Allocation& alloc : plan->placements) remember(alloc.id);
   }
-  if (const auto* nodes = std::get_if<state::DeregisterNodes>(&command)) {
+  if (const auto* nodes = base::get_if<state::DeregisterNodes>(&command)) {
     for (const std::string& id : nodes->node_ids)
       if (auto node = state.node(id)) deleted_.push_back({std::move(node), true});
-  } else if (const auto* job = std::get_if<state::DeregisterJob>(&command); job != nullptr && job->purge) {
+  } else if (const auto* job = base::get_if<state::DeregisterJob>(&command); job != nullptr && job->purge) {
     if (auto before = state.job(job->namespace_, job->job_id)) deleted_.push_back({std::move(before), true});
-  } else if (const auto* garbage = std::get_if<state::DeleteEvals>(&command)) {
+  } else if (const auto* garbage = base::get_if<state::DeleteEvals>(&command)) {
     add_garbage(deleted_, *garbage, state);
-  } else if (const auto* pool = std::get_if<state::DeleteNodePool>(&command)) {
+  } else if (const auto* pool = base::get_if<state::DeleteNodePool>(&command)) {
     if (auto before = state.node_pool(pool->name)) deleted_.push_back({std::move(before), true});
-  } else if (const auto* change = std::get_if<state::ChangeVariable>(&command)) {
+  } else if (const auto* change = base::get_if<state::ChangeVariable>(&command)) {
     const bool removes =
         change->change == model::VariableChange::remove || change->change == model::VariableChange::remove_cas;
     auto before = state.row<state::Variables>(state::pair_key(change->variable.namespace_, change->variable.path));
     if (removes && before != nullptr) deleted_.push_back({std::move(before), true});
-  } else if (const auto* rows = std::get_if<state::DeleteRows>(&command)) {
+  } else if (const auto* rows = base::get_if<state::DeleteRows>(&command)) {
     for (const state::SnapshotEntry& entry : rows->rows)
       if (const auto [table, key] = state::row_of(entry.record); !key.empty())
         for_acl_row(state, table, key, true,
@@ -147,13 +147,13 @@ void EventLog::before(const state::Command& command, const state::State& state) 
 }
 
 void EventLog::before_volumes(const state::Command& command, const state::State& state) {
-  if (const auto* gone = std::get_if<state::DeleteHostVolume>(&command))
+  if (const auto* gone = base::get_if<state::DeleteHostVolume>(&command))
     add_volume(deleted_, state, {state::Table::host_volumes, state::pair_key(gone->namespace_, gone->id)}, true);
-  if (const auto* gone = std::get_if<state::DeleteCsiVolume>(&command))
+  if (const auto* gone = base::get_if<state::DeleteCsiVolume>(&command))
     add_volume(deleted_, state, {state::Table::csi_volumes, state::pair_key(gone->namespace_, gone->id)}, true);
 
   plugins_.clear();
-  const auto* const registered = std::get_if<state::RegisterNode>(&command);
+  const auto* const registered = base::get_if<state::RegisterNode>(&command);
   if (registered == nullptr) return;
   const auto known = state.node(registered->node.id);
   for (const auto plugins : {&model::Node::csi_controller_plugins, &model::Node::csi_node_plugins}) {
@@ -200,11 +200,11 @@ void EventLog::add_services(Changes& changes, const std::string& alloc_id, const
 
 void EventLog::applied(std::uint64_t index, const state::Command& command, const state::Applied& result,
                        const state::State& state) {
-  const std::string_view type = std::visit(TypeOf{}, command);
+  const std::string_view type = base::visit(TypeOf{}, command);
   if (type.empty() || !result.error.empty()) return;
   Changes changes{index, type, std::move(deleted_)};
   deleted_.clear();
-  if (std::holds_alternative<state::DeleteEvals>(command)) {
+  if (base::holds_alternative<state::DeleteEvals>(command)) {
     std::erase_if(changes.rows, [&](const Change& change) { return was_spared(change, state); });
     return keep(changes_, std::move(changes));
   }

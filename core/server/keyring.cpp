@@ -19,7 +19,7 @@ constexpr Duration after_refusal = 5s;
 constexpr std::size_t sealed_at_once = 64;
 
 bool is_about_root_keys(const std::vector<state::SnapshotEntry>& rows) {
-  return !rows.empty() && std::holds_alternative<state::RootKeyRecord>(rows.front().record);
+  return !rows.empty() && base::holds_alternative<state::RootKeyRecord>(rows.front().record);
 }
 
 }  // namespace
@@ -42,7 +42,7 @@ void Keyring::begin(Now now, Effects&) {
 
 void Keyring::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
   if (!result.error.empty()) return;
-  const auto* const put = std::get_if<state::PutRows>(&command);
+  const auto* const put = base::get_if<state::PutRows>(&command);
   if (put != nullptr && is_about_root_keys(put->rows)) look_at_ = now.instant;
 }
 

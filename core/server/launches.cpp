@@ -91,10 +91,10 @@ void Launches::applied(Now now, const state::Command& command, const state::Appl
     plan_next_look(now);
   };
   if (!result.error.empty()) return;
-  if (const auto* job = std::get_if<state::RegisterJob>(&command)) changed(job->job.namespace_, job->job.id);
-  if (const auto* job = std::get_if<state::DeregisterJob>(&command)) changed(job->namespace_, job->job_id);
-  if (const auto* job = std::get_if<state::LaunchJob>(&command)) changed(job->namespace_, job->job_id);
-  if (const auto* job = std::get_if<state::HoldJob>(&command)) changed(job->namespace_, job->job_id);
+  if (const auto* job = base::get_if<state::RegisterJob>(&command)) changed(job->job.namespace_, job->job.id);
+  if (const auto* job = base::get_if<state::DeregisterJob>(&command)) changed(job->namespace_, job->job_id);
+  if (const auto* job = base::get_if<state::LaunchJob>(&command)) changed(job->namespace_, job->job_id);
+  if (const auto* job = base::get_if<state::HoldJob>(&command)) changed(job->namespace_, job->job_id);
 }
 
 void Launches::plan_next_look(Now now) {

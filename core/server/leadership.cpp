@@ -100,7 +100,7 @@ void Server::Impl::begin_leadership() {
 
 void Server::Impl::end_leadership(const wire::rpc::Failure& why, Effects& effects) {
   leadership_->end(why, effects);
-  std::erase_if(calls_, [](const auto& call) { return std::holds_alternative<RegionAnswer>(call.second); });
+  std::erase_if(calls_, [](const auto& call) { return base::holds_alternative<RegionAnswer>(call.second); });
   leadership_.reset();
 }
 

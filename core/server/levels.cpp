@@ -36,9 +36,9 @@ bool Server::Impl::is_beyond(const raft::ServerId& to, const raft::Message& mess
   const ServerMember* const member = membership_->find(to);
   if (member == nullptr || member->level > 1 || known_level(config_.level) == 1) return false;
   std::uint32_t needed = 1;
-  if (const auto* append = std::get_if<raft::AppendEntries>(&message)) {
+  if (const auto* append = base::get_if<raft::AppendEntries>(&message)) {
     for (const raft::Entry& entry : append->entries) needed = std::max(needed, level_of(entry));
-  } else if (std::holds_alternative<raft::InstallSnapshot>(message)) {
+  } else if (base::holds_alternative<raft::InstallSnapshot>(message)) {
     needed = std::max(needed, consensus_->state().level().level);
   }
   if (needed == 1) return false;

@@ -227,7 +227,7 @@ void Membership::handle(Now now, const gossip::Event& event, world::Effects& eff
   std::vector<gossip::Effect> said;
   gossip_.handle(now.instant, event, said);
   for (auto& effect : said) {
-    std::visit(
+    base::visit(
         [&]<class T>(T& what) {
           if constexpr (std::same_as<T, gossip::SendDatagram>) {
             effects.push_back(world::SendDatagram{what.to, std::move(what.bytes)});

@@ -16,9 +16,9 @@ bool waits_for_room(const state::State& state, const model::Job& job) {
 }
 
 const model::Job* job_registered_by(const state::Command& command) {
-  if (const auto* registration = std::get_if<state::RegisterJob>(&command)) return &registration->job;
-  if (const auto* update = std::get_if<state::UpdateDeployment>(&command)) return update->job.get();
-  const auto* launch = std::get_if<state::LaunchJob>(&command);
+  if (const auto* registration = base::get_if<state::RegisterJob>(&command)) return &registration->job;
+  if (const auto* update = base::get_if<state::UpdateDeployment>(&command)) return update->job.get();
+  const auto* launch = base::get_if<state::LaunchJob>(&command);
   return launch != nullptr && launch->child ? &*launch->child : nullptr;
 }
 
@@ -39,16 +39,16 @@ void MissedEvaluations::applied(Now now, const state::Command& command, const st
   if (!result.error.empty()) return;
   if (const model::Job* const job = job_registered_by(command)) {
     if (follows_nodes(*job)) last_registration_ = now.wall;
-  } else if (const auto* node = std::get_if<state::RegisterNode>(&command)) {
+  } else if (const auto* node = base::get_if<state::RegisterNode>(&command)) {
     node_changed(now, node->node.id, node->evals, node->time, false, effects);
-  } else if (const auto* status = std::get_if<state::UpdateNodeStatus>(&command)) {
+  } else if (const auto* status = base::get_if<state::UpdateNodeStatus>(&command)) {
     node_changed(now, status->node_id, status->evals, status->time, false, effects);
-  } else if (const auto* eligibility = std::get_if<state::UpdateNodeEligibility>(&command)) {
+  } else if (const auto* eligibility = base::get_if<state::UpdateNodeEligibility>(&command)) {
     const bool closes = eligibility->eligibility == model::Eligibility::ineligible;
     node_changed(now, eligibility->node_id, eligibility->evals, eligibility->time, closes, effects);
-  } else if (const auto* drain = std::get_if<state::DrainNode>(&command)) {
+  } else if (const auto* drain = base::get_if<state::DrainNode>(&command)) {
     node_changed(now, drain->node_id, drain->evals, drain->time, drain->drain.has_value(), effects);
-  } else if (const auto* garbage = std::get_if<state::DeleteEvals>(&command)) {
+  } else if (const auto* garbage = base::get_if<state::DeleteEvals>(&command)) {
     std::vector<state::Ref<model::Allocation>> left;
     for (const std::string& id : garbage->node_ids)
       leader_.state().live_allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {

@@ -75,8 +75,8 @@ void Nodes::applied(Now, const state::Command& command, const state::Applied&, E
       twins_.forget(id);
     }
   };
-  if (const auto* gone = std::get_if<state::DeregisterNodes>(&command)) forget(gone->node_ids);
-  if (const auto* collected = std::get_if<state::DeleteEvals>(&command)) forget(collected->node_ids);
+  if (const auto* gone = base::get_if<state::DeregisterNodes>(&command)) forget(gone->node_ids);
+  if (const auto* collected = base::get_if<state::DeleteEvals>(&command)) forget(collected->node_ids);
 }
 
 void Nodes::wake(Now now, Effects& effects) {

@@ -36,7 +36,7 @@ void Server::Impl::digest(Now now, std::vector<Consensus::Output> outputs, Effec
 }
 
 void Server::Impl::digest_one(Now now, Consensus::Output& output, Effects& effects) {
-  std::visit(
+  base::visit(
       [&]<class T>(T& what) {
         if constexpr (std::same_as<T, Consensus::Applied>) {
           applied(now, what, effects);

@@ -52,7 +52,7 @@ void PeerSet::reconcile(Now now, Effects& effects) {
   if (changing_ || server_.is_going()) return;
   const auto change = next_change(now, effects);
   if (!change) return;
-  std::visit(
+  base::visit(
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, raft::NameCluster>)
           log(effects, world::LogLevel::info, "nomad", "naming the cluster", {{"cluster", what.cluster}});
@@ -63,7 +63,7 @@ void PeerSet::reconcile(Now now, Effects& effects) {
           log(effects, world::LogLevel::info, "nomad", "removing server by ID", {{"id", what.id}});
       },
       *change);
-  if (std::holds_alternative<raft::AddNonvoter>(*change))
+  if (base::holds_alternative<raft::AddNonvoter>(*change))
     look_at_servers_ = std::min(look_at_servers_, now.instant + third_voter_interval);
   this->change(now, *change, effects);
 }
@@ -191,8 +191,8 @@ void PeerSet::look_at_servers(Now now, Effects& effects) {
   if (changing_ || server_.is_going()) return;
   const auto change = autopilot_.next_change(now.instant, config);
   if (!change) return;
-  const auto* promoted = std::get_if<raft::AddVoter>(&*change);
-  const std::string& id = promoted != nullptr ? promoted->id : std::get<raft::RemoveServer>(*change).id;
+  const auto* promoted = base::get_if<raft::AddVoter>(&*change);
+  const std::string& id = promoted != nullptr ? promoted->id : base::get<raft::RemoveServer>(*change).id;
   const raft::Server* peer = server_.consensus_->raft()->configuration().find(id);
   log(effects, world::LogLevel::info, "nomad.autopilot",
       promoted != nullptr ? "Promoting server" : "removing dead server",

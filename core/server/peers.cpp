@@ -137,7 +137,7 @@ void Server::Impl::peers_answered(Now now, const AskedPeers& asked, const wire::
   const std::string& server_id = asked.server_id;
   const bool late = asked.round != peers_round_;
   if (!late) asked_for_peers_.erase(server_id);
-  const auto* peers = std::get_if<wire::rpc::RaftPeers>(&body);
+  const auto* peers = base::get_if<wire::rpc::RaftPeers>(&body);
   if (peers != nullptr && !peers->server_ids.empty()) {
     bootstrapped_ = true;
     log(effects, world::LogLevel::info, "nomad", "Existing Raft peers reported, disabling bootstrap mode",

@@ -24,8 +24,8 @@ static_assert(std::same_as<std::tuple_element_t<place_of_namespaces, SharedTable
 
 /// Returns the error to log for a failed response, or an empty string on success.
 std::string refusal_in(const wire::rpc::Body& answer) {
-  if (const auto* const failure = std::get_if<wire::rpc::Failure>(&answer)) return failure->message;
-  const auto* const reply = std::get_if<wire::rpc::ApiReply>(&answer);
+  if (const auto* const failure = base::get_if<wire::rpc::Failure>(&answer)) return failure->message;
+  const auto* const reply = base::get_if<wire::rpc::ApiReply>(&answer);
   if (reply == nullptr) return "rpc error";
   if (reply->status == 200) return "";
   std::string why = reply->body.data.substr(0, longest_reason);
@@ -70,7 +70,7 @@ void Replication::wake(Now now, Effects& effects) {
 
 void Replication::answered(Now now, const wire::rpc::Body& answer, Effects& effects) {
   if (const std::string why = refusal_in(answer); !why.empty()) return failed(now, why, effects);
-  const std::string& bytes = std::get<wire::rpc::ApiReply>(answer).body.data;
+  const std::string& bytes = base::get<wire::rpc::ApiReply>(answer).body.data;
   const auto told = read_shared(bytes, known_level(leader_.config().level));
   if (!told) return failed(now, told.error(), effects);
   SharedChanges changes = changes_to(leader_.state(), *told, asked_, now.wall);

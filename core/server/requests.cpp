@@ -35,9 +35,9 @@ void each_alloc_index(const state::State& state, std::string_view node_id,
 
 // Whether any server may answer from its own state. All other calls need the leader.
 bool any_server_may_answer(const wire::rpc::Body& body) {
-  return std::holds_alternative<wire::rpc::NodeAllocsWanted>(body) ||
-         std::holds_alternative<wire::rpc::AllocsWanted>(body) ||
-         std::holds_alternative<wire::rpc::RaftPeersWanted>(body) || std::holds_alternative<wire::rpc::Cancel>(body);
+  return base::holds_alternative<wire::rpc::NodeAllocsWanted>(body) ||
+         base::holds_alternative<wire::rpc::AllocsWanted>(body) ||
+         base::holds_alternative<wire::rpc::RaftPeersWanted>(body) || base::holds_alternative<wire::rpc::Cancel>(body);
 }
 
 }  // namespace
@@ -70,7 +70,7 @@ void Server::Impl::ask_new_leader(Now now, Effects& effects) {
   if (!leader) return;
   std::vector<Asked> again;
   std::erase_if(calls_, [&](auto& call) {
-    auto* forwarded = std::get_if<Forwarded>(&call.second);
+    auto* forwarded = base::get_if<Forwarded>(&call.second);
     if (forwarded == nullptr || forwarded->to == *leader) return false;
     again.push_back(std::move(forwarded->asked));
     return true;
@@ -111,7 +111,7 @@ void Server::Impl::release_held(Now now, Effects& effects) {
 }
 
 void Server::Impl::serve(Now now, const Asked& asked, Effects& effects) {
-  std::visit(
+  base::visit(
       [&]<class T>(const T& body) {
         if constexpr (requires { on(now, asked, body, effects); }) {
           on(now, asked, body, effects);
@@ -192,7 +192,7 @@ void Server::Impl::send_waiting_away(Effects& effects) {
 // Called when the node's allocations change or a wait expires.
 void Server::Impl::answer_waiting(Now now, const std::string& node_id, Effects& effects) {
   alloc_waits_.end_if(node_id, [&](const AllocWaits::Wait& one) {
-    const auto& body = std::get<wire::rpc::NodeAllocsWanted>(one.asked.body);
+    const auto& body = base::get<wire::rpc::NodeAllocsWanted>(one.asked.body);
     return answer_allocs(now, one.asked, body, one.until <= now.instant, effects);
   });
 }

@@ -59,13 +59,13 @@ std::size_t stored_bytes(const model::ScalingEvent& event) { return notes_bytes(
 }  // namespace
 
 std::string refusal_of_rows(const state::Command& command) {
-  if (const auto* registered = std::get_if<state::RegisterJob>(&command)) {
+  if (const auto* registered = base::get_if<state::RegisterJob>(&command)) {
     std::string why = why_unreadable("the job", registered->job);
     if (why.empty() && registered->source) why = why_unreadable("the job's source", *registered->source);
     if (why.empty() && registered->scaling) why = why_unreadable("the scaling event", *registered->scaling);
     return why;
   }
-  if (std::visit([]<class T>(const T&) { return is_list<T>; }, command)) return "";
+  if (base::visit([]<class T>(const T&) { return is_list<T>; }, command)) return "";
   return why_unreadable("the object", state::LogEntry{command}, state::LogEntry{state::DeleteEvals{}});
 }
 

@@ -22,18 +22,18 @@ constexpr const char* superseded = "canceled after more recent eval was processe
 
 // Whether a volume may be usable now on any node: it is new or free, or a controller is back.
 bool may_free_volumes(const state::State& state, const state::Command& command) {
-  if (const auto* change = std::get_if<state::ChangeCsiClaim>(&command))
+  if (const auto* change = base::get_if<state::ChangeCsiClaim>(&command))
     return change->claim.state == model::CsiClaimState::released;
-  if (const auto* put = std::get_if<state::PutHostVolume>(&command)) return !put->volume.changing;
-  if (const auto* registered = std::get_if<state::RegisterNode>(&command))
+  if (const auto* put = base::get_if<state::PutHostVolume>(&command)) return !put->volume.changing;
+  if (const auto* registered = base::get_if<state::RegisterNode>(&command))
     return !registered->node.csi_controller_plugins.empty();
-  if (const auto* status = std::get_if<state::UpdateNodeStatus>(&command)) {
+  if (const auto* status = base::get_if<state::UpdateNodeStatus>(&command)) {
     const auto node = state.node(status->node_id);
     return node != nullptr && !node->csi_controller_plugins.empty();
   }
-  return std::holds_alternative<state::PutCsiVolume>(command) ||
-         std::holds_alternative<state::DeleteHostVolume>(command) ||
-         std::holds_alternative<state::DeleteHostVolumeClaim>(command);
+  return base::holds_alternative<state::PutCsiVolume>(command) ||
+         base::holds_alternative<state::DeleteHostVolume>(command) ||
+         base::holds_alternative<state::DeleteHostVolumeClaim>(command);
 }
 
 // One pass of the scheduler, to be run on any thread.
@@ -97,7 +97,7 @@ void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
 
 void Scheduling::applied(Now now, const state::Command& command, const state::Applied&, Effects& effects) {
   if (may_free_volumes(leader_.state(), command)) look_again_at_blocked(now);
-  std::visit(
+  base::visit(
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, state::RegisterNode>) {
           take(now, what.evals, effects);
@@ -257,7 +257,7 @@ bool Scheduling::is_overdue(std::uint64_t run) {
 void Scheduling::take_step(Now now, std::uint64_t run, scheduler::Step step, Effects& effects) {
   if (is_overdue(run)) return schedule(now, effects);
   Run& work = runs_.at(run);
-  if (auto* submit = std::get_if<scheduler::Submit>(&step)) {
+  if (auto* submit = base::get_if<scheduler::Submit>(&step)) {
     if (plan_queue_.size() >= max_plan_queue) return abandon(now, run, effects);
     // Follow-ups are stored before the plan that names them; the log keeps the order.
     if (!submit->first.empty())
@@ -269,8 +269,8 @@ void Scheduling::take_step(Now now, std::uint64_t run, scheduler::Step step, Eff
     return apply_next_plan(now, effects);
   }
   // This server applies before it answers, so its own state is always new enough to plan again.
-  if (std::holds_alternative<scheduler::Replan>(step)) return compute_plan(now, run, effects);
-  auto& finish = std::get<scheduler::Finish>(step);
+  if (base::holds_alternative<scheduler::Replan>(step)) return compute_plan(now, run, effects);
+  auto& finish = base::get<scheduler::Finish>(step);
   const auto then = [this, run](Now at, const Outcome& outcome, Effects& out) {
     outcome.is_applied() ? finished(at, run, out) : abandon(at, run, out);
   };

@@ -123,7 +123,7 @@ std::optional<Address> Server::Impl::leader_address() const {
 
 void Server::Impl::handle(Now now, const Event& event, Effects& effects) {
   if (broken_) return;
-  std::visit(
+  base::visit(
       [&]<class T>(const T& what) {
         constexpr bool of_the_start = std::same_as<T, world::Woken> || std::same_as<T, world::DirectoryRead> ||
                                       std::same_as<T, world::DiskBatchDone>;
@@ -219,12 +219,12 @@ void Server::Impl::on(Now now, const Answered& answered, Effects& effects) {
   if (found == calls_.end()) return;
   const auto of = std::move(found->second);
   calls_.erase(found);
-  if (const auto* forwarded = std::get_if<Forwarded>(&of))
+  if (const auto* forwarded = base::get_if<Forwarded>(&of))
     reply(forwarded->asked, answered.body, effects);
-  else if (const auto* then = std::get_if<RegionAnswer>(&of))
+  else if (const auto* then = base::get_if<RegionAnswer>(&of))
     lead(now, effects, [&](Leadership&) { (*then)(now, answered.body, effects); });
   else
-    peers_answered(now, std::get<AskedPeers>(of), answered.body, effects);
+    peers_answered(now, base::get<AskedPeers>(of), answered.body, effects);
 }
 
 void Server::Impl::on(Now now, const PeerLost& lost, Effects& effects) {

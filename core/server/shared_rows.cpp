@@ -132,13 +132,13 @@ std::expected<SharedRows, std::string> read_shared(std::string_view bytes, std::
     auto entry = wire::protobuf::decode<state::SnapshotEntry>(bytes.substr(size_bytes, size));
     if (!entry) return std::unexpected("failed to decode the replication response: " + entry.error().text());
     bytes.remove_prefix(size_bytes + size);
-    if (const auto* const level = std::get_if<state::SnapshotLevel>(&entry->record)) {
+    if (const auto* const level = base::get_if<state::SnapshotLevel>(&entry->record)) {
       if (level->level > known)
         return std::unexpected(
             fmt::format("the authoritative region has data that this server does not support: upgrade this server to "
                         "version {} or newer",
                         level->version));
-    } else if (const auto* const head = std::get_if<state::SnapshotHead>(&entry->record)) {
+    } else if (const auto* const head = base::get_if<state::SnapshotHead>(&entry->record)) {
       // A newer server may list additional tables after the known ones.
       if (head->table_indexes.size() < out.indexes.size())
         return std::unexpected("the replication response is missing tables");
@@ -162,7 +162,7 @@ SharedChanges changes_to(const state::State& own, const SharedRows& wanted, cons
     if (!has_changed(wanted.indexes, seen, place)) return;
     std::map<std::string, const SharedRows::Row*> there;
     for (const SharedRows::Row& row : wanted.rows)
-      if (const auto* const record = std::get_if<typename Table::Record>(&row.entry.record)) {
+      if (const auto* const record = base::get_if<typename Table::Record>(&row.entry.record)) {
         const auto& [value] = *record;
         if (value != nullptr && is_shared<Table>(*value)) there.emplace(Table::key(*value), &row);
       }
@@ -171,7 +171,7 @@ SharedChanges changes_to(const state::State& own, const SharedRows& wanted, cons
       if (!is_shared<Table>(*row)) return true;
       const std::string key = Table::key(*row);
       if (const auto found = there.find(key); found != there.end()) {
-        const auto& [value] = std::get<typename Table::Record>(found->second->entry.record);
+        const auto& [value] = base::get<typename Table::Record>(found->second->entry.record);
         if (is_same(*value, *row)) there.erase(found);
         return true;
       }
@@ -191,7 +191,7 @@ SharedChanges changes_to(const state::State& own, const SharedRows& wanted, cons
     for (const auto& [key, row] : there) {
       ++out.rows;
       if constexpr (std::same_as<Table, state::NodePools>)
-        puts.emplace_back(state::PutNodePool{*std::get<state::NodePoolRecord>(row->entry.record).pool, now});
+        puts.emplace_back(state::PutNodePool{*base::get<state::NodePoolRecord>(row->entry.record).pool, now});
       else
         whole.add(*row);
     }

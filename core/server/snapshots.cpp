@@ -132,7 +132,7 @@ state::SnapshotLevel level_of(const raft::Snapshot& snapshot) {
   state::SnapshotLevel out;
   // It is the first record, or there is none.
   static_cast<void>(for_each_record(snapshot, [&](const state::SnapshotEntry& entry, std::size_t) -> std::string {
-    if (const auto* level = std::get_if<state::SnapshotLevel>(&entry.record)) out = *level;
+    if (const auto* level = base::get_if<state::SnapshotLevel>(&entry.record)) out = *level;
     return "stop after the first record";
   }));
   return out;

@@ -141,7 +141,7 @@ void Snapshotting::stored(const raft::SnapshotMeta& meta) {
 
 void Snapshotting::disk_done(Instant now, const world::DiskBatchDone& done, std::vector<Output>& out) {
   const storage::SnapshotStore::Outcome outcome = store_.on(done);
-  if (const auto* whole = std::get_if<storage::SnapshotStore::Stored>(&outcome)) {
+  if (const auto* whole = base::get_if<storage::SnapshotStore::Stored>(&outcome)) {
     stored(whole->meta);
     if (storing_received_) {
       told_ = true;
@@ -152,7 +152,7 @@ void Snapshotting::disk_done(Instant now, const world::DiskBatchDone& done, std:
       stats_.whole.add(now - whole_since_);
       out.push_back(Taken{whole->meta});
     }
-  } else if (const auto* failed = std::get_if<storage::SnapshotStore::Failed>(&outcome)) {
+  } else if (const auto* failed = base::get_if<storage::SnapshotStore::Failed>(&outcome)) {
     ++stats_.failed;
     wait_again(now);
     if (storing_received_) {

@@ -21,7 +21,7 @@ void VariableLocks::begin(Now now, Effects&) {
 }
 
 void VariableLocks::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
-  const auto* const change = std::get_if<state::ChangeVariable>(&command);
+  const auto* const change = base::get_if<state::ChangeVariable>(&command);
   if (change == nullptr || !result.error.empty() || change->change == VariableChange::reseal) return;
   const std::string key = state::Variables::key(change->variable);
   const auto variable = leader_.state().row<state::Variables>(key);

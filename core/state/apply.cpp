@@ -21,7 +21,7 @@ constexpr const char* index_conflict = "the autopilot configuration has been cha
 }  // namespace
 
 Applied Apply::run(const Command& command) {
-  applied_.error = std::visit(
+  applied_.error = base::visit(
       [this](const auto& alternative) {
         if constexpr (requires { alternative.time; }) time_ = alternative.time;
         return on(alternative);

@@ -16,7 +16,7 @@ class ColdJobsNamed {
   explicit ColdJobsNamed(const Tables& tables) : tables_(tables), cold_(tables.cold()) {}
 
   std::vector<std::string> by(const Command& command) && {
-    std::visit(
+    base::visit(
         [this](const auto& one) {
           if constexpr (requires { one.evals; }) evals(one.evals);
           if constexpr (requires { one.eval; })

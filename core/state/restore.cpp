@@ -117,9 +117,9 @@ std::expected<void, std::string> Restore::add(const Record& record) {
     if (--awaited_ == 0) state_.tables_.add_restore_part(std::make_shared<const RestorePart>(std::move(part_)));
     return {};
   }
-  const bool begins = std::holds_alternative<SnapshotHead>(record) || std::holds_alternative<SnapshotLevel>(record);
+  const bool begins = base::holds_alternative<SnapshotHead>(record) || base::holds_alternative<SnapshotLevel>(record);
   if (begins == headed_) return std::unexpected("a snapshot must start with exactly one header");
-  if (auto error = std::visit([this](const auto& one) { return on(one); }, record); !error.empty())
+  if (auto error = base::visit([this](const auto& one) { return on(one); }, record); !error.empty())
     return std::unexpected(std::move(error));
   if (keeps_ == Keeps::only_the_hash) state_.tables_.keep_only_the_hash();
   return {};
@@ -198,12 +198,12 @@ std::string Restore::on(const RestorePartRecord& record) {
 }
 
 Record as_restored_at(std::uint64_t index, const Record& record) {
-  if (const auto* of_node = std::get_if<NodeRecord>(&record); of_node != nullptr && of_node->node != nullptr) {
+  if (const auto* of_node = base::get_if<NodeRecord>(&record); of_node != nullptr && of_node->node != nullptr) {
     auto node = std::make_shared<model::Node>(*of_node->node);
     node->report_life = node->report_number = 0;
     return NodeRecord{std::move(node)};
   }
-  if (const auto* of_alloc = std::get_if<AllocRecord>(&record); of_alloc != nullptr && of_alloc->alloc != nullptr) {
+  if (const auto* of_alloc = base::get_if<AllocRecord>(&record); of_alloc != nullptr && of_alloc->alloc != nullptr) {
     auto alloc = std::make_shared<model::Allocation>(*of_alloc->alloc);
     alloc->alloc_modify_index = alloc->modify_index = index;
     return AllocRecord{std::move(alloc), of_alloc->job};

@@ -16,7 +16,7 @@ namespace {
 template <class Use>
 bool for_whole_row(const Record& record, Use&& use) {
   return !WholeTables::for_each([&]<class Of>(Of table) {
-    const auto* const held = std::get_if<typename Of::Record>(&record);
+    const auto* const held = base::get_if<typename Of::Record>(&record);
     if (held == nullptr) return true;
     const auto& [value] = *held;
     if (value != nullptr) use(table, *value);

@@ -96,8 +96,8 @@ void FileDisk::run() {
 }
 
 world::Event FileDisk::answer(const Job& job) {
-  if (const auto* read = std::get_if<world::ReadDirectory>(&job)) return files_.read(*read);
-  const auto& batch = std::get<world::DiskBatch>(job);
+  if (const auto* read = core::base::get_if<world::ReadDirectory>(&job)) return files_.read(*read);
+  const auto& batch = core::base::get<world::DiskBatch>(job);
   world::DiskBatchDone done{.token = batch.token, .error = {}};
   for (const auto& op : batch.ops) {
     done.error = files_.carry_out(op);

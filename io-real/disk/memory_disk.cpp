@@ -14,7 +14,7 @@ namespace world = core::world;
 void MemoryDisk::carry_out(world::DiskBatch batch) {
   world::DiskBatchDone done{.token = batch.token, .error = {}};
   for (auto& op : batch.ops) {
-    done.error = std::visit([this](auto& each) { return on(each); }, op);
+    done.error = core::base::visit([this](auto& each) { return on(each); }, op);
     if (!done.error.empty()) break;
   }
   report_(std::move(done));

@@ -252,21 +252,22 @@ void Host::Impl::recover_task(const world::RecoverTask& effect) {
       effect.key.alloc_id,
       [&pad = pad_, effect] {
         Recovered recovered = recover(pad.state_dir, effect);
-        if (!std::holds_alternative<StillRuns>(recovered)) remove_gained_groups(pad, effect.key);
+        if (!core::base::holds_alternative<StillRuns>(recovered)) remove_gained_groups(pad, effect.key);
         return recovered;
       },
       [key = effect.key, life = task.life](Impl& self, Recovered recovered) {
         Task* const found = self.find(key, life);
         if (found == nullptr) return;
-        if (auto* const runs = std::get_if<StillRuns>(&recovered)) {
+        if (auto* const runs = core::base::get_if<StillRuns>(&recovered)) {
           found->supervisor.emplace(self.loop_, std::move(runs->supervisor));
           self.watch_supervisor(key, *found);
           self.on_running(*found);
           return self.deliver_(world::TaskStarted{key, std::move(runs->handle)});
         }
         self.tasks_.erase(key);
-        if (auto* const exited = std::get_if<world::TaskExited>(&recovered)) return self.deliver_(std::move(*exited));
-        self.deliver_(std::get<world::TaskLost>(std::move(recovered)));
+        if (auto* const exited = core::base::get_if<world::TaskExited>(&recovered))
+          return self.deliver_(std::move(*exited));
+        self.deliver_(core::base::get<world::TaskLost>(std::move(recovered)));
       });
 }
 
@@ -299,8 +300,9 @@ void Host::Impl::on_supervisor_ended(const world::TaskKey& key, Task& task) {
       [key, life = task.life](Impl& self, Recovered ended_how) {
         if (self.find(key, life) == nullptr) return;
         self.tasks_.erase(key);
-        if (auto* const exited = std::get_if<world::TaskExited>(&ended_how)) return self.deliver_(std::move(*exited));
-        self.deliver_(std::get<world::TaskLost>(std::move(ended_how)));
+        if (auto* const exited = core::base::get_if<world::TaskExited>(&ended_how))
+          return self.deliver_(std::move(*exited));
+        self.deliver_(core::base::get<world::TaskLost>(std::move(ended_how)));
       });
 }
 

@@ -291,14 +291,14 @@ void Loop::Impl::tell(const world::Event& event) {
   const auto read = clock::now();
   now = {std::max(now.instant, read.instant), read.wall};
   slow_events.begin(read.instant);
-  if (const auto* reloaded = std::get_if<world::Reloaded>(&event)) take_up(*reloaded);
+  if (const auto* reloaded = core::base::get_if<world::Reloaded>(&event)) take_up(*reloaded);
   if (observer) observer->on_event(now, event);
   effects.clear();
   machine->handle(now, event, effects);
   if (observer) observer->on_effects(now, effects);
   if (service.is_heard()) service.follow(machine->phase());
   for (auto& effect : effects) {
-    std::visit([this](auto& each) { on(each); }, effect);
+    core::base::visit([this](auto& each) { on(each); }, effect);
     if (exit_code) return;
   }
   const core::Instant ended_at = clock::monotonic_now();

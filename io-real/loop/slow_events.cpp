@@ -29,9 +29,9 @@ void SlowEvents::begin(core::Instant now) {
 
 std::optional<core::world::LoopWasSlow> SlowEvents::end(const core::world::Event& event, core::Instant now) const {
   if (limit_ == core::Duration{} || now - began_ <= limit_) return std::nullopt;
-  if (std::holds_alternative<core::world::LoopWasSlow>(event)) return std::nullopt;
+  if (core::base::holds_alternative<core::world::LoopWasSlow>(event)) return std::nullopt;
   const std::string name =
-      boost::core::demangle(std::visit([](const auto& what) { return typeid(what).name(); }, event));
+      boost::core::demangle(core::base::visit([](const auto& what) { return typeid(what).name(); }, event));
   return core::world::LoopWasSlow{name.substr(name.rfind(':') + 1), now - began_,
                                   thread_time() - processor_time_ > limit_};
 }

@@ -18,7 +18,7 @@ Calls::Calls(boost::asio::io_context& loop, Deliver deliver, Proxies proxies)
       deliver_(std::move(deliver)),
       proxies_(std::move(proxies)),
       direct_(loop, [this](world::Event event) {
-        auto* const answer = std::get_if<world::HttpAnswered>(&event);
+        auto* const answer = core::base::get_if<world::HttpAnswered>(&event);
         if (answer != nullptr && service_calls_.contains(answer->token)) return answered(std::move(*answer));
         deliver_(std::move(event));
       }) {}

@@ -8,7 +8,7 @@
 namespace io_real::telemetry {
 
 void EventTrace::add(const core::world::Event& event, core::Instant from, core::Instant to, std::size_t effects) {
-  const std::type_info* const kind = std::visit([]<class T>(const T&) { return &typeid(T); }, event);
+  const std::type_info* const kind = core::base::visit([]<class T>(const T&) { return &typeid(T); }, event);
   const std::scoped_lock lock(mutex_);
   if (recording_ && spans_.size() < max_spans) spans_.push_back({kind, from, to, effects});
 }

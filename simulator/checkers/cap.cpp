@@ -59,10 +59,10 @@ std::optional<std::string> over_capacity(const core::state::State& state, const 
 std::optional<std::string> Cap::committed(const Commit& commit) {
   if (commit.command == nullptr) return std::nullopt;
   std::set<std::string> nodes;
-  const auto* const plan = std::get_if<core::state::ApplyPlanResult>(commit.command);
+  const auto* const plan = core::base::get_if<core::state::ApplyPlanResult>(commit.command);
   if (plan != nullptr) {
     for (const core::model::Allocation& placed : plan->placements) nodes.insert(placed.node_id);
-  } else if (const auto* node = std::get_if<core::state::RegisterNode>(commit.command)) {
+  } else if (const auto* node = core::base::get_if<core::state::RegisterNode>(commit.command)) {
     nodes.insert(node->node.id);
   }
   for (const std::string& node : nodes) {

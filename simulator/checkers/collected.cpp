@@ -8,7 +8,7 @@ namespace model = core::model;
 
 std::optional<std::string> Collected::committed(const Commit& commit) {
   const auto* const garbage =
-      commit.command == nullptr ? nullptr : std::get_if<core::state::DeleteEvals>(commit.command);
+      commit.command == nullptr ? nullptr : core::base::get_if<core::state::DeleteEvals>(commit.command);
   if (garbage == nullptr || commit.before == nullptr) return std::nullopt;
   // Check the state from before this event, because the garbage collector made its decision before the event.
   const core::state::State& before = *commit.before;

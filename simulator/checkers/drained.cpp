@@ -57,9 +57,10 @@ std::optional<std::string> stops_without_replacement(const Commit& commit, const
 
 std::optional<std::string> Drained::committed(const Commit& commit) {
   if (commit.command != nullptr && commit.before != nullptr)
-    if (const auto* const plan = std::get_if<core::state::ApplyPlanResult>(commit.command))
+    if (const auto* const plan = core::base::get_if<core::state::ApplyPlanResult>(commit.command))
       return stops_without_replacement(commit, *plan);
-  const auto* const drain = commit.command == nullptr ? nullptr : std::get_if<core::state::DrainNode>(commit.command);
+  const auto* const drain =
+      commit.command == nullptr ? nullptr : core::base::get_if<core::state::DrainNode>(commit.command);
   if (drain == nullptr || !drain->complete || commit.before == nullptr) return std::nullopt;
   const auto node = commit.before->node(drain->node_id);
   if (node == nullptr || !node->drain_strategy) return std::nullopt;

@@ -25,7 +25,8 @@ struct Group {
 }  // namespace
 
 std::optional<std::string> EnoughHealthy::committed(const Commit& commit) {
-  const auto* const plan = commit.command == nullptr ? nullptr : std::get_if<state::ApplyPlanResult>(commit.command);
+  const auto* const plan =
+      commit.command == nullptr ? nullptr : core::base::get_if<state::ApplyPlanResult>(commit.command);
   if (plan == nullptr || !plan->job || commit.before == nullptr) return std::nullopt;
   std::set<std::string_view> updated;
   std::set<std::string_view> surplus;

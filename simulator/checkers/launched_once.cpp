@@ -5,7 +5,8 @@
 namespace simulator::checkers {
 
 std::optional<std::string> LaunchedOnce::committed(const Commit& commit) {
-  const auto* const launch = commit.command == nullptr ? nullptr : std::get_if<core::state::LaunchJob>(commit.command);
+  const auto* const launch =
+      commit.command == nullptr ? nullptr : core::base::get_if<core::state::LaunchJob>(commit.command);
   if (launch == nullptr || !launch->child) return std::nullopt;
   // Ignore a launch whose child job already existed, because such a launch changes nothing.
   const auto job = commit.sight.state.job(launch->namespace_, launch->child->id);

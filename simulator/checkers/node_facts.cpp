@@ -12,7 +12,7 @@ namespace {
 
 template <class... Actions>
 bool scenario_has(const Scenario& scenario) {
-  const auto is_one = [](const auto& entry) { return (std::holds_alternative<Actions>(entry.action) || ...); };
+  const auto is_one = [](const auto& entry) { return (core::base::holds_alternative<Actions>(entry.action) || ...); };
   return std::ranges::any_of(scenario.timeline, is_one) || std::ranges::any_of(scenario.nemeses, is_one);
 }
 
@@ -79,7 +79,7 @@ NodeFacts::NodeFacts(const Cluster& cluster, const Scenario& scenario)
 
 std::optional<std::string> NodeFacts::committed(const Commit& commit) {
   const auto* const registered =
-      commit.command == nullptr ? nullptr : std::get_if<core::state::RegisterNode>(commit.command);
+      commit.command == nullptr ? nullptr : core::base::get_if<core::state::RegisterNode>(commit.command);
   if (registered == nullptr) return std::nullopt;
   const core::model::Node& node = registered->node;
   const auto [known, is_first] = ids_.try_emplace(node.name, node.id);

@@ -38,7 +38,8 @@ void NodeState::look_for_down_nodes(const core::state::State& state) {
 
 // After a restore the leader begins as after an election, and the saved state may have any node down.
 std::optional<std::string> NodeState::committed(const Commit& commit) {
-  const auto* const restore = commit.command ? std::get_if<core::state::RestoreSnapshot>(commit.command) : nullptr;
+  const auto* const restore =
+      commit.command ? core::base::get_if<core::state::RestoreSnapshot>(commit.command) : nullptr;
   if (restore != nullptr && restore->last) led_since_ = commit.sight.at;
   return std::nullopt;
 }

@@ -10,10 +10,10 @@ constexpr core::Duration promise_interval{3'000'000'000};
 promises::Terms terms_of(const Scenario& scenario) {
   using namespace std::chrono_literals;
   const auto server = effective_config(true, {&scenario.cluster.config}).server;
-  const auto sets_clocks = [](const auto& entry) { return std::holds_alternative<ClockChange>(entry.action); };
+  const auto sets_clocks = [](const auto& entry) { return core::base::holds_alternative<ClockChange>(entry.action); };
   const bool clocks_jump =
       std::ranges::any_of(scenario.timeline, sets_clocks) || std::ranges::any_of(scenario.nemeses, sets_clocks);
-  const auto upgrades = [](const auto& entry) { return std::holds_alternative<Upgrade>(entry.action); };
+  const auto upgrades = [](const auto& entry) { return core::base::holds_alternative<Upgrade>(entry.action); };
   const auto drifted =
       std::chrono::duration_cast<core::Duration>(scenario.clocks.drift.high * (scenario.until + scenario.settle));
   return {.clock_error = clocks_jump ? core::Duration(1000h) : 1s + 2 * (scenario.clocks.offset + drifted),
@@ -42,9 +42,10 @@ void PromiseWatch::committed(const Commit& commit) {
 }
 
 void PromiseWatch::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
-  if (const auto* const request = std::get_if<core::world::ApiRequested>(&event); request && request->method != "GET")
+  if (const auto* const request = core::base::get_if<core::world::ApiRequested>(&event);
+      request && request->method != "GET")
     promises_.past().asked(wall(), request->target);
-  if (std::holds_alternative<core::world::Signalled>(event) && !cluster_.is_server(node))
+  if (core::base::holds_alternative<core::world::Signalled>(event) && !cluster_.is_server(node))
     promises_.past().leaving(cluster_.agent(node)->client()->node().id);
 }
 

@@ -6,8 +6,8 @@ namespace simulator::checkers {
 
 void Rate::sent(NodeId node, const core::world::Effects& effects) {
   for (const core::world::Effect& effect : effects) {
-    if (std::holds_alternative<core::world::SendDatagram>(effect)) ++sent_[node].datagrams;
-    if (std::holds_alternative<core::world::SendStream>(effect)) ++sent_[node].stream_sends;
+    if (core::base::holds_alternative<core::world::SendDatagram>(effect)) ++sent_[node].datagrams;
+    if (core::base::holds_alternative<core::world::SendStream>(effect)) ++sent_[node].stream_sends;
   }
 }
 

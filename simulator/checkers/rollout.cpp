@@ -34,7 +34,8 @@ std::int32_t count_not_yet_healthy(const state::State& state, const model::Deplo
 }  // namespace
 
 std::optional<std::string> Rollout::committed(const Commit& commit) {
-  const auto* const plan = commit.command == nullptr ? nullptr : std::get_if<state::ApplyPlanResult>(commit.command);
+  const auto* const plan =
+      commit.command == nullptr ? nullptr : core::base::get_if<state::ApplyPlanResult>(commit.command);
   if (plan == nullptr || !plan->job || commit.before == nullptr) return std::nullopt;
   std::map<std::string, std::int32_t> replaced;  // keyed by group name
   for (const model::AllocStop& stop : plan->stops)

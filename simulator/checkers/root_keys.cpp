@@ -37,7 +37,7 @@ RootKeys::RootKeys(std::size_t region, const Scenario& scenario) : region_(regio
   rotation_ = server.root_key_rotation_threshold;
   collection_ = server.root_key_gc_threshold;
   const auto any_entry = [&]<class Action>(std::type_identity<Action>) {
-    const auto is_one = [](const auto& entry) { return std::holds_alternative<Action>(entry.action); };
+    const auto is_one = [](const auto& entry) { return core::base::holds_alternative<Action>(entry.action); };
     return std::ranges::any_of(scenario.timeline, is_one) || std::ranges::any_of(scenario.nemeses, is_one);
   };
   is_judged_ = rotation_ < scenario.until && scenario.clocks.offset == core::Duration{} &&

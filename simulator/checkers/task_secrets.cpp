@@ -12,19 +12,19 @@ namespace {
 
 // Returns the violation, or an empty string.
 std::string misplaced_secret_in(const core::world::Effect& effect) {
-  if (const auto* const logged = std::get_if<core::world::Logged>(&effect)) {
+  if (const auto* const logged = core::base::get_if<core::world::Logged>(&effect)) {
     const auto has_password = [](const core::world::LogField& field) {
       return field.value.contains(io_sim::secret_mark);
     };
     if (logged->message.contains(io_sim::secret_mark) || std::ranges::any_of(logged->fields, has_password))
       return fmt::format("log line \"{}\" contains a password", logged->message);
   }
-  if (const auto* const batch = std::get_if<core::world::DiskBatch>(&effect))
+  if (const auto* const batch = core::base::get_if<core::world::DiskBatch>(&effect))
     for (const core::world::DiskOp& operation : batch->ops)
-      if (const auto* const write = std::get_if<core::world::WriteAt>(&operation);
+      if (const auto* const write = core::base::get_if<core::world::WriteAt>(&operation);
           write != nullptr && write->bytes.contains(io_sim::secret_mark))
         return "a password is written to " + write->path;
-  if (const auto* const file = std::get_if<core::world::WriteTaskFile>(&effect);
+  if (const auto* const file = core::base::get_if<core::world::WriteTaskFile>(&effect);
       file != nullptr && file->bytes.contains("${secret."))
     return file->path + " was written with an unresolved secret reference";
   return "";
@@ -42,7 +42,7 @@ TaskSecrets::TaskSecrets(const Cluster& cluster, coverage::Coverage& coverage)
 
 std::optional<Violation> TaskSecrets::saw(NodeId node, TrueTime at, const core::world::Effects& effects) {
   for (const core::world::Effect& effect : effects) {
-    if (const auto* const program = std::get_if<core::world::RunProgram>(&effect);
+    if (const auto* const program = core::base::get_if<core::world::RunProgram>(&effect);
         program != nullptr && program->argv.size() > 2 && program->argv.front().ends_with("/secrets/sim"))
       has_secrets_[node] = true;
     if (!has_secrets_[node]) continue;

@@ -62,24 +62,25 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Event& event)
     if (error.empty()) node.there[found->second.first].insert(found->second.second);
     node.asked.erase(found);
   };
-  if (const auto* fetched = std::get_if<world::ArtifactFetched>(&event); fetched != nullptr && !fetched->error.empty())
+  if (const auto* fetched = core::base::get_if<world::ArtifactFetched>(&event);
+      fetched != nullptr && !fetched->error.empty())
     done(fetched->token, fetched->error);
-  if (const auto* written = std::get_if<world::TaskFileWritten>(&event)) done(written->token, written->error);
-  if (const auto* started = std::get_if<world::TaskStarted>(&event)) node.started.insert(started->key);
-  const auto* exited = std::get_if<world::TaskExited>(&event);
+  if (const auto* written = core::base::get_if<world::TaskFileWritten>(&event)) done(written->token, written->error);
+  if (const auto* started = core::base::get_if<world::TaskStarted>(&event)) node.started.insert(started->key);
+  const auto* exited = core::base::get_if<world::TaskExited>(&event);
   if (exited != nullptr && exited->exit_code == 0 && !exited->interrupted) node.ended_well.insert(exited->key);
 }
 
 void TaskStarts::note(Node& node, std::uint64_t life, const world::Effect& effect) {
-  if (const auto* fetch = std::get_if<world::FetchArtifact>(&effect))
+  if (const auto* fetch = core::base::get_if<world::FetchArtifact>(&effect))
     node.asked[{life, fetch->token}] = {fetch->key, "artifact " + fetch->source + " " + fetch->destination};
   // A download only stages the artifact. It counts as ready once it is installed in the task's directory.
-  if (const auto* install = std::get_if<world::InstallArtifact>(&effect))
+  if (const auto* install = core::base::get_if<world::InstallArtifact>(&effect))
     if (auto staged = node.asked.extract({life, install->staged}))
       node.asked[{life, install->token}] = std::move(staged.mapped());
-  if (const auto* write = std::get_if<world::WriteTaskFile>(&effect))
+  if (const auto* write = core::base::get_if<world::WriteTaskFile>(&effect))
     node.asked[{life, write->token}] = {write->key, std::string(file_prefix) + write->path};
-  if (const auto* gone = std::get_if<world::RemoveAllocDir>(&effect)) {
+  if (const auto* gone = core::base::get_if<world::RemoveAllocDir>(&effect)) {
     std::erase_if(node.there, [&](const auto& entry) { return entry.first.alloc_id == gone->alloc_id; });
     for (auto* keys : {&node.started, &node.ended_well})
       std::erase_if(*keys, [&](const world::TaskKey& key) { return key.alloc_id == gone->alloc_id; });

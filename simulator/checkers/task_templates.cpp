@@ -127,7 +127,7 @@ void TaskTemplates::follow_keys(TrueTime at, File& file) const {
                                                 .denied = unknown,
                                                 .source = &keys,
                                                 .limits = {.steps = 10'000}});
-  const auto* const rendered = outcome ? std::get_if<core::templates::Rendered>(&*outcome) : nullptr;
+  const auto* const rendered = outcome ? core::base::get_if<core::templates::Rendered>(&*outcome) : nullptr;
   file.expected = rendered != nullptr && !rendered->used.empty() ? std::optional(rendered->text) : std::nullopt;
   file.keys = keys.used;
   file.uses_deleted_key = keys.uses_deleted_key;
@@ -171,8 +171,8 @@ std::optional<Violation> TaskTemplates::saw(NodeId node, TrueTime at, const core
     }
   }
   for (const core::world::Effect& effect : effects) {
-    if (const auto* const write = std::get_if<core::world::WriteTaskFile>(&effect)) note_write(node, *write);
-    const auto* const logged = std::get_if<core::world::Logged>(&effect);
+    if (const auto* const write = core::base::get_if<core::world::WriteTaskFile>(&effect)) note_write(node, *write);
+    const auto* const logged = core::base::get_if<core::world::Logged>(&effect);
     if (logged == nullptr || logged->message != "Task event" || !nodes_.contains(node)) continue;
     if (const auto wrong = note_action(node, *logged)) return violation(*wrong);
   }

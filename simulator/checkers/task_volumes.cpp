@@ -33,7 +33,7 @@ std::optional<std::string> missing_mount(const model::TaskGroup& group, const mo
 
 std::optional<Violation> TaskVolumes::saw(NodeId node, TrueTime at, const world::Event& event,
                                           const world::Effects& effects) {
-  if (const auto* made = std::get_if<world::AllocDirMade>(&event); made != nullptr && made->error.empty()) {
+  if (const auto* made = core::base::get_if<world::AllocDirMade>(&event); made != nullptr && made->error.empty()) {
     auto& moves = moves_[node];
     Folders& folders = folders_[node];
     const auto move = moves.find(made->alloc_id);
@@ -46,8 +46,8 @@ std::optional<Violation> TaskVolumes::saw(NodeId node, TrueTime at, const world:
   }
   std::optional<std::string> wrong;
   for (const world::Effect& effect : effects) {
-    if (const auto* gone = std::get_if<world::RemoveAllocDir>(&effect)) folders_[node].erase(gone->alloc_id);
-    if (const auto* make = std::get_if<world::MakeAllocDir>(&effect); make != nullptr && !wrong)
+    if (const auto* gone = core::base::get_if<world::RemoveAllocDir>(&effect)) folders_[node].erase(gone->alloc_id);
+    if (const auto* make = core::base::get_if<world::MakeAllocDir>(&effect); make != nullptr && !wrong)
       wrong = moved(node, *make);
   }
   if (!wrong) return std::nullopt;

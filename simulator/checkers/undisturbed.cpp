@@ -50,15 +50,15 @@ std::optional<std::string> Undisturbed::judge(NodeId node, const core::world::Wr
 
 std::optional<Violation> Undisturbed::saw(NodeId node, TrueTime at, const core::world::Event& event,
                                           const core::world::Effects& effects) {
-  if (const auto* const written = std::get_if<core::world::TaskFileWritten>(&event))
+  if (const auto* const written = core::base::get_if<core::world::TaskFileWritten>(&event))
     if (const auto open = open_writes_.extract({node, written->token}); open && !written->error.empty())
       tasks_[open.mapped()].has_failed_write = true;
   for (const core::world::Effect& effect : effects) {
-    if (const auto* const read = std::get_if<core::world::ReadTaskFile>(&effect))
+    if (const auto* const read = core::base::get_if<core::world::ReadTaskFile>(&effect))
       if (const auto task = tasks_.find(read->key);
           task != tasks_.end() && task->second.life != cluster_.world().life(node))
         coverage_.reached("a restarted agent took up the files of a running task");
-    const auto* const write = std::get_if<core::world::WriteTaskFile>(&effect);
+    const auto* const write = core::base::get_if<core::world::WriteTaskFile>(&effect);
     if (write == nullptr) continue;
     open_writes_[{node, write->token}] = write->key;
     if (const auto wrong = judge(node, *write))

@@ -72,7 +72,7 @@ struct FamilyGroup {
 
 UnplacedJobs::UnplacedJobs(const Cluster& cluster, const Scenario& scenario) : cluster_(cluster), scenario_(scenario) {
   const auto note = [&](const Action& action) {
-    if (const auto* run = std::get_if<RunJob>(&action); run != nullptr && run->id.ends_with('*'))
+    if (const auto* run = core::base::get_if<RunJob>(&action); run != nullptr && run->id.ends_with('*'))
       patterns_.push_back(run->id);
   };
   for (const Entry& entry : scenario.timeline) note(entry.action);
@@ -81,16 +81,16 @@ UnplacedJobs::UnplacedJobs(const Cluster& cluster, const Scenario& scenario) : c
 
 void UnplacedJobs::committed(const Commit& commit) {
   const std::size_t region = cluster_.region_of(commit.sight.node);
-  if (const auto* registration = std::get_if<state::RegisterJob>(commit.command)) {
+  if (const auto* registration = core::base::get_if<state::RegisterJob>(commit.command)) {
     registered(region, registration->job);
-  } else if (const auto* launch = std::get_if<state::LaunchJob>(commit.command)) {
+  } else if (const auto* launch = core::base::get_if<state::LaunchJob>(commit.command)) {
     if (launch->child) registered(region, *launch->child);
-  } else if (const auto* plan = std::get_if<state::ApplyPlanResult>(commit.command)) {
+  } else if (const auto* plan = core::base::get_if<state::ApplyPlanResult>(commit.command)) {
     for (const model::Allocation& alloc : plan->placements) {
       const auto job = jobs_.find({region, alloc.namespace_, alloc.job_id});
       if (job != jobs_.end()) job->second.groups[alloc.task_group].placed = true;
     }
-  } else if (const auto* update = std::get_if<state::UpdateEvals>(commit.command)) {
+  } else if (const auto* update = core::base::get_if<state::UpdateEvals>(commit.command)) {
     for (const model::Evaluation& eval : update->evals)
       evaluated({region, eval.namespace_, eval.job_id}, eval, commit.sight.state);
   }
@@ -176,7 +176,7 @@ UnplacedJobs::Judged UnplacedJobs::judge() const {
         !groups.empty() && std::ranges::all_of(groups, [](const auto& group) { return group.second.empty(); });
     bool expected = false;
     for (const Expectation& expectation : scenario_.expect) {
-      const auto* const of_job = std::get_if<JobAtTheEnd>(&expectation.what);
+      const auto* const of_job = core::base::get_if<JobAtTheEnd>(&expectation.what);
       if (of_job == nullptr || !names(*of_job, name, job)) continue;
       expected = expected || of_job->unplaced || of_job->running == 0U;
       if (of_job->unplaced && all_placed)

@@ -188,7 +188,7 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   if (disk.id != server->id()) disk = {server->id(), disk.number + 1};
   // An older copy has the same id.
   const std::uint64_t disk_number = disk.number + disk_logs_[node]->replacements();
-  const bool closed = std::holds_alternative<core::world::StreamClosed>(event);
+  const bool closed = core::base::holds_alternative<core::world::StreamClosed>(event);
   const Sight sight{node,         node, cluster_.name(node), now.life,          disk_number, at,
                     server->id(), raft, server->state(),     hand_overs_[node], closed};
   server_points_.saw(sight);
@@ -244,7 +244,7 @@ void Watch::look_around(TrueTime at) {
 
 void Watch::note_hand_over(NodeId node, TrueTime at, const core::world::Effects& effects) {
   for (const core::world::Effect& effect : effects) {
-    const auto* const logged = std::get_if<core::world::Logged>(&effect);
+    const auto* const logged = core::base::get_if<core::world::Logged>(&effect);
     if (logged == nullptr || logged->message != "starting leadership transfer") continue;
     hand_overs_[node] = {at, ""};
     for (const core::world::LogField& field : logged->fields)

@@ -21,7 +21,7 @@ bool is_idle(const core::server::Server& server) {
 
 std::optional<std::string> Woken::committed(const Commit& commit) {
   const auto* const garbage =
-      commit.command == nullptr ? nullptr : std::get_if<core::state::DeleteEvals>(commit.command);
+      commit.command == nullptr ? nullptr : core::base::get_if<core::state::DeleteEvals>(commit.command);
   if (garbage == nullptr || commit.before == nullptr) return std::nullopt;
   for (const std::string& id : garbage->alloc_ids)
     if (const auto alloc = commit.before->alloc(id);

@@ -10,7 +10,7 @@ void CommandPoints::committed(const checkers::Commit& commit) {
   if (commit.entry.kind == core::raft::EntryKind::newer_command)
     coverage_.reached("a command of a newer level was written");
   if (commit.command == nullptr) return;
-  std::visit(
+  core::base::visit(
       [&](const auto& command) {
         if constexpr (requires { on(command, commit.sight.state); }) on(command, commit.sight.state);
       },
@@ -52,7 +52,7 @@ void CommandPoints::on(const state::ChangeVariable& command, const state::State&
 
 void CommandPoints::on(const state::PutRows& command, const state::State& now) {
   for (const state::SnapshotEntry& entry : command.rows) {
-    const auto* const put = std::get_if<state::AclTokenRecord>(&entry.record);
+    const auto* const put = core::base::get_if<state::AclTokenRecord>(&entry.record);
     if (put != nullptr && put->token->name.starts_with("JWT-")) coverage_.reached("a user logged in");
     const auto token = put == nullptr ? nullptr : now.row<state::AclTokens>(put->token->accessor_id);
     // It is new here, and was made before.
@@ -64,7 +64,7 @@ void CommandPoints::on(const state::PutRows& command, const state::State& now) {
 
 void CommandPoints::on(const state::DeleteRows& command, const state::State& now) {
   for (const state::SnapshotEntry& entry : command.rows)
-    if (const auto* const gone = std::get_if<state::RootKeyRecord>(&entry.record);
+    if (const auto* const gone = core::base::get_if<state::RootKeyRecord>(&entry.record);
         gone != nullptr && now.row<state::RootKeys>(gone->key->key_id) == nullptr)
       coverage_.reached("a root key was removed");
 }

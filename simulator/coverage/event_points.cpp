@@ -44,18 +44,18 @@ void note(const world::Logged& logged, Coverage& coverage) {
 }
 
 void note_outside(const world::Event& event, Coverage& coverage) {
-  if (const auto* engine = std::get_if<world::EngineAnswered>(&event)) {
+  if (const auto* engine = core::base::get_if<world::EngineAnswered>(&event)) {
     if (engine->code == world::ErrorCode::not_connected) coverage.reached("the container engine could not be reached");
     if (engine->code == world::ErrorCode::timed_out) coverage.reached("a call to the container engine timed out");
-  } else if (const auto* http = std::get_if<world::HttpAnswered>(&event)) {
+  } else if (const auto* http = core::base::get_if<world::HttpAnswered>(&event)) {
     if (http->code == world::ErrorCode::timed_out) coverage.reached("an HTTP call timed out");
-  } else if (const auto* ran = std::get_if<world::ProgramRan>(&event)) {
+  } else if (const auto* ran = core::base::get_if<world::ProgramRan>(&event)) {
     if (ran->exit_code != 0 || !ran->error.empty()) coverage.reached("a program of the host failed");
-  } else if (const auto* folder = std::get_if<world::AllocDirMade>(&event)) {
+  } else if (const auto* folder = core::base::get_if<world::AllocDirMade>(&event)) {
     if (!folder->error.empty()) coverage.reached("a folder or file of a task could not be written");
-  } else if (const auto* made = std::get_if<world::NetworkNamespaceMade>(&event)) {
+  } else if (const auto* made = core::base::get_if<world::NetworkNamespaceMade>(&event)) {
     if (!made->error.empty()) coverage.reached("a network namespace could not be made or removed");
-  } else if (const auto* removed = std::get_if<world::NetworkNamespaceRemoved>(&event)) {
+  } else if (const auto* removed = core::base::get_if<world::NetworkNamespaceRemoved>(&event)) {
     if (!removed->error.empty()) coverage.reached("a network namespace could not be made or removed");
   }
 }
@@ -87,20 +87,20 @@ void EventPoints::note_member(io_sim::NodeId node, std::string_view text) {
 
 void EventPoints::handled(io_sim::NodeId node, bool is_server, const world::Event& event,
                           const world::Effects& effects) {
-  if (std::holds_alternative<world::StreamClosed>(event)) {
+  if (core::base::holds_alternative<world::StreamClosed>(event)) {
     coverage_.reached("a connection broke");
-  } else if (const auto* done = std::get_if<world::DiskBatchDone>(&event)) {
+  } else if (const auto* done = core::base::get_if<world::DiskBatchDone>(&event)) {
     if (!done->error.empty()) coverage_.reached("a disk refused an operation");
-  } else if (const auto* read = std::get_if<world::DirectoryRead>(&event)) {
+  } else if (const auto* read = core::base::get_if<world::DirectoryRead>(&event)) {
     if (!read->error.empty()) coverage_.reached("a folder could not be read");
-  } else if (std::holds_alternative<world::TaskLost>(event)) {
+  } else if (core::base::holds_alternative<world::TaskLost>(event)) {
     coverage_.reached("a restarted client missed a task");
-  } else if (const auto* fetched = std::get_if<world::ArtifactFetched>(&event)) {
+  } else if (const auto* fetched = core::base::get_if<world::ArtifactFetched>(&event)) {
     if (fetched->error.empty())
       coverage_.reached("an artifact was fetched");
     else
       coverage_.reached("an artifact could not be fetched");
-  } else if (const auto* written = std::get_if<world::TaskFileWritten>(&event)) {
+  } else if (const auto* written = core::base::get_if<world::TaskFileWritten>(&event)) {
     if (written->error.empty())
       coverage_.reached("a template was written");
     else
@@ -110,15 +110,15 @@ void EventPoints::handled(io_sim::NodeId node, bool is_server, const world::Even
   }
   bool recovers = false;
   for (const world::Effect& effect : effects) {
-    if (std::holds_alternative<world::Exited>(effect)) coverage_.reached("an agent ended by itself");
-    if (const auto* answered = std::get_if<world::ApiAnswered>(&effect))
+    if (core::base::holds_alternative<world::Exited>(effect)) coverage_.reached("an agent ended by itself");
+    if (const auto* answered = core::base::get_if<world::ApiAnswered>(&effect))
       if (answered->status >= 500 && answered->body.find("No cluster leader") != std::string::npos)
         coverage_.reached("a request was refused for want of a leader");
-    recovers = recovers || std::holds_alternative<world::RecoverTask>(effect);
-    if (const auto* line = std::get_if<world::Logged>(&effect);
+    recovers = recovers || core::base::holds_alternative<world::RecoverTask>(effect);
+    if (const auto* line = core::base::get_if<world::Logged>(&effect);
         line != nullptr && line->message == "task exec session ended")
       coverage_.reached("a command ran inside a task");
-    if (const auto* logged = std::get_if<world::Logged>(&effect); logged != nullptr && is_server) {
+    if (const auto* logged = core::base::get_if<world::Logged>(&effect); logged != nullptr && is_server) {
       note(*logged, coverage_);
       note_member(node, logged->message);
     }

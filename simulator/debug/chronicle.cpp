@@ -84,7 +84,7 @@ std::string rpc_text(const std::string& bytes) {
 
 std::string text_of(const world::Event& event) {
   std::string out;
-  if (const auto* received = std::get_if<world::StreamReceived>(&event)) out = rpc_text(received->bytes);
+  if (const auto* received = core::base::get_if<world::StreamReceived>(&event)) out = rpc_text(received->bytes);
   if (out.empty()) out = core::describe::text_of(event);
   if (out.size() > longest_line) out.replace(longest_line, std::string::npos, "...");
   return out;
@@ -105,13 +105,13 @@ std::uint64_t Chronicle::cause_of(io_sim::NodeId node, const world::Event& event
     const auto found = in.find(key);
     return found == in.end() ? 0 : found->second;
   };
-  if (std::holds_alternative<world::Woken>(event)) return look(last_, node);
-  const std::uint64_t key = std::visit(Key{node}, event);
+  if (core::base::holds_alternative<world::Woken>(event)) return look(last_, node);
+  const std::uint64_t key = core::base::visit(Key{node}, event);
   return key == 0 ? 0 : look(sent_, key);
 }
 
 void Chronicle::remember(io_sim::NodeId node, std::uint64_t number, const world::Effect& effect) {
-  if (const std::uint64_t key = std::visit(Key{node}, effect); key != 0) sent_[key] = number;
+  if (const std::uint64_t key = core::base::visit(Key{node}, effect); key != 0) sent_[key] = number;
 }
 
 const std::string& Chronicle::text(std::uint64_t number) const {

@@ -30,7 +30,7 @@ Expectations::Expectations(Cluster& cluster, const Scenario& scenario, Happening
       for (const Comparison& comparison : condition.all)
         if (comparison.quantity.kind == Quantity::Kind::count_of) count(comparison.quantity.of, from, to);
     };
-    std::visit(
+    core::base::visit(
         [&]<class T>(const T& one) {
           if constexpr (std::same_as<T, AtTheEnd>) {
             count_all(one.condition, {}, std::nullopt);
@@ -61,7 +61,7 @@ bool Expectations::within(core::Duration from, const std::optional<core::Duratio
 }
 
 void Expectations::wait_for(std::size_t number) {
-  const auto& eventually = std::get<Eventually>(scenario_.expect[number].what);
+  const auto& eventually = core::base::get<Eventually>(scenario_.expect[number].what);
   if (!within(eventually.from, std::nullopt) || progress_[number].due) return;
   const TrueTime due = cluster_.world().now() + eventually.within;
   progress_[number].due = due;
@@ -73,7 +73,7 @@ void Expectations::wait_for(std::size_t number) {
 }
 
 void Expectations::is_due(std::size_t number) {
-  const auto& eventually = std::get<Eventually>(scenario_.expect[number].what);
+  const auto& eventually = core::base::get<Eventually>(scenario_.expect[number].what);
   look_at(scenario_.expect[number], progress_[number]);
   if (progress_[number].due)
     fall(fmt::format("{}: condition not met within {}: {}", scenario_.line_of(scenario_.expect[number].place),
@@ -90,9 +90,9 @@ void Expectations::read(NodeId node, const core::world::Logged& logged) {
   const auto is_in_line = [&](const std::string& text) { return line.contains(text); };
   for (std::size_t i = 0; i < scenario_.expect.size(); ++i) {
     const Expectation& expectation = scenario_.expect[i];
-    if (const auto* logs = std::get_if<Logs>(&expectation.what); logs != nullptr && is_in_line(logs->text))
+    if (const auto* logs = core::base::get_if<Logs>(&expectation.what); logs != nullptr && is_in_line(logs->text))
       progress_[i].is_logged = true;
-    const auto* const quiet = std::get_if<NoWarning>(&expectation.what);
+    const auto* const quiet = core::base::get_if<NoWarning>(&expectation.what);
     if (quiet != nullptr && logged.level >= core::world::LogLevel::warn && within(quiet->from, quiet->to) &&
         std::ranges::none_of(quiet->except, is_in_line))
       fall(fmt::format("{}: {} logs \"{}\"", scenario_.line_of(expectation.place), cluster_.name(node), line));
@@ -102,7 +102,7 @@ void Expectations::read(NodeId node, const core::world::Logged& logged) {
 void Expectations::handled(NodeId node, TrueTime at, const core::world::Event&, const core::world::Effects& effects) {
   if (reads_logs_)
     for (const core::world::Effect& effect : effects)
-      if (const auto* logged = std::get_if<core::world::Logged>(&effect)) read(node, *logged);
+      if (const auto* logged = core::base::get_if<core::world::Logged>(&effect)) read(node, *logged);
   if (!looks_) return;
   const core::server::Server* const server = cluster_.server(node);
   std::uint64_t& applied = applied_[cluster_.region_of(node)];
@@ -118,7 +118,7 @@ void Expectations::look() {
 }
 
 void Expectations::look_at(const Expectation& expectation, Progress& progress) {
-  std::visit(
+  core::base::visit(
       [&]<class T>(const T& one) {
         if constexpr (std::same_as<T, Always> || std::same_as<T, Never>) {
           constexpr bool wanted = std::same_as<T, Always>;
@@ -168,20 +168,20 @@ std::string Expectations::shown(const Condition& condition, const Progress& prog
 std::optional<std::string> Expectations::wrong_at_the_end(const Expectation& expectation,
                                                           const Progress& progress) const {
   const std::string line = scenario_.line_of(expectation.place);
-  if (const auto* end = std::get_if<AtTheEnd>(&expectation.what)) {
+  if (const auto* end = core::base::get_if<AtTheEnd>(&expectation.what)) {
     if (!holds_now(end->condition, progress).value_or(false))
       return fmt::format("{}: condition not met at the end: {}", line, shown(end->condition, progress));
-  } else if (const auto* eventually = std::get_if<Eventually>(&expectation.what)) {
+  } else if (const auto* eventually = core::base::get_if<Eventually>(&expectation.what)) {
     const bool begins_later = !eventually->after && !within(eventually->from, std::nullopt);
     if (progress.due || begins_later)
       return fmt::format("{}: condition not met yet: {}", line, shown(eventually->condition, progress));
-  } else if (const auto* count = std::get_if<CountOf>(&expectation.what)) {
+  } else if (const auto* count = core::base::get_if<CountOf>(&expectation.what)) {
     if (progress.counts[0] < count->is.low)
       return fmt::format("{}: {} happened {} times, expected at least {}", line, happening_text(count->happening),
                          progress.counts[0], count->is.low);
-  } else if (const auto* logs = std::get_if<Logs>(&expectation.what)) {
+  } else if (const auto* logs = core::base::get_if<Logs>(&expectation.what)) {
     if (!progress.is_logged) return fmt::format("{}: no agent has logged \"{}\"", line, logs->text);
-  } else if (const auto* job = std::get_if<JobAtTheEnd>(&expectation.what)) {
+  } else if (const auto* job = core::base::get_if<JobAtTheEnd>(&expectation.what)) {
     for (const auto& [kind, wanted, word] : {std::tuple{Quantity::Kind::job_running, job->running, "running"},
                                              std::tuple{Quantity::Kind::job_complete, job->complete, "complete"}}) {
       const auto value = measure({kind, job->job, job->region, {}}, cluster_);

@@ -39,7 +39,7 @@ std::optional<io_sim::Edge> edge_of(Happening::Kind kind) {
 
 template <class... Answers>
 bool is_any_of(const core::world::Event& event) {
-  return (std::holds_alternative<Answers>(event) || ...);
+  return (core::base::holds_alternative<Answers>(event) || ...);
 }
 
 bool ends_a_step(const core::world::Event& event) {

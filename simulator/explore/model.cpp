@@ -17,7 +17,7 @@ namespace {
 
 // Stamps are for leases, which no safety rests on; as bytes they would make every message another.
 void forget_the_time(Message& message) {
-  std::visit(
+  core::base::visit(
       [](auto& what) {
         if constexpr (requires { what.sent_ns; }) what.sent_ns = 0;
       },
@@ -98,7 +98,7 @@ void Model::alternatives(const State& state, const std::optional<Choice>& usual,
     if (state.left.delays > 0) add(ChoiceKind::slow_disk, at);
   } else {
     const Parcel& first = state.under_way.front();
-    const bool message = std::holds_alternative<MessageReceived>(*first.event);
+    const bool message = core::base::holds_alternative<MessageReceived>(*first.event);
     sender = first.from;
     if (state.left.losses > 0 && message) add(ChoiceKind::lose, at);
     if (state.left.duplicates > 0 && message) add(ChoiceKind::duplicate, at);
@@ -207,12 +207,12 @@ void Model::handle(State& state, std::size_t at, const Event& event) {
 
 void Model::carry_out_effects(State& state, std::size_t at) {
   for (Effect& effect : effects_) {
-    if (auto* send = std::get_if<Send>(&effect)) {
+    if (auto* send = core::base::get_if<Send>(&effect)) {
       const std::size_t to = number(send->to);
       if (!alive(state, to)) continue;  // refused
       forget_the_time(send->message);
       state.under_way.push_back(parcel(at, to, MessageReceived{name(at), std::move(send->message)}));
-    } else if (auto* persist = std::get_if<Persist>(&effect)) {
+    } else if (auto* persist = core::base::get_if<Persist>(&effect)) {
       state.servers[at]->writes.push_back(std::move(*persist));
     }
   }
@@ -259,7 +259,7 @@ void Model::rehash(Server& server) {
 
 Parcel Model::parcel(std::size_t from, std::size_t to, Event event) {
   bytes_.clear();
-  if (const auto* message = std::get_if<MessageReceived>(&event)) append_fingerprint(message->message, bytes_);
+  if (const auto* message = core::base::get_if<MessageReceived>(&event)) append_fingerprint(message->message, bytes_);
   core::describe::Hasher hasher;
   hasher.add(std::uint64_t{from << 8 | to});
   hasher.add(std::string_view(bytes_));
@@ -269,7 +269,7 @@ Parcel Model::parcel(std::size_t from, std::size_t to, Event event) {
 
 std::string Model::text(const State& state, Choice choice) const {
   const auto of = [](const Parcel& parcel) {
-    const auto* message = std::get_if<MessageReceived>(parcel.event.get());
+    const auto* message = core::base::get_if<MessageReceived>(parcel.event.get());
     return message != nullptr ? core::describe::text_of(message->message) : std::string("the connection closed");
   };
   const std::string at = name(choice.which);

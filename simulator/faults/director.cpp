@@ -99,7 +99,7 @@ namespace {
 
 // What the cluster does not do to itself, nor its operators in good order.
 bool breaks_something(const Action& action) {
-  return std::visit(
+  return core::base::visit(
       []<class T>(const T&) {
         return !std::same_as<T, RunJob> && !std::same_as<T, StopJob> && !std::same_as<T, OperatorCommand> &&
                !std::same_as<T, ConsulKey> && !std::same_as<T, Drain> && !std::same_as<T, Start> &&
@@ -112,17 +112,17 @@ bool breaks_something(const Action& action) {
 
 // Without "for" the others last until something mends them, or the faults end.
 bool ends_at_once(const Action& action) {
-  return std::holds_alternative<Restart>(action) || std::holds_alternative<Reformat>(action) ||
-         std::holds_alternative<Clone>(action) || std::holds_alternative<Replace>(action) ||
-         std::holds_alternative<Reboot>(action) || std::holds_alternative<EngineRestart>(action) ||
-         std::holds_alternative<OutOfMemory>(action);
+  return core::base::holds_alternative<Restart>(action) || core::base::holds_alternative<Reformat>(action) ||
+         core::base::holds_alternative<Clone>(action) || core::base::holds_alternative<Replace>(action) ||
+         core::base::holds_alternative<Reboot>(action) || core::base::holds_alternative<EngineRestart>(action) ||
+         core::base::holds_alternative<OutOfMemory>(action);
 }
 
 }  // namespace
 
 void Director::perform(const Action& action, Operation operation, Doing doing) {
   // What is left out counts too: no other job is called otherwise for it.
-  if (std::holds_alternative<RunJob>(action)) ++last_job_;
+  if (core::base::holds_alternative<RunJob>(action)) ++last_job_;
   lasts_on_ = false;
   if (only_ == nullptr || only_->contains(operation)) {
     carried_out_.push_back(operation);
@@ -136,7 +136,7 @@ void Director::perform(const Action& action, Operation operation, Doing doing) {
           if (ended) ended();
         };
     }
-    std::visit([&](const auto& one) { act(doing, one); }, action);
+    core::base::visit([&](const auto& one) { act(doing, one); }, action);
   }
   // Left out, or there was nobody to do it to.
   if (doing.ended && !lasts_on_) doing.ended();

@@ -97,7 +97,7 @@ bool Director::may_mean(const Selector& selector, std::size_t region) const {
 // Whether as many servers of each region that it may meet would still be up as a quorum needs, if this one took
 // another.
 bool Director::leaves_quorum(const Nemesis& nemesis) const {
-  const bool takes = std::visit(
+  const bool takes = core::base::visit(
       []<class T>(const T&) {
         return std::same_as<T, Crash> || std::same_as<T, PowerLoss> || std::same_as<T, Restart> ||
                std::same_as<T, Reformat> || std::same_as<T, Clone> || std::same_as<T, RemoveData> ||

@@ -152,8 +152,8 @@ class Load final : io_sim::Watcher {
 
   void handled(io_sim::NodeId /*node*/, io_sim::TrueTime /*at*/, const core::world::Event& event,
                const core::world::Effects& /*effects*/) override {
-    if (std::holds_alternative<core::world::TaskStarted>(event)) ++around_.tally.tasks_started;
-    if (std::holds_alternative<core::world::TaskExited>(event)) ++around_.tally.tasks_ended;
+    if (core::base::holds_alternative<core::world::TaskStarted>(event)) ++around_.tally.tasks_started;
+    if (core::base::holds_alternative<core::world::TaskExited>(event)) ++around_.tally.tasks_ended;
   }
 
   const LoadSettings& settings_;

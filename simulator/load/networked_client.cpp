@@ -16,7 +16,7 @@ NetworkedClient::~NetworkedClient() {
 void NetworkedClient::handle(core::Now now, const world::Event& event, world::Effects& effects) {
   world::Effects said;
   const bool is_only_for_sockets =
-      std::holds_alternative<world::Woken>(event) && !arrived_.empty() && agent_.deadline() > now.instant;
+      core::base::holds_alternative<world::Woken>(event) && !arrived_.empty() && agent_.deadline() > now.instant;
   for (const world::Event& one : std::exchange(arrived_, {})) agent_.handle(now, one, said);
   if (!is_only_for_sockets) agent_.handle(now, event, said);
   for (world::Effect& effect : said)
@@ -24,20 +24,20 @@ void NetworkedClient::handle(core::Now now, const world::Event& event, world::Ef
 }
 
 bool NetworkedClient::carry_out(const world::Effect& effect) {
-  if (const auto* const wanted = std::get_if<world::OpenStream>(&effect)) {
+  if (const auto* const wanted = core::base::get_if<world::OpenStream>(&effect)) {
     open(*wanted);
-  } else if (const auto* const send = std::get_if<world::SendStream>(&effect)) {
+  } else if (const auto* const send = core::base::get_if<world::SendStream>(&effect)) {
     const auto found = find(send->stream);
     if (found == connections_.end()) return true;
     note_sent(found->second, send->bytes);
     around_.sockets.send(found->first, send->bytes);
-  } else if (const auto* const close = std::get_if<world::CloseStream>(&effect)) {
+  } else if (const auto* const close = core::base::get_if<world::CloseStream>(&effect)) {
     const auto found = find(close->stream);
     if (found == connections_.end()) return true;
     if (found->second.is_answered) around_.limits.given_up(found->second.server);
     around_.sockets.close(found->first);
     forget(found);
-  } else if (const auto* const line = std::get_if<world::Logged>(&effect)) {
+  } else if (const auto* const line = core::base::get_if<world::Logged>(&effect)) {
     around_.tally.note(*line);
   } else {
     return false;
@@ -56,9 +56,9 @@ void NetworkedClient::note_sent(Connection& connection, std::string_view bytes) 
   std::vector<rpc::Envelope> calls;
   core::check(connection.sent.read(bytes, calls).has_value(), "the RPC frames that a client sends must be valid");
   for (const rpc::Envelope& call : calls) {
-    if (std::holds_alternative<rpc::NodeRegister>(call.body)) connection.registration = call.call;
-    if (std::holds_alternative<rpc::NodeAllocsWanted>(call.body)) set_watch(connection, call.call);
-    if (!std::holds_alternative<rpc::NodeHeartbeat>(call.body)) continue;
+    if (core::base::holds_alternative<rpc::NodeRegister>(call.body)) connection.registration = call.call;
+    if (core::base::holds_alternative<rpc::NodeAllocsWanted>(call.body)) set_watch(connection, call.call);
+    if (!core::base::holds_alternative<rpc::NodeHeartbeat>(call.body)) continue;
     if (connection.heartbeat != CallId{}) ++around_.tally.heartbeats_failed;  // the previous heartbeat was abandoned
     connection.heartbeat = call.call;
     connection.heartbeat_sent = wall_clock();
@@ -71,7 +71,7 @@ void NetworkedClient::note_received(Connection& connection, std::string_view byt
   if (!connection.received.read(bytes, replies)) return;  // the agent logs the error and closes the stream
   for (const rpc::Envelope& reply : replies) {
     if (!reply.reply || reply.call == CallId{}) continue;
-    const bool is_heard = std::holds_alternative<rpc::NodeHeard>(reply.body);
+    const bool is_heard = core::base::holds_alternative<rpc::NodeHeard>(reply.body);
     if (reply.call == connection.watch) set_watch(connection, {});
     if (reply.call == connection.registration && is_heard && !std::exchange(is_registered_, true))
       ++around_.tally.registered;

@@ -130,7 +130,7 @@ void Promises::applied(WallTime now, const state::Command& command, const state:
 // Returns the oldest state index that the command can be based on, or 0 if unknown. The state that a plan was computed
 // from always includes the plan's evaluation and the job's previous plan.
 std::uint64_t Promises::oldest_index_for(const state::Command& command) {
-  const auto* const plan = std::get_if<state::ApplyPlanResult>(&command);
+  const auto* const plan = core::base::get_if<state::ApplyPlanResult>(&command);
   const auto eval = plan == nullptr ? nullptr : state_.eval(plan->eval_id);
   if (eval == nullptr) return 0;
   std::uint64_t& last = last_plans_[state::job_key(eval->namespace_, eval->job_id)];

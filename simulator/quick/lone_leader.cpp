@@ -54,7 +54,7 @@ void LoneLeader::turn(core::base::FunctionRef<void(core::Now, server::Effects&)>
   act(agenda_.now(), effects);
   duties_->scheduling().schedule(agenda_.now(), effects);
   for (const core::world::Effect& effect : world) {
-    const auto* const compute = std::get_if<core::world::Compute>(&effect);
+    const auto* const compute = core::base::get_if<core::world::Compute>(&effect);
     if (compute == nullptr) continue;
     compute->work->run();
     agenda_.after(rng_.between(core::Duration{1}, 4 * slowness_), [this, token = compute->token] {
@@ -62,7 +62,7 @@ void LoneLeader::turn(core::base::FunctionRef<void(core::Now, server::Effects&)>
     });
   }
   for (server::Output& output : outputs)
-    if (auto* const reply = std::get_if<server::Reply>(&output))
+    if (auto* const reply = core::base::get_if<server::Reply>(&output))
       if (const auto call = calls_.extract(reply->call.value)) call.mapped()(reply->body);
 }
 
@@ -105,8 +105,8 @@ void LoneLeader::request(core::api::Request request, std::function<void(const co
   request.verified = true;
   core::api::Outcome outcome =
       core::api::route(LeaderView(state_), request, agenda_.now(), agenda_.instant(), false, rng_);
-  if (const auto* const answer = std::get_if<core::api::Answer>(&outcome)) return answered(*answer);
-  auto* const write = std::get_if<core::api::Write>(&outcome);
+  if (const auto* const answer = core::base::get_if<core::api::Answer>(&outcome)) return answered(*answer);
+  auto* const write = core::base::get_if<core::api::Write>(&outcome);
   core::check(write != nullptr && write->next == nullptr,
               "a generated request must either be answered directly or write exactly one command");
   auto applied = [this, request = std::move(request), answered = std::move(answered), answer = std::move(write->answer),
@@ -122,7 +122,7 @@ void LoneLeader::call(const Body& body, std::function<void(const Body&)> answere
   calls_.emplace(caller.call.value, std::move(answered));
   turn([&](core::Now now, server::Effects& effects) {
     server::Nodes& nodes = std::get<server::Nodes>(duties_->all);
-    std::visit(
+    core::base::visit(
         [&](const auto& one) {
           if constexpr (requires { nodes.serve(now, caller, one, effects); }) nodes.serve(now, caller, one, effects);
         },

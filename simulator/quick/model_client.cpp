@@ -43,7 +43,7 @@ void ModelClient::call(const Body& body, Answered answered) {
 
 void ModelClient::register_node() {
   call(core::wire::rpc::NodeRegister{node_, life_}, [this](const Body& answer) {
-    const auto* const heard = std::get_if<core::wire::rpc::NodeHeard>(&answer);
+    const auto* const heard = core::base::get_if<core::wire::rpc::NodeHeard>(&answer);
     if (heard == nullptr) return after(retry_after, [this] { register_node(); });
     if (heard->stamp != 0) stamp_ = heard->stamp;
     after(10ms, [this] { heartbeat(); });
@@ -53,7 +53,7 @@ void ModelClient::register_node() {
 void ModelClient::heartbeat() {
   const core::wire::rpc::NodeHeartbeat beat{node_->id, node_->secret_id, core::model::NodeStatus::ready, life_, stamp_};
   call(beat, [this](const Body& answer) {
-    const auto* const heard = std::get_if<core::wire::rpc::NodeHeard>(&answer);
+    const auto* const heard = core::base::get_if<core::wire::rpc::NodeHeard>(&answer);
     if (heard == nullptr) return after(retry_after, [this] { register_node(); });
     if (heard->stamp != 0) stamp_ = heard->stamp;
     last_heard_ = agenda_.instant();
@@ -127,7 +127,7 @@ void ModelClient::report() {
   is_reporting_ = true;
   call(update, [this](const Body& answer) {
     is_reporting_ = false;
-    look_after(std::holds_alternative<core::wire::rpc::Failure>(answer) ? retry_after : 200ms);
+    look_after(core::base::holds_alternative<core::wire::rpc::Failure>(answer) ? retry_after : 200ms);
   });
 }
 

@@ -165,7 +165,7 @@ class Play final : private promises::Hosts {
     const auto pause = dice.one_of<core::Duration>({16s, 16s, 6s, 6s, 2s, 300ms, 0s, 40s});
     const generated::Step step = generated::draw_step(dice, mix_, leader_.state(), desk_);
     tell(step.text);
-    std::visit([this](const auto& action) { carry_out(action); }, step.action);
+    core::base::visit([this](const auto& action) { carry_out(action); }, step.action);
     pass(pause);
   }
 

@@ -237,7 +237,7 @@ class ApiReader {
     if (!error_.empty()) return;
     bool reads_all = may_read("no-such-namespace");
     for (const core::state::Record& record : out_.settings)
-      if (const auto* const one = std::get_if<core::state::NamespaceRecord>(&record))
+      if (const auto* const one = core::base::get_if<core::state::NamespaceRecord>(&record))
         reads_all = reads_all && may_read(one->namespace_->name);
     if (!reads_all) {
       out_.notes.doubts.emplace_back(

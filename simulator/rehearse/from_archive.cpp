@@ -22,9 +22,9 @@ core::WallTime time_of_archive(const std::string& id) {
 
 void take_record(Capture& out, const core::state::State& state, const core::state::Record& record) {
   using namespace core::state;
-  if (const auto* const node = std::get_if<NodeRecord>(&record)) {
+  if (const auto* const node = core::base::get_if<NodeRecord>(&record)) {
     out.nodes.push_back(*node->node);
-  } else if (const auto* const job = std::get_if<JobRecord>(&record)) {
+  } else if (const auto* const job = core::base::get_if<JobRecord>(&record)) {
     out.region = job->job->region;
     if (job->job->status == model::JobStatus::dead) return;
     out.jobs.push_back(job->job);
@@ -32,15 +32,17 @@ void take_record(Capture& out, const core::state::State& state, const core::stat
       out.versions.push_back(version);
       return true;
     });
-  } else if (const auto* const alloc = std::get_if<AllocRecord>(&record)) {
+  } else if (const auto* const alloc = core::base::get_if<AllocRecord>(&record)) {
     if (const auto whole = state.alloc(alloc->alloc->id); whole->job != nullptr) out.allocs.push_back(*whole);
-  } else if (const auto* const deployment = std::get_if<DeploymentRecord>(&record)) {
+  } else if (const auto* const deployment = core::base::get_if<DeploymentRecord>(&record)) {
     out.deployments.push_back(*deployment->deployment);
-  } else if (const auto* const eval = std::get_if<EvalRecord>(&record)) {
+  } else if (const auto* const eval = core::base::get_if<EvalRecord>(&record)) {
     if (!eval->eval->terminal()) out.open_evals.push_back(*eval->eval);
-  } else if (std::holds_alternative<SchedulerConfigRecord>(record) || std::holds_alternative<NodePoolRecord>(record) ||
-             std::holds_alternative<NamespaceRecord>(record) || std::holds_alternative<HostVolumeRecord>(record) ||
-             std::holds_alternative<HostVolumeClaimRecord>(record)) {
+  } else if (core::base::holds_alternative<SchedulerConfigRecord>(record) ||
+             core::base::holds_alternative<NodePoolRecord>(record) ||
+             core::base::holds_alternative<NamespaceRecord>(record) ||
+             core::base::holds_alternative<HostVolumeRecord>(record) ||
+             core::base::holds_alternative<HostVolumeClaimRecord>(record)) {
     out.settings.push_back(record);
   }
 }

@@ -39,8 +39,8 @@ Observer::Observer(const Cluster& cluster, const Replica& replica)
 // Marks the host as changed when a task starts or a disk write completes. A client writes every allocation change to
 // disk, so this also catches changes made by the servers.
 void Observer::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
-  if (std::holds_alternative<core::world::TaskStarted>(event) ||
-      std::holds_alternative<core::world::DiskBatchDone>(event))
+  if (core::base::holds_alternative<core::world::TaskStarted>(event) ||
+      core::base::holds_alternative<core::world::DiskBatchDone>(event))
     hosts_[node].changed = true;
 }
 
@@ -58,16 +58,16 @@ void Observer::committed(const core::state::Command& command) {
     change.last = elapsed();
     change.names.push_back(node == nullptr ? node_id : node->name);
   };
-  if (const auto* const status = std::get_if<core::state::UpdateNodeStatus>(&command)) {
+  if (const auto* const status = core::base::get_if<core::state::UpdateNodeStatus>(&command)) {
     note(status->status == model::NodeStatus::down           ? "the servers mark {} down"
          : status->status == model::NodeStatus::disconnected ? "the servers mark {} disconnected"
                                                              : "the servers receive heartbeats from {} again",
          status->node_id);
-  } else if (const auto* const drain = std::get_if<core::state::DrainNode>(&command)) {
+  } else if (const auto* const drain = core::base::get_if<core::state::DrainNode>(&command)) {
     if (drain->complete) note("the drain of {} is complete", drain->node_id);
-  } else if (const auto* const again = std::get_if<core::state::RegisterNode>(&command)) {
+  } else if (const auto* const again = core::base::get_if<core::state::RegisterNode>(&command)) {
     registered_.insert(again->node.name);
-  } else if (const auto* const update = std::get_if<core::state::UpdateEvals>(&command)) {
+  } else if (const auto* const update = core::base::get_if<core::state::UpdateEvals>(&command)) {
     for (const model::Evaluation& eval : update->evals)
       for (const auto& [name, failure] : eval.failed_tg_allocs) {
         Group& group = group_of({eval.namespace_, eval.job_id, name});

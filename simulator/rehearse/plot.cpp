@@ -58,9 +58,9 @@ void add_declarations(yaml::Map& into, yaml::Map declared) {
     const auto own = std::ranges::find_if(into, [&](const auto& one) { return one.first.name == entry.first.name; });
     if (own == into.end()) {
       into.push_back(std::move(entry));
-    } else if (auto* const list = std::get_if<yaml::List>(&own->second.content); list && entry.second.list()) {
+    } else if (auto* const list = core::base::get_if<yaml::List>(&own->second.content); list && entry.second.list()) {
       list->insert(list->end(), entry.second.list()->begin(), entry.second.list()->end());
-    } else if (auto* const map = std::get_if<yaml::Map>(&own->second.content); map && entry.second.map()) {
+    } else if (auto* const map = core::base::get_if<yaml::Map>(&own->second.content); map && entry.second.map()) {
       map->insert(map->end(), entry.second.map()->begin(), entry.second.map()->end());
     }
   }
@@ -73,7 +73,7 @@ std::expected<Scenario, std::string> read_story(const std::string& file, const C
   if (!text) return std::unexpected(fmt::format("{}: found {}, expected a scenario", file, files.why_not(file)));
   auto root = yaml::parse(*text);
   if (!root) return std::unexpected(root.error().text(file));
-  auto* const map = std::get_if<yaml::Map>(&root->content);
+  auto* const map = core::base::get_if<yaml::Map>(&root->content);
   if (map == nullptr) return std::unexpected(fmt::format("{}: found {}, expected a scenario", file, root->describe()));
   for (const yaml::Entry& entry : *map)
     if (std::ranges::find(story_keys, entry.first.name) == story_keys.end())
@@ -86,7 +86,7 @@ std::expected<Scenario, std::string> read_story(const std::string& file, const C
   auto declared =
       yaml::parse(declarations(core::hcl::decode_text(*text), job_file, capture, replica), declarations_file);
   if (!declared) return std::unexpected(declared.error().text(source));
-  add_declarations(*map, std::get<yaml::Map>(std::move(declared->content)));
+  add_declarations(*map, core::base::get<yaml::Map>(std::move(declared->content)));
   Reading reading{&files, {file, source}, {}};
   Scenario out;
   out.file = file;
@@ -115,10 +115,10 @@ std::string refusal_of_story(const Scenario& scenario, const Replica& replica) {
   };
   const auto check_entry = [&](const auto& entry) {
     each_selector(entry.action, check_selector);
-    const auto* const command = std::get_if<OperatorCommand>(&entry.action);
+    const auto* const command = core::base::get_if<OperatorCommand>(&entry.action);
     const bool runs_job =
         command != nullptr && (command->words.contains("job run") || command->words.starts_with("run "));
-    if (runs_job || std::holds_alternative<RunJob>(entry.action))
+    if (runs_job || core::base::holds_alternative<RunJob>(entry.action))
       out = scenario.line_of(entry.place) +
             ": in a rehearsal, submit jobs only with entries of the form {at: 10s, run: web.nomad}";
   };
@@ -152,7 +152,7 @@ std::expected<Plot, std::string> load_plot(const std::string& file, const Captur
   for (Entry& entry : out.scenario.timeline) entry.to = entry.to.value_or(out.scenario.until);
   for (Nemesis& nemesis : out.scenario.nemeses) nemesis.to = nemesis.to.value_or(out.scenario.until);
   for (Entry& entry : std::exchange(out.scenario.timeline, {})) {
-    const auto* const run = std::get_if<RunJob>(&entry.action);
+    const auto* const run = core::base::get_if<RunJob>(&entry.action);
     const bool is_plain_run = run != nullptr && entry.at && entry.at->low == entry.at->high && !entry.times &&
                               entry.chance.low == 1 && !run->count && !run->memory_mb && run->id.empty();
     if (!is_plain_run) {
@@ -179,7 +179,7 @@ void postpone(Scenario& scenario, Duration warm_up) {
   }
   std::ranges::for_each(scenario.nemeses, move_window);
   for (Expectation& expectation : scenario.expect)
-    std::visit(
+    core::base::visit(
         [&](auto& one) {
           if constexpr (requires { one.from; }) one.from += warm_up;
           if constexpr (requires { one.to; })

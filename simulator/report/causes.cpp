@@ -83,7 +83,7 @@ std::uint64_t Causes::add(NodeId node, TrueTime when, const world::Event& event)
   entry.node = node;
   entry.kind = static_cast<std::uint8_t>(event.index());
   entry.previous = std::exchange(last_of_[node], count_);
-  entry.edge = std::holds_alternative<world::Woken>(event) ? Edge::timer : Edge::earlier;
+  entry.edge = core::base::holds_alternative<world::Woken>(event) ? Edge::timer : Edge::earlier;
   // Every now and then: what is too old to be looked up goes.
   if (count_ % most_events == 0) {
     std::erase_if(asked_, [&](const auto& one) { return !remembers(one.second); });
@@ -103,11 +103,13 @@ void Causes::came_of(std::uint64_t event, const Sent& sent) {
 
 void Causes::asked(std::uint64_t event, NodeId node, std::uint64_t life, const world::Effect& effect) {
   const auto note = [&](std::uint8_t what, std::uint64_t token) { asked_[{node, life, what, token}] = event; };
-  if (const auto* batch = std::get_if<world::DiskBatch>(&effect)) return note(of_disk, batch->token.value);
-  if (const auto* read = std::get_if<world::ReadDirectory>(&effect)) return note(of_disk, read->token.value);
-  if (const auto* compute = std::get_if<world::Compute>(&effect)) return note(of_computation, compute->token.value);
-  if (const auto* start = std::get_if<world::StartTask>(&effect)) return note(of_task, number_of(start->key));
-  if (const auto* recover = std::get_if<world::RecoverTask>(&effect)) return note(of_task, number_of(recover->key));
+  if (const auto* batch = core::base::get_if<world::DiskBatch>(&effect)) return note(of_disk, batch->token.value);
+  if (const auto* read = core::base::get_if<world::ReadDirectory>(&effect)) return note(of_disk, read->token.value);
+  if (const auto* compute = core::base::get_if<world::Compute>(&effect))
+    return note(of_computation, compute->token.value);
+  if (const auto* start = core::base::get_if<world::StartTask>(&effect)) return note(of_task, number_of(start->key));
+  if (const auto* recover = core::base::get_if<world::RecoverTask>(&effect))
+    return note(of_task, number_of(recover->key));
 }
 
 void Causes::answers(std::uint64_t event, NodeId node, std::uint64_t life, const world::Event& answer) {
@@ -118,19 +120,19 @@ void Causes::answers(std::uint64_t event, NodeId node, std::uint64_t life, const
     at(event).edge = edge;
     if (!keeps) asked_.erase(found);
   };
-  if (const auto* done = std::get_if<world::DiskBatchDone>(&answer))
+  if (const auto* done = core::base::get_if<world::DiskBatchDone>(&answer))
     return look(of_disk, done->token.value, Edge::disk, false);
-  if (const auto* read = std::get_if<world::DirectoryRead>(&answer))
+  if (const auto* read = core::base::get_if<world::DirectoryRead>(&answer))
     return look(of_disk, read->token.value, Edge::disk, false);
-  if (const auto* computed = std::get_if<world::Computed>(&answer))
+  if (const auto* computed = core::base::get_if<world::Computed>(&answer))
     return look(of_computation, computed->token.value, Edge::computation, false);
-  if (const auto* started = std::get_if<world::TaskStarted>(&answer))
+  if (const auto* started = core::base::get_if<world::TaskStarted>(&answer))
     return look(of_task, number_of(started->key), Edge::task, true);
-  if (const auto* failed = std::get_if<world::TaskStartFailed>(&answer))
+  if (const auto* failed = core::base::get_if<world::TaskStartFailed>(&answer))
     return look(of_task, number_of(failed->key), Edge::task, false);
-  if (const auto* exited = std::get_if<world::TaskExited>(&answer))
+  if (const auto* exited = core::base::get_if<world::TaskExited>(&answer))
     return look(of_task, number_of(exited->key), Edge::task, false);
-  if (const auto* lost = std::get_if<world::TaskLost>(&answer))
+  if (const auto* lost = core::base::get_if<world::TaskLost>(&answer))
     return look(of_task, number_of(lost->key), Edge::task, false);
 }
 

@@ -291,7 +291,7 @@ std::vector<ClusterEvent> ClusterEventReader::read(const checkers::Commit& commi
   const core::state::State before = region.state;
   if (!region.state.apply(commit.entry.index.value, *commit.command).error.empty()) return {};
   Reading reading(cluster_, number, region, before);
-  std::visit(reading, *commit.command);
+  core::base::visit(reading, *commit.command);
   return reading.take();
 }
 

@@ -130,7 +130,7 @@ bool is_of_a_name(char c) { return std::isalnum(static_cast<unsigned char>(c)) !
 
 std::vector<Deed> deeds_of(const state::Command& command, const state::State& after) {
   Telling telling(after);
-  std::visit(telling, command);
+  core::base::visit(telling, command);
   return telling.take();
 }
 

@@ -32,14 +32,14 @@ std::optional<std::uint64_t> number(const describe::Type& type, const void* at) 
 }
 
 Family family_of(const core::raft::Message& message) {
-  if (std::holds_alternative<core::raft::Heartbeat>(message) ||
-      std::holds_alternative<core::raft::HeartbeatReply>(message))
+  if (core::base::holds_alternative<core::raft::Heartbeat>(message) ||
+      core::base::holds_alternative<core::raft::HeartbeatReply>(message))
     return Family::heartbeat;
-  if (std::holds_alternative<core::raft::RequestPreVote>(message) ||
-      std::holds_alternative<core::raft::RequestPreVoteReply>(message) ||
-      std::holds_alternative<core::raft::RequestVote>(message) ||
-      std::holds_alternative<core::raft::RequestVoteReply>(message) ||
-      std::holds_alternative<core::raft::TimeoutNow>(message))
+  if (core::base::holds_alternative<core::raft::RequestPreVote>(message) ||
+      core::base::holds_alternative<core::raft::RequestPreVoteReply>(message) ||
+      core::base::holds_alternative<core::raft::RequestVote>(message) ||
+      core::base::holds_alternative<core::raft::RequestVoteReply>(message) ||
+      core::base::holds_alternative<core::raft::TimeoutNow>(message))
     return Family::election;
   return Family::replication;
 }
@@ -82,7 +82,7 @@ Label Labels::of_datagram(std::string_view bytes) {
 }
 
 Label Labels::of_body(const rpc::Body& body) {
-  const auto* carried = std::get_if<rpc::RaftCarried>(&body);
+  const auto* carried = core::base::get_if<rpc::RaftCarried>(&body);
   const describe::Type& all =
       carried != nullptr ? describe::type_of<core::raft::Message>() : describe::type_of<rpc::Body>();
   const void* const at = carried != nullptr ? static_cast<const void*>(&carried->message) : &body;

@@ -104,7 +104,7 @@ void EventDigest::tell_sum(io_sim::TrueTime at, const Topic& topic, const Sum& s
 void Narrator::handled(NodeId node, TrueTime at, const core::world::Event&, const core::world::Effects& effects) {
   digest_.tell_due(at);
   for (const core::world::Effect& effect : effects)
-    if (const auto* exited = std::get_if<core::world::Exited>(&effect))
+    if (const auto* exited = core::base::get_if<core::world::Exited>(&effect))
       story_.tell(at, fmt::format("the agent of {} exits with code {}{}{}", cluster_.name(node), exited->code,
                                   exited->reason.empty() ? "" : ": ", exited->reason));
   const core::server::Server* const server = cluster_.is_server(node) ? cluster_.server(node) : nullptr;

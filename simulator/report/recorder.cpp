@@ -56,8 +56,8 @@ RegionCounts count(const state::State& now) {
 }
 
 std::uint64_t stream_of(const world::Event& event) {
-  if (const auto* received = std::get_if<world::StreamReceived>(&event)) return received->stream.value;
-  if (const auto* closed = std::get_if<world::StreamClosed>(&event)) return closed->stream.value;
+  if (const auto* received = core::base::get_if<world::StreamReceived>(&event)) return received->stream.value;
+  if (const auto* closed = core::base::get_if<world::StreamClosed>(&event)) return closed->stream.value;
   return 0;
 }
 
@@ -100,18 +100,18 @@ void TimelineRecorder::committed(const checkers::Commit& commit, const std::vect
 void TimelineRecorder::link(std::uint64_t event, NodeId node, std::uint64_t life, const world::Event& happened) {
   const io_sim::World& world = cluster_.world();
   const TrueTime at = causes_.time_of(event);
-  if (const auto* datagram = std::get_if<world::DatagramReceived>(&happened)) {
+  if (const auto* datagram = core::base::get_if<world::DatagramReceived>(&happened)) {
     const auto from = world.node_at(datagram->from);
     if (!from) return;
     if (const auto sent = links_.datagram_received(*from, node, datagram->bytes)) received(event, at, *sent);
-  } else if (const auto* accepted = std::get_if<world::StreamAccepted>(&happened)) {
+  } else if (const auto* accepted = core::base::get_if<world::StreamAccepted>(&happened)) {
     if (const auto from = world.node_at(accepted->peer))
       links_.stream_accepted({node, life, accepted->stream.value}, *from, accepted->listener == world::Listener::serf,
                              at);
-  } else if (const auto* bytes = std::get_if<world::StreamReceived>(&happened)) {
+  } else if (const auto* bytes = core::base::get_if<world::StreamReceived>(&happened)) {
     for (const Sent& sent : links_.stream_received({node, life, bytes->stream.value}, bytes->bytes))
       received(event, at, sent);
-  } else if (std::holds_alternative<world::StreamClosed>(happened)) {
+  } else if (core::base::holds_alternative<world::StreamClosed>(happened)) {
     links_.stream_closed({node, life, stream_of(happened)});
   }
 }
@@ -132,17 +132,17 @@ void TimelineRecorder::note_effects(std::uint64_t event, TrueTime at, NodeId nod
   const io_sim::World& world = cluster_.world();
   for (const world::Effect& effect : effects) {
     causes_.asked(event, node, life, effect);
-    if (const auto* datagram = std::get_if<world::SendDatagram>(&effect)) {
+    if (const auto* datagram = core::base::get_if<world::SendDatagram>(&effect)) {
       if (const auto to = world.node_at(datagram->to)) links_.datagram_sent(event, at, node, *to, datagram->bytes);
-    } else if (const auto* open = std::get_if<world::OpenStream>(&effect)) {
+    } else if (const auto* open = core::base::get_if<world::OpenStream>(&effect)) {
       if (const auto to = world.node_at(open->to))
         links_.stream_opened({node, life, open->stream.value}, *to, open->to.port == io_sim::World::serf_port, at);
-    } else if (const auto* secret = std::get_if<world::OpenTlsStream>(&effect)) {
+    } else if (const auto* secret = core::base::get_if<world::OpenTlsStream>(&effect)) {
       if (const auto to = world.node_at(secret->to))
         links_.stream_opened({node, life, secret->stream.value}, *to, false, at);
-    } else if (const auto* send = std::get_if<world::SendStream>(&effect)) {
+    } else if (const auto* send = core::base::get_if<world::SendStream>(&effect)) {
       links_.stream_sent({node, life, send->stream.value}, event, at, send->bytes);
-    } else if (const auto* close = std::get_if<world::CloseStream>(&effect)) {
+    } else if (const auto* close = core::base::get_if<world::CloseStream>(&effect)) {
       links_.stream_closed({node, life, close->stream.value});
     }
   }

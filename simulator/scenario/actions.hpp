@@ -225,7 +225,7 @@ using Action = std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>
 void each_selector(Act& action, Each each) {
-  std::visit(
+  core::base::visit(
       [&](auto& one) {
         if constexpr (requires { one.who; })
           for (auto& selector : one.who) each(selector);

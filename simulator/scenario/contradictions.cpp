@@ -11,7 +11,7 @@ namespace {
 
 template <class... A>
 bool is_one_of(const Action& action) {
-  return (std::holds_alternative<A>(action) || ...);
+  return (core::base::holds_alternative<A>(action) || ...);
 }
 
 bool takes_down(const Action& action) {
@@ -59,7 +59,7 @@ class Contradictions {
 
  private:
   void check_sides(const Action& action) {
-    const auto* sides = std::visit(
+    const auto* sides = core::base::visit(
         [](const auto& one) -> const Sides* {
           if constexpr (requires { one.sides.form; }) return &one.sides;
           return nullptr;
@@ -124,12 +124,12 @@ class Contradictions {
                          [&](const Nemesis& n) { return matches(n.action); });
     };
     for (const Entry& entry : scenario_.timeline) {
-      if (std::holds_alternative<Start>(entry.action) && scenario_.cluster.spares.high == 0 && !any(takes_down))
+      if (core::base::holds_alternative<Start>(entry.action) && scenario_.cluster.spares.high == 0 && !any(takes_down))
         reading_.fail(entry.place, "a \"start\" action without an action that stops an agent",
                       "a crash, a power loss or a leave before it");
-      if (std::holds_alternative<Resume>(entry.action) && !any(is_one_of<Pause>))
+      if (core::base::holds_alternative<Resume>(entry.action) && !any(is_one_of<Pause>))
         reading_.fail(entry.place, "a \"resume\" action without a \"pause\" action", "a pause before it");
-      if (std::holds_alternative<Heal>(entry.action) && !any(is_one_of<Partition, Flaky, Loss>))
+      if (core::base::holds_alternative<Heal>(entry.action) && !any(is_one_of<Partition, Flaky, Loss>))
         reading_.fail(entry.place, "a \"heal\" action without a network fault",
                       "an earlier \"partition\", \"flaky\" or \"loss\" action");
     }
@@ -158,8 +158,8 @@ class Contradictions {
   void check_expectations() {
     for (const Expectation& one : scenario_.expect)
       for (const Expectation& other : scenario_.expect) {
-        const auto* always = std::get_if<Always>(&one.what);
-        const auto* never = std::get_if<Never>(&other.what);
+        const auto* always = core::base::get_if<Always>(&one.what);
+        const auto* never = core::base::get_if<Never>(&other.what);
         if (always != nullptr && never != nullptr && always->condition.text == never->condition.text)
           reading_.fail(other.place,
                         fmt::format("never \"{}\", which contradicts \"always\" on line {}", never->condition.text,
@@ -167,7 +167,7 @@ class Contradictions {
                         "only one of them");
       }
     for (const Expectation& one : scenario_.expect)
-      std::visit([&](const auto& what) { check_window(one.place, what); }, one.what);
+      core::base::visit([&](const auto& what) { check_window(one.place, what); }, one.what);
   }
 
   // What looks at no moment of the run holds whatever happens.

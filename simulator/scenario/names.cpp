@@ -101,7 +101,7 @@ class Names {
 
  private:
   void note_jobs(const Action& action) {
-    if (const auto* run = std::get_if<RunJob>(&action)) {
+    if (const auto* run = core::base::get_if<RunJob>(&action)) {
       const auto text = reading_.texts->read(run->file);
       const std::string id = run->id.empty() ? job_id(text.value_or("")) : run->id;
       if (id.ends_with('*') || id.empty())
@@ -110,7 +110,7 @@ class Names {
         jobs_.insert(id);
     }
     // A command may register any job.
-    if (const auto* command = std::get_if<OperatorCommand>(&action)) {
+    if (const auto* command = core::base::get_if<OperatorCommand>(&action)) {
       any_job_ = true;
       if (const auto file = snapshot_file(command->words); file && file->saved) saved_.insert(file->name);
     }
@@ -212,13 +212,13 @@ class Names {
   }
 
   void check_action(Place entry, const Action& action, const std::optional<Happening>& after) {
-    if (const auto* run = std::get_if<RunJob>(&action)) check_run(entry, *run);
-    if (const auto* stop = std::get_if<StopJob>(&action)) check_region(entry, stop->region);
-    if (const auto* command = std::get_if<OperatorCommand>(&action)) check_snapshot(entry, *command);
+    if (const auto* run = core::base::get_if<RunJob>(&action)) check_run(entry, *run);
+    if (const auto* stop = core::base::get_if<StopJob>(&action)) check_region(entry, stop->region);
+    if (const auto* command = core::base::get_if<OperatorCommand>(&action)) check_snapshot(entry, *command);
     each_selector(action, [&](const Selector& selector) { check_selector(selector); });
     if (after) check_happening(*after);
-    if (const auto* stop = std::get_if<StopJob>(&action)) check_job(stop->place, stop->id);
-    if (std::holds_alternative<Replace>(action) && scenario_.cluster.spares.high == 0) {
+    if (const auto* stop = core::base::get_if<StopJob>(&action)) check_job(stop->place, stop->id);
+    if (core::base::holds_alternative<Replace>(action) && scenario_.cluster.spares.high == 0) {
       Place place;
       each_selector(action, [&](const Selector& selector) { place = selector.place; });
       reading_.fail(place, "\"replace\" in a cluster without spares", "\"spares:\" in the cluster");
@@ -335,7 +335,7 @@ class Names {
   }
 
   void check_expectation(const Expectation& expectation) {
-    std::visit(
+    core::base::visit(
         [&]<class T>(const T& one) {
           if constexpr (requires { one.condition; }) check_condition(one.condition);
           if constexpr (requires { one.happening; }) check_happening(one.happening);

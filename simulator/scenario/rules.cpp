@@ -51,7 +51,7 @@ constexpr bool lasts =
     std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> || std::same_as<T, ServiceTrouble>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
-  const bool fits = std::visit([]<class T>(const T&) { return lasts<T>; }, action);
+  const bool fits = core::base::visit([]<class T>(const T&) { return lasts<T>; }, action);
   if (span && !fits)
     reading.fail(place_of(value, "for"), fmt::format("\"for\" with \"{}\"", action_word(action)),
                  "\"for\" only with an action that can be undone");

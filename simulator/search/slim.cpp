@@ -82,7 +82,7 @@ std::optional<Slim> slim(const Scenario& scenario, const Case& played) {
   // Without the job files that only what is gone has named.
   const auto names = [](const Scenario& of, const std::string& file) {
     const auto runs = [&](const auto& entry) {
-      const auto* const run = std::get_if<RunJob>(&entry.action);
+      const auto* const run = core::base::get_if<RunJob>(&entry.action);
       return run != nullptr && run->file == file;
     };
     return std::any_of(of.timeline.begin(), of.timeline.end(), runs) ||

@@ -46,7 +46,7 @@ void GeneratedSteps::take_step(Operation operation) {
   generated::Dice dice(below);
   const generated::Step step = generated::draw_step(dice, mix_, watch_.promises().state(), desk_);
   if (!step.text.empty()) story_.tell(cluster_.world().now(), step.text);
-  std::visit([this](const auto& action) { carry_out(action); }, step.action);
+  core::base::visit([this](const auto& action) { carry_out(action); }, step.action);
 }
 
 // Sends each request only once, because a retried request could arrive after any later step.

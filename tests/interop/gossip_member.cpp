@@ -33,7 +33,7 @@ class PoolMember final : public world::Machine {
 
   void handle(core::Now now, const world::Event& event, world::Effects& effects) override {
     now_ = now;
-    std::visit([&](const auto& what) { on(what, effects); }, event);
+    core::base::visit([&](const auto& what) { on(what, effects); }, event);
   }
   core::Instant deadline() const override { return gossip_.deadline(); }
 
@@ -115,7 +115,7 @@ class PoolMember final : public world::Machine {
   void feed(const gossip::Event& event, world::Effects& effects) {
     std::vector<gossip::Effect> said;
     gossip_.handle(now_.instant, event, said);
-    for (auto& effect : said) std::visit([&](auto& what) { carry(what, effects); }, effect);
+    for (auto& effect : said) core::base::visit([&](auto& what) { carry(what, effects); }, effect);
   }
 
   template <class T>

@@ -52,7 +52,7 @@ class PuppetTest : public testing::Test {
   std::vector<T> heard(int node) const {
     std::vector<T> out;
     for (const auto& [now, event] : diary_[node].heard)
-      if (const T* what = std::get_if<T>(&event)) out.push_back(*what);
+      if (const T* what = core::base::get_if<T>(&event)) out.push_back(*what);
     return out;
   }
   void start() {

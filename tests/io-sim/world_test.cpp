@@ -124,7 +124,8 @@ TEST_F(WorldTest, AStreamThatLosesIsLateAndOneThatLosesAllBreaks) {
   const auto arrived = [&](core::Duration later_than) {
     std::size_t out = 0;
     for (const auto& [now, event] : diary)
-      if (std::holds_alternative<world::StreamReceived>(event) && now.instant.ns % 14'000'000'000 > later_than.count())
+      if (core::base::holds_alternative<world::StreamReceived>(event) &&
+          now.instant.ns % 14'000'000'000 > later_than.count())
         ++out;
     return out;
   };

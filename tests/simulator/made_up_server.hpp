@@ -70,12 +70,13 @@ class MadeUpServer {
     handle(core::raft::Woken{});
   }
   void handle(const core::raft::Event& event) {
-    if (const auto* heard = std::get_if<core::raft::MessageReceived>(&event); heard != nullptr && heard->from == id_)
+    if (const auto* heard = core::base::get_if<core::raft::MessageReceived>(&event);
+        heard != nullptr && heard->from == id_)
       return;
     core::raft::Effects effects;
     raft_->handle(now_, event, effects);
     for (const core::raft::Effect& effect : effects)
-      if (const auto* persist = std::get_if<core::raft::Persist>(&effect)) sequence_ = persist->sequence;
+      if (const auto* persist = core::base::get_if<core::raft::Persist>(&effect)) sequence_ = persist->sequence;
   }
 
   std::size_t number_;

@@ -73,7 +73,7 @@ TEST(RememberedResults, ACommandThatWasChangedAfterDecodingIsApplied) {
   one.apply(results, 1, registration_of("a"));
   Replica other;
   auto changed = std::make_shared<core::state::Command>(*results.decode(registration_of("a"), 0)->command);
-  std::get<core::state::RegisterNode>(*changed).node.name = "changed";
+  core::base::get<core::state::RegisterNode>(*changed).node.name = "changed";
   results.apply(other.state, other.origin, 1, changed);
   for (Replica* const replica : {&one, &other}) replica->apply(results, 2, registration_of("b"));
   EXPECT_EQ(other.state.node("a")->name, "changed");

@@ -88,7 +88,7 @@ std::expected<std::string, std::string> redacted_archive(const core::server::Arc
   if (const auto whole = core::server::open_snapshot(archive.snapshot); !whole) return std::unexpected(whole.error());
   core::state::Restore restore;
   const auto read = core::server::for_each_record(archive.snapshot, [&](core::state::SnapshotEntry entry, std::size_t) {
-    if (auto* const record = std::get_if<core::state::RootKeyRecord>(&entry.record);
+    if (auto* const record = core::base::get_if<core::state::RootKeyRecord>(&entry.record);
         record != nullptr && record->key != nullptr) {
       auto key = std::make_shared<core::model::RootKey>(*record->key);
       key->wrapping_key = key->wrapped_key = key->wrapped_signer = key->wrapped_rsa = {};

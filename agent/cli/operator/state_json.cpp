@@ -116,7 +116,7 @@ Json entry_json(const core::raft::Entry& entry) {
         out["DecodeError"] = decoded.error().error;
         break;
       }
-      std::visit(
+      core::base::visit(
           [&]<class T>(const T& command) {
             out["MsgType"] = core::describe::type_of<T>().name;
             out["Body"] = without_secrets(to_json(command));

@@ -44,14 +44,14 @@ void CloudQueries::request(Turn& turn, const Query& query, Effect effect, Durati
 }
 
 void CloudQueries::act(Turn& turn, const Query& query, Search::Action action) {
-  if (const auto* call = std::get_if<world::CallHttp>(&action))
+  if (const auto* call = base::get_if<world::CallHttp>(&action))
     return request(turn, query, *call, call->timeout + query_timeout_margin);
-  if (const auto* program = std::get_if<world::RunProgram>(&action))
+  if (const auto* program = base::get_if<world::RunProgram>(&action))
     return request(turn, query, *program, program->timeout + query_timeout_margin);
-  if (const auto* read = std::get_if<world::ReadTaskFile>(&action)) return request(turn, query, *read, host_timeout);
-  if (const auto* name = std::get_if<world::ResolveName>(&action))
+  if (const auto* read = base::get_if<world::ReadTaskFile>(&action)) return request(turn, query, *read, host_timeout);
+  if (const auto* name = base::get_if<world::ResolveName>(&action))
     return request(turn, query, *name, query_name_timeout);
-  query.then(turn, std::get<Search::Found>(action));
+  query.then(turn, base::get<Search::Found>(action));
 }
 
 }  // namespace core::agent

@@ -10,7 +10,7 @@ constexpr const char* own_services = "agent";
 ConsulPresence::ConsulPresence(const Config& config, Rng& rng, Calls& calls)
     : config_(config), rng_(rng), table_(calls), tokens_(calls, [this](Turn& turn, world::Event& answer) {
         const std::size_t from = turn.out.size();
-        consul_->handle(turn.now, std::get<world::HttpAnswered>(answer), turn.out);
+        consul_->handle(turn.now, base::get<world::HttpAnswered>(answer), turn.out);
         tokens_.map(turn, from);
       }) {}
 
@@ -42,7 +42,7 @@ bool ConsulPresence::deregister(Turn& turn) {
 
 bool ConsulPresence::continue_deregistering(Turn& turn, const world::Event& event) {
   check(consul_.has_value(), "deregistering requires a Consul connection");
-  if (const auto* answer = std::get_if<world::HttpAnswered>(&event);
+  if (const auto* answer = base::get_if<world::HttpAnswered>(&event);
       answer != nullptr && tokens_.owns({answer->token.value}))
     table_.deliver(turn, {answer->token.value}, *answer);
   wake(turn);

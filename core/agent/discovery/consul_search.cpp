@@ -21,7 +21,7 @@ ConsulSearch::ConsulSearch(const Config& config, Calls& calls, const ServerHalf&
       joiner_(joiner),
       consul_(consul),
       tokens_(calls,
-              [this](Turn& turn, world::Event& answer) { answered(turn, std::get<world::HttpAnswered>(answer)); }) {}
+              [this](Turn& turn, world::Event& answer) { answered(turn, base::get<world::HttpAnswered>(answer)); }) {}
 
 void ConsulSearch::on(Turn& turn, const Started&) {
   if (!is_enabled() || (!server_ && !(config_.client_servers.empty() && config_.retry_join.empty()))) return;

@@ -21,7 +21,7 @@ bool ClientCalls::work(Turn& turn) {
 }
 
 void ClientCalls::ask_own_server(Turn& turn, client::Call& call) {
-  auto* const read = std::get_if<wire::rpc::ApiForward>(&call.body);
+  auto* const read = base::get_if<wire::rpc::ApiForward>(&call.body);
   if (read == nullptr) return server_.feed(turn, server::Asked{{}, call.call, std::move(call.body)});
   const Caller caller = local_caller(
       turn, calls_, "a response from the local server",
@@ -36,10 +36,10 @@ void ClientCalls::ask_own_server(Turn& turn, client::Call& call) {
 
 void ClientCalls::ask_other_server(Turn& turn, client::Call& call) {
   Rpc::Question question{"an answer from the server", std::move(call.body)};
-  if (const auto* wanted = std::get_if<wire::rpc::NodeAllocsWanted>(&question.body)) {
+  if (const auto* wanted = base::get_if<wire::rpc::NodeAllocsWanted>(&question.body)) {
     question.what = "changes to this node's allocations from the server";
     question.wait = wanted->max_wait;
-  } else if (auto* const read = std::get_if<wire::rpc::ApiForward>(&question.body)) {
+  } else if (auto* const read = base::get_if<wire::rpc::ApiForward>(&question.body)) {
     question.wait = longest_blocking_query;
     const std::string& credential = client_->credential();
     read->headers.try_emplace("x-nomad-token", credential == client_->identity()

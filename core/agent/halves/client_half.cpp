@@ -10,7 +10,7 @@ ClientHalf::ClientHalf(const Config& config, Rng& rng, Calls& calls)
       tokens_(
           calls,
           [this](Turn& turn, world::Event& event) {
-            std::visit(
+            base::visit(
                 [&]<class T>(T& answer) {
                   if constexpr (base::AlternativeOf<T, client::EventKinds>)
                     feed(turn, std::move(answer));
@@ -58,7 +58,7 @@ void ClientHalf::hand_over_answers(Turn& turn, client::Effects& effects) {
       turn.notify(std::move(answer));
     }
   };
-  for (client::TaskNews& news : effects.of_tasks) std::visit(hand_over, news);
+  for (client::TaskNews& news : effects.of_tasks) base::visit(hand_over, news);
   if (effects.metadata_kept) hand_over(*effects.metadata_kept);
   for (client::VolumeAnswered& answer : effects.volume_answers) hand_over(answer);
 }

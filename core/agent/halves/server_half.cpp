@@ -4,7 +4,7 @@ namespace core::agent {
 
 ServerHalf::ServerHalf(const Config& config, Rng& rng, Calls& calls)
     : tokens_(calls, [this](Turn& turn, world::Event& event) {
-        std::visit(
+        base::visit(
             [&]<class T>(T& answer) {
               if constexpr (base::AlternativeOf<T, server::EventKinds>)
                 feed(turn, std::move(answer));
@@ -33,7 +33,7 @@ void ServerHalf::feed(Turn& turn, const server::Event& event) {
   if (turn.out.size() == from) return;
   tokens_.map(turn, from);
   for (std::size_t at = from; at < turn.out.size(); ++at)
-    if (const auto* close = std::get_if<world::CloseStream>(&turn.out[at])) accepted_.erase(close->stream);
+    if (const auto* close = base::get_if<world::CloseStream>(&turn.out[at])) accepted_.erase(close->stream);
 }
 
 // Streams opened by the core have even IDs. Rpc uses multiples of four, and gossip uses the other even numbers.

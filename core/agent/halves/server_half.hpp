@@ -57,9 +57,9 @@ class ServerHalf {
   template <class Answer, class Question, class Then>
   void ask(Turn& turn, Calls::Owner& owner, parts::Wait wait, Question question, Then then) {
     auto heard = [then = std::move(then)](Turn& later, ServerAnswer& answer) mutable {
-      auto* const refused = std::get_if<server::Refused>(&answer.output);
+      auto* const refused = base::get_if<server::Refused>(&answer.output);
       OrRefused<Answer> result = refused != nullptr ? OrRefused<Answer>(std::unexpect, std::move(*refused))
-                                                    : OrRefused<Answer>(std::move(std::get<Answer>(answer.output)));
+                                                    : OrRefused<Answer>(std::move(base::get<Answer>(answer.output)));
       then(later, result);
     };
     question.tag = {owner.open<ServerAnswer>(turn.now.instant, std::move(wait), std::move(heard)).value};

@@ -9,7 +9,7 @@ namespace core::agent {
 bool ServerOutputs::work(Turn& turn) {
   if (server_.has_output()) {
     server::Output output = server_.take_output();
-    std::visit(
+    base::visit(
         [&]<class T>(T& what) {
           if constexpr (requires { what.tag; }) {
             const parts::Ticket ticket{what.tag.value};

@@ -59,7 +59,7 @@ void TokenMap::map(Turn& turn, std::size_t from) {
   };
   std::size_t kept = from;
   for (std::size_t at = from; at < turn.out.size(); ++at) {
-    if (!std::visit(keep, turn.out[at])) continue;
+    if (!base::visit(keep, turn.out[at])) continue;
     if (kept != at) turn.out[kept] = std::move(turn.out[at]);
     ++kept;
   }

@@ -28,7 +28,7 @@ class Life {
     ++out_.events;
     now_ = recorded.now;
     if (!agent_) return;
-    if (const auto* computed = std::get_if<world::Computed>(&recorded.event))
+    if (const auto* computed = base::get_if<world::Computed>(&recorded.event))
       if (const auto work = computing_.extract(computed->token)) work.mapped()->run();
     world::Effects effects;
     agent_->handle(recorded.now, recorded.event, effects);
@@ -36,7 +36,8 @@ class Life {
     const std::uint32_t found = short_hash(effects);
     trace_.add(std::uint64_t{found});
     for (const world::Effect& effect : effects)
-      if (const auto* compute = std::get_if<world::Compute>(&effect)) computing_.emplace(compute->token, compute->work);
+      if (const auto* compute = base::get_if<world::Compute>(&effect))
+        computing_.emplace(compute->token, compute->work);
     if (watcher_ != nullptr) watcher_->handled(now_, *agent_);
     if (found == recorded.effects_hash || out_.divergence) return;
     if (!recorded_by_.empty()) return leave_agent(fmt::format("event {} ({})", out_.events, kind_of(recorded.event)));
@@ -144,7 +145,7 @@ std::expected<Replayed, std::string> replay(const std::vector<std::string_view>&
         return life.finish();
       }
       if (!*next) break;
-      std::visit([&](const auto& frame) { life.take(frame); }, **next);
+      base::visit([&](const auto& frame) { life.take(frame); }, **next);
     }
     life.cut_short(reader.cut_short());
   }

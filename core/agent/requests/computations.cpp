@@ -96,7 +96,7 @@ Computations::Finished Computations::finish(world::ComputeToken token, std::uint
       ++(running.lane == Lane::large ? over_budget_ : large_);
       done.request.is_large = true;
       if (running.lane != Lane::large) done.outcome.reset();
-    } else if (const auto* wait = std::get_if<api::Wait>(&*done.outcome)) {
+    } else if (const auto* wait = base::get_if<api::Wait>(&*done.outcome)) {
       if (has_missed(running, *wait, state_index)) done.outcome.reset();
     } else if (out.answer_steps == 0) {
       out.answer_steps = running.work->steps();

@@ -87,7 +87,7 @@ bool Forwarder::forward(Turn& turn, ApiRequest request, const Target& target, Fa
 void Forwarder::ping(Turn& turn, Forwarded forwarded, const Target& target) {
   const auto then = [this, target](Turn& later, RpcAnswer& answer) {
     Forwarded write = take_back(later, answer.call);
-    const auto* const failure = std::get_if<wire::rpc::Failure>(&answer.body);
+    const auto* const failure = base::get_if<wire::rpc::Failure>(&answer.body);
     if (failure == nullptr || !is_unanswered(*failure)) return send(later, std::move(write), target);
     write.failed(later, write.request, wire::rpc::Failure{failure->message, wire::rpc::FailureCode::not_sent});
   };
@@ -112,7 +112,7 @@ void Forwarder::send(Turn& turn, Forwarded forwarded, const Target& target) {
 
 void Forwarder::answered(Turn& turn, RpcAnswer& answer) {
   Forwarded& forwarded = forwarded_.at(answer.call);
-  auto* const reply = std::get_if<wire::rpc::ApiReply>(&answer.body);
+  auto* const reply = base::get_if<wire::rpc::ApiReply>(&answer.body);
   const bool found_no_path = reply != nullptr && !forwarded.has_begun && !forwarded.request.node_id.empty() &&
                              code_of(*reply) == wire::rpc::FailureCode::no_path_to_node;
   const bool is_answer = reply != nullptr && !found_no_path;
@@ -122,7 +122,7 @@ void Forwarder::answered(Turn& turn, RpcAnswer& answer) {
   // Responses to local callers are buffered, so such a caller has received nothing yet.
   if (ended.has_begun && !ended.request.caller.is_local())
     return replies_.stream(turn, ended.request.caller, "", false);
-  const auto* const failure = std::get_if<wire::rpc::Failure>(&answer.body);
+  const auto* const failure = base::get_if<wire::rpc::Failure>(&answer.body);
   const auto code = found_no_path ? wire::rpc::FailureCode::no_path_to_node : wire::rpc::FailureCode::unavailable;
   ended.failed(turn, ended.request, failure != nullptr ? *failure : wire::rpc::Failure{"rpc error", code});
 }

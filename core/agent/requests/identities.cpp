@@ -71,9 +71,9 @@ void Identities::ask(Turn& turn, const Address& server, Lookup lookup) {
 }
 
 void Identities::answered(Turn& turn, Lookup& lookup, const wire::rpc::Body& body) {
-  const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
+  const auto* const failure = base::get_if<wire::rpc::Failure>(&body);
   if (failure != nullptr && !is_rejection(*failure)) return unanswered(turn, lookup, failure->message);
-  if (const auto* token = std::get_if<wire::rpc::TokenFound>(&body)) {
+  if (const auto* token = base::get_if<wire::rpc::TokenFound>(&body)) {
     api::Holder holder{token->token, {}, {}};
     for (const model::AclPolicy& policy : token->policies)
       holder.policies.push_back(std::make_shared<const model::AclPolicy>(policy));

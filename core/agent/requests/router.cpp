@@ -27,7 +27,7 @@ void Router::route(Turn& turn, ApiRequest request, bool timed_out) {
 
 // Until a server has caught up, its state is empty or as old as its last snapshot, so a rejection could be wrong.
 bool Router::is_premature_refusal(const api::Outcome& outcome) const {
-  const auto* const refusal = std::get_if<api::Answer>(&outcome);
+  const auto* const refusal = base::get_if<api::Answer>(&outcome);
   return refusal != nullptr && refusal->status == 403 && config_.acl.enabled && server_ && !server_->has_caught_up();
 }
 
@@ -90,12 +90,12 @@ void Router::carry_out(Turn& turn, Computations::Done& done) {
   ApiRequest& request = done.request;
   // If this server lost leadership during the computation, route the request again. This is safe because nothing has
   // been written yet.
-  if (done.outcome && std::holds_alternative<api::Write>(*done.outcome) && !server_->is_established())
+  if (done.outcome && base::holds_alternative<api::Write>(*done.outcome) && !server_->is_established())
     done.outcome.reset();
   if (!done.outcome) return route_again(turn, std::move(request));
   if (server_) rates_.count(*turn.view(), request.request, *done.outcome);
   // A blocking query that has to wait returns to the small budget, because waiting is cheap.
-  if (std::holds_alternative<api::Wait>(*done.outcome)) request.is_large = false;
+  if (base::holds_alternative<api::Wait>(*done.outcome)) request.is_large = false;
   turn.carry_out(request, std::move(*done.outcome));
 }
 

@@ -9,7 +9,7 @@ namespace core::agent {
 bool Inbox::work(Turn& turn) {
   if (!rpc_.has_output()) return false;
   Transport::Output output = rpc_.take_output();
-  std::visit([&](auto& what) { take(turn, what); }, output);
+  base::visit([&](auto& what) { take(turn, what); }, output);
   return true;
 }
 
@@ -33,14 +33,14 @@ void Inbox::take(Turn& turn, Transport::Lost& lost) {
 
 void Inbox::take(Turn& turn, Transport::Asked& asked) {
   const Caller caller{.connection = asked.connection, .call = asked.call};
-  if (auto* forwarded = std::get_if<wire::rpc::ApiForward>(&asked.body)) return take_request(turn, caller, *forwarded);
-  if (const auto* wanted = std::get_if<wire::rpc::TokenWanted>(&asked.body))
+  if (auto* forwarded = base::get_if<wire::rpc::ApiForward>(&asked.body)) return take_request(turn, caller, *forwarded);
+  if (const auto* wanted = base::get_if<wire::rpc::TokenWanted>(&asked.body))
     return identities_.serve(turn, caller, *wanted);
-  if (std::holds_alternative<wire::rpc::Cancel>(asked.body)) return turn.notify(CallersLeft{.one = caller});
-  if (auto* more = std::get_if<wire::rpc::ApiMore>(&asked.body))
+  if (base::holds_alternative<wire::rpc::Cancel>(asked.body)) return turn.notify(CallersLeft{.one = caller});
+  if (auto* more = base::get_if<wire::rpc::ApiMore>(&asked.body))
     return turn.notify(CallerSent{caller, std::move(more->message.data)});
   if (refuse_other_region(turn, asked)) return;
-  if (auto* carried = std::get_if<wire::rpc::RaftCarried>(&asked.body)) {
+  if (auto* carried = base::get_if<wire::rpc::RaftCarried>(&asked.body)) {
     if (server_) server_.feed(turn, server::RaftReceived{std::move(*carried)});
     return;
   }
@@ -78,7 +78,7 @@ void Inbox::take_request(Turn& turn, const Caller& caller, wire::rpc::ApiForward
 bool Inbox::refuse_other_region(Turn& turn, const Transport::Asked& asked) {
   const std::string& region = rpc_.connections().region_of(asked.connection);
   if (region.empty() || region == config_.region) return false;
-  if (std::holds_alternative<wire::rpc::RaftPeersWanted>(asked.body)) return false;
+  if (base::holds_alternative<wire::rpc::RaftPeersWanted>(asked.body)) return false;
   const std::string why =
       fmt::format("this agent is in region \"{}\", but the caller is in region \"{}\"", config_.region, region);
   // Do not use `refused`, because the caller may know another server in its own region.

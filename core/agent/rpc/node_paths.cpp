@@ -12,7 +12,7 @@ namespace {
 
 // Returns the node ID and credential in a call, or empty strings if it has none.
 std::pair<std::string_view, std::string_view> credential_in(const wire::rpc::Body& call) {
-  return std::visit(
+  return base::visit(
       []<class T>(const T& body) -> std::pair<std::string_view, std::string_view> {
         if constexpr (std::same_as<T, wire::rpc::NodeRegister>) {
           if (body.node != nullptr) return {body.node->id, body.node->secret_id};

@@ -47,7 +47,7 @@ std::string not_a_server_of(const std::string& region, const std::vector<std::st
 }
 
 std::string may_not_say(PeerRole role, const wire::rpc::Body& body) {
-  if (role != PeerRole::client || !std::holds_alternative<wire::rpc::RaftCarried>(body)) return {};
+  if (role != PeerRole::client || !base::holds_alternative<wire::rpc::RaftCarried>(body)) return {};
   return "unauthorized raft connection: the peer presented a client certificate, but Raft requires a server "
          "certificate";
 }

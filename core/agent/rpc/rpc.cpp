@@ -53,7 +53,7 @@ void Rpc::deliver(Turn& turn, RpcAnswer&& answer) {
     calls_.lift_deadline(ticket);
   else
     open_.erase(found);
-  const auto* const failure = std::get_if<wire::rpc::Failure>(&answer.body);
+  const auto* const failure = base::get_if<wire::rpc::Failure>(&answer.body);
   if (failure != nullptr && failure->code == wire::rpc::FailureCode::timed_out)
     turn.notify(CallTimedOut{*table_.find(ticket)});
   table_.deliver(turn, ticket, std::move(answer), stays_open);

@@ -24,7 +24,7 @@ void Transport::accepted(Now now, world::StreamId stream, const Address& peer) {
 }
 
 std::string Transport::greet(ConnectionId id, Connection& connection, const Envelope& first) {
-  const auto* hello = std::get_if<wire::rpc::Hello>(&first.body);
+  const auto* hello = base::get_if<wire::rpc::Hello>(&first.body);
   if (hello == nullptr) return "the first frame is not a Hello";
   if (hello->version != config_.hello.version)
     return fmt::format("incompatible RPC protocol version {}, expected {}", hello->version, config_.hello.version);
@@ -69,7 +69,7 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
   if (read && held_bytes_ > config_.max_held_bytes)
     read = std::unexpected(std::string("receive buffer limit exceeded"));
   for (Envelope& envelope : envelopes) {
-    const auto* failure = std::get_if<Failure>(&envelope.body);
+    const auto* failure = base::get_if<Failure>(&envelope.body);
     const bool is_refusal = failure != nullptr && envelope.reply && envelope.call == CallId{};
     if (!found->second.accepted) {
       if (is_refusal)
@@ -90,7 +90,7 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
         read = std::unexpected(std::move(why));
         break;
       }
-    if (std::holds_alternative<wire::rpc::NewConnectionWanted>(envelope.body)) {
+    if (base::holds_alternative<wire::rpc::NewConnectionWanted>(envelope.body)) {
       if (!found->second.accepted) retire(now, stream, out);
       continue;
     }
@@ -122,7 +122,7 @@ void Transport::refuse(Now now, ConnectionId id, const std::string& why, std::ve
 }
 
 void Transport::take(Now, ConnectionId id, Connection& connection, Envelope&& envelope, std::vector<Output>& out) {
-  if (auto* hello = std::get_if<wire::rpc::Hello>(&envelope.body)) {
+  if (auto* hello = base::get_if<wire::rpc::Hello>(&envelope.body)) {
     // Who connected before its node had an id says so later, and a node may become another one.
     if (!connection.accepted || hello->node_id.empty() || connection.node_id == hello->node_id) return;
     connection.node_id = hello->node_id;
@@ -132,8 +132,8 @@ void Transport::take(Now, ConnectionId id, Connection& connection, Envelope&& en
   if (!envelope.reply) {
     ++requests_;
     if (!connection.accepted && envelope.call != CallId{} &&
-        !std::holds_alternative<wire::rpc::ApiMore>(envelope.body)) {
-      if (std::holds_alternative<wire::rpc::Cancel>(envelope.body))
+        !base::holds_alternative<wire::rpc::ApiMore>(envelope.body)) {
+      if (base::holds_alternative<wire::rpc::Cancel>(envelope.body))
         connection.answering.erase(envelope.call);
       else
         connection.answering.insert(envelope.call);
@@ -147,7 +147,7 @@ void Transport::take(Now, ConnectionId id, Connection& connection, Envelope&& en
     connection.ping.reset();
     return end_call(envelope.call);
   }
-  const auto* streamed = std::get_if<wire::rpc::ApiReply>(&envelope.body);
+  const auto* streamed = base::get_if<wire::rpc::ApiReply>(&envelope.body);
   const bool more = streamed != nullptr && streamed->more;
   if (more) {
     // The answer has begun, so it may take as long as it likes; the connection tells when nobody is left.
@@ -351,7 +351,7 @@ void Transport::tell(Now now, const Address& to, Body&& body, world::StreamId& n
 }
 
 void Transport::reply(ConnectionId connection, CallId call, Body body, bool more, world::Effects& effects) {
-  if (auto* streamed = std::get_if<wire::rpc::ApiReply>(&body)) streamed->more = more;
+  if (auto* streamed = base::get_if<wire::rpc::ApiReply>(&body)) streamed->more = more;
   const auto found = connections_.find(connection);
   if (found == connections_.end()) return;
   send(connection, Envelope{call, true, std::move(body)}, effects);

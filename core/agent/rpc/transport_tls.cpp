@@ -89,7 +89,7 @@ std::string Transport::not_protected(const Connection& connection) const {
 std::string Transport::why_not_heard(Now now, const Connection& connection, const Envelope& what) const {
   if (what.reply) return {};
   const bool belongs_to_older =
-      std::holds_alternative<wire::rpc::Cancel>(what.body) || std::holds_alternative<wire::rpc::ApiMore>(what.body);
+      base::holds_alternative<wire::rpc::Cancel>(what.body) || base::holds_alternative<wire::rpc::ApiMore>(what.body);
   if (now.instant >= connection.plain_until && !belongs_to_older)
     return "this agent now requires TLS (tls.rpc), and the peer did not reconnect in time";
   return may_not_say(connection.role, what.body);

@@ -16,9 +16,9 @@ constexpr const char* closed_by_server = "subscription closed by server, client 
 /// Whether these changes can affect any token's rights.
 bool changes_rights(const server::Changes& changes) {
   return std::ranges::any_of(changes.rows, [](const server::Change& change) {
-    return std::holds_alternative<state::Ref<model::AclToken>>(change.row) ||
-           std::holds_alternative<state::Ref<model::AclPolicy>>(change.row) ||
-           std::holds_alternative<state::Ref<model::AclRole>>(change.row);
+    return base::holds_alternative<state::Ref<model::AclToken>>(change.row) ||
+           base::holds_alternative<state::Ref<model::AclPolicy>>(change.row) ||
+           base::holds_alternative<state::Ref<model::AclRole>>(change.row);
   });
 }
 

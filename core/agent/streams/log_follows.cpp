@@ -201,7 +201,7 @@ void LogFollows::on(Turn& turn, const CallerSent& sent) {
   if (found == follows_.end()) return;
   Follow& follow = found->second;
   ++follow.credit;
-  if (std::holds_alternative<AtReader>(follow.state)) read_next(turn, follow);
+  if (base::holds_alternative<AtReader>(follow.state)) read_next(turn, follow);
 }
 
 void LogFollows::on(Turn&, const CallersLeft& left) {
@@ -211,14 +211,15 @@ void LogFollows::on(Turn&, const CallersLeft& left) {
 // look() only starts a call, so no stream is removed during the loop.
 void LogFollows::wake(Turn& turn) {
   for (auto& [id, follow] : follows_)
-    if (const auto* paused = std::get_if<Paused>(&follow.state); paused != nullptr && paused->until <= turn.now.instant)
+    if (const auto* paused = base::get_if<Paused>(&follow.state);
+        paused != nullptr && paused->until <= turn.now.instant)
       look(turn, follow);
 }
 
 Instant LogFollows::deadline() const {
   Instant next = Instant::never();
   for (const auto& [id, follow] : follows_)
-    if (const auto* paused = std::get_if<Paused>(&follow.state)) next = std::min(next, paused->until);
+    if (const auto* paused = base::get_if<Paused>(&follow.state)) next = std::min(next, paused->until);
   return next;
 }
 

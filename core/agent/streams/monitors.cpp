@@ -39,13 +39,13 @@ std::string monitor_frame(const api::MonitorLogs& monitor, const world::Logged& 
 
 void Monitors::filter_lines(Turn& turn, std::size_t from) {
   for (std::size_t at = from; at < turn.out.size() && !monitors_.empty(); ++at) {
-    if (!std::holds_alternative<world::Logged>(turn.out[at])) continue;
-    const world::Logged line = std::get<world::Logged>(turn.out[at]);  // copied, because `turn.out` may grow
+    if (!base::holds_alternative<world::Logged>(turn.out[at])) continue;
+    const world::Logged line = base::get<world::Logged>(turn.out[at]);  // copied, because `turn.out` may grow
     for (const auto& [caller, monitor] : monitors_)
       if (line.level >= monitor.level) replies_.stream(turn, caller, monitor_frame(monitor, line, turn.now.wall), true);
   }
   const auto is_below_level = [&](const world::Effect& effect) {
-    const auto* line = std::get_if<world::Logged>(&effect);
+    const auto* line = base::get_if<world::Logged>(&effect);
     return line != nullptr && line->level < level_;
   };
   turn.out.erase(std::remove_if(turn.out.begin() + static_cast<std::ptrdiff_t>(from), turn.out.end(), is_below_level),

@@ -42,7 +42,7 @@ std::string rated_identity(const api::View& view, const api::Request& request) {
 }  // namespace
 
 void RequestRates::count(const api::View& view, const api::Request& request, const api::Outcome& outcome) {
-  if (!std::holds_alternative<api::Answer>(outcome) && !std::holds_alternative<api::Write>(outcome)) return;
+  if (!base::holds_alternative<api::Answer>(outcome) && !base::holds_alternative<api::Write>(outcome)) return;
   const std::string_view target = request.target;
   const auto* const endpoint =
       std::ranges::find_if(rated_endpoints, [&](const RatedEndpoint& one) { return target.starts_with(one.path); });

@@ -165,7 +165,7 @@ bool may_follow(const FollowEvents& wanted) {
 std::string line_of(const server::Changes& changes, const FollowEvents& wanted) {
   json::array events;
   for (const server::Change& change : changes.rows)
-    std::visit(
+    base::visit(
         [&](const auto& row) {
           const Told told = about(*row);
           if (!is_wanted(told, wanted)) return;

@@ -121,7 +121,7 @@ Outcome talk_to(Call& call, TalkToTask what) {
   if (!may_exec(call, what.task)) return permission_denied();
   if (auto there = other_client(call)) {
     // Nomad's API clients expect to receive the error as a websocket message, so upgrade the connection anyway.
-    const auto* const refused = std::get_if<Answer>(&*there);
+    const auto* const refused = base::get_if<Answer>(&*there);
     if (refused == nullptr) return std::move(*there);
     what.refusal = refused->body;
   }

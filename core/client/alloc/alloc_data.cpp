@@ -31,17 +31,17 @@ DataMigration::DataMigration(Turn& turn, const Facilities& facilities, const Pla
 }
 
 void DataMigration::act(Turn& turn, Migration::Action action) {
-  if (auto* const get = std::get_if<Migration::Get>(&action)) {
+  if (auto* const get = base::get_if<Migration::Get>(&action)) {
     if (get->pause == Duration{}) return ask(turn, *get);
     paused_ = Paused{*get, turn.now.instant + get->pause};
-  } else if (auto* const change = std::get_if<world::ChangeAllocFiles>(&action)) {
+  } else if (auto* const change = base::get_if<world::ChangeAllocFiles>(&action)) {
     std::string what = "the disk to write the migrated data of allocation " + change->alloc_id;
     send<world::TaskFileWritten>(turn, calls_, std::move(*change), std::move(what),
                                  [this](Turn& next, const world::TaskFileWritten& written) {
                                    act(next, migration_->on(next.now.instant, written));
                                  });
   } else {
-    const std::string& error = std::get<Migration::Done>(action).error;
+    const std::string& error = base::get<Migration::Done>(action).error;
     const Then then = std::move(then_);  // the callback may destroy this object
     then(turn, error.empty() ? std::nullopt : std::optional(error));
   }

@@ -83,8 +83,8 @@ void AllocFolder::make(Turn& turn, const Predecessor& predecessor) {
 
 void AllocFolder::made(Turn& turn, const world::AllocDirMade& answer) {
   if (restoring_) return restored(turn, answer);
-  if (!std::holds_alternative<Making>(state_)) return;
-  const std::string from = std::get<Making>(state_).migrate_from;
+  if (!base::holds_alternative<Making>(state_)) return;
+  const std::string from = base::get<Making>(state_).migrate_from;
   if (!answer.error.empty()) {
     state_ = Failed{};
     tasks_.fail_setup(turn, answer.error);
@@ -109,12 +109,12 @@ void AllocFolder::migrate(Turn& turn, const std::string& from) {
 
 void AllocFolder::wake(Turn& turn) {
   if (restoring_ && restoring_->retry_at <= turn.now.instant) restore(turn);
-  if (auto* const migration = std::get_if<DataMigration>(&state_)) migration->wake(turn);
+  if (auto* const migration = base::get_if<DataMigration>(&state_)) migration->wake(turn);
 }
 
 Instant AllocFolder::deadline() const {
   if (restoring_) return restoring_->retry_at;
-  const auto* const migration = std::get_if<DataMigration>(&state_);
+  const auto* const migration = base::get_if<DataMigration>(&state_);
   return migration == nullptr ? Instant::never() : migration->deadline();
 }
 

@@ -43,14 +43,14 @@ class AllocFolder {
   void wake(Turn& turn);
   Instant deadline() const;
 
-  bool is_absent() const { return std::holds_alternative<Absent>(state_); }
-  bool is_migrating() const { return std::holds_alternative<DataMigration>(state_); }
-  bool is_present() const { return std::holds_alternative<Present>(state_); }
+  bool is_absent() const { return base::holds_alternative<Absent>(state_); }
+  bool is_migrating() const { return base::holds_alternative<DataMigration>(state_); }
+  bool is_present() const { return base::holds_alternative<Present>(state_); }
   /// True if the directory is ready for tasks to be prepared.
   bool is_whole() const { return is_present() && !restoring_; }
   /// See StoredTasks::boot_id.
   const std::string& boot_id() const { return boot_id_; }
-  bool was_made() const { return is_present() || std::holds_alternative<Removed>(state_); }
+  bool was_made() const { return is_present() || base::holds_alternative<Removed>(state_); }
   /// True if a replacement allocation inherits the data, because the ephemeral disk has `sticky` or `migrate` set.
   bool is_inherited() const;
 

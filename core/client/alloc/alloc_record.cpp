@@ -23,7 +23,7 @@ void AllocRecord::skip_write() {
 }
 
 void AllocRecord::written(Turn& turn, const std::string& alloc_id, const std::string& error) {
-  check(std::holds_alternative<Writing>(state_), "a disk write completes only once");
+  check(base::holds_alternative<Writing>(state_), "a disk write completes only once");
   result_ = error;
   turn.tell(AllocProgressed{alloc_id});
   if (error.empty()) {
@@ -42,7 +42,7 @@ void AllocRecord::wake(Turn& turn) {
 }
 
 Instant AllocRecord::deadline() const {
-  const auto* const failed = std::get_if<Failed>(&state_);
+  const auto* const failed = base::get_if<Failed>(&state_);
   return failed == nullptr ? Instant::never() : failed->retry_at;
 }
 

@@ -21,7 +21,7 @@ class AllocRecord {
   void tasks_changed() { is_outdated_ = true; }
   void alloc_changed() { is_outdated_ = has_old_alloc_ = true; }
   /// True if there are unsaved changes and a write can start now.
-  bool wants_write() const { return is_outdated_ && std::holds_alternative<Idle>(state_); }
+  bool wants_write() const { return is_outdated_ && base::holds_alternative<Idle>(state_); }
   /// Starts writing the state to disk. Requires wants_write(). Emits AllocProgressed when the write completes.
   void write(Turn& turn, const model::Allocation& alloc, const StoredTasks& tasks);
   /// Call instead of write() if the store is not persistent. take_result() then returns success immediately.
@@ -33,7 +33,7 @@ class AllocRecord {
 
   /// True if the allocation will be restored after an agent restart.
   bool exists() const { return exists_; }
-  bool is_current() const { return !is_outdated_ && std::holds_alternative<Idle>(state_); }
+  bool is_current() const { return !is_outdated_ && base::holds_alternative<Idle>(state_); }
 
  private:
   struct Idle {};

@@ -214,10 +214,10 @@ void AllocRunner::wake(Turn& turn) {
 Instant AllocRunner::deadline() const {
   Instant earliest = std::min({record_.deadline(), folder_.deadline(), network_.deadline()});
   if (!is<Stopping>() && !ended()) earliest = std::min(earliest, run_limit_at_);
-  if (const auto* const running = std::get_if<Running>(&life_);
+  if (const auto* const running = base::get_if<Running>(&life_);
       running && running->delay_ends && !running->is_delay_over)
     earliest = std::min(earliest, *running->delay_ends);
-  if (const auto* const stopping = std::get_if<Stopping>(&life_)) earliest = std::min(earliest, stopping->delay_ends);
+  if (const auto* const stopping = base::get_if<Stopping>(&life_)) earliest = std::min(earliest, stopping->delay_ends);
   for (const auto& [name, task] : tasks_.all()) earliest = std::min(earliest, task.deadline());
   return earliest;
 }
@@ -228,7 +228,7 @@ void AllocRunner::advance(Turn& turn) {
   while (hear_record(turn) || advance_life(turn) || advance_network(turn) || start_tasks(turn) || write(turn)) {
   }
   // Release the ports that drivers still hold, because the next allocation may need them.
-  if (auto* const end = std::get_if<Ended>(&life_);
+  if (auto* const end = base::get_if<Ended>(&life_);
       end && durable() && !std::exchange(end->are_drivers_released, true)) {
     for (auto& [name, task] : tasks_.all()) task.release_driver(turn);
     network_.release_driver(turn);
@@ -253,7 +253,7 @@ bool AllocRunner::hear_record(Turn& turn) {
 
 bool AllocRunner::advance_life(Turn& turn) {
   if (ended()) return false;
-  if (auto* const stopping = std::get_if<Stopping>(&life_)) {
+  if (auto* const stopping = base::get_if<Stopping>(&life_)) {
     if (stopping->delay_ends <= turn.now.instant || skips_shutdown_delay() || !tasks_.is_any_running())
       stopping->delay_ends = Instant::never();
     if (stopping->delay_ends != Instant::never()) return false;
@@ -271,12 +271,12 @@ bool AllocRunner::advance_life(Turn& turn) {
     life_ = Stopping{.ran_too_long = true};
   } else if (tasks_.note_reason_to_stop(turn)) {
     const Instant delay_ends = turn.now.instant + placement_.group->shutdown_delay.value_or(Duration{});
-    const auto* const running = std::get_if<Running>(&life_);
+    const auto* const running = base::get_if<Running>(&life_);
     life_ = Stopping{.delay_ends = running == nullptr ? delay_ends : running->delay_ends.value_or(delay_ends)};
   } else if (is<Preparing>() && folder_.is_present()) {
     life_ = Running{};
   } else if (is<Preparing>() && folder_.is_absent() && record_.exists()) {
-    folder_.make(turn, std::get<Preparing>(life_).predecessor);
+    folder_.make(turn, base::get<Preparing>(life_).predecessor);
   } else {
     return false;
   }
@@ -289,7 +289,7 @@ bool AllocRunner::skips_shutdown_delay() const {
 
 // The group's `shutdown_delay` gives other services time to stop sending traffic before the tasks are killed.
 bool AllocRunner::may_stop_now(const Turn& turn) {
-  auto* const running = std::get_if<Running>(&life_);
+  auto* const running = base::get_if<Running>(&life_);
   if (running == nullptr) return is_told_to_stop();
   const Duration delay = placement_.group->shutdown_delay.value_or(Duration{});
   if (!is_told_to_stop() || delay <= Duration{} || skips_shutdown_delay() || !tasks_.has_any_started()) {
@@ -355,8 +355,8 @@ bool AllocRunner::write(Turn& turn) {
 
 void AllocRunner::sum_up() {
   tasks_.sum_up(placement_.alloc);
-  const bool ran_too_long = (is<Stopping>() && std::get<Stopping>(life_).ran_too_long) ||
-                            (is<Ended>() && std::get<Ended>(life_).ran_too_long);
+  const bool ran_too_long = (is<Stopping>() && base::get<Stopping>(life_).ran_too_long) ||
+                            (is<Ended>() && base::get<Ended>(life_).ran_too_long);
   if (!ran_too_long || !tasks_.have_ended()) return;
   placement_.alloc.client_status = model::ClientStatus::complete;
   placement_.alloc.client_description = "allocation exceeded max_run_duration";

@@ -108,7 +108,7 @@ class AllocRunner {
 
   template <class State>
   bool is() const {
-    return std::holds_alternative<State>(life_);
+    return base::holds_alternative<State>(life_);
   }
   // Each of these returns true if it changed any state.
   bool hear_record(Turn& turn);

@@ -106,23 +106,23 @@ void Drivers::use(Turn& turn, Entry& entry, Use what) {
   what(*entry.driver, out);
   find_deadline();
   for (world::Effect& effect : effects) pass_on(turn, entry, std::move(effect));
-  for (drivers::News& one : news) std::visit([&](auto& told) { turn.tell(std::move(told)); }, one);
+  for (drivers::News& one : news) base::visit([&](auto& told) { turn.tell(std::move(told)); }, one);
 }
 
 void Drivers::pass_on(Turn& turn, Entry& entry, world::Effect effect) {
-  if (auto* const call = std::get_if<world::CallEngine>(&effect)) {
+  if (auto* const call = base::get_if<world::CallEngine>(&effect)) {
     open_engine_call(turn, entry, call->call, wait_for_engine(*call));
-  } else if (auto* const logs = std::get_if<world::CollectContainerLogs>(&effect)) {
+  } else if (auto* const logs = base::get_if<world::CollectContainerLogs>(&effect)) {
     open_engine_call(turn, entry, logs->call,
                      parts::Wait::without_limit("the end of the log stream of container " + logs->container));
-  } else if (auto* const bytes = std::get_if<world::SendToEngine>(&effect)) {
+  } else if (auto* const bytes = base::get_if<world::SendToEngine>(&effect)) {
     const auto open = entry.engine_calls.find(bytes->call);
     if (open == entry.engine_calls.end()) return;
     bytes->call = {open->second.value};
-  } else if (const auto* const end = std::get_if<world::EndEngineCall>(&effect)) {
+  } else if (const auto* const end = base::get_if<world::EndEngineCall>(&effect)) {
     if (const auto open = entry.engine_calls.extract(end->call)) calls_.cancel(open.mapped());
     return;
-  } else if (auto* const program = std::get_if<world::RunProgram>(&effect); program != nullptr && !program->inside) {
+  } else if (auto* const program = base::get_if<world::RunProgram>(&effect); program != nullptr && !program->inside) {
     // Only programs that the driver itself runs need a new ticket. For a program that runs inside a task, the caller
     // has already assigned one.
     return run_program(turn, entry, std::move(*program));

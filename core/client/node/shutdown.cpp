@@ -14,7 +14,7 @@ constexpr Duration kill_margin = 5s;  // time for the host to force-kill tasks
 }  // namespace
 
 void Shutdown::on(Turn& turn, const LeaveRequested&) {
-  if (!std::holds_alternative<Staying>(state_)) return;
+  if (!base::holds_alternative<Staying>(state_)) return;
   turn.log(world::LogLevel::info, "leaving");
   // Without `force`, the remaining allocations begin to stop at the drain deadline, so allow extra time for their tasks
   // to exit.
@@ -40,11 +40,11 @@ void Shutdown::ask(Turn& turn, Instant limit) {
                            leave.force ? Duration{} : leave.deadline, leave.ignore_system_jobs},
       {"a server to drain this node", leave_timeout},
       [this, limit](Turn&, const wire::rpc::Done&) {
-        check(std::holds_alternative<Asking>(state_), "the drain call completes only in state Asking");
+        check(base::holds_alternative<Asking>(state_), "the drain call completes only in state Asking");
         state_ = Draining{limit};
       },
       [this, limit](Turn& next, const CallFailure&) {
-        check(std::holds_alternative<Asking>(state_), "the drain call completes only in state Asking");
+        check(base::holds_alternative<Asking>(state_), "the drain call completes only in state Asking");
         state_ = Asking{limit, next.now.instant + leave_retry};
       });
 }
@@ -63,7 +63,7 @@ void Shutdown::say_down(Turn& turn, bool is_late) {
 
 void Shutdown::finish(Turn& turn) {
   call_.cancel();
-  if (!std::holds_alternative<TellingConsul>(state_) && consul_.is_behind())
+  if (!base::holds_alternative<TellingConsul>(state_) && consul_.is_behind())
     state_ = TellingConsul{turn.now.instant + consul_timeout};
   else
     turn.effects.left = true;
@@ -73,24 +73,24 @@ void Shutdown::wake(Turn& turn) {
   // The other parts' state is not final until all notices are delivered. This part is woken again after that.
   if (!turn.notices.empty()) return;
   const Instant now = turn.now.instant;
-  if (const auto* asking = std::get_if<Asking>(&state_)) {
+  if (const auto* asking = base::get_if<Asking>(&state_)) {
     if (asking->limit <= now)
       say_down(turn, true);
     else if (asking->retry_at <= now)
       ask(turn, asking->limit);
-  } else if (const auto* draining = std::get_if<Draining>(&state_)) {
+  } else if (const auto* draining = base::get_if<Draining>(&state_)) {
     const bool is_late = draining->limit <= now;
     if (is_late || (allocs_.have_all_ended(config_.leave.ignore_system_jobs) && reports_.is_idle()))
       say_down(turn, is_late);
-  } else if (const auto* killing = std::get_if<KillingTasks>(&state_)) {
+  } else if (const auto* killing = base::get_if<KillingTasks>(&state_)) {
     if (killing->limit <= now || allocs_.have_all_ended()) finish(turn);
-  } else if (const auto* telling = std::get_if<TellingConsul>(&state_)) {
+  } else if (const auto* telling = base::get_if<TellingConsul>(&state_)) {
     if (telling->limit <= now || !consul_.is_behind()) finish(turn);
   }
 }
 
 Instant Shutdown::deadline() const {
-  return std::visit(
+  return base::visit(
       []<class State>(const State& state) {
         if constexpr (std::same_as<State, Asking>)
           return std::min(state.limit, state.retry_at);

@@ -26,20 +26,20 @@ void Startup::begin(Turn& turn) {
                                "the disk to read the client's state",
                                [this](Turn& next, const world::DirectoryRead& read) { state_read(next, read); });
   } else {
-    std::get<Reading>(state_).stored = std::make_shared<const StoredState>();
+    base::get<Reading>(state_).stored = std::make_shared<const StoredState>();
   }
   turn.log(world::LogLevel::info, "using alloc directory", {{"alloc_dir", config_.alloc_dir}});
   send<world::HostFingerprinted>(
       turn, calls_, world::FingerprintHost{{}, {}, cni_.folders()}, "the host fingerprint",
       [this](Turn& next, const world::HostFingerprinted& host) {
-        check(std::holds_alternative<Reading>(state_), "the first host fingerprint arrives only in state Reading");
-        std::get<Reading>(state_).host = std::make_shared<const world::HostFingerprinted>(host);
+        check(base::holds_alternative<Reading>(state_), "the first host fingerprint arrives only in state Reading");
+        base::get<Reading>(state_).host = std::make_shared<const world::HostFingerprinted>(host);
         make_node_when_ready(next);
       });
 }
 
 void Startup::state_read(Turn& turn, const world::DirectoryRead& read) {
-  check(std::holds_alternative<Reading>(state_), "the stored client state arrives only in state Reading");
+  check(base::holds_alternative<Reading>(state_), "the stored client state arrives only in state Reading");
   if (!read.error.empty()) {
     // Abort startup instead of generating new IDs, which would register a different node and orphan the running tasks.
     turn.effects.broken = read.error;
@@ -55,12 +55,12 @@ void Startup::state_read(Turn& turn, const world::DirectoryRead& read) {
   }
   for (const std::string& refused : stored->refused)
     turn.log(world::LogLevel::error, "could not restore allocation state", {{"error", refused}});
-  std::get<Reading>(state_).stored = std::move(stored);
+  base::get<Reading>(state_).stored = std::move(stored);
   make_node_when_ready(turn);
 }
 
 void Startup::make_node_when_ready(Turn& turn) {
-  const auto [stored, host] = std::get<Reading>(state_);
+  const auto [stored, host] = base::get<Reading>(state_);
   if (!stored || !host) return;
   const bool has_ids = !stored->node_id.empty() && !stored->secret_id.empty();
   const std::string id = has_ids ? stored->node_id : turn.rng.uuid();
@@ -86,7 +86,7 @@ void Startup::store_ids(Turn& turn, StoreChange change) {
 }
 
 void Startup::ids_stored(Turn& turn, const std::string& error) {
-  auto* const storing = std::get_if<StoringIds>(&state_);
+  auto* const storing = base::get_if<StoringIds>(&state_);
   check(storing != nullptr, "the node ID write completes only in state StoringIds");
   if (!error.empty()) {
     turn.log(world::LogLevel::error, "failed to write the node IDs, retrying", {{"error", error}});
@@ -103,18 +103,18 @@ void Startup::release() {
 
 void Startup::wake(Turn& turn) {
   if (deadline() > turn.now.instant) return;
-  if (auto* const storing = std::get_if<StoringIds>(&state_)) {
+  if (auto* const storing = base::get_if<StoringIds>(&state_)) {
     storing->retry_at = Instant::never();
     return store_ids(turn, store_.put_ids(node_.get().id, node_.get().secret_id));
   }
   turn.log(world::LogLevel::info, "started client", {{"node_id", node_.get().id}});
-  turn.tell(std::move(std::get<Ready>(state_).then));
+  turn.tell(std::move(base::get<Ready>(state_).then));
   state_ = Done{};
 }
 
 Instant Startup::deadline() const {
-  if (const auto* const storing = std::get_if<StoringIds>(&state_)) return storing->retry_at;
-  return std::holds_alternative<Ready>(state_) && holds_ == 0 ? at_once : Instant::never();
+  if (const auto* const storing = base::get_if<StoringIds>(&state_)) return storing->retry_at;
+  return base::holds_alternative<Ready>(state_) && holds_ == 0 ? at_once : Instant::never();
 }
 
 }  // namespace core::client

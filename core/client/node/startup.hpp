@@ -25,7 +25,7 @@ class Startup {
   /// then ClientStarted is not emitted, so no allocation is restored and the node does not register.
   void hold() { ++holds_; }
   void release();
-  bool is_done() const { return std::holds_alternative<Done>(state_); }
+  bool is_done() const { return base::holds_alternative<Done>(state_); }
   void wake(Turn& turn);
   Instant deadline() const;
 

@@ -29,10 +29,10 @@ std::string own_question(const std::string& question, const world::TaskKey& who)
 
 std::string failure_text(const wire::rpc::Body& body) {
   constexpr std::size_t max_reason = 200;
-  if (const auto* const reply = std::get_if<wire::rpc::ApiReply>(&body))
+  if (const auto* const reply = base::get_if<wire::rpc::ApiReply>(&body))
     return "Unexpected response code: " + std::to_string(reply->status) + " (" +
            reply->body.data.substr(0, max_reason) + ')';
-  const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
+  const auto* const failure = base::get_if<wire::rpc::Failure>(&body);
   return failure != nullptr ? failure->message : "unexpected response";
 }
 
@@ -120,7 +120,7 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
   question.call.reset();
   const bool is_tokens = text.starts_with(identities_prefix);
   const auto owner = asked_as_.find(text);
-  const auto* reply = std::get_if<wire::rpc::ApiReply>(&body);
+  const auto* reply = base::get_if<wire::rpc::ApiReply>(&body);
   json::error_code error;
   json::value value;
   if (reply != nullptr && reply->status == 200 && !reply->more) value = json::parse(reply->body.data, error);

@@ -12,7 +12,7 @@ void Queries::wake(Turn& turn) {
     parts::Wait wait{"a server to respond to " + due->second.method + ' ' + route, Catalogue::timeout};
     link_.send(turn, calls_, std::move(due->second), std::move(wait),
                [this, call = last_call_](Turn& next, const wire::rpc::Body& body) {
-                 const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
+                 const auto* const failure = base::get_if<wire::rpc::Failure>(&body);
                  if (failure != nullptr && failure->code == wire::rpc::FailureCode::timed_out)
                    next.log(world::LogLevel::warn, "error querying the servers for a task",
                             {{"error", failure->message}});

@@ -61,7 +61,7 @@ void ServerCall::open(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnFail
   link_.send(turn, calls_, std::move(body), std::move(wait),
              [this, asked = link_.current(), on_failure = std::move(on_failure), take = std::move(take)](
                  Turn& next, const wire::rpc::Body& answer) {
-               if (const auto* const failure = std::get_if<wire::rpc::Failure>(&answer))
+               if (const auto* const failure = base::get_if<wire::rpc::Failure>(&answer))
                  return on_failure(next, link_.failed(next, asked, *failure, tries_));
                tries_.count = 0;
                if (!take(next, answer))

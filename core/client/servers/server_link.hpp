@@ -72,7 +72,7 @@ class ServerCall {
   void send(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnReply on_reply, OnFailure on_failure) {
     open(turn, std::move(body), std::move(wait), std::move(on_failure),
          [on_reply = std::move(on_reply)](Turn& next, const wire::rpc::Body& answer) {
-           const auto* const reply = std::get_if<Reply>(&answer);
+           const auto* const reply = base::get_if<Reply>(&answer);
            if (reply != nullptr) on_reply(next, *reply);
            return reply != nullptr;
          });

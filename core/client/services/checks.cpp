@@ -19,10 +19,10 @@ Instant next_tick(Instant when) {
 
 bool asks_the_same(const Check& one, const Check& other) {
   if (one.no_address != other.no_address || one.question.index() != other.question.index()) return false;
-  if (const auto* const tcp = std::get_if<world::ConnectTcp>(&one.question))
-    return tcp->address == std::get<world::ConnectTcp>(other.question).address;
-  const auto& left = std::get<world::CallHttp>(one.question);
-  const auto& right = std::get<world::CallHttp>(other.question);
+  if (const auto* const tcp = base::get_if<world::ConnectTcp>(&one.question))
+    return tcp->address == base::get<world::ConnectTcp>(other.question).address;
+  const auto& left = base::get<world::CallHttp>(one.question);
+  const auto& right = base::get<world::CallHttp>(other.question);
   return left.url == right.url && left.headers == right.headers && left.body == right.body;
 }
 
@@ -120,7 +120,7 @@ void Checks::ask(Turn& turn, Number number) {
 }
 
 void Checks::send(Turn& turn, Number number, One& one) {
-  std::visit(
+  base::visit(
       [&]<class Question>(Question question) {
         using Answer =
             std::conditional_t<std::same_as<Question, world::CallHttp>, world::HttpAnswered, world::TcpConnected>;
@@ -139,7 +139,7 @@ void Checks::answered(Turn& turn, Number number, const Answer& answer) {
   const bool late = turn.now.instant - one.asked_at >= one.check.timeout;
   Finding finding;
   if constexpr (std::same_as<Answer, world::HttpAnswered>) {
-    const auto& question = std::get<world::CallHttp>(one.question);
+    const auto& question = base::get<world::CallHttp>(one.question);
     auto next = redirected(question, answer);
     if (next && !late && one.redirects++ < max_redirects) {
       one.question = std::move(*next);
@@ -150,7 +150,7 @@ void Checks::answered(Turn& turn, Number number, const Answer& answer) {
       finding = judge(question, {.error = "stopped after 10 redirects",
                                  .code = late ? world::ErrorCode::timed_out : world::ErrorCode::unspecified});
   } else {
-    finding = judge(std::get<world::ConnectTcp>(one.question), answer);
+    finding = judge(base::get<world::ConnectTcp>(one.question), answer);
   }
   --under_way_[one.silent];
   one.silent = late && !finding.success;

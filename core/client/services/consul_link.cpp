@@ -33,11 +33,11 @@ void ConsulLink::request(Turn& turn, base::FunctionRef<void(world::Effects&)> ma
   world::Effects effects;
   make(effects);
   for (world::Effect& effect : effects) {
-    if (const auto* const end = std::get_if<world::EndWork>(&effect)) {
+    if (const auto* const end = base::get_if<world::EndWork>(&effect)) {
       if (const auto open = tickets_.extract(end->token)) calls_.cancel(open.mapped());
       continue;
     }
-    if (auto* const call = std::get_if<world::CallHttp>(&effect)) {
+    if (auto* const call = base::get_if<world::CallHttp>(&effect)) {
       const world::WorkToken own = call->token;
       tickets_[own] = open_call<world::HttpAnswered>(
           turn, calls_, *call, "Consul to respond to " + call->method + ' ' + path_in_url(call->url),

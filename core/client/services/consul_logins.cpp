@@ -191,7 +191,7 @@ void ConsulLogins::sign(Turn& turn, const ConsulLoginKey& key) {
       turn, calls_, std::move(request), {"a server to sign the workload identity " + login.identity, signing_timeout},
       [this, key, service](Turn& next, const wire::rpc::Body& body) {
         const Login& known = end_call(key);
-        const auto* const reply = std::get_if<wire::rpc::ApiReply>(&body);
+        const auto* const reply = base::get_if<wire::rpc::ApiReply>(&body);
         const auto signed_now = json_object_in(reply != nullptr && reply->status == 200 ? reply->body.data : "");
         const std::string jwt = consul::text_in(consul::object_in(signed_now, "Tokens"), known.identity);
         if (jwt.empty())

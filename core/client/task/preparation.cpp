@@ -8,8 +8,8 @@
 namespace core::client {
 namespace {
 
-bool is_step_done(const StepNews& news) { return std::holds_alternative<StepDone>(news); }
-bool is_step_failure(const StepNews& news) { return std::holds_alternative<StepFailed>(news); }
+bool is_step_done(const StepNews& news) { return base::holds_alternative<StepDone>(news); }
+bool is_step_failure(const StepNews& news) { return base::holds_alternative<StepFailed>(news); }
 
 }  // namespace
 

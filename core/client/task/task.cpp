@@ -52,7 +52,7 @@ TaskRunner::Config runner_config(const Config& client, const Placement& placemen
 }
 
 TaskRunner::Event filtered(const SecretFilter& secrets, TaskRunner::Event event) {
-  std::visit(
+  base::visit(
       [&](auto& one) {
         if constexpr (requires { one.event; }) one.event = secrets.apply(std::move(one.event));
         if constexpr (requires { one.error; }) one.error = secrets.apply(std::move(one.error));
@@ -99,13 +99,13 @@ void Task::update(const model::Task& spec) {
 
 void Task::feed(Turn& turn, const TaskRunner::Event& event) {
   const bool was_dead = is_dead();
-  if (const auto* const started = std::get_if<TaskRunner::Started>(&event)) handle_ = started->handle;
-  if (std::holds_alternative<TaskRunner::Prepared>(event)) {
+  if (const auto* const started = base::get_if<TaskRunner::Started>(&event)) handle_ = started->handle;
+  if (base::holds_alternative<TaskRunner::Prepared>(event)) {
     remembered_ = added_variables_in_services(place(), prepared_->env);
     remembered_.merge(secrets_in_services(place(), prepared_->env));
   }
   TaskRunner::Effects effects;
-  if (const auto* const exited = std::get_if<TaskRunner::Exited>(&event)) {
+  if (const auto* const exited = base::get_if<TaskRunner::Exited>(&event)) {
     runner_.handle(turn.now,
                    TaskRunner::Exited{exited->exit_code, exited->signal, exited->oom_killed, was_interrupted(*exited)},
                    effects);
@@ -115,7 +115,7 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
   carry_out(turn, effects);
   if (!was_dead && is_dead()) {
     carry_out(turn, TaskRunner::StopPreparing{});  // stop the watches of a dead task
-  } else if (std::holds_alternative<TaskRunner::Started>(event) && !is_dead()) {
+  } else if (base::holds_alternative<TaskRunner::Started>(event) && !is_dead()) {
     follow_shared_cores(turn);
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
   }
@@ -282,7 +282,7 @@ void Task::with_steps(Turn& turn, Work work) {
 }
 
 void Task::act_on(Turn& turn, StepNews& news) {
-  std::visit(
+  base::visit(
       [&]<class T>(T& said) {
         if constexpr (std::same_as<T, StepDone>)
           feed(turn, TaskRunner::Prepared{});
@@ -309,7 +309,8 @@ void Task::act_on(Turn& turn, StepNews& news) {
 // ---- TaskRunner effects
 
 void Task::carry_out(Turn& turn, const TaskRunner::Effects& effects) {
-  for (const TaskRunner::Effect& effect : effects) std::visit([&](const auto& what) { carry_out(turn, what); }, effect);
+  for (const TaskRunner::Effect& effect : effects)
+    base::visit([&](const auto& what) { carry_out(turn, what); }, effect);
   follow_wait(turn);
 }
 

@@ -29,12 +29,12 @@ TaskRunner::TaskRunner(Config config, Rng rng, const StoredTask& stored, bool wa
 // process but before persisting the handle.
 TaskRunner::Effects TaskRunner::first_effects() const {
   Effects effects;
-  if (const auto* const recovering = std::get_if<Recovering>(&life_)) effects.push_back(Recover{recovering->handle});
+  if (const auto* const recovering = base::get_if<Recovering>(&life_)) effects.push_back(Recover{recovering->handle});
   return effects;
 }
 
 void TaskRunner::handle(Now now, const Event& event, Effects& effects) {
-  std::visit([&](const auto& what) { on(now, what, effects); }, event);
+  base::visit([&](const auto& what) { on(now, what, effects); }, event);
 }
 
 void TaskRunner::update(Config config) {
@@ -43,8 +43,8 @@ void TaskRunner::update(Config config) {
 }
 
 Instant TaskRunner::deadline() const {
-  if (const auto* const stopping = std::get_if<Stopping>(&life_)) return stopping->next_stage_at;
-  const auto* const resting = std::get_if<Resting>(&life_);
+  if (const auto* const stopping = base::get_if<Stopping>(&life_)) return stopping->next_stage_at;
+  const auto* const resting = base::get_if<Resting>(&life_);
   return resting == nullptr ? Instant::never() : resting->until;
 }
 
@@ -53,12 +53,12 @@ StoredTask TaskRunner::stored() const {
   out.state = state_;
   if (is<Storing>() || is<Starting>()) {
     out.run = StoredRun::starting;
-  } else if (const auto* const recovering = std::get_if<Recovering>(&life_)) {
+  } else if (const auto* const recovering = base::get_if<Recovering>(&life_)) {
     out.run = recovering->was_running ? StoredRun::running : StoredRun::starting;
     out.handle = recovering->handle;
   } else if (is<Running>() || is<Stopping>()) {
     out.run = StoredRun::running;
-    out.handle = is<Running>() ? std::get<Running>(life_).handle : std::get<Stopping>(life_).handle;
+    out.handle = is<Running>() ? base::get<Running>(life_).handle : base::get<Stopping>(life_).handle;
   }
   out.restart = ordered_restart().restart;
   out.restarts_with_group = ordered_restart().with_group;
@@ -68,15 +68,15 @@ StoredTask TaskRunner::stored() const {
 }
 
 bool TaskRunner::being_killed() const {
-  if (const auto* const starting = std::get_if<Starting>(&life_)) return starting->deferred.kill.has_value();
-  if (const auto* const recovering = std::get_if<Recovering>(&life_)) return recovering->deferred.kill.has_value();
-  const auto* const stopping = std::get_if<Stopping>(&life_);
+  if (const auto* const starting = base::get_if<Starting>(&life_)) return starting->deferred.kill.has_value();
+  if (const auto* const recovering = base::get_if<Recovering>(&life_)) return recovering->deferred.kill.has_value();
+  const auto* const stopping = base::get_if<Stopping>(&life_);
   return stopping != nullptr && stopping->then.restart == StoredRestart::none;
 }
 
 TaskRunner::Ending TaskRunner::ordered_restart() const {
-  if (const auto* const stopping = std::get_if<Stopping>(&life_)) return stopping->then;
-  const auto* const recovering = std::get_if<Recovering>(&life_);
+  if (const auto* const stopping = base::get_if<Stopping>(&life_)) return stopping->then;
+  const auto* const recovering = base::get_if<Recovering>(&life_);
   return recovering == nullptr || being_killed() ? Ending{} : recovering->ordered;
 }
 
@@ -87,13 +87,13 @@ bool TaskRunner::restarts_with_group() const { return ordered_restart().with_gro
 TaskRunner::Awaited TaskRunner::awaited() const {
   if (is<Starting>()) return Awaited::start;
   if (is<Recovering>()) return Awaited::recovery;
-  const auto* const stopping = std::get_if<Stopping>(&life_);
+  const auto* const stopping = base::get_if<Stopping>(&life_);
   return stopping != nullptr && stopping->stage == Stopping::Stage::forced ? Awaited::exit : Awaited::nothing;
 }
 
 TaskRunner::Deferred* TaskRunner::deferred() {
-  if (auto* const starting = std::get_if<Starting>(&life_)) return &starting->deferred;
-  auto* const recovering = std::get_if<Recovering>(&life_);
+  if (auto* const starting = base::get_if<Starting>(&life_)) return &starting->deferred;
+  auto* const recovering = base::get_if<Recovering>(&life_);
   return recovering == nullptr ? nullptr : &recovering->deferred;
 }
 
@@ -186,7 +186,7 @@ void TaskRunner::on(Now now, const Lost& event, Effects& effects) {
   if (!is<Recovering>() || being_killed()) return ended(now, {.exit_code = -1, .message = event.error}, false, effects);
   // Report a failed restore only for a task that was running. If it was still starting and the host has no record of
   // it, it never ran.
-  if (std::get<Recovering>(life_).was_running) {
+  if (base::get<Recovering>(life_).was_running) {
     state_.state = TaskRunState::pending;
     emit(now, task_event::restore_failed(), effects);
   }
@@ -197,7 +197,7 @@ void TaskRunner::on(Now now, const Lost& event, Effects& effects) {
 void TaskRunner::on(Now now, const KillRequested& event, Effects& effects) {
   if (dead() || being_killed()) return;
   emit(now, task_event::killing(config_.kill_timeout), effects);
-  if (auto* const stopping = std::get_if<Stopping>(&life_)) {
+  if (auto* const stopping = base::get_if<Stopping>(&life_)) {
     stopping->then = {};  // turn a pending restart into a permanent stop
     if (event.no_shutdown_delay && stopping->stage == Stopping::Stage::delayed) signal(now, effects);
   } else if (is<Running>()) {
@@ -212,7 +212,7 @@ void TaskRunner::on(Now now, const KillRequested& event, Effects& effects) {
 
 // A task that has not reached Starting ignores the request, because its next start already uses the changed inputs.
 void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
-  if (const auto* const ended_as = std::get_if<Dead>(&life_)) {
+  if (const auto* const ended_as = base::get_if<Dead>(&life_)) {
     if (!event.in_turn || ended_as->was_killed) return;
     emit(now, event.event, effects);
     wait_for_turn(now, effects);
@@ -225,7 +225,7 @@ void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
                                   : event.by_policy ? StoredRestart::by_policy
                                                     : StoredRestart::at_once;
     begin_stop(now, {restart, event.with_group}, event.no_shutdown_delay, effects);
-  } else if (auto* const stopping = std::get_if<Stopping>(&life_); stopping && event.in_turn && !being_killed()) {
+  } else if (auto* const stopping = base::get_if<Stopping>(&life_); stopping && event.in_turn && !being_killed()) {
     // Turn the pending restart into a group restart. Otherwise the task would start before the prestart tasks, which
     // also run again.
     emit(now, event.event, effects);
@@ -256,7 +256,7 @@ void TaskRunner::on(Now, const ServersContacted&, Effects&) { waits_for_servers_
 void TaskRunner::on(Now now, const Woken&, Effects& effects) {
   if (deadline() > now.instant) return;
   if (is<Resting>()) return launch(effects);
-  Stopping& stopping = std::get<Stopping>(life_);
+  Stopping& stopping = base::get<Stopping>(life_);
   if (stopping.stage == Stopping::Stage::delayed) return signal(now, effects);
   check(stopping.stage == Stopping::Stage::signalled,
         "a task is force-killed only once, after its kill signal was sent");
@@ -319,19 +319,19 @@ void TaskRunner::wait_for_turn(Now now, Effects& effects) {
 
 void TaskRunner::begin_stop(Now now, Ending then, bool no_shutdown_delay, Effects& effects) {
   check(is<Running>(), "a stop begins only in state Running");
-  life_ = Stopping{std::get<Running>(life_).handle, then};
+  life_ = Stopping{base::get<Running>(life_).handle, then};
   const Duration delay = config_.shutdown_delay + (then.with_group ? config_.group_shutdown_delay : Duration{});
   if (delay <= Duration{}) return signal(now, effects);
   if (no_shutdown_delay) {
     emit(now, task_event::skipping_shutdown_delay(delay), effects);
     return signal(now, effects);
   }
-  std::get<Stopping>(life_).next_stage_at = now.instant + delay;
+  base::get<Stopping>(life_).next_stage_at = now.instant + delay;
   emit(now, task_event::waiting_for_shutdown_delay(delay), effects);
 }
 
 void TaskRunner::signal(Now now, Effects& effects) {
-  auto* const stopping = std::get_if<Stopping>(&life_);
+  auto* const stopping = base::get_if<Stopping>(&life_);
   check(stopping != nullptr && stopping->stage == Stopping::Stage::delayed,
         "the kill signal is sent only once per run");
   stopping->stage = Stopping::Stage::signalled;

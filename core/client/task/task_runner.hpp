@@ -214,7 +214,7 @@ class TaskRunner {
 
   template <class State>
   bool is() const {
-    return std::holds_alternative<State>(life_);
+    return base::holds_alternative<State>(life_);
   }
   bool may_have_process() const { return is<Starting>() || is<Recovering>() || is<Running>() || is<Stopping>(); }
   /// Returns null unless the state is Starting or Recovering.

@@ -181,9 +181,9 @@ world::RunProgram CsiMounts::program_of(const Mount& mount, const RunningPlugin&
 
 void CsiMounts::claim_answered(Turn& turn, Mount& mount, const wire::rpc::Body& body) {
   check(mount.phase == Phase::claim, "the claim call completes only in the claim phase");
-  const auto* const granted = std::get_if<wire::rpc::CsiClaimGranted>(&body);
+  const auto* const granted = base::get_if<wire::rpc::CsiClaimGranted>(&body);
   if (granted == nullptr || granted->volume == nullptr || !granted->volume->claims.contains(mount.stored.alloc_id)) {
-    const auto* const failure = std::get_if<wire::rpc::Failure>(&body);
+    const auto* const failure = base::get_if<wire::rpc::Failure>(&body);
     return note_failure(turn, mount, failure != nullptr ? failure->message : "rpc error: unexpected response");
   }
   mount.volume = granted->volume;

@@ -139,15 +139,15 @@ void Containers::tell(Turn& turn, News news) {
       if (what.key.task.empty()) return what.key.alloc_id;
     return {};
   };
-  const auto alloc_id = std::visit(network_of, news);
+  const auto alloc_id = base::visit(network_of, news);
   Life* const holder = alloc_id ? find({*alloc_id, ""}) : nullptr;
   if (!alloc_id) {
     turn.out.news.push_back(std::move(news));
-  } else if (std::holds_alternative<world::TaskStarted>(news)) {
+  } else if (base::holds_alternative<world::TaskStarted>(news)) {
     if (holder != nullptr && holder->plan.holds_network)
       ask_aside(turn, *holder, api_.request("GET", target(*holder, "/json")), &Containers::on_held);
     on_network(turn, *alloc_id);
-  } else if (const auto* refused = std::get_if<NotStarted>(&news)) {
+  } else if (const auto* refused = base::get_if<NotStarted>(&news)) {
     on_no_network(turn, *alloc_id, refused->why);
   } else {
     on_no_network(turn, *alloc_id, Refused{.error = "the network container exited", .recoverable = true});

@@ -42,7 +42,7 @@ void Sessions::measure(Turn& turn, const std::string& container, const world::Me
 }
 
 void Sessions::tell(Turn& turn, const SessionWord& word) {
-  std::visit(
+  base::visit(
       [&](const auto& what) {
         if (const auto found = sessions_.find(what.session); found != sessions_.end()) on(turn, found->second, what);
       },

@@ -215,7 +215,7 @@ void Podman::use_each(Now now, const SocketIndexes& places, Out& out, Use what) 
 }
 
 bool Podman::sift(Now now, std::size_t place, const News& news, Out& out) {
-  if (const auto* const found = std::get_if<Found>(&news)) {
+  if (const auto* const found = base::get_if<Found>(&news)) {
     found_[place] = *found;
     emit_fingerprint(out);
     return false;
@@ -224,13 +224,13 @@ bool Podman::sift(Now now, std::size_t place, const News& news, Out& out) {
     if constexpr (requires { what.key; }) return &what.key;
     return nullptr;
   };
-  const world::TaskKey* const key = std::visit(key_of, news);
+  const world::TaskKey* const key = base::visit(key_of, news);
   const auto search = key == nullptr ? places_.end() : places_.find(*key);
   if (search == places_.end() || search->second.size() == 1) return true;
   SocketIndexes& left = search->second;
-  if (std::holds_alternative<Said>(news)) return false;  // drop the message that this socket is unresponsive
+  if (base::holds_alternative<Said>(news)) return false;  // drop the message that this socket is unresponsive
   left.erase(place);
-  if (std::holds_alternative<world::TaskLost>(news)) return false;
+  if (base::holds_alternative<world::TaskLost>(news)) return false;
   for (const std::size_t other : std::exchange(left, {place})) sockets_[other]->abandon(now, *key, out);
   return true;
 }

@@ -18,8 +18,8 @@ std::uint32_t read_length(std::string_view bytes) {
 
 // Roughly, of what is often large; zero: it will not be.
 std::size_t expected_bytes(const Envelope& envelope) {
-  const auto* carried = std::get_if<RaftCarried>(&envelope.body);
-  const auto* append = carried == nullptr ? nullptr : std::get_if<raft::AppendEntries>(&carried->message);
+  const auto* carried = base::get_if<RaftCarried>(&envelope.body);
+  const auto* append = carried == nullptr ? nullptr : base::get_if<raft::AppendEntries>(&carried->message);
   std::size_t out = 0;
   if (append != nullptr)
     for (const raft::Entry& entry : append->entries) out += entry.weight();

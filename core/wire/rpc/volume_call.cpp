@@ -22,8 +22,8 @@ std::expected<VolumeCall, std::string> unwrap(std::string_view body, const model
 }
 
 VolumeResult result_of(const Body& answer) {
-  if (const auto* failure = std::get_if<Failure>(&answer)) return std::unexpected(failure->message);
-  const auto* const reply = std::get_if<ApiReply>(&answer);
+  if (const auto* failure = base::get_if<Failure>(&answer)) return std::unexpected(failure->message);
+  const auto* const reply = base::get_if<ApiReply>(&answer);
   if (reply != nullptr && reply->status == 200) return reply->body.data;
   if (reply != nullptr && reply->status == 500) return std::unexpected(reply->body.data);
   return std::unexpected("the node's release does not support volumes");

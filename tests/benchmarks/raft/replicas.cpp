@@ -69,7 +69,7 @@ class Replica final : public world::Machine {
   }
 
   void handle(core::Now now, const world::Event& event, world::Effects& effects) override {
-    std::visit([&](const auto& what) { on(now, what, effects); }, event);
+    core::base::visit([&](const auto& what) { on(now, what, effects); }, event);
     digest(now, effects);
     if (over_ && written_) watch_catchup(effects);
   }
@@ -135,8 +135,8 @@ class Replica final : public world::Machine {
 
   void take(core::Now now, std::vector<Transport::Output>& said, world::Effects& effects) {
     for (Transport::Output& one : said) {
-      auto* const asked = std::get_if<Transport::Asked>(&one);
-      auto* const carried = asked == nullptr ? nullptr : std::get_if<core::wire::rpc::RaftCarried>(&asked->body);
+      auto* const asked = core::base::get_if<Transport::Asked>(&one);
+      auto* const carried = asked == nullptr ? nullptr : core::base::get_if<core::wire::rpc::RaftCarried>(&asked->body);
       if (carried != nullptr) consensus_.deliver(now, carried->from, std::move(carried->message), outputs_, effects);
     }
   }
@@ -145,16 +145,16 @@ class Replica final : public world::Machine {
     while (!outputs_.empty()) {
       const auto outputs = std::exchange(outputs_, {});
       for (const Consensus::Output& one : outputs) {
-        if (const auto* send = std::get_if<Consensus::Send>(&one)) {
+        if (const auto* send = core::base::get_if<Consensus::Send>(&one)) {
           for (std::size_t server = 0; server < addresses_.size(); ++server)
             if (id_of(server) == send->to)
               transport_.tell(now, addresses_[server],
                               core::wire::rpc::RaftCarried{id_of(self_), send->to, send->message}, next_stream_,
                               effects);
-        } else if (std::holds_alternative<Consensus::TermReached>(one)) {
+        } else if (core::base::holds_alternative<Consensus::TermReached>(one)) {
           meter_.begin();
           for (std::size_t i = 0; i < proposers_; ++i) propose(now, effects);
-        } else if (const auto* applied = std::get_if<Consensus::Applied>(&one);
+        } else if (const auto* applied = core::base::get_if<Consensus::Applied>(&one);
                    applied != nullptr && applied->proposal) {
           const auto time = Meter::Clock::now();
           const auto asked = asked_.extract(*applied->proposal);
@@ -168,7 +168,7 @@ class Replica final : public world::Machine {
             }
           }
           if (!over_) propose(now, effects);
-        } else if (const auto* broken = std::get_if<Consensus::Broken>(&one)) {
+        } else if (const auto* broken = core::base::get_if<Consensus::Broken>(&one)) {
           effects.push_back(world::Exited{1, broken->reason});
         }
       }

@@ -79,7 +79,7 @@ int read_back(std::string_view bytes, const std::vector<Written>& events, bool& 
     auto next = reader->next();
     damaged = !next.has_value();
     if (damaged || !*next) return count;
-    const auto* event = std::get_if<SegmentReader::Event>(&**next);
+    const auto* event = core::base::get_if<SegmentReader::Event>(&**next);
     if (event == nullptr || static_cast<std::size_t>(count) >= events.size()) return -1;
     const Written& was = events[static_cast<std::size_t>(count)];
     if (event->now.instant != was.now.instant || event->now.wall != was.now.wall || event->effects_hash != was.hash ||

@@ -42,11 +42,12 @@ class Answers final : public io_sim::Watcher {
  public:
   void handled(io_sim::NodeId /*node*/, io_sim::TrueTime /*at*/, const world::Event& event,
                const world::Effects& effects) override {
-    if (const auto* accepted = std::get_if<world::StreamAccepted>(&event)) stream_ = accepted->stream;
+    if (const auto* accepted = core::base::get_if<world::StreamAccepted>(&event)) stream_ = accepted->stream;
     for (const world::Effect& effect : effects) {
-      if (const auto* sent = std::get_if<world::SendStream>(&effect); sent != nullptr && sent->stream == stream_)
+      if (const auto* sent = core::base::get_if<world::SendStream>(&effect); sent != nullptr && sent->stream == stream_)
         std::ignore = reader_.read(sent->bytes, said_);
-      if (const auto* closed = std::get_if<world::CloseStream>(&effect); closed != nullptr && closed->stream == stream_)
+      if (const auto* closed = core::base::get_if<world::CloseStream>(&effect);
+          closed != nullptr && closed->stream == stream_)
         is_closed_ = true;
     }
   }
@@ -54,7 +55,7 @@ class Answers final : public io_sim::Watcher {
     std::string out;
     for (const rpc::Envelope& one : said_) {
       if (!out.empty()) out += ", ";
-      if (const auto* failure = std::get_if<rpc::Failure>(&one.body))
+      if (const auto* failure = core::base::get_if<rpc::Failure>(&one.body))
         out += failure->message;
       else
         out += describe::type_of<rpc::Body>().alternatives[one.body.index()]().name;
@@ -92,9 +93,9 @@ class RpcRights : public Servers {
     };
     set("node_id", own_id);
     set("secret_id", secret);
-    if (std::holds_alternative<rpc::NodeRegister>(out)) out = registration(secret);
-    if (std::holds_alternative<rpc::TokenWanted>(out)) out = rpc::TokenWanted{};
-    if (std::holds_alternative<rpc::ApiForward>(out)) out = rpc::ApiForward{"GET", "/v1/jobs", {}, "", ""};
+    if (core::base::holds_alternative<rpc::NodeRegister>(out)) out = registration(secret);
+    if (core::base::holds_alternative<rpc::TokenWanted>(out)) out = rpc::TokenWanted{};
+    if (core::base::holds_alternative<rpc::ApiForward>(out)) out = rpc::ApiForward{"GET", "/v1/jobs", {}, "", ""};
     return out;
   }
   void say(const Speaker& speaker, const rpc::Body& what) {

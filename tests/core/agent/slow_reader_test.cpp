@@ -18,18 +18,18 @@ class HostWithLongFiles : public world::Machine {
   HostWithLongFiles(Config config, std::uint64_t seed) : agent_(std::move(config), seed) {}
 
   void handle(Now now, const world::Event& event, world::Effects& effects) override {
-    if (std::holds_alternative<world::ApiReceived>(event)) return;  // drop the caller's acknowledgements
+    if (core::base::holds_alternative<world::ApiReceived>(event)) return;  // drop the caller's acknowledgements
     world::Effects made;
     agent_.handle(now, event, made);
     while (!made.empty()) {
       world::Effects next;
       for (world::Effect& effect : made) {
-        if (const auto* read = std::get_if<world::ReadAllocFile>(&effect)) {
+        if (const auto* read = core::base::get_if<world::ReadAllocFile>(&effect)) {
           const std::size_t size = std::min<std::size_t>(read->limit, file_bytes - std::min(read->offset, file_bytes));
           agent_.handle(now, world::AllocFileRead{read->token, std::string(size, 'x'), file_bytes, ""}, next);
           continue;
         }
-        if (const auto* part = std::get_if<world::ApiStreamed>(&effect)) sent_ += part->bytes.size();
+        if (const auto* part = core::base::get_if<world::ApiStreamed>(&effect)) sent_ += part->bytes.size();
         effects.push_back(std::move(effect));
       }
       made = std::move(next);

@@ -14,7 +14,7 @@ class TokenMaps : public testing::Test, Dispatcher {
     out.clear();
     out.emplace_back(std::move(effect));
     map.map(turn, 0);
-    return std::get<Effect>(out.at(0));
+    return core::base::get<Effect>(out.at(0));
   }
   template <class Answer>
   bool answer(const Answer& event) {
@@ -45,8 +45,8 @@ TEST_F(TokenMaps, TheSameTokenOfTwoComponentsComesBackToEach) {
   EXPECT_FALSE(answer(world::DiskBatchDone{second, ""}));
   EXPECT_TRUE(heard_by_one.empty());
   ASSERT_EQ(heard_by_other.size(), 1U);
-  EXPECT_EQ(std::get<world::DiskBatchDone>(heard_by_other[0]).token, world::DiskToken{7});
-  EXPECT_EQ(std::get<world::DiskBatchDone>(heard_by_other[0]).error, "disk full");
+  EXPECT_EQ(core::base::get<world::DiskBatchDone>(heard_by_other[0]).token, world::DiskToken{7});
+  EXPECT_EQ(core::base::get<world::DiskBatchDone>(heard_by_other[0]).error, "disk full");
 }
 
 TEST_F(TokenMaps, EndWorkNamesTheTicketOnceAndTheAnswerIsDropped) {
@@ -63,7 +63,7 @@ TEST_F(TokenMaps, EndWorkAfterTheAnswerEndsNobodyElsesWork) {
   out = {world::EndWork{others}, world::Logged{}};
   one.map(turn, 0);
   ASSERT_EQ(out.size(), 1U);
-  EXPECT_TRUE(std::holds_alternative<world::Logged>(out[0]));
+  EXPECT_TRUE(core::base::holds_alternative<world::Logged>(out[0]));
 }
 
 TEST_F(TokenMaps, AStagedArtifactKeepsItsTicketAfterTheAnswer) {

@@ -23,8 +23,8 @@ struct Rig {
     std::vector<Transport::Output> out;
     transport.wake(now, out, effects);
     for (const auto& output : out)
-      if (const auto* answered = std::get_if<Transport::Answered>(&output); answered && answered->call == call)
-        return std::get<wire::rpc::Failure>(answered->body).message;
+      if (const auto* answered = core::base::get_if<Transport::Answered>(&output); answered && answered->call == call)
+        return core::base::get<wire::rpc::Failure>(answered->body).message;
     return "";
   }
 };
@@ -45,7 +45,7 @@ TEST(Transport, AFrameOfTheLongestWaitsForItsConnectionAndWhatIsTooMuchFailsAtOn
   rig.effects.clear();
   EXPECT_TRUE(rig.transport.connected({4}, rig.effects));
   ASSERT_EQ(rig.effects.size(), 1u);
-  EXPECT_GT(std::get<world::SendStream>(rig.effects.front()).bytes.size(), wire::rpc::max_frame_bytes - 1024);
+  EXPECT_GT(core::base::get<world::SendStream>(rig.effects.front()).bytes.size(), wire::rpc::max_frame_bytes - 1024);
 }
 
 TEST(Transport, OnlyACallThatNeverLeftFailsAsNotSent) {
@@ -55,7 +55,7 @@ TEST(Transport, OnlyACallThatNeverLeftFailsAsNotSent) {
     if (connected) rig.transport.connected({4}, rig.effects);
     std::vector<Transport::Output> out;
     rig.transport.closed(rig.now, {4}, reason, out);
-    return std::get<wire::rpc::Failure>(std::get<Transport::Answered>(out.at(0)).body).code;
+    return core::base::get<wire::rpc::Failure>(core::base::get<Transport::Answered>(out.at(0)).body).code;
   };
   EXPECT_EQ(code_after_close(false, "network is unreachable"), wire::rpc::FailureCode::not_sent);
   EXPECT_EQ(code_after_close(true, "connection reset by peer"), wire::rpc::FailureCode::unavailable);
@@ -78,7 +78,7 @@ struct Door : Rig {
   bool is_open() const { return transport.is_open(stream); }
   std::string line(const char* field) const {
     for (const auto& effect : effects)
-      if (const auto* logged = std::get_if<world::Logged>(&effect))
+      if (const auto* logged = core::base::get_if<world::Logged>(&effect))
         for (const auto& one : logged->fields)
           if (one.key == field) return one.value;
     return "";
@@ -100,7 +100,7 @@ TEST(Transport, WhoeverConnectsAndSaysNothingIsSentAway) {
   EXPECT_FALSE(door.is_open()) << "a piece of a frame is no greeting";
   EXPECT_EQ(door.line("from"), "10.0.0.9:5000");
   EXPECT_EQ(door.line("error"), "no Hello received within limits.rpc_handshake_timeout");
-  EXPECT_TRUE(std::holds_alternative<world::CloseStream>(door.effects.back()));
+  EXPECT_TRUE(core::base::holds_alternative<world::CloseStream>(door.effects.back()));
   EXPECT_EQ(door.counted("nomad.rpc.handshake_timeout"), 1u);
   EXPECT_EQ(door.counted("nomad.rpc.request_error"), 1u);
   EXPECT_EQ(door.transport.deadline(), Instant::never());
@@ -136,8 +136,9 @@ TEST(Transport, AnotherVersionIsRefusedAndToldSo) {
   other.transport.connected({4}, other.effects);
   other.effects.clear();
   std::vector<Transport::Output> out;
-  other.transport.received(other.now, {4}, std::get<world::SendStream>(door.effects.front()).bytes, out, other.effects);
-  const auto& line = std::get<world::Logged>(other.effects.front());
+  other.transport.received(other.now, {4}, core::base::get<world::SendStream>(door.effects.front()).bytes, out,
+                           other.effects);
+  const auto& line = core::base::get<world::Logged>(other.effects.front());
   EXPECT_EQ(line.message, "the connection was refused");
   EXPECT_EQ(line.fields.back().value, why);
 }
@@ -147,7 +148,7 @@ TEST(Transport, WhoeverAsksBeforeItSaysWhoItIsIsSentAway) {
   door.send({{1}, false, wire::rpc::RaftPeersWanted{}});
   EXPECT_FALSE(door.is_open());
   EXPECT_EQ(door.line("error"), "the first frame is not a Hello");
-  for (const auto& output : door.out) EXPECT_FALSE(std::holds_alternative<Transport::Asked>(output));
+  for (const auto& output : door.out) EXPECT_FALSE(core::base::holds_alternative<Transport::Asked>(output));
 }
 
 TEST(Transport, FramesThatAreNoneAreCounted) {

@@ -41,7 +41,7 @@ struct Endpoint {
   // logged() returns the first error that was logged. told() returns the error that was sent to the peer.
   std::string logged() const {
     for (const auto& effect : effects)
-      if (const auto* line = std::get_if<world::Logged>(&effect))
+      if (const auto* line = core::base::get_if<world::Logged>(&effect))
         for (const auto& field : line->fields)
           if (field.key == "error") return field.value;
     return "";
@@ -49,21 +49,21 @@ struct Endpoint {
   std::string told(world::StreamId stream, bool with_protocol_byte = false) const {
     std::vector<Envelope> said;
     for (const auto& effect : effects)
-      if (const auto* sent = std::get_if<world::SendStream>(&effect); sent && sent->stream == stream)
+      if (const auto* sent = core::base::get_if<world::SendStream>(&effect); sent && sent->stream == stream)
         std::ignore = wire::rpc::FrameReader(with_protocol_byte).read(sent->bytes, said);
     for (const Envelope& one : said)
-      if (const auto* failure = std::get_if<Failure>(&one.body)) return failure->message;
+      if (const auto* failure = core::base::get_if<Failure>(&one.body)) return failure->message;
     return "";
   }
   template <class Effect>
   int count() const {
     int found = 0;
-    for (const auto& effect : effects) found += std::holds_alternative<Effect>(effect);
+    for (const auto& effect : effects) found += core::base::holds_alternative<Effect>(effect);
     return found;
   }
   std::size_t asked() const {
     std::size_t found = 0;
-    for (const auto& output : out) found += std::holds_alternative<Transport::Asked>(output);
+    for (const auto& output : out) found += core::base::holds_alternative<Transport::Asked>(output);
     return found;
   }
 
@@ -194,9 +194,9 @@ TEST(TransportTls, WhoHasRefusedUsIsDialledAgainAfterPausesThatGrow) {
   const auto call = agent.ask();
   agent.transport.wake(agent.now, agent.out, agent.effects);
   ASSERT_EQ(agent.out.size(), 1u) << "a call fails at once";
-  const auto& answered = std::get<Transport::Answered>(agent.out.front());
+  const auto& answered = core::base::get<Transport::Answered>(agent.out.front());
   EXPECT_EQ(answered.call, call);
-  EXPECT_EQ(std::get<Failure>(answered.body).message,
+  EXPECT_EQ(core::base::get<Failure>(answered.body).message,
             "rpc error: connect: waiting before retrying 10.0.0.1:4647: tls: bad certificate");
 
   const int before = agent.count<world::OpenTlsStream>();
@@ -215,7 +215,7 @@ TEST(TransportTls, WhoSpeaksNoTlsYetIsSpokenToWithoutWhileTheClusterIsUpgraded) 
   EXPECT_EQ(agent.count<world::SendStream>(), 1) << "what waited goes there";
   agent.hear({8}, {call, true, wire::rpc::RaftPeers{}});
   ASSERT_EQ(agent.out.size(), 1u);
-  EXPECT_EQ(std::get<Transport::Answered>(agent.out.front()).call, call);
+  EXPECT_EQ(core::base::get<Transport::Answered>(agent.out.front()).call, call);
 
   Endpoint sure(strict);
   sure.ask();
@@ -229,7 +229,7 @@ TEST(TransportTls, ConnectionsGoOverToTlsAndNoCallIsLost) {
   agent.transport.connected({4}, agent.effects);
   agent.transport.set_tls(agent.now, upgrading, agent.out, agent.effects);
   ASSERT_EQ(agent.out.size(), 1u);
-  EXPECT_EQ(std::get<Transport::Replaced>(agent.out.front()).address.text(), "10.0.0.1:4647");
+  EXPECT_EQ(core::base::get<Transport::Replaced>(agent.out.front()).address.text(), "10.0.0.1:4647");
   agent.ask();
   EXPECT_EQ(agent.count<world::OpenTlsStream>(), 1) << "new calls take another connection";
   agent.now.instant += 1min;
@@ -238,8 +238,8 @@ TEST(TransportTls, ConnectionsGoOverToTlsAndNoCallIsLost) {
   agent.hear({4}, {old_call, true, wire::rpc::RaftPeers{}});
   EXPECT_FALSE(agent.transport.is_open({4}));
   ASSERT_EQ(agent.out.size(), 3u);
-  EXPECT_EQ(std::get<Transport::Answered>(agent.out[1]).call, old_call);
-  EXPECT_FALSE(std::get<Transport::Lost>(agent.out.back()).address.has_value()) << "no server was lost";
+  EXPECT_EQ(core::base::get<Transport::Answered>(agent.out[1]).call, old_call);
+  EXPECT_FALSE(core::base::get<Transport::Lost>(agent.out.back()).address.has_value()) << "no server was lost";
 }
 
 TEST(TransportTls, AnIdleConnectionEndsWhenTheOtherSideKnowsTheNewOne) {

@@ -34,7 +34,7 @@ class UnansweredAgent : public testing::Test {
   std::vector<Effect> all() const {
     std::vector<Effect> out;
     for (const world::Effect& effect : effects)
-      if (const auto* one = std::get_if<Effect>(&effect)) out.push_back(*one);
+      if (const auto* one = core::base::get_if<Effect>(&effect)) out.push_back(*one);
     return out;
   }
   /// Returns the first field of each log line that has this message.
@@ -114,7 +114,7 @@ class WithFailingReads : public world::Machine {
   WithFailingReads(Config config, std::uint64_t seed, const bool& fails)
       : agent_(std::move(config), seed), fails_(fails) {}
   void handle(Now now, const world::Event& event, world::Effects& effects) override {
-    const auto* const read = std::get_if<world::DirectoryRead>(&event);
+    const auto* const read = core::base::get_if<world::DirectoryRead>(&event);
     if (read == nullptr || !fails_) return agent_.handle(now, event, effects);
     agent_.handle(now, world::DirectoryRead{read->token, {}, "input/output error"}, effects);
   }

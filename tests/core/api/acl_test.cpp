@@ -46,7 +46,7 @@ class Acl : public Api {
 
 TEST_F(Acl, TheFirstTokenIsMadeOnceUnlessAFileNamesItsIndex) {
   token.clear();
-  EXPECT_TRUE(std::holds_alternative<ReadResetIndex>(ask("PUT", "/v1/acl/bootstrap")));
+  EXPECT_TRUE(core::base::holds_alternative<ReadResetIndex>(ask("PUT", "/v1/acl/bootstrap")));
   Request again{"PUT", "/v1/acl/bootstrap", {}, "", false};
   again.reset_index = 0;
   EXPECT_EQ(answer_of(route(view, again, now, now.instant, false, rng), "again").body,
@@ -55,7 +55,7 @@ TEST_F(Acl, TheFirstTokenIsMadeOnceUnlessAFileNamesItsIndex) {
   EXPECT_EQ(answer_of(route(view, again, now, now.instant, false, rng), "again").body,
             "Invalid bootstrap reset index (specified 7, reset index: 1)");
   again.reset_index = 1;
-  EXPECT_TRUE(std::holds_alternative<Write>(route(view, again, now, now.instant, false, rng)));
+  EXPECT_TRUE(core::base::holds_alternative<Write>(route(view, again, now, now.instant, false, rng)));
 }
 
 TEST_F(Acl, WhatIsOffAnswersSo) {
@@ -303,8 +303,8 @@ TEST_F(Acl, ANamespaceSaysWhichDriversItsJobsHave) {
 TEST_F(Acl, AnAgentWithoutStateAsksItsServers) {
   view.server = false;
   const Outcome outcome = ask("GET", "/v1/agent/self");
-  ASSERT_TRUE(std::holds_alternative<AskIdentity>(outcome));
-  EXPECT_EQ(std::get<AskIdentity>(outcome).secret, root);
+  ASSERT_TRUE(core::base::holds_alternative<AskIdentity>(outcome));
+  EXPECT_EQ(core::base::get<AskIdentity>(outcome).secret, root);
 }
 
 }  // namespace

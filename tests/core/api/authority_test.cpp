@@ -18,7 +18,7 @@ class Authority : public Api {
   /// Returns the region that a request is forwarded to, or an empty string if it is handled locally.
   std::string region_of(const std::string& method, const std::string& path, const std::string& body = "") {
     const Outcome outcome = ask(method, path, body);
-    const auto* const there = std::get_if<ToRegion>(&outcome);
+    const auto* const there = core::base::get_if<ToRegion>(&outcome);
     return there != nullptr ? there->region : "";
   }
   std::string made_here(bool global) {
@@ -70,7 +70,7 @@ TEST_F(Authority, TellsOthersWhatHasChanged) {
   ASSERT_TRUE(told) << told.error();
   EXPECT_EQ(told->rows.size(), 1U) << "the first token";
   const std::string seen = path + "?index=1&seen=" + server::text_of(told->indexes);
-  EXPECT_TRUE(std::holds_alternative<Wait>(ask("GET", seen)));
+  EXPECT_TRUE(core::base::holds_alternative<Wait>(ask("GET", seen)));
   made_here(true);
   const auto news = server::read_shared(get(seen).body, 2);
   ASSERT_TRUE(news) << news.error();

@@ -41,8 +41,8 @@ TEST_F(EvalsDelete, SystemGcGoesOnWhenOneEntryDoesNotHoldAll) {
   ASSERT_EQ(apply(finished).error, "");
   for (const bool is_more : {true, false}) {
     const Outcome outcome = ask("PUT", "/v1/system/gc");
-    EXPECT_EQ(std::get<Write>(outcome).then_again, is_more);
-    apply(std::get<Write>(outcome).command);
+    EXPECT_EQ(core::base::get<Write>(outcome).then_again, is_more);
+    apply(core::base::get<Write>(outcome).command);
   }
   EXPECT_EQ(view.held.eval_count(), 0U);
 }

@@ -183,14 +183,14 @@ class Api : public testing::Test {
   }
   Answer get(const std::string& target) { return answer_of(ask("GET", target), target); }
   static Answer answer_of(const Outcome& outcome, const std::string& what) {
-    if (const auto* answer = std::get_if<Answer>(&outcome)) return *answer;
+    if (const auto* answer = core::base::get_if<Answer>(&outcome)) return *answer;
     ADD_FAILURE() << what << ": no answer but outcome " << outcome.index();
     return {};
   }
   /// Carries a write out, as the agent would.
   Answer write(const std::string& method, const std::string& target, std::string body = "") {
     Outcome outcome = ask(method, target, std::move(body));
-    auto* wanted = std::get_if<Write>(&outcome);
+    auto* wanted = core::base::get_if<Write>(&outcome);
     if (wanted == nullptr) return answer_of(outcome, target);
     const auto applied = apply(wanted->command);
     return wanted->answer(index, applied, view.held);

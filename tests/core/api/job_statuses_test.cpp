@@ -32,7 +32,7 @@ TEST_F(JobStatuses, ComeNewestFirstAndInPages) {
   EXPECT_EQ(ids(first), "c a ");
   EXPECT_EQ(ids(get(target + "&next_token=" + first.headers.at("X-Nomad-NextToken"))), "b ");
   EXPECT_EQ(ids(get(target + "&next_token=" + std::to_string(index - 1))), "a b ");
-  EXPECT_TRUE(std::holds_alternative<Wait>(ask("GET", target + "&index=" + std::to_string(index))));
+  EXPECT_TRUE(core::base::holds_alternative<Wait>(ask("GET", target + "&index=" + std::to_string(index))));
 }
 
 TEST_F(JobStatuses, ShowAJobDispatchedWithARawPayloadUnderItsParent) {

@@ -47,7 +47,7 @@ class KeyRemoval : public Api {
     if (way != Way::collection) {
       const Outcome outcome =
           ask("DELETE", std::string("/v1/operator/keyring/key/old") + (way == Way::remove ? "" : "?force=true"));
-      if (const auto* const wanted = std::get_if<Write>(&outcome)) world.apply(wanted->command);
+      if (const auto* const wanted = core::base::get_if<Write>(&outcome)) world.apply(wanted->command);
     }
     bench.begin();
     for (int turn = 0; turn < 5; ++turn) {

@@ -171,8 +171,8 @@ TEST_F(Lists, IdsAreFoundByAnyBeginningHoweverItIsWritten) {
 TEST_F(Lists, AMissingDirectoryIsKnownByTheErrorsCode) {
   fill();
   const Outcome outcome = ask("GET", "/v1/client/fs/ls/3f71a3a0-9580-12c0-35db-b8290c6f6d12?path=/x");
-  ASSERT_TRUE(std::holds_alternative<ListFiles>(outcome));
-  const auto& answer = std::get<ListFiles>(outcome).answer;
+  ASSERT_TRUE(core::base::holds_alternative<ListFiles>(outcome));
+  const auto& answer = core::base::get<ListFiles>(outcome).answer;
   EXPECT_EQ(answer({{}, {}, "open x: no such file or directory", world::ErrorCode::not_found}).status, 404);
   EXPECT_EQ(answer({{}, {}, "open not found: permission denied"}).status, 500);
 }
@@ -181,15 +181,15 @@ TEST_F(Lists, NamesThatAreNoTextGiveValidJson) {
   fill();
   const std::string name = "caf\xe9.txt";
   const Outcome outcome = ask("GET", "/v1/client/fs/ls/3f71a3a0-9580-12c0-35db-b8290c6f6d12?path=/");
-  ASSERT_TRUE(std::holds_alternative<ListFiles>(outcome));
-  const Answer listed = std::get<ListFiles>(outcome).answer({{}, {{.name = name, .link = "\xff"}}, ""});
+  ASSERT_TRUE(core::base::holds_alternative<ListFiles>(outcome));
+  const Answer listed = core::base::get<ListFiles>(outcome).answer({{}, {{.name = name, .link = "\xff"}}, ""});
   const json::value file = json::parse(listed.body).at(0);
   EXPECT_EQ(file.at("Name"), "caf\xef\xbf\xbd.txt");
   EXPECT_EQ(file.at("NameBytes"), "Y2Fm6S50eHQ=");
   EXPECT_EQ(file.at("LinkTargetBytes"), "/w==");
   const Outcome stat = ask("GET", "/v1/client/fs/stat/3f71a3a0-9580-12c0-35db-b8290c6f6d12?path=/caf%e9.txt&pretty");
-  ASSERT_TRUE(std::holds_alternative<ListFiles>(stat));
-  EXPECT_EQ(json::parse(std::get<ListFiles>(stat).answer({{}, {{.name = name}}, ""}).body).at("Name"),
+  ASSERT_TRUE(core::base::holds_alternative<ListFiles>(stat));
+  EXPECT_EQ(json::parse(core::base::get<ListFiles>(stat).answer({{}, {{.name = name}}, ""}).body).at("Name"),
             "caf\xef\xbf\xbd.txt");
   // A program's last output appears in the task events of its allocation.
   state::UpdateAllocsFromClient report{{*view.held.alloc("3f71a3a0-9580-12c0-35db-b8290c6f6d12")}, {}, now.wall};

@@ -16,7 +16,7 @@ class NodePools : public Api {
     EXPECT_EQ(apply(state::RegisterNode{node, {}, now.wall}).error, "");
   }
   json::value read(const std::string& path) {
-    const Answer answer = std::get<Answer>(ask("GET", path));
+    const Answer answer = core::base::get<Answer>(ask("GET", path));
     EXPECT_EQ(answer.status, 200) << path << ": " << answer.body;
     return json::parse(answer.body);
   }
@@ -73,7 +73,7 @@ TEST_F(NodePools, AreDescribedAndDeletedByOperators) {
   EXPECT_EQ(write("DELETE", "/v1/job/train?purge=true", "").status, 200);
   apply(state::DeregisterNodes{{"n1"}, {}, now.wall});
   EXPECT_EQ(write("DELETE", "/v1/node/pool/gpu", "").status, 200);
-  EXPECT_EQ(std::get<Answer>(ask("GET", "/v1/node/pool/gpu")).status, 404);
+  EXPECT_EQ(core::base::get<Answer>(ask("GET", "/v1/node/pool/gpu")).status, 404);
   EXPECT_EQ(write("DELETE", "/v1/node/pool/gpu", "").body, "node pool gpu not found");
 }
 

@@ -53,7 +53,7 @@ TEST_F(NodeSettings, MetadataChangesOnTheNodeThatIsMeant) {
   fill();
   const std::string own = view.own_node->id;
   const auto outcome = ask("PUT", "/v1/client/metadata", R"({"Meta":{"rack":"r2","old":null}})");
-  const auto* change = std::get_if<ChangeMetadata>(&outcome);
+  const auto* change = core::base::get_if<ChangeMetadata>(&outcome);
   ASSERT_NE(change, nullptr);
   EXPECT_EQ(change->values.at("rack"), "r2");
   EXPECT_EQ(change->values.at("old"), std::nullopt);
@@ -62,14 +62,14 @@ TEST_F(NodeSettings, MetadataChangesOnTheNodeThatIsMeant) {
   EXPECT_EQ(answer_of(ask("PUT", "/v1/client/metadata", R"({"Meta":{"a":1}})"), "a number").status, 400);
   EXPECT_EQ(answer_of(ask("PUT", "/v1/client/metadata", R"({"Meta":{"":"a"}})"), "no key").status, 400);
   view.own_node->id = "4d5caf4b-0000-0000-0000-000000000000";  // a different node handles the request
-  EXPECT_TRUE(std::holds_alternative<ToNode>(ask("GET", "/v1/client/metadata?node_id=" + own)));
+  EXPECT_TRUE(core::base::holds_alternative<ToNode>(ask("GET", "/v1/client/metadata?node_id=" + own)));
   EXPECT_EQ(get("/v1/client/metadata?node_id=00000000-0000-0000-0000-000000000000").status, 404);
 }
 
 TEST_F(NodeSettings, AClientIsToldOfOtherServers) {
   fill();
   const auto outcome = ask("PUT", "/v1/agent/servers?address=a:1&address=b");
-  const auto* servers = std::get_if<UseServers>(&outcome);
+  const auto* servers = core::base::get_if<UseServers>(&outcome);
   ASSERT_NE(servers, nullptr);
   EXPECT_EQ(servers->addresses, (std::vector<std::string>{"a:1", "b"}));
   EXPECT_EQ(servers->answer(0, "no such host").status, 500);

@@ -11,9 +11,9 @@ TEST_F(OperatorRoutes, LeadershipIsHandedToAPeerThatThereIs) {
   EXPECT_EQ(answer_of(ask("PUT", "/v1/operator/raft/transfer-leadership"), "to whom").status, 400);
   view.peers.push_back({"id-2", "node-2.global", "127.0.0.2:4647", false, true});
   const auto other = ask("PUT", "/v1/operator/raft/transfer-leadership?id=id-2");
-  ASSERT_TRUE(std::holds_alternative<TransferLeadership>(other));
-  EXPECT_EQ(std::get<TransferLeadership>(other).id, "id-2");
-  EXPECT_EQ(std::get<TransferLeadership>(other).answer().body,
+  ASSERT_TRUE(core::base::holds_alternative<TransferLeadership>(other));
+  EXPECT_EQ(core::base::get<TransferLeadership>(other).id, "id-2");
+  EXPECT_EQ(core::base::get<TransferLeadership>(other).answer().body,
             R"({"From":{"ID":"id-1","Address":"127.0.0.1:4647"},"To":{"ID":"id-2","Address":"127.0.0.2:4647"},)"
             R"("Noop":false,"Err":null})");
   const Answer self = answer_of(ask("PUT", "/v1/operator/raft/transfer-leadership?address=127.0.0.1:4647"), "self");
@@ -25,15 +25,15 @@ TEST_F(OperatorRoutes, LeadershipIsHandedToAPeerThatThereIs) {
 }
 
 TEST_F(OperatorRoutes, ASnapshotIsSavedByALeaderThatIsOne) {
-  EXPECT_TRUE(std::holds_alternative<VerifyLeader>(ask("GET", "/v1/operator/snapshot")));
+  EXPECT_TRUE(core::base::holds_alternative<VerifyLeader>(ask("GET", "/v1/operator/snapshot")));
   const auto stale = ask("GET", "/v1/operator/snapshot?stale");
-  ASSERT_TRUE(std::holds_alternative<SaveSnapshot>(stale));
-  const Answer answer = std::get<SaveSnapshot>(stale).answer("archive");
+  ASSERT_TRUE(core::base::holds_alternative<SaveSnapshot>(stale));
+  const Answer answer = core::base::get<SaveSnapshot>(stale).answer("archive");
   EXPECT_EQ(answer.body, "archive");
   EXPECT_EQ(answer.headers.at("Digest"), "sha-256=DrPja/sk3Nm7HRvs4VMSFrWVOaj94X7oAiSvBlPJKqM=");
   view.leader = false;
-  EXPECT_TRUE(std::holds_alternative<ToLeader>(ask("GET", "/v1/operator/snapshot")));
-  EXPECT_TRUE(std::holds_alternative<ToLeader>(
+  EXPECT_TRUE(core::base::holds_alternative<ToLeader>(ask("GET", "/v1/operator/snapshot")));
+  EXPECT_TRUE(core::base::holds_alternative<ToLeader>(
       route(view, {"PUT", "/v1/operator/snapshot?stale", {}, "x"}, now, now.instant, false, rng)));
   view.leader = true;
   EXPECT_EQ(answer_of(ask("PUT", "/v1/operator/snapshot"), "empty").status, 400);
@@ -61,9 +61,9 @@ TEST_F(OperatorRoutes, AutopilotsSettingsChangeOnlyWhereTheyAreGiven) {
                               {},
                               R"({"LastContactThreshold":"1s","MinQuorum":3,"ModifyIndex":7})"},
                              now, now.instant, false, rng);
-  const auto* write = std::get_if<Write>(&outcome);
+  const auto* write = core::base::get_if<Write>(&outcome);
   ASSERT_NE(write, nullptr);
-  const auto& command = std::get<state::SetAutopilotConfig>(write->command);
+  const auto& command = core::base::get<state::SetAutopilotConfig>(write->command);
   EXPECT_EQ(command.config.last_contact_threshold, Duration(1s));
   EXPECT_EQ(command.config.min_quorum, 3u);
   EXPECT_EQ(command.config.server_stabilization_time, Duration(10s));
@@ -78,9 +78,10 @@ TEST_F(OperatorRoutes, AutopilotsSettingsWithoutCasAreWrittenOverWhatWasReadOrAg
   apply(state::SetAutopilotConfig{{}, {}, now.wall});
   const auto outcome = route(view, {"PUT", "/v1/operator/autopilot/configuration", {}, R"({"MinQuorum":3})"}, now,
                              now.instant, false, rng);
-  const auto* write = std::get_if<Write>(&outcome);
+  const auto* write = core::base::get_if<Write>(&outcome);
   ASSERT_NE(write, nullptr);
-  EXPECT_EQ(std::get<state::SetAutopilotConfig>(write->command).enforce_index, view.held.autopilot()->modify_index);
+  EXPECT_EQ(core::base::get<state::SetAutopilotConfig>(write->command).enforce_index,
+            view.held.autopilot()->modify_index);
   EXPECT_TRUE(write->again_when_refused);
 }
 
@@ -88,7 +89,7 @@ TEST_F(OperatorRoutes, AutopilotsSettingsThatAreWrongAreNamed) {
   const auto refusal = [&](std::string body, const char* query = "") {
     const auto outcome = route(view, {"PUT", std::string("/v1/operator/autopilot/configuration") + query, {}, body},
                                now, now.instant, false, rng);
-    const auto* answer = std::get_if<Answer>(&outcome);
+    const auto* answer = core::base::get_if<Answer>(&outcome);
     return answer == nullptr ? "" : std::to_string(answer->status) + " " + answer->body;
   };
   EXPECT_EQ(refusal(R"({"LastContactThreshold":"soon"})"),

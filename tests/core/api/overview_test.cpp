@@ -221,7 +221,7 @@ TEST_F(Overview, TheIndexWaitsForAChangeOfAnyTable) {
   fill();
   const std::string waiting = "/v1/status/index?index=" + get("/v1/status/index").headers.at("X-Nomad-Index");
   const Outcome outcome = ask("GET", waiting);
-  EXPECT_NE(std::get_if<Wait>(&outcome), nullptr);
+  EXPECT_NE(core::base::get_if<Wait>(&outcome), nullptr);
   ASSERT_EQ(write("PUT", "/v1/namespace/new", R"({"Name": "new"})").status, 200);
   EXPECT_EQ(read(waiting).at("Index"), index);
 }

@@ -66,14 +66,14 @@ RC_GTEST_PROP(AnyRequest, HasAProperOutcome, ()) {
   const std::string target = path + "?" + parameters;
   const std::string body = *some_body();
   const auto outcome = api->ask(method, target, body, false, forwarded);
-  if (const auto* answer = std::get_if<Answer>(&outcome)) {
+  if (const auto* answer = core::base::get_if<Answer>(&outcome)) {
     RC_ASSERT(answer->status >= 200);
     RC_ASSERT(answer->status < 600);
     const auto type = answer->headers.find("Content-Type");
     if (type != answer->headers.end() && type->second == "application/json") boost::json::parse(answer->body);
   }
-  if (const auto* wait = std::get_if<Wait>(&outcome)) RC_ASSERT(wait->until > Instant{});
-  if (const auto* write = std::get_if<Write>(&outcome)) {
+  if (const auto* wait = core::base::get_if<Wait>(&outcome)) RC_ASSERT(wait->until > Instant{});
+  if (const auto* write = core::base::get_if<Write>(&outcome)) {
     // On a copy, so that the next request finds the state as it was.
     state::State copy = api->view.held;
     const auto applied = copy.apply(copy.index() + 1, write->command);

@@ -49,7 +49,7 @@ TEST_F(Registration, OfAJobAsItWasReadChangesNothing) {
     written["ID"] = type;
     written["Type"] = type;
     ASSERT_EQ(post({{"Job", written}}).status, 200) << type;
-    const json::value read = json::parse(std::get<Answer>(ask("GET", std::string("/v1/job/") + type)).body);
+    const json::value read = json::parse(core::base::get<Answer>(ask("GET", std::string("/v1/job/") + type)).body);
     const Answer again = post({{"Job", read}});
     EXPECT_EQ(again.status, 200) << type << again.body;
     EXPECT_EQ(view.held.job("default", type)->version, 0U) << type;
@@ -79,7 +79,7 @@ TEST_F(Registration, VersionsHaveNamesAndAreComparedByThem) {
   EXPECT_EQ(write("PUT", tag, R"({"Version": 2})").status, 400);
   EXPECT_EQ(write("PUT", tag, R"({"Version": 2, "Latest": true})").status, 400);
   const auto versions = [&](const std::string& query) {
-    return std::get<Answer>(ask("GET", "/v1/job/hello/versions?diffs=true" + query));
+    return core::base::get<Answer>(ask("GET", "/v1/job/hello/versions?diffs=true" + query));
   };
   const auto diffs = [&](const std::string& query) {
     return json::parse(versions(query).body).at("Diffs").as_array().size();
@@ -90,16 +90,16 @@ TEST_F(Registration, VersionsHaveNamesAndAreComparedByThem) {
   EXPECT_EQ(versions("&diff_version=9").status, 404);
   EXPECT_EQ(write("DELETE", tag, "").status, 200);
   EXPECT_FALSE(view.held.job_version("default", "hello", 0)->version_tag);
-  EXPECT_EQ(std::get<Answer>(ask("DELETE", tag)).status, 404);
+  EXPECT_EQ(core::base::get<Answer>(ask("DELETE", tag)).status, 404);
 }
 
 TEST_F(Registration, PreservedCountsAreThoseOfTheNewestJob) {
   post({{"Job", job(2)}});
   Outcome outcome = ask("POST", "/v1/jobs", json::serialize(json::object{{"Job", job(9)}, {"PreserveCounts", true}}));
-  ASSERT_TRUE(std::holds_alternative<Write>(outcome));
+  ASSERT_TRUE(core::base::holds_alternative<Write>(outcome));
   post({{"Job", job(4)}});
-  EXPECT_NE(apply(std::get<Write>(outcome).command).error, "");
-  EXPECT_TRUE(std::get<Write>(outcome).again_when_refused);
+  EXPECT_NE(apply(core::base::get<Write>(outcome).command).error, "");
+  EXPECT_TRUE(core::base::get<Write>(outcome).again_when_refused);
 }
 
 TEST_F(Registration, GoesToTheNamespaceThatTheQueryNamesFirst) {
@@ -116,8 +116,8 @@ TEST_F(Registration, GoesToTheNamespaceThatTheQueryNamesFirst) {
 
 TEST_F(Registration, GoesToTheRegionThatTheRequestNames) {
   const auto outcome = ask("POST", "/v1/jobs", json::serialize(json::object{{"Job", job(1)}, {"Region", "far"}}));
-  ASSERT_TRUE(std::holds_alternative<ToRegion>(outcome));
-  EXPECT_EQ(std::get<ToRegion>(outcome).region, "far");
+  ASSERT_TRUE(core::base::holds_alternative<ToRegion>(outcome));
+  EXPECT_EQ(core::base::get<ToRegion>(outcome).region, "far");
   auto elsewhere = job(1);
   elsewhere["Region"] = "far";
   EXPECT_EQ(post({{"Job", elsewhere}}, "/v1/jobs?region=global").status, 200);
@@ -161,8 +161,8 @@ TEST_F(Registration, DispatchesWithOneTokenAtTheSameTimeMakeOneJob) {
   const std::size_t jobs = view.held.job_count();
   const Outcome slower = ask("POST", target, "{}");
   const Answer first = write("POST", target, "{}");
-  const auto applied = apply(std::get<Write>(slower).command);
-  const Answer second = std::get<Write>(slower).answer(index, applied, view.held);
+  const auto applied = apply(core::base::get<Write>(slower).command);
+  const Answer second = core::base::get<Write>(slower).answer(index, applied, view.held);
   EXPECT_EQ(view.held.job_count(), jobs + 1);
   ASSERT_EQ(second.status, 200);
   EXPECT_EQ(json::parse(second.body).at("DispatchedJobID"), json::parse(first.body).at("DispatchedJobID"));
@@ -173,8 +173,8 @@ TEST_F(Registration, OfTwoNewJobsWithOneIdAndDifferentTypesKeepsTheFirst) {
   batch["Type"] = "batch";
   const Outcome late = ask("POST", "/v1/jobs", json::serialize(json::object{{"Job", batch}}));
   ASSERT_EQ(post({{"Job", job(1)}}).status, 200);
-  EXPECT_NE(apply(std::get<Write>(late).command).error, "");
-  EXPECT_TRUE(std::get<Write>(late).again_when_refused);
+  EXPECT_NE(apply(core::base::get<Write>(late).command).error, "");
+  EXPECT_TRUE(core::base::get<Write>(late).again_when_refused);
   EXPECT_EQ(stored()->type, "service");
 }
 

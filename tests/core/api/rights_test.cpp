@@ -90,9 +90,9 @@ class Rights : public testing::Test {
   json::value write(const std::string& method, const std::string& target, const json::object& body) {
     for (int tries = 0; tries < 4; ++tries) {
       Outcome outcome = ask(root, method, {target, json::serialize(body)});
-      auto* const wanted = std::get_if<Write>(&outcome);
+      auto* const wanted = core::base::get_if<Write>(&outcome);
       if (wanted == nullptr) {
-        const auto* const answer = std::get_if<Answer>(&outcome);
+        const auto* const answer = core::base::get_if<Answer>(&outcome);
         ADD_FAILURE() << target << ": " << (answer != nullptr ? answer->body : "no write");
         return {};
       }
@@ -198,9 +198,9 @@ class Rights : public testing::Test {
     ids["ALLOC"] = alloc->id;
     ids["DEPLOYMENT"] = deployment.id;
     Outcome scaling = ask(root, "GET", {"/v1/scaling/policies?namespace=default"});
-    ids["SCALING"] = text(json::parse(std::get<Answer>(scaling).body).at(0), "ID");
+    ids["SCALING"] = text(json::parse(core::base::get<Answer>(scaling).body).at(0), "ID");
     Outcome keys = ask(root, "GET", {"/v1/operator/keyring/keys"});
-    ids["KEY"] = text(json::parse(std::get<Answer>(keys).body).at(0), "KeyID");
+    ids["KEY"] = text(json::parse(core::base::get<Answer>(keys).body).at(0), "KeyID");
   }
 
   void make_callers() {
@@ -392,7 +392,7 @@ std::string Rights::answer_of(const Caller& caller, const std::string& method, c
       for (auto at = text->find(word); at != std::string::npos; at = text->find(word, at + id.size()))
         text->replace(at, word.size(), id);
   const Outcome outcome = ask(caller.secret, method, real);
-  const auto* const answer = std::get_if<Answer>(&outcome);
+  const auto* const answer = core::base::get_if<Answer>(&outcome);
   if (answer == nullptr) return "allowed";
   if (answer->status == 403) return "refused";
   if (answer->status >= 400) return std::to_string(answer->status);

@@ -20,13 +20,13 @@ json::object with_members(const char* body, const json::object& more) {
 
 TEST_F(Routes, ABlockingQueryAnswersAtOnceWhatIsNewer) {
   fill();
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", "/v1/jobs?index=1")));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask("GET", "/v1/jobs?index=1")));
 }
 
 TEST_F(Routes, ABlockingQueryWaitsOnTheRowsItReads) {
   fill();
   const auto outcome = ask("GET", "/v1/job/web?index=100000&wait=16s");
-  const auto* wait = std::get_if<Wait>(&outcome);
+  const auto* wait = core::base::get_if<Wait>(&outcome);
   ASSERT_NE(wait, nullptr);
   ASSERT_EQ(wait->on.size(), 1u);
   EXPECT_EQ(wait->on[0].table, state::Table::jobs);
@@ -34,7 +34,7 @@ TEST_F(Routes, ABlockingQueryWaitsOnTheRowsItReads) {
   EXPECT_GE(wait->until - now.instant, 16s);
   EXPECT_LE(wait->until - now.instant, 17s);
   const auto list = ask("GET", "/v1/jobs?index=100000");
-  const auto* wait_list = std::get_if<Wait>(&list);
+  const auto* wait_list = core::base::get_if<Wait>(&list);
   ASSERT_NE(wait_list, nullptr);
   EXPECT_TRUE(wait_list->on.at(0).key.ends_with('*'));
   EXPECT_GE(wait_list->until - now.instant, 5min);
@@ -47,20 +47,20 @@ TEST_F(Routes, AskingAgainDoesNotMoveTheDeadline) {
   const auto first = route(view, request, now, asked, false, rng);
   now.instant += 3s;
   const auto second = route(view, request, now, asked, false, rng);
-  ASSERT_TRUE(std::holds_alternative<Wait>(first) && std::holds_alternative<Wait>(second));
-  EXPECT_EQ(std::get<Wait>(first).until, std::get<Wait>(second).until);
+  ASSERT_TRUE(core::base::holds_alternative<Wait>(first) && core::base::holds_alternative<Wait>(second));
+  EXPECT_EQ(core::base::get<Wait>(first).until, core::base::get<Wait>(second).until);
 }
 
 TEST_F(Routes, AWaitIsNeverLongerThanTenMinutesAndASixteenth) {
   fill();
   const auto outcome = ask("GET", "/v1/nodes?index=100000&wait=5h");
-  ASSERT_TRUE(std::holds_alternative<Wait>(outcome));
-  EXPECT_LE(std::get<Wait>(outcome).until - now.instant, 10min + Duration(10min) / 16);
+  ASSERT_TRUE(core::base::holds_alternative<Wait>(outcome));
+  EXPECT_LE(core::base::get<Wait>(outcome).until - now.instant, 10min + Duration(10min) / 16);
 }
 
 TEST_F(Routes, AWaitThatIsOverIsAnswered) {
   fill();
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", "/v1/nodes?index=100000", "", true)));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask("GET", "/v1/nodes?index=100000", "", true)));
 }
 
 TEST_F(Routes, TablesThatNothingWasWrittenToCanBeWaitedFor) {
@@ -70,7 +70,7 @@ TEST_F(Routes, TablesThatNothingWasWrittenToCanBeWaitedFor) {
     EXPECT_EQ(answer.status, 200) << target;
     const bool is_zero = target == std::string_view("/v1/allocations") || target == std::string_view("/v1/evaluations");
     EXPECT_EQ(answer.headers.at("X-Nomad-Index"), is_zero ? "0" : "1") << target;
-    EXPECT_TRUE(std::holds_alternative<Wait>(ask("GET", std::string(target) + "?index=1"))) << target;
+    EXPECT_TRUE(core::base::holds_alternative<Wait>(ask("GET", std::string(target) + "?index=1"))) << target;
     EXPECT_EQ(answer.body, "[]") << target;
   }
 }
@@ -79,8 +79,8 @@ TEST_F(Routes, EachListWakesOnWhatChangesIt) {
   fill();
   // A list asked for with the index it has now is told of the next change by one of the rows it watches.
   Outcome outcome = ask("GET", "/v1/job/web/allocations?index=100000");
-  ASSERT_TRUE(std::holds_alternative<Wait>(outcome));
-  const auto on = std::get<Wait>(outcome).on;
+  ASSERT_TRUE(core::base::holds_alternative<Wait>(outcome));
+  const auto on = core::base::get<Wait>(outcome).on;
   const auto id = json::parse(get("/v1/allocations").body).at(0).at("ID").as_string();
   state::UpdateDesiredTransition wish{{}, {}, now.wall};
   wish.transitions[std::string(id)].reschedule = true;
@@ -99,9 +99,9 @@ TEST_F(Routes, AWriteIsAnsweredWithItsOwnIndexThoughLaterOnesAreAppliedAlready) 
   ASSERT_EQ(write("PUT", "/v1/jobs", job_body).status, 200);
   for (int i = 0; i < 2; ++i) {
     Outcome outcome = ask("PUT", "/v1/jobs", job_body);
-    ASSERT_TRUE(std::holds_alternative<Write>(outcome));
-    writes.push_back(std::move(std::get<Write>(outcome)));
-    auto& job = std::get<state::RegisterJob>(writes.back().command).job;
+    ASSERT_TRUE(core::base::holds_alternative<Write>(outcome));
+    writes.push_back(std::move(core::base::get<Write>(outcome)));
+    auto& job = core::base::get<state::RegisterJob>(writes.back().command).job;
     job.meta["turn"] = std::to_string(i);
   }
   for (const Write& write : writes) {
@@ -120,50 +120,50 @@ TEST_F(Routes, AWriteIsAnsweredWithItsOwnIndexThoughLaterOnesAreAppliedAlready) 
 TEST_F(Routes, AFollowerSendsReadsToTheLeaderUnlessStaleWillDo) {
   fill();
   view.leader = false;
-  EXPECT_TRUE(std::holds_alternative<ToLeader>(ask("GET", "/v1/jobs")));
+  EXPECT_TRUE(core::base::holds_alternative<ToLeader>(ask("GET", "/v1/jobs")));
   const Answer stale = get("/v1/jobs?stale");
   EXPECT_EQ(stale.headers.at("X-Nomad-LastContact"), "7");
-  EXPECT_TRUE(std::holds_alternative<ToLeader>(ask("PUT", "/v1/jobs?stale", job_body)));
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", "/v1/status/leader")));
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", "/v1/agent/members")));
+  EXPECT_TRUE(core::base::holds_alternative<ToLeader>(ask("PUT", "/v1/jobs?stale", job_body)));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask("GET", "/v1/status/leader")));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask("GET", "/v1/agent/members")));
 }
 
 TEST_F(Routes, AConsistentReadIsAnsweredOnlyByALeaderThatAQuorumVouchesFor) {
   fill();
-  EXPECT_TRUE(std::holds_alternative<VerifyLeader>(ask("GET", "/v1/jobs?consistent")));
-  EXPECT_TRUE(std::holds_alternative<VerifyLeader>(ask("GET", "/v1/job/web?consistent&stale")));
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask_verified("/v1/jobs?consistent")));
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", "/v1/jobs")));
+  EXPECT_TRUE(core::base::holds_alternative<VerifyLeader>(ask("GET", "/v1/jobs?consistent")));
+  EXPECT_TRUE(core::base::holds_alternative<VerifyLeader>(ask("GET", "/v1/job/web?consistent&stale")));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask_verified("/v1/jobs?consistent")));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask("GET", "/v1/jobs")));
   // Its lease is as good as that, and without it a quorum is asked.
   view.lease = false;
-  EXPECT_TRUE(std::holds_alternative<VerifyLeader>(ask("GET", "/v1/jobs")));
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask_verified("/v1/jobs")));
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", "/v1/jobs?stale")));
-  EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", "/v1/status/leader")));
-  EXPECT_FALSE(std::holds_alternative<VerifyLeader>(ask("PUT", "/v1/jobs", job_body)));
+  EXPECT_TRUE(core::base::holds_alternative<VerifyLeader>(ask("GET", "/v1/jobs")));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask_verified("/v1/jobs")));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask("GET", "/v1/jobs?stale")));
+  EXPECT_TRUE(core::base::holds_alternative<Answer>(ask("GET", "/v1/status/leader")));
+  EXPECT_FALSE(core::base::holds_alternative<VerifyLeader>(ask("PUT", "/v1/jobs", job_body)));
   // One that was elected a moment ago is for Raft to judge, not for us.
   view.leader = false;
   view.in_office = true;
-  EXPECT_TRUE(std::holds_alternative<VerifyLeader>(ask("GET", "/v1/jobs?consistent")));
-  EXPECT_TRUE(std::holds_alternative<ToLeader>(ask("GET", "/v1/jobs")));
+  EXPECT_TRUE(core::base::holds_alternative<VerifyLeader>(ask("GET", "/v1/jobs?consistent")));
+  EXPECT_TRUE(core::base::holds_alternative<ToLeader>(ask("GET", "/v1/jobs")));
   view.in_office = false;
-  EXPECT_TRUE(std::holds_alternative<ToLeader>(ask("GET", "/v1/jobs?consistent")));
+  EXPECT_TRUE(core::base::holds_alternative<ToLeader>(ask("GET", "/v1/jobs?consistent")));
 }
 
 TEST_F(Routes, AClientSendsToItsServersWhatItDoesNotKnow) {
   view.server = false;
   for (const char* target : {"/v1/jobs", "/v1/jobs?stale", "/v1/agent/members", "/v1/status/leader", "/v1/regions",
                              "/v1/client/fs/logs/x?task=t&type=stdout"})
-    EXPECT_TRUE(std::holds_alternative<ToLeader>(ask("GET", target))) << target;
+    EXPECT_TRUE(core::base::holds_alternative<ToLeader>(ask("GET", target))) << target;
   for (const char* target : {"/v1/agent/self", "/v1/agent/health", "/v1/agent/servers", "/v1/metrics"})
-    EXPECT_TRUE(std::holds_alternative<Answer>(ask("GET", target))) << target;
-  EXPECT_TRUE(std::holds_alternative<MonitorLogs>(ask("GET", "/v1/agent/monitor")));
+    EXPECT_TRUE(core::base::holds_alternative<Answer>(ask("GET", target))) << target;
+  EXPECT_TRUE(core::base::holds_alternative<MonitorLogs>(ask("GET", "/v1/agent/monitor")));
 }
 
 TEST_F(Routes, AnotherRegionsRequestsGoThere) {
   const auto outcome = ask("GET", "/v1/jobs?region=mars");
-  ASSERT_TRUE(std::holds_alternative<ToRegion>(outcome));
-  EXPECT_EQ(std::get<ToRegion>(outcome).region, "mars");
+  ASSERT_TRUE(core::base::holds_alternative<ToRegion>(outcome));
+  EXPECT_EQ(core::base::get<ToRegion>(outcome).region, "mars");
 }
 
 TEST_F(Routes, FilesAreReadWhereTheAllocationRuns) {
@@ -171,16 +171,16 @@ TEST_F(Routes, FilesAreReadWhereTheAllocationRuns) {
   const std::string alloc = "013d598a-b28f-452a-a784-e2ca1668756f";
   const std::string logs = "/v1/client/fs/logs/" + alloc + "?task=server&type=stdout&follow=true&origin=end&offset=5";
   const auto here = ask("GET", logs);
-  ASSERT_TRUE(std::holds_alternative<FollowLog>(here));
-  const auto& follow = std::get<FollowLog>(here);
+  ASSERT_TRUE(core::base::holds_alternative<FollowLog>(here));
+  const auto& follow = core::base::get<FollowLog>(here);
   EXPECT_TRUE(follow.follow && follow.from_end && !follow.plain);
   EXPECT_EQ(follow.offset, 5);
   view.own_node->id = "another";
   const auto there = ask("GET", logs);
-  ASSERT_TRUE(std::holds_alternative<ToNode>(there));
-  EXPECT_EQ(std::get<ToNode>(there).node_id, "4d5caf4b-d73c-72f5-2336-5e153b9b3161");
+  ASSERT_TRUE(core::base::holds_alternative<ToNode>(there));
+  EXPECT_EQ(core::base::get<ToNode>(there).node_id, "4d5caf4b-d73c-72f5-2336-5e153b9b3161");
   view.server = false;
-  EXPECT_TRUE(std::holds_alternative<FollowLog>(ask("GET", logs, "", false, true)));
+  EXPECT_TRUE(core::base::holds_alternative<FollowLog>(ask("GET", logs, "", false, true)));
 }
 
 TEST_F(Routes, FileRequestsNameWhatIsMissing) {
@@ -192,10 +192,10 @@ TEST_F(Routes, FileRequestsNameWhatIsMissing) {
   EXPECT_EQ(get("/v1/client/fs/cat/" + alloc + "?path=../../etc/passwd").status, 400);
   EXPECT_EQ(get("/v1/client/fs/ls/nope").status, 404);
   const auto cat = ask("GET", "/v1/client/fs/cat/" + alloc + "?path=/alloc/./logs/x");
-  ASSERT_TRUE(std::holds_alternative<ReadFile>(cat));
-  EXPECT_EQ(std::get<ReadFile>(cat).read.path, "alloc/logs/x");
-  EXPECT_EQ(std::get<ReadFile>(cat).answer({{}, "hello", 5, ""}).body, "hello");
-  EXPECT_EQ(std::get<ReadFile>(cat).answer({{}, "hel", 5, ""}).status, 500);
+  ASSERT_TRUE(core::base::holds_alternative<ReadFile>(cat));
+  EXPECT_EQ(core::base::get<ReadFile>(cat).read.path, "alloc/logs/x");
+  EXPECT_EQ(core::base::get<ReadFile>(cat).answer({{}, "hello", 5, ""}).body, "hello");
+  EXPECT_EQ(core::base::get<ReadFile>(cat).answer({{}, "hel", 5, ""}).status, 500);
 }
 
 TEST_F(Routes, AFileReadIsWholeOrRefused) {
@@ -203,7 +203,7 @@ TEST_F(Routes, AFileReadIsWholeOrRefused) {
   const std::string of_file = "/013d598a-b28f-452a-a784-e2ca1668756f?path=x";
   constexpr std::uint64_t most = world::max_alloc_file_read;
   const auto status = [&](const std::string& route, const std::string& query, std::uint64_t file_size) {
-    const auto wanted = std::get<ReadFile>(ask("GET", "/v1/client/fs/" + route + of_file + query));
+    const auto wanted = core::base::get<ReadFile>(ask("GET", "/v1/client/fs/" + route + of_file + query));
     EXPECT_LE(wanted.read.limit, most);
     const std::uint64_t bytes = std::min(wanted.read.limit, file_size - std::min(wanted.read.offset, file_size));
     return wanted.answer({{}, std::string(bytes, 'x'), file_size, ""}).status;
@@ -397,15 +397,15 @@ TEST_F(Routes, JobFilesAreParsedAndBadOnesSayWhere) {
 
 TEST_F(Routes, JoiningAndLeaving) {
   const auto join = ask("PUT", "/v1/agent/join?address=a&address=b");
-  ASSERT_TRUE(std::holds_alternative<JoinServers>(join));
-  EXPECT_EQ(std::get<JoinServers>(join).addresses, (std::vector<std::string>{"a", "b"}));
-  EXPECT_EQ(std::get<JoinServers>(join).answer(1, "no b").body, R"({"num_joined":1,"error":"no b"})");
+  ASSERT_TRUE(core::base::holds_alternative<JoinServers>(join));
+  EXPECT_EQ(core::base::get<JoinServers>(join).addresses, (std::vector<std::string>{"a", "b"}));
+  EXPECT_EQ(core::base::get<JoinServers>(join).answer(1, "no b").body, R"({"num_joined":1,"error":"no b"})");
   EXPECT_EQ(answer_of(ask("PUT", "/v1/agent/join"), "join").status, 400);
   const auto leave = ask("PUT", "/v1/agent/force-leave?node=n2.global&prune");
-  ASSERT_TRUE(std::holds_alternative<ForceLeave>(leave));
-  EXPECT_TRUE(std::get<ForceLeave>(leave).prune);
+  ASSERT_TRUE(core::base::holds_alternative<ForceLeave>(leave));
+  EXPECT_TRUE(core::base::get<ForceLeave>(leave).prune);
   const auto peer = ask("DELETE", "/v1/operator/raft/peer?id=x");
-  ASSERT_TRUE(std::holds_alternative<RemovePeer>(peer));
+  ASSERT_TRUE(core::base::holds_alternative<RemovePeer>(peer));
   EXPECT_EQ(answer_of(ask("DELETE", "/v1/operator/raft/peer"), "peer").status, 400);
 }
 

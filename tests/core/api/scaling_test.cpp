@@ -17,7 +17,7 @@ class Scaling : public Api {
   }
   Answer scale(const std::string& body) { return write("POST", "/v1/job/shop/scale", body); }
   json::value read(const std::string& path) {
-    const Answer answer = std::get<Answer>(ask("GET", path));
+    const Answer answer = core::base::get<Answer>(ask("GET", path));
     EXPECT_EQ(answer.status, 200) << answer.body;
     return json::parse(answer.body);
   }
@@ -75,7 +75,7 @@ TEST_F(Scaling, PagesOfPoliciesHaveEachOnce) {
   std::vector<std::string> seen;
   std::string token;
   do {
-    Answer page = std::get<Answer>(ask("GET", "/v1/scaling/policies?per_page=2&next_token=" + token));
+    Answer page = core::base::get<Answer>(ask("GET", "/v1/scaling/policies?per_page=2&next_token=" + token));
     const json::value rows = json::parse(page.body);
     for (const json::value& row : rows.get_array()) seen.emplace_back(row.at("ID").get_string());
     token = page.headers["X-Nomad-NextToken"];
@@ -99,7 +99,7 @@ TEST_F(Scaling, PoliciesAreListedAndRead) {
   EXPECT_EQ(read("/v1/scaling/policies?job=other").get_array().size(), 0U);
   EXPECT_EQ(read("/v1/scaling/policies?type=horizontal").get_array().size(), 1U);
   EXPECT_EQ(read("/v1/scaling/policies?prefix=" + id.substr(0, 8)).get_array().size(), 1U);
-  EXPECT_EQ(std::get<Answer>(ask("GET", "/v1/scaling/policy/00000000-0000-4000-8000-000000000000")).status, 404);
+  EXPECT_EQ(core::base::get<Answer>(ask("GET", "/v1/scaling/policy/00000000-0000-4000-8000-000000000000")).status, 404);
 }
 
 TEST_F(Scaling, ThePolicyOfAStoppedJobIsDisabled) {

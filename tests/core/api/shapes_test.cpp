@@ -177,7 +177,7 @@ TEST_F(Shapes, OfRefusedRegistrations) {
 
 TEST_F(Shapes, OfFiles) {
   const auto list = ask("GET", "/v1/client/fs/ls/" + first_alloc);
-  const auto* wanted = std::get_if<ListFiles>(&list);
+  const auto* wanted = core::base::get_if<ListFiles>(&list);
   ASSERT_NE(wanted, nullptr);
   EXPECT_EQ(wanted->list.alloc_id, first_alloc);
   expect_like(

@@ -34,7 +34,7 @@ TEST_F(SharedAnswers, AreMadeOnce) {
   work.add(request_for(behind), std::move(without_rights), occasion);
   work.run();
 
-  EXPECT_TRUE(std::holds_alternative<Wait>(work.take_outcome(0).value()));
+  EXPECT_TRUE(core::base::holds_alternative<Wait>(work.take_outcome(0).value()));
   const Answer alone = get(behind);
   for (const std::size_t which : {1U, 2U}) {
     const Answer answer = answer_of(work.take_outcome(which).value(), behind);

@@ -89,7 +89,7 @@ TEST_F(TaskApi, TokensWithoutAnEndComeAgainAsTheyWere) {
 
 TEST_F(TaskApi, OfAClientHasAServerAskedWhoItIs) {
   view.server = false;
-  EXPECT_TRUE(std::holds_alternative<AskIdentity>(by_task("something")));
+  EXPECT_TRUE(core::base::holds_alternative<AskIdentity>(by_task("something")));
 }
 
 TEST_F(TaskApi, NodesAreKnownByTheirIdentity) {
@@ -98,7 +98,7 @@ TEST_F(TaskApi, NodesAreKnownByTheirIdentity) {
       keyring::sign_claims(view.held, keyring::node_claims(*view.node(), 24h, issuer, "id", now.wall));
   const auto claims = boost::json::parse(get("/v1/client/identity").body).at("Claims");
   EXPECT_EQ(claims.at("nomad_node_id"), boost::json::value(view.node()->id));
-  EXPECT_TRUE(std::holds_alternative<RenewNodeIdentity>(ask("PUT", "/v1/client/identity/renew")));
+  EXPECT_TRUE(core::base::holds_alternative<RenewNodeIdentity>(ask("PUT", "/v1/client/identity/renew")));
   view.settings.enabled = true;
   EXPECT_EQ(get("/v1/jobs").status, 403);
   token = view.identity_token;

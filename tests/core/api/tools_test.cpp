@@ -106,7 +106,7 @@ TEST_F(Tools, ANodeHasEmptyObjectsAndNotNull) {
 
 TEST_F(Tools, AFileHasAContentType) {
   fill();
-  const auto stat = std::get<ListFiles>(ask("GET", file_route("stat", "path=alloc/log")));
+  const auto stat = core::base::get<ListFiles>(ask("GET", file_route("stat", "path=alloc/log")));
   const auto head = stat.then_read({.files = {{.name = "log", .size = 6}}});
   ASSERT_TRUE(head);
   EXPECT_EQ(head->read.path, "alloc/log");
@@ -126,7 +126,8 @@ TEST_F(Tools, HealthHasItsKeysInNomadsOrder) {
 
 TEST_F(Tools, ALimitOfZeroReadsTheWholeFile) {
   fill();
-  EXPECT_GT(std::get<ReadFile>(ask("GET", file_route("readat", "path=x&offset=0&limit=0"))).read.limit, 1U << 20);
+  EXPECT_GT(core::base::get<ReadFile>(ask("GET", file_route("readat", "path=x&offset=0&limit=0"))).read.limit,
+            1U << 20);
 }
 
 }  // namespace

@@ -27,12 +27,12 @@ class VariablesApi : public testing::Test {
     Request request{method, target, {}, body};
     for (int tries = 0; tries < 8; ++tries) {
       Outcome outcome = route(view, request, now, now.instant, false, rng);
-      if (const auto* const answer = std::get_if<Answer>(&outcome)) return *answer;
-      if (std::holds_alternative<VerifyLeader>(outcome)) {
+      if (const auto* const answer = core::base::get_if<Answer>(&outcome)) return *answer;
+      if (core::base::holds_alternative<VerifyLeader>(outcome)) {
         request.verified = true;
         continue;
       }
-      auto& write = std::get<Write>(outcome);
+      auto& write = core::base::get<Write>(outcome);
       const std::uint64_t index = view.held.log_index() + 1;
       const state::Applied applied = view.held.apply(index, write.command);
       if (write.then_again || (write.again_when_refused && !applied.error.empty())) continue;

@@ -64,9 +64,10 @@ RC_GTEST_PROP(VariantProperty, AgreesWithStdVariant, ()) {
     RC_ASSERT(our_owner.use_count() == their_owner.use_count());
     for (std::size_t i = 0; i < ours.size(); ++i) {
       RC_ASSERT(ours[i].index() == theirs[i].index());
-      RC_ASSERT(std::visit(Show{}, ours[i]) == std::visit(Show{}, theirs[i]));
-      RC_ASSERT(std::holds_alternative<Text>(ours[i]) == std::holds_alternative<Text>(theirs[i]));
-      RC_ASSERT((std::get_if<Counted>(&ours[i]) == nullptr) == (std::get_if<Counted>(&theirs[i]) == nullptr));
+      RC_ASSERT(core::base::visit(Show{}, ours[i]) == core::base::visit(Show{}, theirs[i]));
+      RC_ASSERT(core::base::holds_alternative<Text>(ours[i]) == core::base::holds_alternative<Text>(theirs[i]));
+      RC_ASSERT((core::base::get_if<Counted>(&ours[i]) == nullptr) ==
+                (core::base::get_if<Counted>(&theirs[i]) == nullptr));
     }
   }
   ours.clear();
@@ -79,38 +80,38 @@ TEST(Variant, GivesTheVisitorTheValueCategoryOfTheVariant) {
            (std::is_lvalue_reference_v<T> ? "lvalue" : "rvalue");
   };
   Sample sample = Text{"a"};
-  EXPECT_EQ(std::visit(category, sample), "lvalue");
-  EXPECT_EQ(std::visit(category, std::as_const(sample)), "const lvalue");
-  EXPECT_EQ(std::visit(category, Sample()), "rvalue");
+  EXPECT_EQ(core::base::visit(category, sample), "lvalue");
+  EXPECT_EQ(core::base::visit(category, std::as_const(sample)), "const lvalue");
+  EXPECT_EQ(core::base::visit(category, Sample()), "rvalue");
 }
 
 TEST(Variant, IsReadByIndex) {
   static_assert(std::variant_size_v<Sample> == 3);
   Sample sample = Text{"a"};
-  std::get<1>(sample).text += "b";
-  EXPECT_EQ(std::get<1>(std::as_const(sample)).text, "ab");
-  EXPECT_EQ(std::get_if<1>(&sample), std::get_if<Text>(&sample));
-  EXPECT_EQ(std::get_if<2>(&std::as_const(sample)), nullptr);
+  core::base::get<1>(sample).text += "b";
+  EXPECT_EQ(core::base::get<1>(std::as_const(sample)).text, "ab");
+  EXPECT_EQ(core::base::get_if<1>(&sample), core::base::get_if<Text>(&sample));
+  EXPECT_EQ(core::base::get_if<2>(&std::as_const(sample)), nullptr);
 }
 
 TEST(Variant, MovesWhatCannotBeCopied) {
   Owner first = std::make_unique<int>(7);
   Owner second;
   second = std::move(first);
-  const std::unique_ptr<int> taken = std::get<std::unique_ptr<int>>(std::move(second));
+  const std::unique_ptr<int> taken = core::base::get<std::unique_ptr<int>>(std::move(second));
   EXPECT_EQ(*taken, 7);
 }
 
 TEST(Variant, TakesAPartOfItsOwnContent) {
   Sample sample = Text{std::string(100, 'x')};
-  sample = std::get<Text>(sample);
-  EXPECT_EQ(std::get<Text>(sample).text, std::string(100, 'x'));
+  sample = core::base::get<Text>(sample);
+  EXPECT_EQ(core::base::get<Text>(sample).text, std::string(100, 'x'));
 }
 
 TEST(Variant, FailsACheckWhenAskedForAnotherAlternative) {
   const Sample sample;
-  EXPECT_THROW(std::get<Text>(sample), CheckFailed);
-  EXPECT_EQ(std::get_if<Text>(static_cast<const Sample*>(nullptr)), nullptr);
+  EXPECT_THROW(core::base::get<Text>(sample), CheckFailed);
+  EXPECT_EQ(core::base::get_if<Text>(static_cast<const Sample*>(nullptr)), nullptr);
 }
 
 TEST(FunctionRef, CallsTheCallableItselfAndNoCopy) {

@@ -55,7 +55,7 @@ struct Bench {
     checks.wake(at);
     std::vector<world::ConnectTcp> asked;
     for (const world::Effect& effect : out)
-      if (const auto* connect = std::get_if<world::ConnectTcp>(&effect)) asked.push_back(*connect);
+      if (const auto* connect = core::base::get_if<world::ConnectTcp>(&effect)) asked.push_back(*connect);
     return asked;
   }
   void answer(const world::ConnectTcp& question, const std::string& error = "") {
@@ -144,7 +144,7 @@ TEST(Checks, OfAnAllocationThatIsToEndAreGivenUp) {
   ASSERT_FALSE(asked.empty());
   bench.out.clear();
   bench.set({});
-  EXPECT_TRUE(std::holds_alternative<world::EndWork>(bench.out.at(0)));
+  EXPECT_TRUE(core::base::holds_alternative<world::EndWork>(bench.out.at(0)));
   EXPECT_FALSE(bench.checks.has("a"));
   EXPECT_EQ(bench.checks.deadline(), Instant::never());
   auto at = bench.turn();
@@ -262,7 +262,7 @@ TEST(ClientChecks, OfTwoServicesMayBeNamedAlike) {
   rig.run(10s);
   std::set<std::string> asked;
   for (const world::Effect& effect : rig.effects_seen_)
-    if (const auto* call = std::get_if<world::CallHttp>(&effect)) asked.insert(call->url);
+    if (const auto* call = core::base::get_if<world::CallHttp>(&effect)) asked.insert(call->url);
   EXPECT_EQ(asked, (std::set<std::string>{"http://127.0.0.1:8080/health", "http://127.0.0.1:8081/health"}));
   EXPECT_EQ(rig.client_->check_results(checked).size(), 2U);
 }

@@ -56,11 +56,12 @@ TEST(ClientTasks, ATaskThatIgnoresItsSignalIsKilledAfterTheTimeoutAndNoLaterThan
   rig.stop(web);
   rig.run(29s);
   EXPECT_EQ(rig.running(web), 1);
-  EXPECT_EQ(std::get<world::SignalTask>(
-                *std::find_if(rig.effects_seen_.begin(), rig.effects_seen_.end(),
-                              [](const auto& effect) { return std::holds_alternative<world::SignalTask>(effect); }))
-                .signal,
-            "SIGTERM");
+  EXPECT_EQ(
+      core::base::get<world::SignalTask>(
+          *std::find_if(rig.effects_seen_.begin(), rig.effects_seen_.end(),
+                        [](const auto& effect) { return core::base::holds_alternative<world::SignalTask>(effect); }))
+          .signal,
+      "SIGTERM");
   rig.run(2s);
   EXPECT_EQ(rig.running(web), 0);
   EXPECT_EQ(rig.told(web).client_status, model::ClientStatus::complete);
@@ -281,9 +282,9 @@ TEST(ClientRestart, APowerLossLeavesItsFolderWhereItIs) {
   rig.run(1s);
   bool is_named = false;
   for (const world::Effect& effect : rig.effects_seen_)
-    if (const auto* batch = std::get_if<world::DiskBatch>(&effect))
+    if (const auto* batch = core::base::get_if<world::DiskBatch>(&effect))
       for (const world::DiskOp& op : batch->ops)
-        if (const auto* sync = std::get_if<world::SyncDirectory>(&op)) is_named = is_named || sync->path.empty();
+        if (const auto* sync = core::base::get_if<world::SyncDirectory>(&op)) is_named = is_named || sync->path.empty();
   EXPECT_TRUE(is_named);
 }
 

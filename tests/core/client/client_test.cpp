@@ -37,7 +37,7 @@ TEST(ClientRegistration, AReloadFindsWhatTheHostHasGainedAndLost) {
 
   std::vector<world::FingerprintHost> asked;
   rig.intercept_ = [&](const world::Effect& effect) {
-    const auto* const fingerprint = std::get_if<world::FingerprintHost>(&effect);
+    const auto* const fingerprint = core::base::get_if<world::FingerprintHost>(&effect);
     if (fingerprint != nullptr) asked.push_back(*fingerprint);
     return fingerprint != nullptr;
   };
@@ -98,9 +98,9 @@ TEST(ClientRegistration, WhatWasReadIsOnTheDiskBeforeAnyServerHearsOfIt) {
   rig.boot();
   const auto settled = [&] {
     return std::ranges::any_of(rig.effects_seen_, [](const world::Effect& effect) {
-      const auto* batch = std::get_if<world::DiskBatch>(&effect);
+      const auto* batch = core::base::get_if<world::DiskBatch>(&effect);
       return batch != nullptr && std::ranges::any_of(batch->ops, [](const world::DiskOp& op) {
-               const auto* sync = std::get_if<world::SyncDirectory>(&op);
+               const auto* sync = core::base::get_if<world::SyncDirectory>(&op);
                return sync != nullptr && sync->path == "client";
              });
     });
@@ -123,7 +123,7 @@ TEST(ClientRegistration, WhatADriverFindsMeanwhileIsToldNext) {
   for (int i = 0; i < 3; ++i) {  // its version, what it can do, its network
     world::EngineCallId asked;
     for (const world::Effect& effect : rig.effects_seen_)
-      if (const auto* one = std::get_if<world::CallEngine>(&effect)) asked = one->call;
+      if (const auto* one = core::base::get_if<world::CallEngine>(&effect)) asked = one->call;
     rig.tell(world::EngineAnswered{.call = asked, .status = 200, .body = "{}"});
   }
   rig.server_silent_ = false;

@@ -44,7 +44,7 @@ struct MeshRig : Rig {
   std::vector<Effect> seen() const {
     std::vector<Effect> out;
     for (const world::Effect& effect : effects_seen_)
-      if (const auto* const one = std::get_if<Effect>(&effect)) out.push_back(*one);
+      if (const auto* const one = core::base::get_if<Effect>(&effect)) out.push_back(*one);
     return out;
   }
   std::vector<world::CallHttp> asked(std::string_view path) const {
@@ -92,7 +92,7 @@ TEST(ConsulLogins, TemplatesReadWithTheSameTokenAfterARestartOfTheAgent) {
   written.dest_path = "local/mode";
   written.change_mode = "noop";
   rig.intercept_ = [&](const world::Effect& effect) {
-    const auto* const call = std::get_if<world::CallHttp>(&effect);
+    const auto* const call = core::base::get_if<world::CallHttp>(&effect);
     if (call != nullptr && call->url.contains("/v1/kv/"))
       rig.http_answers_[call->url.substr(call->url.find("/v1/"))] = 404;
     return false;
@@ -232,7 +232,7 @@ TEST(EnvoyBootstrap, UsesALoginThatItsServiceGainedInPlaceAtTheNextStart) {
 TEST(EnvoyBootstrap, IsTriedForAMinuteAndThenLeftToTheRestartPolicy) {
   MeshRig rig;
   rig.intercept_ = [&](const world::Effect& effect) {
-    if (const auto* const program = std::get_if<world::RunProgram>(&effect))
+    if (const auto* const program = core::base::get_if<world::RunProgram>(&effect))
       rig.program_exit_code_ = program->argv[0] == "consul" ? 1 : 0;
     return false;
   };

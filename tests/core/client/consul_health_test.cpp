@@ -61,7 +61,7 @@ struct BesideConsul : Rig {
   }
   void set_status(const std::string& status) {
     for (const world::Effect& effect : effects_seen_) {
-      const auto* const call = std::get_if<world::CallHttp>(&effect);
+      const auto* const call = core::base::get_if<world::CallHttp>(&effect);
       if (call == nullptr || !call->url.contains("/service/register")) continue;
       const boost::json::value service = boost::json::parse(call->body);
       boost::json::object checks;
@@ -168,7 +168,7 @@ TEST(ConsulHealth, IsAskedNoMoreOnceItIsKnown) {
   rig.effects_seen_.clear();
   rig.run(1min);
   const auto reads_checks = [](const world::Effect& effect) {
-    const auto* const call = std::get_if<world::CallHttp>(&effect);
+    const auto* const call = core::base::get_if<world::CallHttp>(&effect);
     return call != nullptr && call->url.ends_with("/v1/agent/checks");
   };
   EXPECT_LE(std::ranges::count_if(rig.effects_seen_, reads_checks), 5);
@@ -179,7 +179,7 @@ TEST(ConsulServices, StayFlatWhileAThousandAllocationsComeAndGoForAWeek) {
   BesideConsul rig;
   boost::json::object listed;
   rig.intercept_ = [&](const world::Effect& effect) {
-    const auto* const call = std::get_if<world::CallHttp>(&effect);
+    const auto* const call = core::base::get_if<world::CallHttp>(&effect);
     if (call == nullptr || call->method != "PUT") return false;
     if (call->url.contains("/service/register")) {
       boost::json::value service = boost::json::parse(call->body);

@@ -30,7 +30,7 @@ TEST(ScriptChecks, RunOneAtATimeAndReport) {
   EXPECT_EQ(scripts.status_of("c"), client::CheckStatus::warning);
   scripts.report("c", connection, effects);
   ASSERT_EQ(effects.size(), 1U);
-  const auto& report = std::get<world::CallHttp>(effects[0]);
+  const auto& report = core::base::get<world::CallHttp>(effects[0]);
   EXPECT_TRUE(report.url.ends_with("/v1/agent/check/update/c"));
   EXPECT_EQ(report.body, R"({"Status":"warning","Output":"so so"})");
   EXPECT_EQ(scripts.deadline(), clock.now.instant + 10s);

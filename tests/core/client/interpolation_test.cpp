@@ -212,7 +212,7 @@ model::Job job_with_all_fields() {
 
 template <class Effect>
 void add_if(const world::Effect& effect, std::string& out) {
-  if (const auto* const found = std::get_if<Effect>(&effect))
+  if (const auto* const found = core::base::get_if<Effect>(&effect))
     out += boost::json::serialize(describe::to_json(*found)) + '\n';
 }
 

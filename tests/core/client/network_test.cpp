@@ -107,7 +107,7 @@ TEST(Network, PluginsAreToldOfTheWorkload) {
   rig.run(5s);
   int calls = 0;
   for (const world::Effect& effect : rig.effects_seen_) {
-    const auto* const program = std::get_if<world::RunProgram>(&effect);
+    const auto* const program = core::base::get_if<world::RunProgram>(&effect);
     if (program == nullptr || !program->env.contains("CNI_ARGS")) continue;
     ++calls;
     EXPECT_TRUE(program->inherits_env);
@@ -218,9 +218,9 @@ TEST(Network, TasksWithARootOfTheirOwnFindNamesInIt) {
   ASSERT_EQ(rig.running("a1"), 1) << rig.events("a1").back();
   EXPECT_EQ((rig.files_[{"a1", "t/resolv.conf"}]), "search lan home\nnameserver 10.0.0.53\n");
   const auto start = std::ranges::find_if(
-      rig.effects_seen_, [](const auto& effect) { return std::holds_alternative<world::StartTask>(effect); });
+      rig.effects_seen_, [](const auto& effect) { return core::base::holds_alternative<world::StartTask>(effect); });
   ASSERT_NE(start, rig.effects_seen_.end());
-  const auto& started = std::get<world::StartTask>(*start);
+  const auto& started = core::base::get<world::StartTask>(*start);
   EXPECT_EQ(started.hostname, "shop-0");
   ASSERT_EQ(started.mounts.size(), 2U);
   const std::string folder = "/var/nomad/alloc/a1/";

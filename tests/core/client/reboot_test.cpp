@@ -37,7 +37,7 @@ class Reboot : public testing::Test {
   std::vector<Effect> seen() const {
     std::vector<Effect> out;
     for (const auto& effect : rig.effects_seen_)
-      if (const auto* const one = std::get_if<Effect>(&effect)) out.push_back(*one);
+      if (const auto* const one = core::base::get_if<Effect>(&effect)) out.push_back(*one);
     return out;
   }
 

@@ -163,7 +163,7 @@ world::ProgramRan Rig::run_program(const world::RunProgram& program) {
 
 void Rig::carry_out(const world::Effect& effect) {
   if (intercept_ && intercept_(effect)) return;
-  std::visit(
+  core::base::visit(
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, world::FingerprintHost>) {
           const bool asks_plugins = what.probes.size() == 1 && what.probes[0].name == "cni";
@@ -291,7 +291,7 @@ void Rig::carry_out(const world::Effect& effect) {
 std::string Rig::carry_out_ops(const std::vector<world::DiskOp>& ops) {
   if (!disk_error_.empty()) return disk_error_;
   for (const world::DiskOp& op : ops)
-    std::visit(
+    core::base::visit(
         [&]<class T>(const T& what) {
           if constexpr (std::same_as<T, world::WriteAt>) {
             std::string& file = disk_[what.path];
@@ -318,7 +318,7 @@ void Rig::answer(const Call& call) {
     to_tell_.push_back(Replied{call.call, rpc::Failure{server_failure_}});
     return;
   }
-  if (std::holds_alternative<rpc::NodeAllocsWanted>(call.body)) {
+  if (core::base::holds_alternative<rpc::NodeAllocsWanted>(call.body)) {
     waiting_watch_ = call;
     return answer_watch();
   }
@@ -327,7 +327,7 @@ void Rig::answer(const Call& call) {
 
 void Rig::answer_watch() {
   if (!waiting_watch_) return;
-  const auto& wanted = std::get<rpc::NodeAllocsWanted>(waiting_watch_->body);
+  const auto& wanted = core::base::get<rpc::NodeAllocsWanted>(waiting_watch_->body);
   if (wanted.min_index != 0 && index_ <= wanted.min_index) return;
   rpc::NodeAllocs list{index_, {}, 0, waiting_};
   for (const auto& [id, alloc] : server_allocs_) list.alloc_modify_indexes[id] = alloc.alloc_modify_index;
@@ -337,27 +337,27 @@ void Rig::answer_watch() {
 
 rpc::Body Rig::reply_to(const rpc::Body& body) {
   rpc::NodeHeard heard{ttl_, {"10.0.0.1:4647", "10.0.0.2:4647"}, index_, true};
-  if (const auto* registered = std::get_if<rpc::NodeRegister>(&body)) {
+  if (const auto* registered = core::base::get_if<rpc::NodeRegister>(&body)) {
     node_known_ = true;
     node_id_ = registered->node->id;
     if (registered->wants_identity) heard.identity = identity_;
     return heard;
   }
-  if (const auto* beat = std::get_if<rpc::NodeHeartbeat>(&body)) {
+  if (const auto* beat = core::base::get_if<rpc::NodeHeartbeat>(&body)) {
     if (!node_known_) return rpc::Failure{"node not found"};
     if (!refused_identity_.empty() && beat->secret_id == refused_identity_)
       return rpc::Failure{std::string(rpc::invalid_identity_text)};
     if (beat->wants_identity) heard.identity = identity_;
     return heard;
   }
-  if (const auto* wanted = std::get_if<rpc::AllocsWanted>(&body)) {
+  if (const auto* wanted = core::base::get_if<rpc::AllocsWanted>(&body)) {
     rpc::Allocs allocs;
     for (const std::string& id : wanted->ids)
       if (const auto found = server_allocs_.find(id); found != server_allocs_.end())
         allocs.allocs.push_back(found->second);
     return allocs;
   }
-  if (const auto* update = std::get_if<rpc::AllocsUpdate>(&body)) {
+  if (const auto* update = core::base::get_if<rpc::AllocsUpdate>(&body)) {
     for (const model::Allocation& alloc : update->allocs)
       if (const auto found = server_allocs_.find(alloc.id); found != server_allocs_.end()) {
         found->second.client_status = alloc.client_status;
@@ -369,8 +369,9 @@ rpc::Body Rig::reply_to(const rpc::Body& body) {
       }
     return rpc::Done{index_};
   }
-  if (std::holds_alternative<rpc::ApiForward>(body) && !api_body_.empty()) return rpc::ApiReply{.body = {api_body_}};
-  if (const auto* leave = std::get_if<rpc::NodeLeave>(&body)) {
+  if (core::base::holds_alternative<rpc::ApiForward>(body) && !api_body_.empty())
+    return rpc::ApiReply{.body = {api_body_}};
+  if (const auto* leave = core::base::get_if<rpc::NodeLeave>(&body)) {
     for (auto& [id, alloc] : server_allocs_)
       if (!alloc.server_terminal() && !(leave->ignore_system_jobs && alloc.job->type == "system")) stop(id);
   }
@@ -450,7 +451,7 @@ std::vector<std::string> Rig::events(const std::string& id, const std::string& t
 std::vector<std::string> Rig::log_lines(const std::string& message) const {
   std::vector<std::string> out;
   for (const world::Effect& effect : effects_seen_) {
-    const auto* line = std::get_if<world::Logged>(&effect);
+    const auto* line = core::base::get_if<world::Logged>(&effect);
     if (line == nullptr || line->message != message) continue;
     std::string text = line->module + ": " + line->message + ":";
     for (const auto& [key, value] : line->fields) text += " " + key + "=" + value;

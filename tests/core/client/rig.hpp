@@ -64,7 +64,7 @@ class Rig {
   std::vector<std::pair<core::Instant, T>> calls() const {
     std::vector<std::pair<core::Instant, T>> out;
     for (const auto& [at, call] : said_)
-      if (const auto* body = std::get_if<T>(&call.body)) out.emplace_back(at, *body);
+      if (const auto* body = core::base::get_if<T>(&call.body)) out.emplace_back(at, *body);
     return out;
   }
 

@@ -22,7 +22,7 @@ model::RestartPolicy policy_of(const Command& command) {
 std::string rounded(Duration delay) { return describe::duration_text(delay / 20s * 20s); }
 
 std::string describe_effect(const TaskRunner::Effect& effect) {
-  return std::visit(
+  return core::base::visit(
       []<class T>(const T& what) -> std::string {
         if constexpr (std::same_as<T, TaskRunner::Persist>)
           return "";
@@ -69,13 +69,14 @@ class RunnerStage {
       runner_->handle(now_, to_event(command), effects);
     }
     // Scripts that are not about the steps have none: they are done at once.
-    if (!steps_ &&
-        std::erase_if(effects, [](const auto& one) { return std::holds_alternative<TaskRunner::Prepare>(one); }) != 0)
+    if (!steps_ && std::erase_if(effects, [](const auto& one) {
+                     return core::base::holds_alternative<TaskRunner::Prepare>(one);
+                   }) != 0)
       runner_->handle(now_, TaskRunner::Prepared{}, effects);
     std::string out;
     bool persists = false;
     for (const auto& effect : effects) {
-      persists = persists || std::holds_alternative<TaskRunner::Persist>(effect);
+      persists = persists || core::base::holds_alternative<TaskRunner::Persist>(effect);
       if (const std::string line = describe_effect(effect); !line.empty()) out += line + "\n";
     }
     const auto stored = runner_->stored();

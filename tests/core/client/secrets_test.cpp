@@ -71,7 +71,7 @@ TEST(SecretProvider, IsNotRunWithAVariableWhoseNameSetsAnother) {
   rig.run(std::chrono::seconds(10));
   EXPECT_EQ(rig.told("a1").client_status, core::model::ClientStatus::failed);
   for (const core::world::Effect& effect : rig.effects_seen_) {
-    const auto* const program = std::get_if<core::world::RunProgram>(&effect);
+    const auto* const program = core::base::get_if<core::world::RunProgram>(&effect);
     EXPECT_FALSE(program != nullptr && program->argv.at(0) == "/providers/p");
   }
 }

@@ -20,7 +20,7 @@ template <class T>
 std::vector<T> asked_for(const Rig& rig) {
   std::vector<T> out;
   for (const world::Effect& effect : rig.effects_seen_)
-    if (const auto* one = std::get_if<T>(&effect)) out.push_back(*one);
+    if (const auto* one = core::base::get_if<T>(&effect)) out.push_back(*one);
   return out;
 }
 
@@ -37,8 +37,8 @@ TEST(Artifacts, AreThereWhenTheTaskStarts) {
   EXPECT_EQ(rig.files_.at({"a1", "alloc/data"}), "http://x/y");
   std::size_t fetched = 0;
   for (const world::Effect& effect : rig.effects_seen_) {
-    fetched += std::holds_alternative<world::FetchArtifact>(effect) ? 1 : 0;
-    EXPECT_TRUE(!std::holds_alternative<world::StartTask>(effect) || fetched == 2);
+    fetched += core::base::holds_alternative<world::FetchArtifact>(effect) ? 1 : 0;
+    EXPECT_TRUE(!core::base::holds_alternative<world::StartTask>(effect) || fetched == 2);
   }
   EXPECT_EQ(rig.events("a1").at(2), "Downloading Artifacts: Client is downloading artifacts");
 }
@@ -335,7 +335,7 @@ TEST(Steps, DataIsThatOfTheLastOneThatRan) {
   EXPECT_EQ(rig.running("c"), 1);
   std::string from;
   for (const world::Effect& effect : rig.effects_seen_)
-    if (const auto* make = std::get_if<world::MakeAllocDir>(&effect); make != nullptr && make->alloc_id == "c")
+    if (const auto* make = core::base::get_if<world::MakeAllocDir>(&effect); make != nullptr && make->alloc_id == "c")
       from = make->data_from;
   EXPECT_EQ(from, "a");
 }

@@ -59,8 +59,8 @@ class FollowingConsul : public Rig {
   }
 
   bool takes(const world::Effect& effect) {
-    if (const auto* const end = std::get_if<world::EndWork>(&effect)) return open.erase(end->token) > 0;
-    const auto* const call = std::get_if<world::CallHttp>(&effect);
+    if (const auto* const end = core::base::get_if<world::EndWork>(&effect)) return open.erase(end->token) > 0;
+    const auto* const call = core::base::get_if<world::CallHttp>(&effect);
     if (call == nullptr || !call->url.contains("index=")) return false;
     const std::size_t path = call->url.find("/v1/");
     open[call->token] = {call->url.substr(path, call->url.find('?') - path),

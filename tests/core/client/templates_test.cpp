@@ -38,7 +38,7 @@ struct Templated : Rig {
   const world::StartTask& start() const {
     const world::StartTask* last = nullptr;
     for (const world::Effect& effect : effects_seen_)
-      if (const auto* one = std::get_if<world::StartTask>(&effect)) last = one;
+      if (const auto* one = core::base::get_if<world::StartTask>(&effect)) last = one;
     return *last;
   }
 };
@@ -55,7 +55,7 @@ TEST(Templates, AreWrittenBeforeTheTaskStarts) {
   EXPECT_EQ(rig.file("t/local/a.txt"), "blue t " + rig.client_->node().datacenter);
   EXPECT_EQ(rig.start().env.at("PASSWORD"), "a b");
   for (const world::Effect& effect : rig.effects_seen_) {
-    const auto* write = std::get_if<world::WriteTaskFile>(&effect);
+    const auto* write = core::base::get_if<world::WriteTaskFile>(&effect);
     EXPECT_TRUE(write == nullptr || write->mode == (write->path == "t/secrets/x.env" ? 0600u : 0644u));
   }
 }
@@ -90,7 +90,7 @@ TEST(Templates, ThatMeetAFullDiskAreTriedAgainByTheRestartPolicy) {
   Templated rig({made_of("text", "local/a.txt")});
   int failures = 1;
   rig.intercept_ = [&](const world::Effect& effect) {
-    const auto* const write = std::get_if<world::WriteTaskFile>(&effect);
+    const auto* const write = core::base::get_if<world::WriteTaskFile>(&effect);
     if (write == nullptr || failures-- <= 0) return false;
     rig.tell(world::TaskFileWritten{write->token, "no space left on device"});
     return true;
@@ -215,7 +215,7 @@ model::Template signalling(const std::string& text, const std::string& to) {
 // Returns the number of signals that the client has sent to the task.
 std::size_t signals_sent(const Templated& rig) {
   return static_cast<std::size_t>(std::ranges::count_if(rig.effects_seen_, [](const world::Effect& effect) {
-    return std::holds_alternative<world::SignalTask>(effect);
+    return core::base::holds_alternative<world::SignalTask>(effect);
   }));
 }
 
@@ -369,7 +369,7 @@ TEST(Templates, ThatAreRenderedOnceWatchNothing) {
   rig.run(seconds(20));
   EXPECT_EQ(rig.file("t/local/a.txt"), "one");
   for (const world::Effect& effect : rig.effects_seen_)
-    EXPECT_FALSE(std::holds_alternative<world::ReadTaskFile>(effect));
+    EXPECT_FALSE(core::base::holds_alternative<world::ReadTaskFile>(effect));
 }
 
 TEST(Templates, ChooseAmongTheAddressesOfTheHost) {

@@ -47,7 +47,7 @@ class BesideVault : public Rig {
   }
   std::size_t writes() const {
     return static_cast<std::size_t>(std::ranges::count_if(effects_seen_, [](const world::Effect& effect) {
-      return std::holds_alternative<world::WriteTaskFile>(effect);
+      return core::base::holds_alternative<world::WriteTaskFile>(effect);
     }));
   }
   std::size_t starts() const { return processes_.at({"a1", "t"}).size(); }
@@ -66,7 +66,7 @@ class BesideVault : public Rig {
     return config;
   }
   bool takes(const world::Effect& effect) {
-    const auto* const call = std::get_if<world::CallHttp>(&effect);
+    const auto* const call = core::base::get_if<world::CallHttp>(&effect);
     if (call == nullptr || !call->url.starts_with("http://vault")) return false;
     world::HttpAnswered answer{.token = call->token, .status = 200, .body = "{}"};
     if (call->url.ends_with("/login") || call->url.ends_with("/renew-self")) {
@@ -191,7 +191,7 @@ TEST(Secrets, AreInNoEventNoLogLineAndNoOtherFileOfTheAgent) {
       rig.run(60s);
       std::string exits = boost::json::serialize(describe::to_json(rig.told("a1").task_states));
       for (const world::Effect& effect : rig.effects_seen_)
-        if (const auto* const logged = std::get_if<world::Logged>(&effect))
+        if (const auto* const logged = core::base::get_if<world::Logged>(&effect))
           for (const world::LogField& field : logged->fields) exits += field.value;
       for (const parts::Waiting& wait : rig.client_->waits()) exits += wait.what;
       for (const auto& [name, bytes] : rig.files_)

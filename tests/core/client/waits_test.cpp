@@ -67,7 +67,7 @@ TEST(Waits, AProgramThatOutlivesItsTimeoutIsEnded) {
   EXPECT_TRUE(has_line(rig.log_lines("failed to configure network"),
                        "timed out after 1m0s waiting for sh to change the network of allocation a"));
   EXPECT_TRUE(std::ranges::any_of(rig.effects_seen_,
-                                  [](const auto& one) { return std::holds_alternative<world::EndWork>(one); }));
+                                  [](const auto& one) { return core::base::holds_alternative<world::EndWork>(one); }));
   EXPECT_EQ(rig.running("a"), 0);
 }
 

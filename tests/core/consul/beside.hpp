@@ -64,10 +64,10 @@ class Beside {
   }
   void take(core::world::Effects& effects) {
     for (core::world::Effect& effect : effects) {
-      if (auto* call = std::get_if<core::world::CallHttp>(&effect)) {
+      if (auto* call = core::base::get_if<core::world::CallHttp>(&effect)) {
         asked.push_back(call->method + " " + call->url.substr(call->url.find('/', 8)));
         open_.push_back(std::move(*call));
-      } else if (const auto* line = std::get_if<core::world::Logged>(&effect)) {
+      } else if (const auto* line = core::base::get_if<core::world::Logged>(&effect)) {
         log.push_back(line->message);
       }
     }

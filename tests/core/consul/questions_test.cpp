@@ -21,7 +21,7 @@ struct Asking {
     world::Effects effects;
     questions.put_due(now, connection, effects);
     std::vector<world::CallHttp> out;
-    for (const world::Effect& effect : effects) out.push_back(std::get<world::CallHttp>(effect));
+    for (const world::Effect& effect : effects) out.push_back(core::base::get<world::CallHttp>(effect));
     return out;
   }
   std::size_t answer(world::WorkToken token, std::uint16_t status, const std::string& index, const std::string& body) {
@@ -89,7 +89,7 @@ TEST(ConsulQuestions, EndTheirRequestWithTheLastAsker) {
   world::Effects effects;
   asking.questions.put_due(asking.now, asking.connection, effects);
   ASSERT_EQ(effects.size(), 1U);
-  EXPECT_EQ(std::get<world::EndWork>(effects[0]).token, call);
+  EXPECT_EQ(core::base::get<world::EndWork>(effects[0]).token, call);
   EXPECT_EQ(asking.questions.deadline(), Instant::never());
 }
 

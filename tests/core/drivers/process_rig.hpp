@@ -30,7 +30,7 @@ class ProcessRig {
     Out out{effects, news};
     driver_->begin({}, host, out);
     EXPECT_EQ(news.size(), 1u);
-    return std::get<Found>(news.at(0));
+    return core::base::get<Found>(news.at(0));
   }
 
   /// Returns the driver's start request, or its error.
@@ -52,20 +52,20 @@ class ProcessRig {
                     .logs = {},
                     .dns = dns},
                    out);
-    if (!news.empty()) return std::get<NotStarted>(news.front()).why;
-    return std::get<world::StartTask>(effects.at(0));
+    if (!news.empty()) return core::base::get<NotStarted>(news.front()).why;
+    return core::base::get<world::StartTask>(effects.at(0));
   }
   world::StartTask started(const std::string& config) {
     auto result = start(config);
-    if (const auto* refused = std::get_if<Refused>(&result)) {
+    if (const auto* refused = core::base::get_if<Refused>(&result)) {
       ADD_FAILURE() << refused->error;
       return {};
     }
-    return std::get<world::StartTask>(std::move(result));
+    return core::base::get<world::StartTask>(std::move(result));
   }
   std::string refusal(const std::string& config) {
     const auto result = start(config);
-    const auto* refused = std::get_if<Refused>(&result);
+    const auto* refused = core::base::get_if<Refused>(&result);
     return refused == nullptr ? "(it started)" : refused->error;
   }
   world::Effects signal(const std::string& name) {

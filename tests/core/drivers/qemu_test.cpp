@@ -63,7 +63,7 @@ TEST(QemuDriver, ForwardsPortsAndListensForOrders) {
   EXPECT_EQ(rig.refusal(R"({"image_path": "a.img", "port_map": {"ssh": 22}})"), "Unknown port label \"ssh\"");
 
   const auto effects = rig.signal("SIGINT");
-  const auto& signal = std::get<world::SignalTask>(effects.at(0));
+  const auto& signal = core::base::get<world::SignalTask>(effects.at(0));
   EXPECT_EQ(signal.signal, "SIGINT");
   EXPECT_EQ(signal.socket, "qm.sock");
   EXPECT_EQ(signal.message, "system_powerdown\n");

@@ -41,7 +41,7 @@ struct Order {
   }
   std::string error(json::value config) {
     const auto said = start(std::move(config));
-    const auto* refused = said.second.empty() ? nullptr : std::get_if<drivers::NotStarted>(&said.second[0]);
+    const auto* refused = said.second.empty() ? nullptr : core::base::get_if<drivers::NotStarted>(&said.second[0]);
     if (refused == nullptr) return "accepted";
     EXPECT_TRUE(refused->why.invalid);
     return refused->why.error;
@@ -51,7 +51,7 @@ struct Order {
 TEST(RawExec, AsksTheHostForTheTask) {
   const auto [effects, news] = Order{}.start(json::object{{"command", "/bin/run"}, {"args", json::array{"-p", 7}}});
   ASSERT_EQ(effects.size(), 1u);
-  const auto& start = std::get<world::StartTask>(effects[0]);
+  const auto& start = core::base::get<world::StartTask>(effects[0]);
   EXPECT_EQ(start.key, (world::TaskKey{"a1", "t"}));
   EXPECT_EQ(start.command, "/bin/run");
   EXPECT_EQ(start.args, (std::vector<std::string>{"-p", "7"}));
@@ -73,7 +73,8 @@ TEST(RawExec, RefusesWhatItDoesNotKnow) {
             std::string::npos);
   EXPECT_EQ(order.error(json::object{{"command", ""}}), "command is a required parameter");
   const auto relative = order.start(json::object{{"command", "x"}, {"work_dir", "local"}}).second;
-  EXPECT_TRUE(std::get<drivers::NotStarted>(relative.at(0)).why.error.ends_with("work_dir must be an absolute path"));
+  EXPECT_TRUE(
+      core::base::get<drivers::NotStarted>(relative.at(0)).why.error.ends_with("work_dir must be an absolute path"));
   EXPECT_EQ(order.error(json::object{{"command", "x"}, {"args", nullptr}}), "accepted");
 }
 
@@ -83,7 +84,7 @@ TEST(RawExec, IsThereWhenItIsSwitchedOn) {
     std::vector<drivers::News> news;
     drivers::Out out{effects, news};
     drivers::find_row("raw_exec")->make(setup)->begin({}, {}, out);
-    return std::get<drivers::Found>(news.at(0)).detected;
+    return core::base::get<drivers::Found>(news.at(0)).detected;
   };
   EXPECT_FALSE(detected({}));
   EXPECT_TRUE(detected({.plugin = json::object{{"enabled", true}}}));

@@ -78,7 +78,7 @@ TEST(Calls, ATimeoutSaysWhatWasWaitedForAndEndsTheWork) {
   calls.wake(turn, Instant{} + 3s);
   EXPECT_EQ(turn.heard, std::vector<std::string>{"Vault: timed out after 3s waiting for Vault"});
   ASSERT_EQ(turn.out.size(), 1U);
-  EXPECT_EQ(std::get_if<world::EndWork>(turn.out.data())->token.value, ticket.value);
+  EXPECT_EQ(core::base::get_if<world::EndWork>(turn.out.data())->token.value, ticket.value);
   EXPECT_FALSE(calls.deliver(turn, ticket, answer_with("late")));
   ASSERT_EQ(calls.waits().size(), 1U);
   EXPECT_EQ(calls.waits().front().what, "Consul");
@@ -96,7 +96,7 @@ TEST(Calls, CallsEndWithTheirOwner) {
   EXPECT_EQ(calls.deadline(), Instant::never());
   calls.flush(turn);
   ASSERT_EQ(turn.out.size(), 1U);
-  EXPECT_EQ(std::get_if<world::EndWork>(turn.out.data())->token.value, second.value);
+  EXPECT_EQ(core::base::get_if<world::EndWork>(turn.out.data())->token.value, second.value);
 }
 
 struct Sleeper {

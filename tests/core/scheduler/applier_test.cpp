@@ -204,13 +204,13 @@ TEST(Attempt, GivesUpAfterRefusalsInARow) {
   refused.rejected_nodes = {"n0"};
   refused.refresh_index = world.index;
   for (int i = 0; i < scheduler::max_attempts_service; ++i) {
-    ASSERT_TRUE(std::holds_alternative<scheduler::Submit>(attempt.planned(world.plan(eval))));
+    ASSERT_TRUE(core::base::holds_alternative<scheduler::Submit>(attempt.planned(world.plan(eval))));
     const auto step = attempt.answered(refused, world.rng, world.now);
     if (i + 1 < scheduler::max_attempts_service) {
-      ASSERT_TRUE(std::holds_alternative<scheduler::Replan>(step));
+      ASSERT_TRUE(core::base::holds_alternative<scheduler::Replan>(step));
       continue;
     }
-    const auto& evals = std::get<scheduler::Finish>(step).evals;
+    const auto& evals = core::base::get<scheduler::Finish>(step).evals;
     ASSERT_EQ(evals.size(), 2u);
     EXPECT_EQ(evals[0].status, model::EvalStatus::blocked);
     EXPECT_EQ(evals[0].triggered_by, model::EvalTrigger::max_plan_attempts);
@@ -233,10 +233,10 @@ TEST(Attempt, NamesNoDeploymentThatWasNeverCommitted) {
   refused.rejected_nodes = {"n0"};
   scheduler::Step step;
   for (int i = 0; i < scheduler::max_attempts_service; ++i) {
-    ASSERT_NE(std::get<scheduler::Submit>(attempt.planned(world.plan(eval))).plan.deployment, nullptr);
+    ASSERT_NE(core::base::get<scheduler::Submit>(attempt.planned(world.plan(eval))).plan.deployment, nullptr);
     step = attempt.answered(refused, world.rng, world.now);
   }
-  EXPECT_EQ(std::get<scheduler::Finish>(step).evals.back().deployment_id, "");
+  EXPECT_EQ(core::base::get<scheduler::Finish>(step).evals.back().deployment_id, "");
 }
 
 TEST(Attempt, CountsOnlyAttemptsWithoutProgress) {
@@ -252,7 +252,7 @@ TEST(Attempt, CountsOnlyAttemptsWithoutProgress) {
   partly.stops.emplace_back();
   for (int i = 0; i < 10; ++i) {
     attempt.planned(world.plan(eval));
-    ASSERT_TRUE(std::holds_alternative<scheduler::Replan>(attempt.answered(partly, world.rng, world.now)));
+    ASSERT_TRUE(core::base::holds_alternative<scheduler::Replan>(attempt.answered(partly, world.rng, world.now)));
   }
 }
 

@@ -96,13 +96,13 @@ scheduler::Scheduled World::plan(const model::Evaluation& eval) {
 model::Evaluation World::process(const model::Evaluation& eval) {
   scheduler::Attempt attempt(eval);
   scheduler::Step step = scheduler::Replan{};
-  while (!std::holds_alternative<scheduler::Finish>(step)) {
-    if (std::holds_alternative<scheduler::Replan>(step)) {
+  while (!core::base::holds_alternative<scheduler::Finish>(step)) {
+    if (core::base::holds_alternative<scheduler::Replan>(step)) {
       EXPECT_GE(index, attempt.needed_index());
       step = attempt.planned(plan(eval));
       continue;
     }
-    const scheduler::Submit submit = std::get<scheduler::Submit>(step);
+    const scheduler::Submit submit = core::base::get<scheduler::Submit>(step);
     if (!submit.first.empty()) apply(state::UpdateEvals{submit.first, now});
     model::PlanResult result = scheduler::evaluate_plan(state, submit.plan);
     state::ApplyPlanResult command{eval.id, submit.plan.job, result.stops, result.placements, {}, now};
@@ -113,7 +113,7 @@ model::Evaluation World::process(const model::Evaluation& eval) {
     result.alloc_index = index;
     step = attempt.answered(result, rng, now);
   }
-  apply(state::UpdateEvals{std::get<scheduler::Finish>(step).evals, now});
+  apply(state::UpdateEvals{core::base::get<scheduler::Finish>(step).evals, now});
   return *state.eval(eval.id);
 }
 

@@ -22,8 +22,8 @@ gossip::MemberStatus status_of(const std::string& text) {
 
 std::string describe(const std::optional<raft::ConfigurationChange>& change) {
   if (!change) return "nothing\n";
-  if (const auto* add = std::get_if<raft::AddVoter>(&*change)) return fmt::format("promote {}\n", add->id);
-  return fmt::format("remove {}\n", std::get<raft::RemoveServer>(*change).id);
+  if (const auto* add = core::base::get_if<raft::AddVoter>(&*change)) return fmt::format("promote {}\n", add->id);
+  return fmt::format("remove {}\n", core::base::get<raft::RemoveServer>(*change).id);
 }
 
 // `config` sets what autopilot is set to. `look` says how each server is: NAME=words joined by commas of leader,
@@ -124,14 +124,14 @@ RC_GTEST_PROP(AutopilotProperty, CleaningUpNeverCostsTheQuorum, ()) {
     const auto change = autopilot.next_change(now.instant, config);
     now.instant += autopilot_interval;
     if (!change) continue;
-    if (const auto* promoted = std::get_if<raft::AddVoter>(&*change)) {
+    if (const auto* promoted = core::base::get_if<raft::AddVoter>(&*change)) {
       const auto server = std::ranges::find(servers, promoted->id, &ServerFacts::id);
       RC_ASSERT(!server->voter);
       RC_ASSERT(server->last_contact <= Duration(200ms));
       RC_ASSERT(server->serf == gossip::MemberStatus::alive);
       server->voter = true;
     } else {
-      const auto server = std::ranges::find(servers, std::get<raft::RemoveServer>(*change).id, &ServerFacts::id);
+      const auto server = std::ranges::find(servers, core::base::get<raft::RemoveServer>(*change).id, &ServerFacts::id);
       RC_ASSERT(!server->leader);
       RC_ASSERT(server->last_contact > Duration(1s));
       if (server->voter) RC_ASSERT(voters() - 1 >= config.min_quorum);

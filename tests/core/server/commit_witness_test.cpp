@@ -65,15 +65,15 @@ class CommitWitnessTest : public testing::Test {
   void settle() {
     while (!effects_.empty() || consensus_->deadline() <= now_) {
       for (const world::Effect& effect : std::exchange(effects_, {})) {
-        if (const auto* line = std::get_if<world::Logged>(&effect)) log_ += line->message + '\n';
-        if (const auto* batch = std::get_if<world::DiskBatch>(&effect)) carry_out(*batch);
+        if (const auto* line = core::base::get_if<world::Logged>(&effect)) log_ += line->message + '\n';
+        if (const auto* batch = core::base::get_if<world::DiskBatch>(&effect)) carry_out(*batch);
       }
       if (consensus_->deadline() <= now_) consensus_->wake(now(), out_, effects_);
     }
   }
   void carry_out(const world::DiskBatch& batch) {
     for (const world::DiskOp& op : batch.ops)
-      if (const auto* write = std::get_if<world::WriteAt>(&op)) {
+      if (const auto* write = core::base::get_if<world::WriteAt>(&op)) {
         files_[write->path] = write->bytes;
         written_.push_back(write->path);
       }
@@ -99,8 +99,8 @@ class CommitWitnessTest : public testing::Test {
     out_.clear();
     deliver(from, std::move(request), mark);
     return std::ranges::any_of(out_, [](const auto& one) {
-      const auto* send = std::get_if<Consensus::Send>(&one);
-      const auto* reply = send != nullptr ? std::get_if<Reply>(&send->message) : nullptr;
+      const auto* send = core::base::get_if<Consensus::Send>(&one);
+      const auto* reply = send != nullptr ? core::base::get_if<Reply>(&send->message) : nullptr;
       return reply != nullptr && reply->granted;
     });
   }
@@ -113,7 +113,7 @@ class CommitWitnessTest : public testing::Test {
   CommitMark shown_mark() const { return consensus_->mark_for(raft::RequestPreVote{}); }
   std::string why_stopped() const {
     for (const auto& one : out_)
-      if (const auto* broken = std::get_if<Consensus::Broken>(&one)) return broken->reason;
+      if (const auto* broken = core::base::get_if<Consensus::Broken>(&one)) return broken->reason;
     return "";
   }
   std::uint64_t lost_entries() const {

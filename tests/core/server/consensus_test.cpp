@@ -22,7 +22,7 @@ class ConsensusTest : public testing::Test {
   Now now() const { return {now_, WallTime{1}}; }
   bool reached() const {
     return std::any_of(out_.begin(), out_.end(),
-                       [](const auto& one) { return std::holds_alternative<Consensus::TermReached>(one); });
+                       [](const auto& one) { return core::base::holds_alternative<Consensus::TermReached>(one); });
   }
   // The disk does what it was asked for, or the clock goes on to the deadline.
   void settle_once() {
@@ -34,13 +34,13 @@ class ConsensusTest : public testing::Test {
   }
   std::size_t batches() const {
     return static_cast<std::size_t>(std::count_if(effects_.begin(), effects_.end(), [](const auto& effect) {
-      return std::holds_alternative<world::DiskBatch>(effect);
+      return core::base::holds_alternative<world::DiskBatch>(effect);
     }));
   }
   bool disk_answers() {
     bool any = false;
     for (const world::Effect& effect : std::exchange(effects_, {}))
-      if (const auto* batch = std::get_if<world::DiskBatch>(&effect)) {
+      if (const auto* batch = core::base::get_if<world::DiskBatch>(&effect)) {
         consensus_.disk_done(now(), {batch->token, ""}, out_, effects_);
         any = true;
       }
@@ -49,7 +49,7 @@ class ConsensusTest : public testing::Test {
   std::vector<raft::ProposalId> applied() const {
     std::vector<raft::ProposalId> ids;
     for (const auto& one : out_)
-      if (const auto* applied = std::get_if<Consensus::Applied>(&one)) ids.push_back(applied->proposal.value());
+      if (const auto* applied = core::base::get_if<Consensus::Applied>(&one)) ids.push_back(applied->proposal.value());
     return ids;
   }
 
@@ -106,7 +106,7 @@ TEST_F(ConsensusTest, WhatWasGatheredEndsWithTheOffice) {
   consensus_.deliver(now(), "b", raft::Heartbeat{.term = consensus_.raft()->term().next()}, out_, effects_);
   ASSERT_FALSE(consensus_.is_leader());
   const auto failed = std::ranges::find_if(out_, [&](const auto& one) {
-    const auto* told = std::get_if<Consensus::ProposalFailed>(&one);
+    const auto* told = core::base::get_if<Consensus::ProposalFailed>(&one);
     return told != nullptr && told->proposal == asked;
   });
   EXPECT_NE(failed, out_.end());
@@ -131,13 +131,13 @@ TEST_F(ConsensusTest, ALeaderHoldsBackWhatNotAllServersKnowAndSaysSoOnce) {
   consensus_.know({1, "b.global (version 1.6.5)"}, effects_);
   const auto count = [&](std::string_view words) {
     return std::ranges::count_if(effects_, [&](const auto& effect) {
-      const auto* line = std::get_if<world::Logged>(&effect);
+      const auto* line = core::base::get_if<world::Logged>(&effect);
       return line != nullptr && line->message.find(words) != std::string::npos;
     });
   };
   for (int i = 0; i < 3; ++i) consensus_.propose(now(), newer_command(), out_, effects_);
   ASSERT_EQ(out_.size(), 3U);
-  EXPECT_EQ(std::get<Consensus::ProposalFailed>(out_.front()).error,
+  EXPECT_EQ(core::base::get<Consensus::ProposalFailed>(out_.front()).error,
             "entries[0].snapshot_level is not supported by all servers in the region and would be lost on: "
             "b.global (version 1.6.5). Upgrade them first, or do not use it");
   EXPECT_EQ(count("that some servers do not support"), 1);
@@ -172,14 +172,14 @@ TEST(OlderServer, StopsBeforeAnEntryThatItDoesNotKnowAndSaysWhatItNeeds) {
   consensus.deliver(now, "b", append, out, effects);
   for (int i = 0; i < 20; ++i) {
     for (const world::Effect& effect : std::exchange(effects, {}))
-      if (const auto* batch = std::get_if<world::DiskBatch>(&effect))
+      if (const auto* batch = core::base::get_if<world::DiskBatch>(&effect))
         consensus.disk_done(now, {batch->token, ""}, out, effects);
     consensus.wake(now, out, effects);
   }
   const auto broken =
-      std::ranges::find_if(out, [](const auto& one) { return std::holds_alternative<Consensus::Broken>(one); });
+      std::ranges::find_if(out, [](const auto& one) { return core::base::holds_alternative<Consensus::Broken>(one); });
   ASSERT_NE(broken, out.end());
-  EXPECT_EQ(std::get<Consensus::Broken>(*broken).reason,
+  EXPECT_EQ(core::base::get<Consensus::Broken>(*broken).reason,
             "entry 3 of the log cannot be applied: it requires feature level 2 (version 1.7.0), but this server "
             "supports level 1: start that version or a newer one with the same data directory to continue");
   EXPECT_EQ(consensus.state().index(), 2U) << "it went no further";

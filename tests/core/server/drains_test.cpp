@@ -101,7 +101,7 @@ TEST_F(Draining, EndsAtItsDeadlineOnADisconnectedNodeAfterAllIsMarked) {
   world.set_status("n0", model::NodeStatus::disconnected);
   bench.wait(1h);
   ASSERT_EQ(bench.proposed.size(), 2U);
-  EXPECT_TRUE(std::holds_alternative<state::UpdateDesiredTransition>(bench.proposed[0].first));
+  EXPECT_TRUE(core::base::holds_alternative<state::UpdateDesiredTransition>(bench.proposed[0].first));
   bench.commit();
   EXPECT_EQ(marked("web"), 3);
   EXPECT_FALSE(world.state.node("n0")->drain_strategy);

@@ -76,7 +76,7 @@ TEST(Entries, AFieldThatAJobUsesIsNeverDroppedForAnOlderServer) {
   ASSERT_TRUE(taken);
   const auto read = decode_command(entry_of(*taken));
   ASSERT_TRUE(read);
-  EXPECT_TRUE(std::get<state::RegisterJob>(*read->command).job.task_groups[0].prevent_reschedule_on_lost);
+  EXPECT_TRUE(core::base::get<state::RegisterJob>(*read->command).job.task_groups[0].prevent_reschedule_on_lost);
 }
 
 // A job without new fields must be readable by older servers. Otherwise no job could be registered during an upgrade.
@@ -99,7 +99,7 @@ TEST(Entries, WhatAgentsNoteDownGoesWithoutWhatOlderServersDoNotKnow) {
     EXPECT_EQ(encoded->left_out, std::vector<std::string>{"node.node_resources.networks[0].cni"});
     const auto read = decode_command(entry_of(*encoded), 1);
     ASSERT_TRUE(read);
-    const auto& networks = std::get<state::RegisterNode>(*read->command).node.node_resources.networks;
+    const auto& networks = core::base::get<state::RegisterNode>(*read->command).node.node_resources.networks;
     ASSERT_EQ(networks.size(), 1U);
     EXPECT_EQ(networks[0].device, "eth0");
     EXPECT_FALSE(networks[0].cni);

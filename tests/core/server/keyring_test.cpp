@@ -169,7 +169,7 @@ TEST_F(KeyringDuty, AnRsaKeyIsMadeBesideTheLoop) {
   begin();
   leader.run(duty, 1min);
   ASSERT_FALSE(leader.of_world.empty());
-  const auto* const compute = std::get_if<world::Compute>(&leader.of_world.back());
+  const auto* const compute = core::base::get_if<world::Compute>(&leader.of_world.back());
   ASSERT_NE(compute, nullptr);
   EXPECT_TRUE(keyring::active_key(leader.state())->wrapped_rsa.data.empty()) << "the other key signs meanwhile";
   compute->work->run();

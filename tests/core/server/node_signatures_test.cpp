@@ -25,7 +25,7 @@ TEST(NodeSignatures, AreLimitedAtOnceAndKeepUpWithHeartbeats) {
     const std::string id = "n" + std::to_string(number);
     bench.duty.serve(bench.now(), {},
                      rpc::NodeHeartbeat{.node_id = id, .secret_id = id + "-secret", .wants_identity = true}, effects);
-    return !std::get<rpc::NodeHeard>(std::get<server::Reply>(outputs.at(0)).body).identity.empty();
+    return !core::base::get<rpc::NodeHeard>(core::base::get<server::Reply>(outputs.at(0)).body).identity.empty();
   };
   std::vector<int> without;
   for (int number = 0; number < nodes; ++number)

@@ -26,7 +26,7 @@ class SnapshottingTest : public testing::Test {
   void write_all(const std::string& removal_error = "") {
     while (snapshots_.wants_batch()) {
       const auto batch = snapshots_.take_batch({++token_});
-      const bool removes = std::holds_alternative<world::Remove>(batch.ops.front());
+      const bool removes = core::base::holds_alternative<world::Remove>(batch.ops.front());
       if (removes) ++removals_;
       snapshots_.disk_done(Instant{}, {batch.token, removes ? removal_error : ""}, said_);
     }
@@ -41,8 +41,8 @@ class SnapshottingTest : public testing::Test {
   }
   template <class T>
   std::size_t told() const {
-    return static_cast<std::size_t>(
-        std::count_if(said_.begin(), said_.end(), [](const auto& one) { return std::holds_alternative<T>(one); }));
+    return static_cast<std::size_t>(std::count_if(
+        said_.begin(), said_.end(), [](const auto& one) { return core::base::holds_alternative<T>(one); }));
   }
 
   Snapshotting snapshots_;
@@ -119,7 +119,7 @@ TEST_F(SnapshottingTest, OneThatCameWithAWrongByteIsRefusedAndNothingOfItIsWritt
     opening.work->run();
     snapshots_.computed(Instant{}, {opening.token}, said_);
     ASSERT_EQ(told<Snapshotting::Received>(), 1u) << "byte " << byte;
-    EXPECT_FALSE(std::get<Snapshotting::Received>(said_[0]).error.empty());
+    EXPECT_FALSE(core::base::get<Snapshotting::Received>(said_[0]).error.empty());
     EXPECT_FALSE(snapshots_.wants_batch());
     snapshots_.received_done();
   }
@@ -132,7 +132,7 @@ TEST_F(SnapshottingTest, OneThatCameWithAWrongByteIsRefusedAndNothingOfItIsWritt
   snapshots_.computed(Instant{}, {opening.token}, said_);
   write_all();
   ASSERT_EQ(told<Snapshotting::Received>(), 1u);
-  EXPECT_EQ(std::get<Snapshotting::Received>(said_[0]).error, "");
+  EXPECT_EQ(core::base::get<Snapshotting::Received>(said_[0]).error, "");
 }
 
 TEST_F(SnapshottingTest, AWriteThatFailsIsToldAndCounted) {

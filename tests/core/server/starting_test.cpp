@@ -20,7 +20,7 @@ std::vector<std::string> files_written_beside(const std::string& bytes) {
   server::Effects writing{writes, outputs, touched};
   started.handle(Now{}, world::Woken{}, reading);
   for (const auto& effect : reads) {
-    const auto* read = std::get_if<world::ReadDirectory>(&effect);
+    const auto* read = core::base::get_if<world::ReadDirectory>(&effect);
     if (read == nullptr) continue;
     world::DirectoryRead answer{read->token, {}, ""};
     if (read->path == "server") answer.files.push_back({"node-id", "9a1b6b4e-6a37-4f3e-9d0c-0d6b8c6f1a2e"});
@@ -30,9 +30,9 @@ std::vector<std::string> files_written_beside(const std::string& bytes) {
   EXPECT_FALSE(writes.empty());
   std::vector<std::string> files;
   for (const auto& effect : writes)
-    if (const auto* batch = std::get_if<world::DiskBatch>(&effect))
+    if (const auto* batch = core::base::get_if<world::DiskBatch>(&effect))
       for (const world::DiskOp& operation : batch->ops)
-        if (const auto* write = std::get_if<world::WriteAt>(&operation)) files.push_back(write->path);
+        if (const auto* write = core::base::get_if<world::WriteAt>(&operation)) files.push_back(write->path);
   return files;
 }
 

@@ -72,7 +72,7 @@ TEST(StateServices, ASnapshotWithoutAnyHasNoIndexOfThem) {
   store.running_job("web", {"a1"});
   std::size_t indexes = 0;
   store.state.dump([&](const Record& record) {
-    if (const auto* head = std::get_if<SnapshotHead>(&record)) indexes = head->table_indexes.size();
+    if (const auto* head = core::base::get_if<SnapshotHead>(&record)) indexes = head->table_indexes.size();
     return true;
   });
   EXPECT_EQ(indexes, 9U);

@@ -353,7 +353,7 @@ TEST(State, ARestoredStateSharesItsJobs) {
   Restore restore;
   std::size_t embedded = 0;
   store.state.dump([&](const Record& record) {
-    embedded += std::holds_alternative<EmbeddedJob>(record) ? 1 : 0;
+    embedded += core::base::holds_alternative<EmbeddedJob>(record) ? 1 : 0;
     return restore.add(record).has_value();
   });
   EXPECT_EQ(embedded, 1u);
@@ -459,7 +459,7 @@ TEST(StateRestore, WhatClientsReportNextIsNewsAndTheyLookAtAllocationsAnew) {
 TEST(StateRestore, AnIndexThatNoLogReachesIsRefused) {
   Store store;
   std::vector<SnapshotEntry> records = records_of(store.state);
-  std::get<SnapshotHead>(records.front().record).index = ~std::uint64_t{0} - 1;
+  core::base::get<SnapshotHead>(records.front().record).index = ~std::uint64_t{0} - 1;
   EXPECT_EQ(store.refused(RestoreSnapshot{"r", 0, true, records, at(1)}), "the snapshot index is too large");
 }
 

@@ -48,7 +48,7 @@ class DiskContract : public testing::Test {
   std::string batch(std::vector<world::DiskOp> ops) {
     disk->carry_out(world::DiskBatch{.token = {++token}, .ops = std::move(ops)});
     const auto event = answers.next();
-    const auto* done = event ? std::get_if<world::DiskBatchDone>(&*event) : nullptr;
+    const auto* done = event ? core::base::get_if<world::DiskBatchDone>(&*event) : nullptr;
     if (!done || done->token.value != token) return "no answer";
     return done->error;
   }
@@ -56,7 +56,7 @@ class DiskContract : public testing::Test {
   std::string listing(std::string path) {
     disk->carry_out(world::ReadDirectory{.token = {++token}, .path = std::move(path)});
     const auto event = answers.next();
-    const auto* read = event ? std::get_if<world::DirectoryRead>(&*event) : nullptr;
+    const auto* read = event ? core::base::get_if<world::DirectoryRead>(&*event) : nullptr;
     if (!read || read->token.value != token) return "no answer";
     if (!read->error.empty()) return read->error;
     std::string text;
@@ -221,7 +221,7 @@ TYPED_TEST(DiskContract, QueuedBatchesAreAnsweredInOrder) {
   for (std::uint64_t i = 1; i <= count; ++i) {
     const auto event = this->answers.next();
     ASSERT_TRUE(event);
-    const auto* done = std::get_if<world::DiskBatchDone>(&*event);
+    const auto* done = core::base::get_if<world::DiskBatchDone>(&*event);
     ASSERT_NE(done, nullptr);
     EXPECT_EQ(done->token.value, i);
     EXPECT_EQ(done->error, "");
@@ -284,7 +284,7 @@ TEST(FileDisk, AFullDiskIsAnErrorWithItsText) {
   (*disk)->carry_out(world::DiskBatch{{1}, {world::WriteAt{"log", 0, "x"}}});
   const auto event = answers.next();
   ASSERT_TRUE(event);
-  EXPECT_EQ(std::get<world::DiskBatchDone>(*event).error, "pwrite log: No space left on device");
+  EXPECT_EQ(core::base::get<world::DiskBatchDone>(*event).error, "pwrite log: No space left on device");
 }
 
 TEST(FileDisk, NoSignalsComeToItsThread) {

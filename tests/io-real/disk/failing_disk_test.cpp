@@ -36,7 +36,7 @@ class FailingDisk : public testing::Test {
     (*disk)->carry_out(world::ReadDirectory{{1}, folder});
     const auto event = answers.next();
     if (!event) return "no answer";
-    const auto& answer = std::get<world::DirectoryRead>(*event);
+    const auto& answer = core::base::get<world::DirectoryRead>(*event);
     std::string text = answer.error;
     for (const auto& file : answer.files) text += (text.empty() ? "" : " ") + file.name + "=" + file.bytes;
     return text;
@@ -108,7 +108,7 @@ TEST_F(FailingDisk, AFolderThatNoFileSystemCouldSyncIsNoError) {
           io_real::disk::FileDisk::open(data_.string(), [&](world::Event event) { answers.push(std::move(event)); });
       (*disk)->carry_out(world::DiskBatch{{1}, {world::SyncDirectory{"raft"}}});
       const auto event = answers.next();
-      std::ofstream(told) << (event ? std::get<world::DiskBatchDone>(*event).error : "no answer");
+      std::ofstream(told) << (event ? core::base::get<world::DiskBatchDone>(*event).error : "no answer");
       return 0;
     });
     EXPECT_EQ(code, 0);

@@ -94,7 +94,7 @@ struct DockerAgent::Parts {
     drivers::Out out{effects, news};
     call(*driver, now(), out);
     for (const world::Effect& effect : effects)
-      std::visit(
+      core::base::visit(
           [&]<class T>(const T& what) {
             if constexpr (requires { engine->carry_out(what); }) engine->carry_out(what);
           },
@@ -114,7 +114,7 @@ DockerAgent::DockerAgent(const std::filesystem::path& folder, const std::string&
   parts.engine = std::make_unique<io_real::engine::Engine>(
       parts.loop, io_real::engine::Engine::Config{.alloc_dir = folder / "allocs", .state_dir = folder / "state"},
       [&parts](world::Event event) {
-        const auto& answered = std::get<world::EngineAnswered>(event);
+        const auto& answered = core::base::get<world::EngineAnswered>(event);
         parts.told.push_back(std::to_string(answered.status) + ' ' + answered.error + answered.body.substr(0, 200));
         parts.with_driver(
             [&](drivers::Driver& driver, core::Now now, drivers::Out& out) { driver.handle(now, answered, out); });
@@ -150,7 +150,7 @@ std::string DockerAgent::told() {
   std::string all;
   for (const std::string& each : parts_->told) all += each + '\n';
   for (const auto& each : parts_->news)
-    if (const auto* refused = std::get_if<drivers::NotStarted>(&each)) all += refused->why.error + '\n';
+    if (const auto* refused = core::base::get_if<drivers::NotStarted>(&each)) all += refused->why.error + '\n';
   return all;
 }
 
@@ -159,7 +159,7 @@ Wanted DockerAgent::wait_for() {
   const auto until = std::chrono::steady_clock::now() + patience;
   while (std::chrono::steady_clock::now() < until) {
     for (auto each = news().begin(); each != news().end(); ++each)
-      if (const auto* wanted = std::get_if<Wanted>(&*each)) {
+      if (const auto* wanted = core::base::get_if<Wanted>(&*each)) {
         Wanted found = *wanted;
         news().erase(each);
         return found;

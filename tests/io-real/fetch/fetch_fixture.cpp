@@ -112,7 +112,7 @@ world::ArtifactFetched FetchTest::attempt(const world::FetchArtifact& artifact) 
 std::string FetchTest::install(world::WorkToken staged) {
   const world::WorkToken token = order("").token;
   fetcher->carry_out(world::InstallArtifact{token, {alloc_id, "web"}, staged});
-  const auto written = std::get<world::TaskFileWritten>(next_event());
+  const auto written = core::base::get<world::TaskFileWritten>(next_event());
   EXPECT_EQ(written.token, token);
   return written.error;
 }

@@ -55,7 +55,7 @@ class FetchTest : public testing::Test {
   /// Fetches a path on the server into web/local. Returns the error, or "" on success.
   std::string fetch(const std::string& path) { return fetch(order(path)).error; }
   core::world::Event next_event();
-  core::world::ArtifactFetched next_answer() { return std::get<core::world::ArtifactFetched>(next_event()); }
+  core::world::ArtifactFetched next_answer() { return core::base::get<core::world::ArtifactFetched>(next_event()); }
 
   std::filesystem::path task() const { return config.alloc_dir / alloc_id / "web"; }
   std::string text(const std::string& path) const;

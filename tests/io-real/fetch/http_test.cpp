@@ -188,10 +188,10 @@ TEST_F(FetchTest, MoreThanTheLimitWaitForTheirTurn) {
   }
   for (std::size_t installed = 0; installed < max_fetches + 8;) {
     const core::world::Event event = next_event();
-    if (const auto* staged = std::get_if<core::world::ArtifactFetched>(&event)) {
+    if (const auto* staged = core::base::get_if<core::world::ArtifactFetched>(&event)) {
       fetcher->carry_out(core::world::InstallArtifact{order("").token, {alloc_id, "web"}, staged->token});
     } else {
-      EXPECT_EQ(std::get<core::world::TaskFileWritten>(event).error, "");
+      EXPECT_EQ(core::base::get<core::world::TaskFileWritten>(event).error, "");
       ++installed;
     }
   }

@@ -35,7 +35,7 @@ class DriversTest : public HostTest {
     std::vector<core::drivers::News> news;
     core::drivers::Out out{effects, news};
     driver->begin({}, agent->wait_for<HostFingerprinted>(), out);
-    const auto& found = std::get<core::drivers::Found>(news.at(0));
+    const auto& found = core::base::get<core::drivers::Found>(news.at(0));
     ASSERT_TRUE(found.healthy) << "driver " << name << ": " << found.health_description;
     attributes = found.attributes;
   }
@@ -60,8 +60,8 @@ class DriversTest : public HostTest {
                    .limits = {.cpu_mhz = 500, .memory_mb = memory_mb},
                    .logs = {}},
                   out);
-    ASSERT_TRUE(news.empty()) << std::get<core::drivers::NotStarted>(news[0]).why.error;
-    agent->carry_out(std::get<StartTask>(effects.at(0)));
+    ASSERT_TRUE(news.empty()) << core::base::get<core::drivers::NotStarted>(news[0]).why.error;
+    agent->carry_out(core::base::get<StartTask>(effects.at(0)));
     agent->wait_for<TaskStarted>();
   }
 

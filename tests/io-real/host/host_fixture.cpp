@@ -124,8 +124,9 @@ std::string Agent::told() const {
   std::string text;
   for (const auto& event : parts_->events) {
     text += "event " + std::to_string(event.index());
-    if (const auto* failed = std::get_if<world::TaskStartFailed>(&event)) text += " start failed: " + failed->error;
-    if (const auto* lost = std::get_if<world::TaskLost>(&event)) text += " lost: " + lost->error;
+    if (const auto* failed = core::base::get_if<world::TaskStartFailed>(&event))
+      text += " start failed: " + failed->error;
+    if (const auto* lost = core::base::get_if<world::TaskLost>(&event)) text += " lost: " + lost->error;
     text += "; ";
   }
   return text;

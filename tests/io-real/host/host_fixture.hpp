@@ -71,7 +71,7 @@ class Agent {
   Wanted wait_for() {
     Wanted found{};
     const bool came = run_until([&](const core::world::Event& event) {
-      if (const auto* wanted = std::get_if<Wanted>(&event)) return found = *wanted, true;
+      if (const auto* wanted = core::base::get_if<Wanted>(&event)) return found = *wanted, true;
       return false;
     });
     EXPECT_TRUE(came) << "the event did not come; what came: " << told();

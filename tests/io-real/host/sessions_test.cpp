@@ -46,12 +46,12 @@ class SessionsTest : public testing::Test {
     sessions_.carry_out(world::SendToSession{{1}, std::move(bytes), ends});
   }
   void take(const world::Event& event) {
-    if (const auto* output = std::get_if<world::SessionOutput>(&event)) {
+    if (const auto* output = core::base::get_if<world::SessionOutput>(&event)) {
       (output->is_error ? errors_ : output_) += output->bytes;
       ++(output->bytes.empty() ? inputs_taken_ : outputs_);
       if (takes_outputs_ && !output->bytes.empty()) send("");
     }
-    if (const auto* ended = std::get_if<world::SessionEnded>(&event)) ended_ = *ended;
+    if (const auto* ended = core::base::get_if<world::SessionEnded>(&event)) ended_ = *ended;
   }
 
   Sandbox sandbox_;

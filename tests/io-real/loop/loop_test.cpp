@@ -43,7 +43,7 @@ class Toy : public world::Machine {
     inside_ = true;
     last_ = now.instant;
     if (last_resort_ == core::Instant::never()) {
-      EXPECT_TRUE(std::holds_alternative<world::Woken>(event)) << "Woken comes first";
+      EXPECT_TRUE(core::base::holds_alternative<world::Woken>(event)) << "Woken comes first";
       last_resort_ = now.instant + 20s;
     }
     if (now.instant >= last_resort_) effects.push_back(world::Exited{too_late, "nothing happened"});
@@ -79,7 +79,7 @@ TEST(Loop, WakesTheMachineAtItsDeadlineAndNotBefore) {
   core::Instant expected;
   Toy* self = nullptr;
   Toy toy([&](core::Now now, const world::Event& event, world::Effects& effects) {
-    ASSERT_TRUE(std::holds_alternative<world::Woken>(event));
+    ASSERT_TRUE(core::base::holds_alternative<world::Woken>(event));
     EXPECT_GE(now.instant, expected);
     EXPECT_TRUE(now.wall.is_set());
     // The third deadline is nearer than one that was set before it.
@@ -96,8 +96,8 @@ TEST(Loop, ANearerDeadlineReplacesAFartherOne) {
   const auto loop = open(quiet());
   Toy* self = nullptr;
   Toy toy([&](core::Now now, const world::Event& event, world::Effects& effects) {
-    if (std::holds_alternative<world::Computed>(event)) self->wake_at = now.instant + 1ms;
-    if (std::holds_alternative<world::Woken>(event) && now.instant >= self->wake_at)
+    if (core::base::holds_alternative<world::Computed>(event)) self->wake_at = now.instant + 1ms;
+    if (core::base::holds_alternative<world::Woken>(event) && now.instant >= self->wake_at)
       effects.push_back(world::Exited{3, ""});
     if (self->wake_at == core::Instant::never()) {
       self->wake_at = now.instant + 19s;
@@ -114,7 +114,7 @@ TEST(Loop, WakesAMachineThatIsDueWhenAllIsToldThatCameTogether) {
   std::string told;
   Toy* self = nullptr;
   Toy toy([&](core::Now now, const world::Event& event, world::Effects& effects) {
-    if (std::holds_alternative<world::Computed>(event)) {
+    if (core::base::holds_alternative<world::Computed>(event)) {
       told += 'c';
       self->wake_at = now.instant;
       return;
@@ -151,7 +151,7 @@ TEST(Loop, ComputesBesideAndAnswers) {
   std::vector<std::shared_ptr<Square>> works;
   std::uint64_t computed = 0;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
-    if (const auto* done = std::get_if<world::Computed>(&event)) {
+    if (const auto* done = core::base::get_if<world::Computed>(&event)) {
       EXPECT_EQ(works[done->token.value]->number, done->token.value * done->token.value);
       if (++computed == count) effects.push_back(world::Exited{0, ""});
       return;
@@ -176,13 +176,13 @@ TEST(Loop, SignalsAreEventsAndHangupReloads) {
   std::string seen;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
     const auto send = [](int number) { ::kill(::getpid(), number); };
-    if (std::holds_alternative<world::Woken>(event)) send(SIGHUP);
-    if (const auto* reloaded = std::get_if<world::Reloaded>(&event)) {
+    if (core::base::holds_alternative<world::Woken>(event)) send(SIGHUP);
+    if (const auto* reloaded = core::base::get_if<world::Reloaded>(&event)) {
       seen += "reloaded ";
       EXPECT_EQ(reloaded->log_level, world::LogLevel::debug);
       send(SIGINT);
     }
-    const auto* signalled = std::get_if<world::Signalled>(&event);
+    const auto* signalled = core::base::get_if<world::Signalled>(&event);
     if (!signalled) return;
     switch (signalled->signal) {
       case world::Signal::hangup:
@@ -216,9 +216,9 @@ TEST(LoopDeathTest, ASecondInterruptForcesTheEndThatTakesItsTime) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto run_and_end = [] {
     Toy toy([](core::Now, const world::Event& event, world::Effects& effects) {
-      if (std::holds_alternative<world::Woken>(event))
+      if (core::base::holds_alternative<world::Woken>(event))
         effects.push_back(world::Compute{{1}, "endless", std::make_shared<Endless>()});
-      if (std::holds_alternative<world::Signalled>(event)) effects.push_back(world::Exited{0, ""});
+      if (core::base::holds_alternative<world::Signalled>(event)) effects.push_back(world::Exited{0, ""});
     });
     open(quiet())->run(toy, nullptr, nullptr);
   };
@@ -248,13 +248,13 @@ TEST_P(LoopDisk, WritesAndReadsBack) {
   if (GetParam()) config.data_dir = folder.path().string();
   std::string listing;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
-    if (std::holds_alternative<world::Woken>(event))
+    if (core::base::holds_alternative<world::Woken>(event))
       effects.push_back(world::DiskBatch{{1}, {world::WriteAt{"vote", 0, "term 3"}, world::Sync{"vote"}}});
-    if (const auto* done = std::get_if<world::DiskBatchDone>(&event)) {
+    if (const auto* done = core::base::get_if<world::DiskBatchDone>(&event)) {
       EXPECT_EQ(done->error, "");
       effects.push_back(world::ReadDirectory{{2}, ""});
     }
-    if (const auto* read = std::get_if<world::DirectoryRead>(&event)) {
+    if (const auto* read = core::base::get_if<world::DirectoryRead>(&event)) {
       for (const auto& file : read->files) listing += file.name + "=" + file.bytes;
       effects.push_back(world::Exited{0, ""});
     }
@@ -270,7 +270,7 @@ TEST(Loop, AnswersTheApiEvenWithItsLastBreath) {
   const auto loop = open(std::move(config));
   ASSERT_EQ(loop->http_addresses().size(), 2u);
   Toy toy([](core::Now, const world::Event& event, world::Effects& effects) {
-    const auto* asked = std::get_if<world::ApiRequested>(&event);
+    const auto* asked = core::base::get_if<world::ApiRequested>(&event);
     if (!asked) return;
     effects.push_back(world::ApiAnswered{asked->request, 200, {}, "you asked " + asked->target, false});
     if (asked->target == "/quit") effects.push_back(world::Exited{5, ""});
@@ -302,23 +302,23 @@ TEST(Loop, SpeaksToItselfOverStreamsDatagramsAndNames) {
   const auto serf = *loop->serf_address();
   std::string seen;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
-    if (std::holds_alternative<world::Woken>(event)) effects.push_back(world::ResolveName{{9}, "127.0.0.1"});
-    if (const auto* resolved = std::get_if<world::NameResolved>(&event)) {
+    if (core::base::holds_alternative<world::Woken>(event)) effects.push_back(world::ResolveName{{9}, "127.0.0.1"});
+    if (const auto* resolved = core::base::get_if<world::NameResolved>(&event)) {
       seen += "resolved ";
       EXPECT_EQ(resolved->addresses, std::vector{loopback});
       effects.push_back(world::OpenStream{{2}, rpc});
       effects.push_back(world::SendStream{{2}, "frame"});
     }
-    if (const auto* received = std::get_if<world::StreamReceived>(&event)) {
+    if (const auto* received = core::base::get_if<world::StreamReceived>(&event)) {
       seen += received->bytes + " ";
       effects.push_back(world::SendDatagram{serf, "gossip"});
     }
-    if (const auto* datagram = std::get_if<world::DatagramReceived>(&event)) {
+    if (const auto* datagram = core::base::get_if<world::DatagramReceived>(&event)) {
       seen += datagram->bytes;
       EXPECT_EQ(datagram->from, serf);
       effects.push_back(world::CloseStream{{2}});
     }
-    if (const auto* closed = std::get_if<world::StreamClosed>(&event)) {
+    if (const auto* closed = core::base::get_if<world::StreamClosed>(&event)) {
       EXPECT_EQ(closed->reason, "EOF");
       effects.push_back(world::Exited{0, ""});
     }
@@ -334,7 +334,7 @@ TEST(Loop, HandsTheHostWhatIsTheHosts) {
     void carry_out(io_real::loop::WorkEffect) override { seen += "work "; }
     void carry_out(io_real::loop::ClientEffect effect) override {
       seen += std::to_string(effect.index()) + " ";
-      if (const auto* make = std::get_if<world::MakeAllocDir>(&effect))
+      if (const auto* make = core::base::get_if<world::MakeAllocDir>(&effect))
         loop.post(world::AllocDirMade{make->alloc_id, ""});
     }
     Loop& loop;
@@ -342,10 +342,10 @@ TEST(Loop, HandsTheHostWhatIsTheHosts) {
   } host(*loop);
   std::string made;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
-    if (std::holds_alternative<world::Woken>(event))
+    if (core::base::holds_alternative<world::Woken>(event))
       effects = {world::FingerprintHost{{1}}, world::KillTask{{"a", "t"}}, world::EndWork{},
                  world::MakeAllocDir{"alloc", {"task"}}};
-    if (const auto* done = std::get_if<world::AllocDirMade>(&event)) {
+    if (const auto* done = core::base::get_if<world::AllocDirMade>(&event)) {
       made = done->alloc_id;
       effects.push_back(world::Exited{0, ""});
     }
@@ -372,8 +372,8 @@ TEST(Loop, TheObserverSeesEveryEventBeforeAndEveryEffectAfter) {
   } watcher;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
     watcher.seen += "handle ";
-    if (std::holds_alternative<world::Woken>(event)) effects.push_back(world::DiskBatch{{1}, {}});
-    if (std::holds_alternative<world::DiskBatchDone>(event)) effects = {world::Logged{}, world::Exited{0, ""}};
+    if (core::base::holds_alternative<world::Woken>(event)) effects.push_back(world::DiskBatch{{1}, {}});
+    if (core::base::holds_alternative<world::DiskBatchDone>(event)) effects = {world::Logged{}, world::Exited{0, ""}};
   });
   EXPECT_EQ(open(quiet())->run(toy, nullptr, &watcher), 0);
   const auto done = std::to_string(world::Event(world::DiskBatchDone{}).index());
@@ -394,16 +394,17 @@ TEST(Loop, PeersWaitWhileTooManyEventsDo) {
   std::size_t ended = 0;
   bool crowded = false;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
-    if (std::holds_alternative<world::Woken>(event) && next_stream == 2)
+    if (core::base::holds_alternative<world::Woken>(event) && next_stream == 2)
       for (std::size_t i = 0; i < peers; ++i, next_stream += 2) {
         effects.push_back(world::OpenStream{{next_stream}, *loop->rpc_address()});
         effects.push_back(world::SendStream{{next_stream}, std::string(bytes_each, 'x')});
         effects.push_back(world::CloseStream{{next_stream}});
       }
-    if (const auto* bytes = std::get_if<world::StreamReceived>(&event)) received += bytes->bytes.size();
+    if (const auto* bytes = core::base::get_if<world::StreamReceived>(&event)) received += bytes->bytes.size();
     if (std::exchange(crowded, true) == false)
       for (std::size_t i = 0; i < 2 * io_real::loop::max_waiting_events; ++i) loop->post(world::Computed{{i}});
-    if (std::holds_alternative<world::StreamClosed>(event) && ++ended == peers) effects.push_back(world::Exited{0, ""});
+    if (core::base::holds_alternative<world::StreamClosed>(event) && ++ended == peers)
+      effects.push_back(world::Exited{0, ""});
   });
   EXPECT_EQ(loop->run(toy, nullptr, nullptr), 0);
   EXPECT_EQ(received, peers * bytes_each);
@@ -416,7 +417,7 @@ TEST(Loop, EventsOfOneSourceKeepTheirOrder) {
   std::vector<std::uint64_t> last(sources);
   std::uint64_t count = 0;
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
-    const auto* done = std::get_if<world::Computed>(&event);
+    const auto* done = core::base::get_if<world::Computed>(&event);
     if (!done) return;
     auto& expected = last[done->token.value / each];
     EXPECT_EQ(done->token.value % each, expected++);
@@ -452,9 +453,9 @@ TEST(Loop, LogsGoToTheFileAndTheLevelChangesWithAReload) {
   config.log.file = {{.path = folder.path().string() + "/"}};
   config.reload = [] { return io_real::loop::Reread{{world::LogLevel::debug}, {}}; };
   Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
-    const bool reloaded = std::holds_alternative<world::Reloaded>(event);
+    const bool reloaded = core::base::holds_alternative<world::Reloaded>(event);
     effects.push_back(world::Logged{world::LogLevel::debug, "nomad", reloaded ? "heard" : "not heard", {}});
-    if (std::holds_alternative<world::Woken>(event)) {
+    if (core::base::holds_alternative<world::Woken>(event)) {
       effects.push_back(world::Logged{world::LogLevel::warn, "nomad.raft", "election timeout", {{"term", "2"}}});
       ::kill(::getpid(), SIGHUP);
     }

@@ -29,7 +29,9 @@ struct DatagramsTest : testing::Test {
   std::unique_ptr<Datagrams> open(const Address& address, std::vector<world::DatagramReceived>& received) {
     auto opened = Datagrams::open(
         context, address,
-        [&received](world::Event event) { received.push_back(std::get<world::DatagramReceived>(std::move(event))); },
+        [&received](world::Event event) {
+          received.push_back(core::base::get<world::DatagramReceived>(std::move(event)));
+        },
         intake);
     if (!opened) {
       ADD_FAILURE() << opened.error();
@@ -119,7 +121,7 @@ TEST(Resolver, FindsAddressesOrSaysWhyNot) {
   resolver.carry_out({{1}, "127.0.0.1"});
   auto event = answers.next();
   ASSERT_TRUE(event);
-  auto resolved = std::get<world::NameResolved>(*event);
+  auto resolved = core::base::get<world::NameResolved>(*event);
   EXPECT_EQ(resolved.token.value, 1u);
   EXPECT_EQ(resolved.error, "");
   EXPECT_EQ(resolved.addresses, std::vector{loopback});
@@ -127,14 +129,14 @@ TEST(Resolver, FindsAddressesOrSaysWhyNot) {
   resolver.carry_out({{2}, "localhost"});
   event = answers.next();
   ASSERT_TRUE(event);
-  resolved = std::get<world::NameResolved>(*event);
+  resolved = core::base::get<world::NameResolved>(*event);
   ASSERT_FALSE(resolved.addresses.empty()) << resolved.error;
   EXPECT_TRUE(std::ranges::all_of(resolved.addresses, &Address::is_loopback));
 
   resolver.carry_out({{3}, "not a host name"});
   event = answers.next();
   ASSERT_TRUE(event);
-  resolved = std::get<world::NameResolved>(*event);
+  resolved = core::base::get<world::NameResolved>(*event);
   EXPECT_TRUE(resolved.addresses.empty());
   EXPECT_TRUE(resolved.error.starts_with("lookup not a host name: ")) << resolved.error;
 }
@@ -148,7 +150,7 @@ TEST(Resolver, AnswersEveryNameOfMany) {
   for (std::uint64_t i = 0; i < count; ++i) {
     const auto event = answers.next();
     ASSERT_TRUE(event);
-    seen[std::get<world::NameResolved>(*event).token.value] = true;
+    seen[core::base::get<world::NameResolved>(*event).token.value] = true;
   }
   EXPECT_EQ(std::ranges::count(seen, false), 0);
 }

@@ -44,7 +44,7 @@ struct TlsSide {
     }
     const world::Event event = std::move(events.front());
     events.pop_front();
-    if (const auto* expected = std::get_if<E>(&event)) return *expected;
+    if (const auto* expected = core::base::get_if<E>(&event)) return *expected;
     ADD_FAILURE() << "something else happened: alternative " << event.index();
     return {};
   }

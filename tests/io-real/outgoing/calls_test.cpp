@@ -76,7 +76,7 @@ world::HttpAnswered ask(const world::CallHttp& call, const Proxies& proxies = {}
   const auto work = asio::make_work_guard(loop);
   world::HttpAnswered out{.error = "no answer"};
   const auto take = [&](world::Event event) {
-    out = std::get<world::HttpAnswered>(std::move(event));
+    out = core::base::get<world::HttpAnswered>(std::move(event));
     loop.stop();
   };
   Calls calls(loop, take, proxies);
@@ -129,7 +129,7 @@ class ByCurl : public testing::Test {
     if (call.timeout == 0s) call.timeout = 10s;
     curl->begin(std::move(call), "");
     const auto event = answers.next();
-    return event ? std::get<world::HttpAnswered>(*event) : world::HttpAnswered{.error = "no answer"};
+    return event ? core::base::get<world::HttpAnswered>(*event) : world::HttpAnswered{.error = "no answer"};
   }
   tests::Answers answers;
   std::unique_ptr<CurlCalls> curl =

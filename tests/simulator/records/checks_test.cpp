@@ -123,12 +123,13 @@ std::string packed(
   if (!beginning_gone) out = writer.begin(header);
   for (std::size_t number = 0; number < tape.events.size(); ++number) {
     const Event& event = tape.events[number];
-    if (const auto* computed = std::get_if<world::Computed>(&event.event))
+    if (const auto* computed = core::base::get_if<world::Computed>(&event.event))
       if (const auto work = computing.extract(computed->token)) work.mapped()->run();
     world::Effects effects;
     agent.handle(event.now, event.event, effects);
     for (const world::Effect& effect : effects)
-      if (const auto* compute = std::get_if<world::Compute>(&effect)) computing.emplace(compute->token, compute->work);
+      if (const auto* compute = core::base::get_if<world::Compute>(&effect))
+        computing.emplace(compute->token, compute->work);
     const bool begun = !beginning_gone || commits.begun();
     if (begun) writer.add(event.now, event.event, core::agent::short_hash(effects));
     const bool whole = commits.more(agent, [&](core::raft::Entry entry) {
@@ -176,7 +177,7 @@ TEST(Records, AnotherCommandInOneLogFalls) {
   // What one follower got of the second job is of another one: as if memory or wire had gone bad, unseen.
   for (std::size_t life = 0; life < 3 && doctored == 0; ++life)
     for (Event& event : tapes[life].events)
-      if (auto* received = std::get_if<world::StreamReceived>(&event.event))
+      if (auto* received = core::base::get_if<world::StreamReceived>(&event.event))
         for (std::size_t at = 0; (at = received->bytes.find("second-job", at)) != std::string::npos; ++doctored)
           received->bytes.replace(at, 10, "secund-job");
   ASSERT_GT(doctored, 0U);
@@ -275,8 +276,9 @@ TEST(Records, WithoutTheirBeginningAreCheckedByWhatWasObserved) {
       core::agent::SegmentWriter writer;
       std::string late = writer.begin(header);
       while (auto frame = *reader->next()) {
-        if (const auto* event = std::get_if<SegmentReader::Event>(&*frame)) writer.add(event->now, event->event, 0);
-        if (auto* observed = std::get_if<core::wire::Observed>(&*frame)) {
+        if (const auto* event = core::base::get_if<SegmentReader::Event>(&*frame))
+          writer.add(event->now, event->event, 0);
+        if (auto* observed = core::base::get_if<core::wire::Observed>(&*frame)) {
           if (&tape == &tapes[1]) observed->state_hash += hash_off_by;
           if (&tape == &tapes[1] && observed->commit_term != 0) observed->commit_term += term_off_by;
           writer.add(*observed);

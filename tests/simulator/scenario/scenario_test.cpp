@@ -88,12 +88,12 @@ TEST(Scenario, ReadsWhatItSays) {
   EXPECT_DOUBLE_EQ(read.network.everywhere.loss->low, 0.05);
   EXPECT_EQ(read.until, 90s);
   ASSERT_EQ(read.timeline.size(), 4U);
-  const auto& loss = std::get<PowerLoss>(read.timeline[0].action);
+  const auto& loss = core::base::get<PowerLoss>(read.timeline[0].action);
   EXPECT_EQ(loss.who[0].kind, Selector::Kind::random_clients);
   EXPECT_EQ(loss.who[0].count.low, 2U);
   EXPECT_EQ(read.timeline[0].lasts->high, 3s);
-  EXPECT_EQ(std::get<Partition>(read.timeline[1].action).sides.sides[0].size(), 2U);
-  EXPECT_TRUE(std::get<Partition>(read.timeline[2].action).sides.one_way);
+  EXPECT_EQ(core::base::get<Partition>(read.timeline[1].action).sides.sides[0].size(), 2U);
+  EXPECT_TRUE(core::base::get<Partition>(read.timeline[2].action).sides.one_way);
   EXPECT_EQ(read.tasks.at("fleet/server").exit_code, 1);
 }
 
@@ -167,13 +167,13 @@ TEST(Scenario, ActionsOfEveryFamily) {
                                 "  - {at: 11s, operator: 'job stop -purge \"fleet\"', exit: 0}\n");
   EXPECT_EQ(read.timeline[0].after->kind, Happening::Kind::job_running);
   EXPECT_EQ(read.timeline[0].after->name, "fleet");
-  EXPECT_DOUBLE_EQ(std::get<Flaky>(read.timeline[2].action).loss->high, 0.3);
-  EXPECT_EQ(std::get<Partition>(read.timeline[3].action).sides.form, Sides::Form::ring);
-  EXPECT_EQ(std::get<Partition>(read.timeline[4].action).sides.form, Sides::Form::star);
-  EXPECT_DOUBLE_EQ(std::get<Partition>(read.timeline[5].action).sides.share.low, 0.4);
-  EXPECT_EQ(std::get<ClockChange>(read.timeline[6].action).step->low, -5s);
-  EXPECT_EQ(std::get<Upgrade>(read.timeline[7].action).each.low, 2s);
-  EXPECT_EQ(*split_words(std::get<OperatorCommand>(read.timeline[8].action).words),
+  EXPECT_DOUBLE_EQ(core::base::get<Flaky>(read.timeline[2].action).loss->high, 0.3);
+  EXPECT_EQ(core::base::get<Partition>(read.timeline[3].action).sides.form, Sides::Form::ring);
+  EXPECT_EQ(core::base::get<Partition>(read.timeline[4].action).sides.form, Sides::Form::star);
+  EXPECT_DOUBLE_EQ(core::base::get<Partition>(read.timeline[5].action).sides.share.low, 0.4);
+  EXPECT_EQ(core::base::get<ClockChange>(read.timeline[6].action).step->low, -5s);
+  EXPECT_EQ(core::base::get<Upgrade>(read.timeline[7].action).each.low, 2s);
+  EXPECT_EQ(*split_words(core::base::get<OperatorCommand>(read.timeline[8].action).words),
             (std::vector<std::string>{"job", "stop", "-purge", "fleet"}));
 }
 
@@ -188,11 +188,11 @@ TEST(Scenario, ExpectationsOfEveryKind) {
                                 "  - {at_the_end: evaluations blocked = 0}\n"
                                 "  - {count_of: leader elected, is: 1..3}\n");
   ASSERT_EQ(read.expect.size(), 6U);
-  EXPECT_EQ(std::get<JobAtTheEnd>(read.expect[0].what).running, 300U);
-  EXPECT_EQ(std::get<Always>(read.expect[1].what).condition.all.size(), 2U);
-  EXPECT_EQ(std::get<Never>(read.expect[2].what).condition.all[0].quantity.kind, Quantity::Kind::count_of);
-  EXPECT_EQ(std::get<Eventually>(read.expect[3].what).after->kind, Happening::Kind::leader_elected);
-  EXPECT_EQ(std::get<CountOf>(read.expect[5].what).is.high, 3U);
+  EXPECT_EQ(core::base::get<JobAtTheEnd>(read.expect[0].what).running, 300U);
+  EXPECT_EQ(core::base::get<Always>(read.expect[1].what).condition.all.size(), 2U);
+  EXPECT_EQ(core::base::get<Never>(read.expect[2].what).condition.all[0].quantity.kind, Quantity::Kind::count_of);
+  EXPECT_EQ(core::base::get<Eventually>(read.expect[3].what).after->kind, Happening::Kind::leader_elected);
+  EXPECT_EQ(core::base::get<CountOf>(read.expect[5].what).is.high, 3U);
 }
 
 TEST(Scenario, DialsAreLaidOverIt) {
@@ -235,7 +235,7 @@ TEST_F(Including, MergesMappingsAndLetsListsGrow) {
   EXPECT_EQ(read->network.everywhere.latency->quantile(0.5), 20ms);
   EXPECT_DOUBLE_EQ(read->network.everywhere.loss->low, 0);
   ASSERT_EQ(read->expect.size(), 2U);
-  EXPECT_TRUE(std::holds_alternative<Always>(read->expect[0].what));
+  EXPECT_TRUE(core::base::holds_alternative<Always>(read->expect[0].what));
   EXPECT_EQ(read->files.size(), 2U);
 }
 

@@ -125,11 +125,11 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, WallTime
     if (left.steps == 0) out.asked_for_more = false;
     return out;
   }
-  if (const auto* missing = std::get_if<templates::Missing>(&*outcome)) {
+  if (const auto* missing = base::get_if<templates::Missing>(&*outcome)) {
     for (const templates::Dependency& dependency : missing->dependencies) out.missing.push_back(dependency.shown());
     return out;
   }
-  out.text = std::move(std::get<templates::Rendered>(*outcome).text);
+  out.text = std::move(base::get<templates::Rendered>(*outcome).text);
   out.digest = digest_of(*out.text);
   left.output -= std::min(left.output, out.text->size());
   // Only `timestamp` and the Sprig functions can use the clock or random numbers.

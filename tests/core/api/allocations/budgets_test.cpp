@@ -122,7 +122,7 @@ TEST_F(Allocated, ForARegistration) {
   const Outcome outcome = ask("PUT", "/v1/jobs", body);
   const AllocationCount used = ::tests::allocations_so_far() - before;
   show("a registration", used);
-  ASSERT_TRUE(std::holds_alternative<Write>(outcome));
+  ASSERT_TRUE(core::base::holds_alternative<Write>(outcome));
   EXPECT_LE(used.allocations, 150);
   EXPECT_LE(used.bytes, 56 << 10);
 }

@@ -223,8 +223,8 @@ Served Cluster::serve(Request request, base::Cost limit) {
   reset_heap_use();
   while (true) {
     Outcome outcome = step(request, limit, out.spent);
-    if (auto* const answer = std::get_if<Answer>(&outcome)) out.answer = std::move(*answer);
-    const auto* const write = std::get_if<Write>(&outcome);
+    if (auto* const answer = core::base::get_if<Answer>(&outcome)) out.answer = std::move(*answer);
+    const auto* const write = core::base::get_if<Write>(&outcome);
     if (write == nullptr) break;
     const auto command = through_log(write->command);
     if (!command) {

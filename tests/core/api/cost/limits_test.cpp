@@ -20,7 +20,8 @@ Served expect_refused(Cluster cluster, Request request, std::string_view named, 
 
 std::size_t body_limit_of(const Route& route) {
   if (route.max_body != 0) return route.max_body;
-  if (std::holds_alternative<needs::Nothing>(route.needs) || std::holds_alternative<needs::AnyToken>(route.needs))
+  if (core::base::holds_alternative<needs::Nothing>(route.needs) ||
+      core::base::holds_alternative<needs::AnyToken>(route.needs))
     return max_open_body_bytes;
   return route.is_computed ? max_body_bytes : max_loop_body_bytes;
 }

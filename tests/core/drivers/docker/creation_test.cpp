@@ -15,7 +15,7 @@ constexpr std::string_view folder = "/data/alloc/8a7f1c2e-0000-4000-8000-0000000
 
 std::string error_of(const DockerRig& rig) {
   for (const auto& news : rig.news)
-    if (const auto* refused = std::get_if<core::drivers::NotStarted>(&news)) return refused->why.error;
+    if (const auto* refused = core::base::get_if<core::drivers::NotStarted>(&news)) return refused->why.error;
   return "";
 }
 
@@ -135,7 +135,7 @@ TEST(DockerCreation, TellsTheContainersAddressAlsoAfterARestartOfTheAgent) {
     DockerRig rig;
     const DockerJob job("web", json::object{{"image", "a"}, {"network_mode", network}});
     creation_of(rig, job);
-    const auto handle = std::get<core::world::TaskStarted>(rig.news.back()).handle;
+    const auto handle = core::base::get<core::world::TaskStarted>(rig.news.back()).handle;
     EXPECT_EQ(handle.address, rig.engine.containers().at(handle.container).address());
     EXPECT_EQ(handle.address.empty(), network == "host");
     EXPECT_EQ(handle.in_named_network, network == "lan");
@@ -145,7 +145,7 @@ TEST(DockerCreation, TellsTheContainersAddressAlsoAfterARestartOfTheAgent) {
       driver.recover(now, job.key, {}, {}, out);
     });
     rig.pass(std::chrono::seconds(10));
-    EXPECT_EQ(std::get<core::world::TaskStarted>(rig.news.back()).handle, handle);
+    EXPECT_EQ(core::base::get<core::world::TaskStarted>(rig.news.back()).handle, handle);
   }
 }
 

@@ -27,14 +27,15 @@ TEST(EngineWatch, CallsAnEngineUnhealthyThatKeepsItsSocketOpenAndHangs) {
   rig.driver().wake(now, out);
   std::optional<core::world::EngineCallId> asked;
   for (const core::world::Effect& effect : effects)
-    if (const auto* call = std::get_if<core::world::CallEngine>(&effect); call != nullptr && call->target == "/version")
+    if (const auto* call = core::base::get_if<core::world::CallEngine>(&effect);
+        call != nullptr && call->target == "/version")
       asked = call->call;
   ASSERT_TRUE(asked);
   rig.driver().handle(
       now, core::world::EngineAnswered{.call = *asked, .error = "timed out", .code = core::world::ErrorCode::timed_out},
       out);
   ASSERT_FALSE(news.empty());
-  EXPECT_FALSE(std::get<core::drivers::Found>(news.back()).healthy);
+  EXPECT_FALSE(core::base::get<core::drivers::Found>(news.back()).healthy);
 }
 
 TEST(PullProgress, ReadsAnErrorInEitherField) {
@@ -60,7 +61,7 @@ struct LateImageAnswers : testing::Test, engine::Dialect {
   bool has_address(const boost::json::object&) const override { return false; }
 
   void answer_last_call(std::uint16_t status, std::string body) {
-    const auto call = std::get<Call>(effects.back()).call;
+    const auto call = core::base::get<Call>(effects.back()).call;
     EXPECT_TRUE(images.handle(turn, {.call = call, .status = status, .body = std::move(body)}));
   }
 
@@ -78,7 +79,7 @@ struct LateImageAnswers : testing::Test, engine::Dialect {
 TEST_F(LateImageAnswers, OfACredentialHelperDoNotReachTheNextStartOfTheTask) {
   const auto want = [&] {
     images.want(turn, web, {.name = *engine::ImageName::parse("redis:7"), .fresh = true, .pull_timeout = 5min});
-    return std::get<core::world::RunProgram>(effects.back()).token;
+    return core::base::get<core::world::RunProgram>(effects.back()).token;
   };
   const auto first = want();
   images.cancel(turn, web);

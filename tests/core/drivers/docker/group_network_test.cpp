@@ -47,7 +47,7 @@ class GroupNetworks : public testing::Test {
   }
   std::size_t started() const {
     return static_cast<std::size_t>(std::ranges::count_if(
-        rig.news, [](const auto& news) { return std::holds_alternative<core::world::TaskStarted>(news); }));
+        rig.news, [](const auto& news) { return core::base::holds_alternative<core::world::TaskStarted>(news); }));
   }
 
   DockerRig rig;
@@ -66,7 +66,7 @@ TEST(DockerMounts, AreLookedAtRightBeforeTheContainerIsMade) {
   rig.pass(1min);
   EXPECT_FALSE(has_asked("POST /containers/create"));
   EXPECT_TRUE(std::ranges::any_of(
-      rig.news, [](const auto& news) { return std::holds_alternative<core::drivers::NotStarted>(news); }));
+      rig.news, [](const auto& news) { return core::base::holds_alternative<core::drivers::NotStarted>(news); }));
 }
 
 TEST_F(GroupNetworks, AreMadeForTheFirstTaskAndGoWithTheLast) {
@@ -99,7 +99,7 @@ TEST_F(GroupNetworks, DoNotHoldUpTheEndOfATaskThatWaitsForOne) {
   rig.with_driver(
       [&](core::drivers::Driver& driver, core::Now now, core::drivers::Out& out) { driver.kill(now, web.key, out); });
   EXPECT_TRUE(std::ranges::any_of(
-      rig.news, [](const auto& news) { return std::holds_alternative<core::drivers::NotStarted>(news); }));
+      rig.news, [](const auto& news) { return core::base::holds_alternative<core::drivers::NotStarted>(news); }));
   rig.pass(1min);
   EXPECT_TRUE(rig.engine.containers().empty());
 }

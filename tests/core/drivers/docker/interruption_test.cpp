@@ -35,7 +35,7 @@ class Interruption : public testing::Test {
   std::string end() {
     rig.pass(2min);
     for (const auto& news : rig.news)
-      if (const auto* const exited = std::get_if<core::world::TaskExited>(&news))
+      if (const auto* const exited = core::base::get_if<core::world::TaskExited>(&news))
         return std::to_string(exited->exit_code) + (exited->interrupted ? " interrupted" : "");
     return "none";
   }
@@ -65,7 +65,7 @@ TEST_F(Interruption, ANewNetworkDoesNotTakeTheHolderThatIsBeingRemoved) {
   });
   rig.pass(30s);
   ASSERT_EQ(rig.news.size(), 1U);
-  const auto& held = std::get<core::drivers::NetworkHeld>(rig.news.front());
+  const auto& held = core::base::get<core::drivers::NetworkHeld>(rig.news.front());
   EXPECT_EQ(held.error, "");
   EXPECT_TRUE(held.is_new);
   EXPECT_EQ(rig.engine.running(), 1U);

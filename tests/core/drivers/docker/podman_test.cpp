@@ -237,7 +237,7 @@ TEST(Podman, TaskWaitsForTheOneThatItJoins) {
 TEST(Podman, TaskIsFoundOnceAndKeptWhereTwoSocketsLeadToOneService) {
   Rig rig(two_sockets);
   const DockerJob job = job_of(R"("socket":"app 1")");
-  EXPECT_EQ(std::get<drivers::Found>(rig.news.at(0)).attributes.at("driver.podman.app_1.rootless"), "true");
+  EXPECT_EQ(core::base::get<drivers::Found>(rig.news.at(0)).attributes.at("driver.podman.app_1.rootless"), "true");
   rig.run(job.order());
   rig.restart_agent();
   rig.pass(1s);

@@ -105,17 +105,17 @@ class World {
   }
   void take_news() {
     for (const drivers::News& news : std::exchange(rig_.news, {})) {
-      if (const auto* started = std::get_if<world::TaskStarted>(&news)) {
+      if (const auto* started = core::base::get_if<world::TaskStarted>(&news)) {
         RC_ASSERT(known_[started->key] == Known::starting);
         known_[started->key] = Known::running;
         containers_[started->key] = started->handle.container;
-      } else if (const auto* refused = std::get_if<drivers::NotStarted>(&news)) {
+      } else if (const auto* refused = core::base::get_if<drivers::NotStarted>(&news)) {
         RC_ASSERT(known_[refused->key] == Known::starting);
         known_[refused->key] = Known::nothing;
-      } else if (const auto* exited = std::get_if<world::TaskExited>(&news)) {
+      } else if (const auto* exited = core::base::get_if<world::TaskExited>(&news)) {
         RC_ASSERT(known_[exited->key] != Known::nothing);
         known_[exited->key] = Known::nothing;
-      } else if (const auto* lost = std::get_if<world::TaskLost>(&news)) {
+      } else if (const auto* lost = core::base::get_if<world::TaskLost>(&news)) {
         RC_ASSERT(known_[lost->key] != Known::nothing);
         known_[lost->key] = Known::nothing;
       }

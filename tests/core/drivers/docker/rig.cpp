@@ -75,7 +75,7 @@ void DockerRig::start(const DockerJob& job) {
 
 void DockerRig::carry_out(const world::Effects& effects) {
   for (const world::Effect& effect : effects) {
-    if (const auto* call = std::get_if<world::CallEngine>(&effect)) {
+    if (const auto* call = core::base::get_if<world::CallEngine>(&effect)) {
       const std::string& target = call->target;
       if (const auto link = std::ranges::find(call->paths, link_at, &world::GivenPath::path);
           link != call->paths.end()) {
@@ -95,11 +95,11 @@ void DockerRig::carry_out(const world::Effects& effects) {
           driver.handle(at, world::EngineAnswered{call->call, 0, "", false, "EOF"}, out);
         });
       }
-    } else if (const auto* end = std::get_if<world::EndEngineCall>(&effect)) {
+    } else if (const auto* end = core::base::get_if<world::EndEngineCall>(&effect)) {
       engine.end_call(end->call);
-    } else if (const auto* collect = std::get_if<world::CollectContainerLogs>(&effect)) {
+    } else if (const auto* collect = core::base::get_if<world::CollectContainerLogs>(&effect)) {
       engine.collect(time_, *collect);
-    } else if (const auto* program = std::get_if<world::RunProgram>(&effect)) {
+    } else if (const auto* program = core::base::get_if<world::RunProgram>(&effect)) {
       run(*program);
     }
   }
@@ -145,7 +145,7 @@ void DockerRig::settle(core::Duration longest) {
 }
 
 std::string text_of(const drivers::News& news) {
-  return std::visit(
+  return core::base::visit(
       []<class T>(const T& what) -> std::string {
         if constexpr (std::same_as<T, drivers::Found>) {
           return fmt::format("found {} {}: {}", what.driver, what.healthy ? "healthy" : "unhealthy",

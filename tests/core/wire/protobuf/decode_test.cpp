@@ -50,7 +50,7 @@ TEST(ProtobufWire, AOneofIsMergedWithItselfAndReplacesWhatWasThere) {
   const std::string second = encode(state::LogEntry{state::DeleteEvals{{}, {"b"}}});
   state::LogEntry entry{state::DeleteEvals{{"old"}, {"older"}}};
   const auto& codec = core::wire::protobuf::codec_of<state::LogEntry>();
-  const auto read = [&]() -> const state::DeleteEvals& { return std::get<state::DeleteEvals>(entry.command); };
+  const auto read = [&]() -> const state::DeleteEvals& { return core::base::get<state::DeleteEvals>(entry.command); };
   ASSERT_TRUE(codec.decode(first + second, &entry));
   EXPECT_EQ(read().eval_ids, std::vector<std::string>{"a"});
   EXPECT_EQ(read().alloc_ids, std::vector<std::string>{"b"});
@@ -149,7 +149,7 @@ TEST(ProtobufWire, LongBodiesGetLongLengths) {
     core::wire::RecordedEvent event{.event = core::world::StreamReceived{.bytes = std::string(size, '\x80')}};
     const auto read = decode<core::wire::RecordedEvent>(encode(event));
     ASSERT_TRUE(read) << read.error().text();
-    EXPECT_EQ(std::get<core::world::StreamReceived>(read->event).bytes.size(), size);
+    EXPECT_EQ(core::base::get<core::world::StreamReceived>(read->event).bytes.size(), size);
   }
 }
 

@@ -24,8 +24,8 @@ constexpr int killed = 128 + SIGKILL;
 
 template <class Wanted>
 Wanted as(const Event& event) {
-  if (const auto* const wanted = std::get_if<Wanted>(&event)) return *wanted;
-  if (const auto* const lost = std::get_if<TaskLost>(&event)) require(false, "the task is lost: " + lost->error);
+  if (const auto* const wanted = core::base::get_if<Wanted>(&event)) return *wanted;
+  if (const auto* const lost = core::base::get_if<TaskLost>(&event)) require(false, "the task is lost: " + lost->error);
   throw std::runtime_error("an unexpected event, number " + std::to_string(event.index()));
 }
 
@@ -211,7 +211,7 @@ void TaskLife::start_task() {
   const StartTask start = machine_.task(stage_.run);
   step("start run " + start.args[0], [&]() -> std::string {
     const Event answer = ask(start);
-    if (const auto* const failed = std::get_if<TaskStartFailed>(&answer)) {
+    if (const auto* const failed = core::base::get_if<TaskStartFailed>(&answer)) {
       require(failed->recoverable, "core would not try again: " + failed->error);
       if (!task_) machine_.check_no_cgroups();
       return failed->error;
@@ -280,7 +280,7 @@ void TaskLife::recover_ended() {
 void TaskLife::check_after_boot(const TaskHandle& handle, const LifeStage& stage, bool has_begun) {
   step_ = handle.pid == 0 ? "recover without a handle" : "recover";
   const Event answer = ask(RecoverTask{life_key, handle});
-  if (std::holds_alternative<TaskLost>(answer) && !stage.is_end_reported) return;
+  if (core::base::holds_alternative<TaskLost>(answer) && !stage.is_end_reported) return;
   const auto exited = as<TaskExited>(answer);
   if (stage.true_exit_code) return check_end(exited, *stage.true_exit_code);
   // Without a handle, the previous run's record represents the task until the next run starts.

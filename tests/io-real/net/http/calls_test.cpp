@@ -41,12 +41,12 @@ class CallsRig {
   world::HttpAnswered http(world::CallHttp call) {
     carry_out(std::move(call));
     const auto event = answers.next();
-    return event ? std::get<world::HttpAnswered>(*event) : world::HttpAnswered{.error = "no answer"};
+    return event ? core::base::get<world::HttpAnswered>(*event) : world::HttpAnswered{.error = "no answer"};
   }
   std::string tcp(std::string address, core::Duration timeout = 5s) {
     carry_out(world::ConnectTcp{{9}, std::move(address), timeout});
     const auto event = answers.next();
-    return event ? std::get<world::TcpConnected>(*event).error : "no answer";
+    return event ? core::base::get<world::TcpConnected>(*event).error : "no answer";
   }
   tests::Answers answers;
 

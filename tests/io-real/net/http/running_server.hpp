@@ -47,7 +47,7 @@ class RunningServer {
     auto event = answers_.next();
     while (event && tells_of_piece(*event)) event = answers_.next();
     if (event)
-      if (const auto* expected = std::get_if<E>(&*event)) return *expected;
+      if (const auto* expected = core::base::get_if<E>(&*event)) return *expected;
     ADD_FAILURE() << (event ? "something else was reported" : "nothing was reported");
     return {};
   }
@@ -74,11 +74,11 @@ class RunningServer {
 
  private:
   static bool tells_of_piece(const core::world::Event& event) {
-    const auto* received = std::get_if<core::world::ApiReceived>(&event);
+    const auto* received = core::base::get_if<core::world::ApiReceived>(&event);
     return received != nullptr && received->bytes.empty();
   }
   void reported(core::world::Event event) {
-    const auto* asked = std::get_if<core::world::ApiRequested>(&event);
+    const auto* asked = core::base::get_if<core::world::ApiRequested>(&event);
     if (!handler_ || !asked) return answers_.push(std::move(event));
     boost::asio::post(context_, [this, answer = handler_(*asked)]() mutable { server_->carry_out(std::move(answer)); });
   }
