@@ -55,21 +55,36 @@ const std::string& FollowUps::evaluation_for(const Later& later, const model::Jo
     return evals.back().id;
   }
   first_of_last_ = later.at;
-  model::Evaluation& eval = evals.emplace_back();
+  model::Evaluation& eval = add_evaluation(trigger_of(later), job, rng);
+  eval.status_description = later.reason == Later::Reason::silent ? "created for delayed disconnect timeout"
+                                                                  : "created for delayed rescheduling";
+  eval.wait_until = later.at;
+  return eval.id;
+}
+
+model::Evaluation& FollowUps::add_evaluation(EvalTrigger trigger, const model::Job& job, Rng& rng) {
+  model::Evaluation& eval = out_.follow_ups.emplace_back();
   eval.id = rng.uuid();
   eval.namespace_ = eval_.namespace_;
   eval.priority = eval_.priority;
   eval.type = job.type;
-  eval.triggered_by = trigger_of(later);
+  eval.triggered_by = trigger;
   eval.job_id = job.id;
   eval.job_modify_index = job.job_modify_index;
-  eval.status_description = later.reason == Later::Reason::silent ? "created for delayed disconnect timeout"
-                                                                  : "created for delayed rescheduling";
-  eval.wait_until = later.at;
   eval.previous_eval = eval_.id;
   eval.create_time = out_.eval.modify_time;
   eval.modify_time = out_.eval.modify_time;
-  return eval.id;
+  return eval;
+}
+
+void FollowUps::revisit_vacated(const std::vector<Missing>& missing, const model::Job& job, Rng& rng) {
+  std::set<std::string_view> replaced;
+  for (const model::Allocation& placed : out_.plan.placements) replaced.insert(placed.previous_allocation);
+  const auto is_vacated = [&](const Missing& one) {
+    return one.previous != nullptr && !one.canary && !one.previous->server_terminal() && is_stopped(*one.previous) &&
+           !replaced.contains(one.previous->id);
+  };
+  if (std::ranges::any_of(missing, is_vacated)) add_evaluation(EvalTrigger::queued_allocs, job, rng);
 }
 
 void FollowUps::note(const Later& later, const std::string& eval_id) {

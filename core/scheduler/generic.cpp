@@ -121,6 +121,8 @@ void plan_generic(Pass& pass, const state::State& snapshot, const model::Evaluat
   for (const model::Allocation* alloc : wanted.returned)
     if (!follow_ups.is_stopped(*alloc)) pass.welcome_back(*alloc);
   follow_ups.arrange(std::move(wanted.later), job, rng);
+  // An empty instance may get an earlier version than the replacement did (RepairVersions), and that version may fit.
+  if (wanted.is_held) follow_ups.revisit_vacated(wanted.missing, job, rng);
   follow_ups.cancel_unneeded();
 }
 

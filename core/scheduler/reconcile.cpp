@@ -110,6 +110,7 @@ class GroupPass {
   /// Hands the holders that stay to `updates`. Returns how many other instances get the current version only later.
   std::int32_t repair(const Instances& instances, Updates& updates) {
     const RepairVersions versions(snapshot_, job_, group_, rollout_, part_, instances, updates.outdated(), vacated_);
+    out_.is_held = out_.is_held || versions.is_held();
     std::int32_t put_off = 0;
     for (const auto& [index, holder] : instances.holders()) {
       const Repair::Version version = versions.of_replacement(index, holder);

@@ -83,6 +83,7 @@ struct Reconciled {
   std::vector<const model::Allocation*> returned;        // that were away, and stay unless they are stopped
   std::map<std::string, model::DesiredUpdates> updates;  // by group
   Rollout::Result rollout;
+  bool is_held = false;  // some group's deployment is paused, has failed or awaits promotion
 };
 
 /// `job` is not stopped. The result points into `snapshot` and `job`. `deployments`: as Config says.

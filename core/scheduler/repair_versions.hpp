@@ -19,6 +19,7 @@ class RepairVersions {
                  const Rollout& rollout, const Rollout::Part& part, const Instances& instances,
                  const std::set<std::int32_t>& outdated, const std::vector<Claim>& vacated);
 
+  bool is_held() const { return held_; }
   /// Returns the version for the replacement of `holder`.
   Repair::Version of_replacement(std::int32_t index, const Claim& holder) const;
   /// Returns the version for an empty instance, or nullopt if the instance is new in this version and must wait for the
