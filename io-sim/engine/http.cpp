@@ -4,23 +4,9 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "core/artifact/url.hpp"
+
 namespace io_sim::engine {
-namespace {
-
-std::string unescaped(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '%' && i + 2 < text.size()) {
-      out += static_cast<char>(std::stoi(std::string(text.substr(i + 1, 2)), nullptr, 16));
-      i += 2;
-    } else {
-      out += text[i];
-    }
-  }
-  return out;
-}
-
-}  // namespace
 
 Request::Request(const core::world::CallEngine& sent, TrueTime at) : call(sent), now(at) {
   std::string_view rest = sent.target;
@@ -29,7 +15,7 @@ Request::Request(const core::world::CallEngine& sent, TrueTime at) : call(sent),
   const auto take = [&](char separator) {
     const std::string_view piece = rest.substr(0, rest.find(separator));
     rest.remove_prefix(std::min(piece.size() + 1, rest.size()));
-    return unescaped(piece);
+    return core::artifact::unescaped(piece);
   };
   path = take('?');
   while (!rest.empty()) {

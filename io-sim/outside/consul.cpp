@@ -8,6 +8,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/artifact/url.hpp"
 #include "core/describe/text.hpp"
 #include "io-sim/outside/consul_catalog.hpp"
 #include "io-sim/world.hpp"
@@ -50,7 +51,7 @@ void Consul::forget() {
 world::HttpAnswered Consul::answer(const world::CallHttp& call) {
   world::HttpAnswered out{.token = call.token, .status = 200, .headers = {}, .body = {}, .error = {}};
   const std::string whole = call.url.substr(std::string_view(url).size());
-  const std::string path = whole.substr(0, whole.find('?'));
+  const std::string path = core::artifact::unescaped(whole.substr(0, whole.find('?')));
   json::error_code error;
   const json::value body = call.body.empty() ? json::value(json::object{}) : json::parse(call.body, error);
   if (auto own = acl_ && body.is_object() ? acl_->answer(call, path, body.get_object()) : std::nullopt) {

@@ -3,6 +3,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/artifact/url.hpp"
 #include "core/base/base64.hpp"
 #include "io-sim/world.hpp"
 
@@ -68,7 +69,7 @@ std::uint64_t catalog_index(World& all) {
 }
 
 std::optional<core::world::HttpAnswered> read_catalog(World& all, const std::string& target) {
-  const std::string path = target.substr(0, target.find('?'));
+  const std::string path = core::artifact::unescaped(target.substr(0, target.find('?')));
   const auto after = [&](std::string_view prefix) {
     return path.starts_with(prefix) ? std::optional(path.substr(prefix.size())) : std::nullopt;
   };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -22,10 +23,11 @@ using Alloc = state::Ref<model::Allocation>;
 constexpr std::string_view consul_prefix = "_nomad-task-";
 constexpr std::size_t alloc_id_length = 36;
 
+using Offered = std::multiset<std::pair<std::string, std::string>>;  // allocation ID and service name
+
 // Takes a listed service out of those that are offered. A name with "${...}" stands for any that begins as it does.
-bool take_offer(std::set<std::pair<std::string, std::string>>& offered, const std::string& alloc_id,
-                const std::string& name) {
-  if (offered.erase({alloc_id, name}) > 0) return true;
+bool take_offer(Offered& offered, const std::string& alloc_id, const std::string& name) {
+  if (offered.extract({alloc_id, name})) return true;
   for (auto each = offered.lower_bound({alloc_id, ""}); each != offered.end() && each->first == alloc_id; ++each) {
     const std::size_t variable = each->second.find("${");
     if (variable == std::string::npos || !name.starts_with(each->second.substr(0, variable))) continue;
@@ -35,15 +37,29 @@ bool take_offer(std::set<std::pair<std::string, std::string>>& offered, const st
   return false;
 }
 
-// By allocation and the service's name.
 struct Offers {
-  std::set<std::pair<std::string, std::string>> must;
-  std::set<std::pair<std::string, std::string>> may;
+  Offered must;
+  Offered may;
 
   bool take(const std::string& alloc_id, const std::string& name) {
     return take_offer(must, alloc_id, name) || take_offer(may, alloc_id, name);
   }
 };
+
+// The Nomad provider does not list a service at an address of the wrong family.
+bool lacks_address(const model::Allocation& alloc, const model::Service& service) {
+  return service.provider == "nomad" && service.address_mode == "alloc_ipv6" &&
+         (!alloc.network_status || alloc.network_status->address_ipv6.empty());
+}
+
+// Returns how many canaries of the group wait for an operator to promote them.
+std::size_t waiting_canaries(const state::State& now, const model::Job& job, const std::string& group) {
+  const auto deployment = now.latest_deployment(job.namespace_, job.id);
+  if (job.stop || !deployment || !deployment->active() || deployment->promotes_itself()) return 0;
+  const auto found = deployment->task_groups.find(group);
+  if (found == deployment->task_groups.end() || found->second.promoted) return 0;
+  return static_cast<std::size_t>(found->second.desired_canaries);
+}
 
 class Ending {
  public:
@@ -163,13 +179,20 @@ class Ending {
     std::set<std::string>
         ended_well;  // by name: what was given up with its node, and had ended well there, is done too
     std::set<std::string> names;
+    const std::size_t canaries = waiting_canaries(now, job, group.name);
+    std::int32_t old_count = 0;
     now.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {
       if (alloc->task_group != group.name) return true;
       const bool complete = job.type == "batch" && alloc->client_status == model::ClientStatus::complete;
       if (complete && (!alloc->server_terminal() || (!job.stop && alloc->job && alloc->job->version == job.version)))
         ended_well.insert(alloc->name);
       if (alloc->server_terminal() || alloc->client_terminal()) return true;
-      if (!names.insert(alloc->name).second) say("COUNT", fmt::format("allocation name {} is used twice", alloc->name));
+      // A canary has the name of the allocation that it will replace.
+      const bool is_canary = canaries > 0 && alloc->deployment_status && alloc->deployment_status->canary;
+      if (const auto* const old = alloc->job && !is_canary ? alloc->job->find_group(group.name) : nullptr)
+        old_count = std::max(old_count, old->count.value_or(1));
+      if (!names.insert(alloc->name + (is_canary ? " canary" : "")).second)
+        say("COUNT", fmt::format("allocation name {} is used twice", alloc->name));
       if (alloc->client_status == model::ClientStatus::running)
         ++running;
       else
@@ -177,7 +200,9 @@ class Ending {
       return true;
     });
     const std::size_t done = ended_well.size();
-    const std::size_t wanted = job.stop ? 0 : static_cast<std::size_t>(group.count.value_or(1));
+    std::int32_t regular = job.stop ? 0 : group.count.value_or(1);
+    if (canaries > 0 && old_count > 0) regular = std::min(regular, old_count);  // a higher count awaits the promotion
+    const std::size_t wanted = static_cast<std::size_t>(regular) + canaries;
     const bool enough = blocked ? running + done <= wanted : running + done == wanted;
     const bool more = !job.stop && names.size() + done > wanted;
     if (!enough || more || (job.stop && !names.empty()))
@@ -223,12 +248,15 @@ class Ending {
       const model::TaskGroup* const group = alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
       if (group == nullptr || alloc->terminal()) return true;
       const auto add = [&](const std::vector<model::Service>& services, bool must) {
-        for (const model::Service& service : services)
-          if ((service.provider == "nomad") == of_nomad)
-            (must ? offers.must : offers.may).emplace(alloc->id, service.name);
-        for (const model::Service& service : services)
-          if (!of_nomad && sidecar_port(*group, service))
-            (must ? offers.must : offers.may).emplace(alloc->id, service.name + "-sidecar-proxy");
+        std::set<std::pair<std::string, std::string>> seen;  // blocks with one name and port share a registration
+        for (const model::Service& service : services) {
+          if ((service.provider == "nomad") != of_nomad || lacks_address(*alloc, service) ||
+              !seen.emplace(service.name, service.port_label).second)
+            continue;
+          Offered& offered = must ? offers.must : offers.may;
+          offered.emplace(alloc->id, service.name);
+          if (!of_nomad && sidecar_port(*group, service)) offered.emplace(alloc->id, service.name + "-sidecar-proxy");
+        }
       };
       for (const model::Task& task : group->tasks)
         if (const auto found = processes.find({alloc->id, task.name}); found != processes.end() && !found->second.ended)
@@ -254,12 +282,13 @@ class Ending {
     Offers offers;
     for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node)
       if (counts_here(node)) add_offers(now, node, true, offers);
-    std::set<std::pair<std::string, std::string>> listed;
+    std::set<std::tuple<std::string, std::string, std::string>> listed;
     now.allocs_with_services("*", [&](const Alloc& alloc) {
-      for (const model::ServiceInstance& instance : alloc->services) listed.emplace(instance.name, alloc->id);
+      for (const model::ServiceInstance& instance : alloc->services)
+        listed.emplace(instance.name, alloc->id, instance.id);
       return true;
     });
-    for (const auto& [name, alloc] : listed)
+    for (const auto& [name, alloc, id] : listed)
       if (!offers.take(alloc, name))
         say("CATALOG", fmt::format("{} is registered for service {} but is not running", now.alloc(alloc)->name, name));
     for (const auto& [id, name] : offers.must)
