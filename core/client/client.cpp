@@ -18,6 +18,7 @@
 #include "core/client/node/node_identity.hpp"
 #include "core/client/node/node_metadata.hpp"
 #include "core/client/node/secret_providers.hpp"
+#include "core/client/node/service_attributes.hpp"
 #include "core/client/node/shutdown.hpp"
 #include "core/client/node/startup.hpp"
 #include "core/client/node/unrecorded_tasks.hpp"
@@ -73,6 +74,7 @@ using ClientParts = parts::Parts<
     Wired<Store, Config>,
     Wired<LocalNode>,
     Wired<NodeMetadata, Config, Calls, Store, LocalNode>,
+    Wired<ServiceAttributes, Config, Calls, Store, LocalNode>,
     Wired<HardwareReload, Config, Calls, LocalNode>,
     Wired<NodeIdentity, Calls, Store, LocalNode>,
     // what allocations use

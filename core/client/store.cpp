@@ -17,6 +17,7 @@ constexpr std::string_view tasks_prefix = "tasks-";
 constexpr const char* metadata_file = "node-meta";
 constexpr const char* volumes_file = "volumes";
 constexpr const char* consul_tokens_file = "consul-tokens";
+constexpr const char* service_attributes_file = "service-attributes";
 constexpr const char* heartbeat_file = "heartbeat-due";  // Unix nanoseconds, in decimal
 constexpr std::string_view unfinished = ".new";
 
@@ -59,6 +60,8 @@ StoredState load_state(const world::DirectoryRead& read) {
       out.identity = file.bytes;
     else if (file.name == consul_tokens_file)
       out.consul_tokens = file.bytes;
+    else if (file.name == service_attributes_file)
+      out.service_attributes = file.bytes;
     else if (file.name == heartbeat_file)
       std::from_chars(file.bytes.data(), file.bytes.data() + file.bytes.size(), out.heartbeat_due.unix_ns);
     else if (file.name == metadata_file)
@@ -144,6 +147,12 @@ StoreChange Store::put_consul_tokens(std::string tokens) const {
   std::vector<world::DiskOp> ops;
   replace(ops, consul_tokens_file, std::move(tokens));
   return {"the Consul tokens", std::move(ops)};
+}
+
+StoreChange Store::put_service_attributes(std::string attributes) const {
+  std::vector<world::DiskOp> ops;
+  replace(ops, service_attributes_file, std::move(attributes));
+  return {"the Consul and Vault attributes", std::move(ops)};
 }
 
 StoreChange Store::put_heartbeat_due(WallTime due) const {

@@ -28,6 +28,7 @@ struct StoredState {
   StoredMetadata metadata;
   StoredVolumes volumes;
   std::string consul_tokens;         // as ConsulLogins has written them
+  std::string service_attributes;    // encoded by ServiceAttributes
   WallTime heartbeat_due;            // as last noted by Disconnect; not set: never
   bool is_foreign = false;           // the folder is that of a client of HashiCorp's Nomad
   std::vector<std::string> refused;  // "tasks-...: truncated at byte 12"
@@ -59,6 +60,7 @@ class Store {
   StoreChange put_metadata(const StoredMetadata& metadata) const;
   StoreChange put_volumes(const StoredVolumes& volumes) const;
   StoreChange put_consul_tokens(std::string tokens) const;
+  StoreChange put_service_attributes(std::string attributes) const;
   StoreChange put_heartbeat_due(WallTime due) const;
   /// `alloc` may be null: the one on the disk stays.
   StoreChange put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks) const;

@@ -151,10 +151,12 @@ void set_driver(model::Node& node, const drivers::Found& found, WallTime now) {
   node.computed_class = computed_class(node);
 }
 
+bool is_consul_attribute(std::string_view name) {
+  return name.starts_with("consul.") || name.starts_with("unique.consul.");
+}
+
 void set_consul(model::Node& node, const std::map<std::string, std::string>& attributes) {
-  node.attributes.erase_if([](const auto& entry) {
-    return entry.first.starts_with("consul.") || entry.first.starts_with("unique.consul.");
-  });
+  node.attributes.erase_if([](const auto& entry) { return is_consul_attribute(entry.first); });
   for (const auto& [key, value] : attributes) node.attributes[key] = value;
   const auto text = [&](const char* key) {
     const auto found = attributes.find(key);

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "core/base/time.hpp"
 #include "core/client/client.hpp"
@@ -23,6 +24,8 @@ void set_hardware(model::Node& node, const Config& config, const world::HostFing
 void set_group_networks(model::Node& node);
 /// Updates the node's drivers, attributes and class from a driver fingerprint.
 void set_driver(model::Node& node, const drivers::Found& found, WallTime now);
+/// True for the attributes that set_consul() replaces.
+bool is_consul_attribute(std::string_view name);
 /// Sets the attributes from the Consul agent's fingerprint (consul/self.hpp).
 void set_consul(model::Node& node, const std::map<std::string, std::string>& attributes);
 /// Adds attributes from other fingerprints, such as Vault's.

@@ -22,7 +22,7 @@ void VaultPresence::answered(Turn& turn, vault::Presence& cluster, const world::
   const vault::Presence::News news = cluster.answered(turn.now, answer, turn.rng);
   if (probed_.insert(cluster.name()).second) turn.tell(ServiceProbed{});
   if (!news.failure.empty())
-    turn.log(world::LogLevel::warn, "Vault is unreachable; jobs that require it will not be placed on this node",
+    turn.log(world::LogLevel::warn, "Vault is unreachable; tasks that require it cannot start on this node",
              {{"cluster", cluster.name()}, {"error", news.failure}});
   if (news.attributes.empty()) return;
   turn.log(world::LogLevel::info, "Vault is available", {{"cluster", cluster.name()}});

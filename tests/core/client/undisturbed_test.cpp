@@ -53,6 +53,7 @@ class BesideVault : public Rig {
   std::size_t starts() const { return processes_.at({"a1", "t"}).size(); }
 
   bool has_batch_tokens = false;
+  bool is_down = false;
   std::uint16_t status_of_secrets = 200;
   int answers = 0;
   int renewals = 0;
@@ -69,7 +70,9 @@ class BesideVault : public Rig {
     const auto* const call = core::base::get_if<world::CallHttp>(&effect);
     if (call == nullptr || !call->url.starts_with("http://vault")) return false;
     world::HttpAnswered answer{.token = call->token, .status = 200, .body = "{}"};
-    if (call->url.ends_with("/login") || call->url.ends_with("/renew-self")) {
+    if (is_down) {
+      answer = {.token = call->token, .error = "connection refused"};
+    } else if (call->url.ends_with("/login") || call->url.ends_with("/renew-self")) {
       answer.body =
           fmt::format(R"({{"auth": {{"client_token": "Marker-token-{}", "renewable": {}, "lease_duration": 60}}}})",
                       has_batch_tokens ? ++answers : 0, !has_batch_tokens);
@@ -104,6 +107,18 @@ TEST(AgentRestart, WritesNoFileAndRestartsNoTask) {
     EXPECT_EQ(rig.starts(), 1U);
     EXPECT_EQ(rig.renewals, restart) << "the lease goes on";
   }
+}
+
+TEST(AgentRestart, DisturbsNoTaskWhileVaultIsDown) {
+  BesideVault rig({certificate, lease}, {.attempts = 2});
+  rig.run(30s);
+  rig.is_down = true;
+  rig.restart_agent();
+  rig.run(10min);
+  rig.is_down = false;
+  rig.run(2min);
+  EXPECT_EQ(rig.running("a1"), 1);
+  EXPECT_EQ(rig.starts(), 1U);
 }
 
 TEST(AgentRestart, KeepsTheTasksEditOfATemplateWithoutInputs) {
