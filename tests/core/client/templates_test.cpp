@@ -26,6 +26,11 @@ struct Templated : Rig {
     run(seconds(2));
     place("a1", Rig::job_of({task}));
   }
+  void restart_agent() {
+    crash();
+    boot();
+    run(seconds(30));
+  }
   std::string file(const std::string& path) const {
     const auto found = files_.find({"a1", path});
     return found == files_.end() ? "(none)" : found->second;
@@ -91,7 +96,7 @@ TEST(Templates, ThatMeetAFullDiskAreTriedAgainByTheRestartPolicy) {
   int failures = 1;
   rig.intercept_ = [&](const world::Effect& effect) {
     const auto* const write = core::base::get_if<world::WriteTaskFile>(&effect);
-    if (write == nullptr || failures-- <= 0) return false;
+    if (write == nullptr || write->path != "t/local/a.txt" || failures-- <= 0) return false;
     rig.tell(world::TaskFileWritten{write->token, "no space left on device"});
     return true;
   };
@@ -312,6 +317,65 @@ TEST(Templates, KeepAPendingActionOverARestartOfTheAgent) {
     rig.run(seconds(30));
     for (const auto& [path, bytes] : rig.disk_) EXPECT_FALSE(bytes.contains("templates:0 pending")) << path;
   }
+}
+
+TEST(Templates, KeepTheTasksEditOverAgentRestartsUntilAnInputChanges) {
+  for (const bool has_source : {false, true})
+    for (const std::string mode : {"restart", "noop"}) {
+      SCOPED_TRACE(mode + (has_source ? " with a source" : ""));
+      model::Template one = made_of(has_source ? "" : "{{ file \"local/x\" }}", "local/a.txt");
+      one.source_path = has_source ? "local/x" : "";
+      one.change_mode = mode;
+      Templated rig({one});
+      start_with(rig, {{"x", "one"}});
+      for (const char* const next : {"two", "three"}) {
+        const std::size_t starts = rig.starts();
+        rig.files_[{"a1", "t/local/a.txt"}] = "edited";
+        for (int restart = 0; restart < 2; ++restart) {
+          rig.restart_agent();
+          EXPECT_EQ(rig.file("t/local/a.txt"), "edited");
+          EXPECT_EQ(rig.starts(), starts);
+        }
+        rig.files_[{"a1", "t/local/x"}] = next;
+        rig.restart_agent();
+        EXPECT_EQ(rig.file("t/local/a.txt"), next);
+        EXPECT_EQ(rig.starts(), mode == "noop" ? starts : starts + 1);
+      }
+    }
+}
+
+// A change takes three writes: the encrypted file, the rendered file and the client state.
+TEST(Templates, DoNotTakeAnInterruptedChangeForAnEdit) {
+  const std::string sealed = "t/secrets/.nomad-templates";
+  const std::vector<std::set<std::string>> cases{{"t/local/a.txt", "state"}, {"state"}, {sealed}};
+  for (const std::set<std::string>& lost_writes : cases)
+    for (const char* const input : {"one", "two"}) {
+      model::Template one = made_of("{{ file \"local/x\" }}", "local/a.txt");
+      one.change_mode = "noop";
+      Templated rig({one});
+      start_with(rig, {{"x", "one"}});
+      const auto disk = rig.disk_;
+      const auto files = rig.files_;
+      rig.files_[{"a1", "t/local/x"}] = "two";
+      rig.run(seconds(30));
+      if (lost_writes.contains("state")) rig.disk_ = disk;
+      for (const auto& [name, bytes] : files)
+        if (lost_writes.contains(name.second)) rig.files_[name] = bytes;
+      rig.files_[{"a1", "t/local/x"}] = input;
+      rig.restart_agent();
+      EXPECT_EQ(rig.file("t/local/a.txt"), input) << testing::PrintToString(lost_writes);
+    }
+}
+
+TEST(Templates, KeepEditsAgainAfterTheirEncryptedFileWasMissing) {
+  Templated rig({made_of("{{ file \"local/x\" }}", "local/a.txt")});
+  start_with(rig, {{"x", "one"}});
+  rig.files_.erase({"a1", "t/secrets/.nomad-templates"});
+  rig.restart_agent();
+  rig.files_[{"a1", "t/local/a.txt"}] = "edited";
+  rig.restart_agent();
+  EXPECT_EQ(rig.file("t/local/a.txt"), "edited");
+  EXPECT_EQ(rig.starts(), 1u);
 }
 
 TEST(Templates, RunNoScriptBetweenTwoRunsOfTheTask) {

@@ -72,9 +72,15 @@ std::string missing_text(const std::set<std::string>& missing) {
   return text;
 }
 
+// Returns the rest of the entry that starts with `prefix`, or "" if there is none.
+std::string stored_after(const StoredStep& stored, const std::string& prefix) {
+  const auto entry = stored.lower_bound(prefix);
+  return entry != stored.end() && entry->starts_with(prefix) ? entry->substr(prefix.size()) : "";
+}
+
 class Templates final : public Step {
  public:
-  // Each entry is a template index, a space, and the template's stored state.
+  // The entries are "INDEX STATE" (see TemplateState) and "written INDEX VERSION" (see TemplateMemory).
   explicit Templates(StoredStep stored) : stored_(std::move(stored)) {}
 
   void begin(StepTurn& turn) override {
@@ -125,8 +131,10 @@ class Templates final : public Step {
 
   StoredStep stored() const override {
     StoredStep out = stored_;
-    for (const One& one : all_)
+    for (const One& one : all_) {
       if (const std::string own = one.state.stored(); !own.empty()) out.insert(fmt::format("{} {}", one.index, own));
+      if (!one.written_version.empty()) out.insert(fmt::format("written {} {}", one.index, one.written_version));
+    }
     return out;
   }
 
@@ -142,6 +150,7 @@ class Templates final : public Step {
     std::vector<templates::Dependency> used{};       // dependencies of the last complete rendering
     std::vector<std::string> missing{};              // inputs missing in the last rendering
     std::map<std::string, std::string> variables{};  // environment variables, if `env` is set
+    std::string written_version{};                   // version of the last output that was completely written
 
     const model::Template& spec(const StepTurn& turn) const { return turn.place.task.templates[index]; }
   };
@@ -189,14 +198,13 @@ class Templates final : public Step {
       if (!destination) return std::unexpected("template destination path escapes alloc directory");
       const auto mode = mode_of(spec.perms);
       if (!mode) return std::unexpected(mode.error());
-      const std::string prefix = fmt::format("{} ", all_.size());
-      const auto entry = stored.lower_bound(prefix);
-      const std::string own = entry != stored.end() && entry->starts_with(prefix) ? entry->substr(prefix.size()) : "";
+      const std::string own = stored_after(stored, fmt::format("{} ", all_.size()));
       const TemplateState::Config timing = timing_of(spec, turn.config.templates);
       all_.push_back({all_.size(), *destination, *mode,
                       task_waits_ ? TemplateState(timing, own) : TemplateState(timing, own, turn.now.instant, turn.rng),
                       !spec.source_path.empty() && paths.in_alloc(spec.source_path, true) == destination,
                       signal_of(spec).empty() && !runs_script(spec)});
+      all_.back().written_version = stored_after(stored, fmt::format("written {} ", all_.back().index));
       if (spec.once && !spec.envvars && !task_waits_) all_.back().state.leave_alone();
       use(turn, all_.back(), {});
     }
@@ -320,12 +328,10 @@ class Templates final : public Step {
 
   void take(StepTurn& turn, One& one, TemplateRendering::Result result) {
     const Instant now = turn.now.instant;
-    // A template without inputs always renders the same text. If its file differs, the task edited it, so keep the
-    // file. This does not apply to a template with inputs, because the agent may have written newer output just before
-    // it restarted.
-    const bool is_constant = result.text && result.asked.empty() && one.spec(turn).source_path.empty();
-    if (is_constant && result.found && !result.found->empty() && one.state.stored() == result.digest)
-      result.found = result.digest;
+    // If the last write before the agent restart is known, any difference from it is an edit by the task. Ignore the
+    // edit, as an agent that kept running would.
+    if (result.found && !result.found->empty())
+      result.found = memory_.digest_of(one.index, one.written_version).value_or(*result.found);
     if (result.found) one.state.found(*result.found, now, turn.rng);
     note_missing(turn, one, std::move(result.missing));
     if (!result.text) {
@@ -335,7 +341,10 @@ class Templates final : public Step {
     }
     one.variables = std::move(result.variables);
     one.used = std::move(result.asked);
-    if (one.state.rendered(result.digest)) write(turn, one, std::move(*result.text));
+    if (one.state.rendered(result.digest))
+      write(turn, one, std::move(*result.text));
+    else
+      one.written_version = memory_.version(one.index);
     use(turn, one, {});
   }
 
@@ -359,6 +368,7 @@ class Templates final : public Step {
     // A full disk may be temporary, so apply the restart policy.
     if (!error.empty())
       return fail(turn, fmt::format("failed to write \"{}\": {}", one.spec(turn).dest_path, error), true);
+    one.written_version = memory_.version(one.index);
     one.state.written(turn.now.instant, turn.rng);
     advance(turn);
   }
