@@ -173,6 +173,50 @@ TEST(NewVaultToken, ReplacesLeasesButNoCertificate) {
   }
 }
 
+TEST(RenewedIdentity, IsWrittenAgainAfterAFailureAndOnlyThenSignalled) {
+  for (const bool restarts_agent : {false, true}) {
+    Rig rig;
+    int signals = 0;
+    bool is_full = false;
+    rig.intercept_ = [&](const world::Effect& effect) {
+      if (base::holds_alternative<world::SignalTask>(effect)) return ++signals > 0;
+      const auto* const write = base::get_if<world::WriteTaskFile>(&effect);
+      if (write == nullptr || !is_full) return false;
+      rig.tell(world::TaskFileWritten{write->token, "no space left on device"});
+      return true;
+    };
+    const auto sign = [&](const char* token) {
+      rig.api_body_ = fmt::format(R"({{"Tokens": {{"api": "{}"}}, "RenewAfter": {}}})", token, Duration(10min).count());
+    };
+    model::Task task = Rig::task("t");
+    model::WorkloadIdentity& identity = task.identities.emplace_back();
+    identity.name = "api";
+    identity.file = true;
+    identity.change_mode = "signal";
+    identity.change_signal = "SIGHUP";
+    sign("first");
+    rig.run(2s);
+    rig.place("a1", Rig::job_of({task}));
+    rig.run(10s);
+    is_full = true;
+    sign("second");
+    rig.run(11min);
+    EXPECT_EQ(signals, 0);
+    is_full = false;
+    if (restarts_agent) {
+      rig.crash();
+      rig.forget_history();
+      rig.boot();
+      for (int tick = 0; tick < 1000 && rig.calls<wire::rpc::ApiForward>().empty(); ++tick)
+        if (!rig.step()) rig.run(10ms);
+      sign("third");  // real servers sign a different token for each request
+    }
+    rig.run(10s);
+    EXPECT_EQ((rig.files_.at({"a1", "t/secrets/nomad_api.jwt"})), restarts_agent ? "third" : "second");
+    EXPECT_EQ(signals, 1);
+  }
+}
+
 TEST(DeniedSecret, FailsATaskThatWaitsButNoOutageDoes) {
   for (const int status : {403, 404, 503}) {
     BesideVault rig({certificate});

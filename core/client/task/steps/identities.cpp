@@ -1,5 +1,6 @@
 #include "core/client/task/steps/identities.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <functional>
 #include <map>
@@ -16,6 +17,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration missing_tokens_told_after = 3s;
+constexpr Duration token_write_retry = 5s;
 // prefixes the stored renewal time (Unix nanoseconds, or 0 for no expiry)
 constexpr std::string_view renewal_mark = "renewal ";
 
@@ -53,6 +55,7 @@ class Identities final : public Step {
     waits_ = !turn.task_runs;
     tokens_.clear();  // discard the previous run's tokens
     changed_.clear();
+    unwritten_.clear();
     if (waits_) tell_at_ = turn.now.instant + missing_tokens_told_after;
     look(turn);
   }
@@ -62,18 +65,24 @@ class Identities final : public Step {
   }
 
   void wake(StepTurn& turn) override {
+    if (retry_at_ <= turn.now.instant)
+      for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
+        if (unwritten_.contains(name_of(identity))) write(turn, identity);
+      });
+    if (tell_at_ > turn.now.instant) return;
     tell_at_ = Instant::never();
     if (waits_ && tokens_.empty())
       turn.news.emplace_back(
           StepNoted{task_event::of_source("Identity", "Waiting for the servers to sign the workload identities")});
   }
-  Instant deadline() const override { return tell_at_; }
+  Instant deadline() const override { return unwritten_.empty() ? tell_at_ : std::min(tell_at_, retry_at_); }
 
   void stop(StepTurn& turn) override {
     turn.catalogue.forget(turn.key());
     writes_.cancel_all();
     tokens_.clear();
     changed_.clear();
+    unwritten_.clear();
     waits_ = false;
     tell_at_ = Instant::never();
   }
@@ -108,11 +117,12 @@ class Identities final : public Step {
       if (!before.empty()) changed_.insert(name);
       if (identity.file) write(turn, identity);
     });
-    if (!writes_.has_open()) all_written(turn);
+    if (!writes_.has_open()) writes_ended(turn);
   }
 
   void write(StepTurn& turn, const model::WorkloadIdentity& identity) {
     const std::string name = name_of(identity);
+    unwritten_.erase(name);
     const std::string file = name == "default" ? "secrets/nomad_token" : fmt::format("secrets/nomad_{}.jwt", name);
     const auto path = path_in_alloc(turn.place, identity.filepath.empty() ? file : identity.filepath, false);
     if (!path) return;
@@ -122,20 +132,30 @@ class Identities final : public Step {
         turn,
         world::WriteTaskFile{.key = turn.key(), .path = *path, .bytes = tokens_[name], .owner = turn.place.task.user},
         "the disk to write " + *path,
-        [this](StepTurn& next, const world::TaskFileWritten& answer) { written(next, answer.error); });
+        [this, name](StepTurn& next, const world::TaskFileWritten& answer) { written(next, name, answer.error); });
   }
 
-  void written(StepTurn& turn, const std::string& error) {
+  void written(StepTurn& turn, const std::string& name, const std::string& error) {
     if (!error.empty() && waits_) {
       stop(turn);
       turn.news.emplace_back(StepFailed{task_event::setup_failure(error, false), true});
-    } else if (!writes_.has_open()) {
-      all_written(turn);
+      return;
     }
+    if (!error.empty()) {
+      turn.client.log(world::LogLevel::warn, "failed to write a renewed identity token, retrying",
+                      {{"alloc_id", turn.place.alloc.id},
+                       {"task", turn.place.task.name},
+                       {"identity", name},
+                       {"error", turn.secrets.apply(error)}});
+      unwritten_.insert(name);
+      retry_at_ = turn.now.instant + token_write_retry;
+    }
+    if (!writes_.has_open()) writes_ended(turn);
   }
 
-  void all_written(StepTurn& turn) {
-    renew_at_ = next_renewal_;
+  void writes_ended(StepTurn& turn) {
+    // Keep the old renewal time while a file is outdated, so that a restarted agent renews immediately.
+    if (unwritten_.empty()) renew_at_ = next_renewal_;
     if (waits_) {
       variables_.clear();
       for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
@@ -151,23 +171,24 @@ class Identities final : public Step {
     }
     for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
       const std::string name = name_of(identity);
-      if (!changed_.contains(name)) return;
+      if (unwritten_.contains(name) || changed_.erase(name) == 0) return;
       const std::string why = fmt::format("Identity[{}]: new token acquired", name);
       if (identity.change_mode == "restart") turn.news.emplace_back(RestartWanted{task_event::restart_signaled(why)});
       if (identity.change_mode == "signal")
         turn.news.emplace_back(
             SignalWanted{identity.change_signal, task_event::signaling(identity.change_signal, why)});
     });
-    changed_.clear();
   }
 
   bool waits_ = false;  // the task's start is waiting for this step
   std::map<std::string, std::string> tokens_;
   Variables variables_;               // the variables that the current run started with
   std::set<std::string> changed_;     // renewed identities whose `change_mode` has not been applied yet
+  std::set<std::string> unwritten_;   // renewed identities whose write failed and is repeated at `retry_at_`
   std::optional<WallTime> renew_at_;  // renewal time of the tokens given to the task
   WallTime next_renewal_;             // renewal time of `tokens_`
   StepCalls writes_;
+  Instant retry_at_ = Instant::never();
   Instant tell_at_ = Instant::never();
 };
 
