@@ -95,6 +95,7 @@ std::optional<Span> span_of(const Field& field, std::string_view text) {
     out.all = slash == std::string_view::npos;
     return out;
   }
+  const bool is_weekday = field.words.starts_with("sun");
   const auto hyphen = range.find('-');
   const auto first = value_of(field, range.substr(0, hyphen));
   if (!first) return std::nullopt;
@@ -102,10 +103,14 @@ std::optional<Span> span_of(const Field& field, std::string_view text) {
   if (hyphen != std::string_view::npos) {
     const auto last = value_of(field, range.substr(hyphen + 1));
     if (!last) return std::nullopt;
-    out.last = *last == 0 && field.words.starts_with("sun") ? 7 : *last;  // Sunday is 7 in "fri-sun"
+    out.last = *last;
+    if (is_weekday && out.last == 0) out.last = 7;                    // Sunday is 7 in "fri-sun"
+    if (is_weekday && out.first == 7 && out.last < 7) out.first = 0;  // and 0 in "7-2"
     if (out.last < out.first) return std::nullopt;
   } else if (slash == std::string_view::npos) {
     out.last = out.first;
+  } else if (is_weekday) {
+    out.last = std::max(out.first, 6);  // "mon/2" ends with Saturday
   }
   return out;
 }

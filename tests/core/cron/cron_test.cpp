@@ -47,6 +47,30 @@ TEST(Cron, SaysWhatIsWrong) {
   }
 }
 
+// Returns the days that the day-of-week field matches, as digits. Sunday is 0.
+std::string weekdays_of(const std::string& field) {
+  constexpr std::int64_t day_length = 86400;
+  constexpr std::int64_t sunday = 1'798'934'400;  // 3 January 2027
+  std::string out;
+  for (int day = 0; day < 7; ++day) {
+    const std::int64_t midnight = sunday + day * day_length;
+    if (next_of("UTC", "0 0 * * " + field, midnight - 1) == std::to_string(midnight)) out += std::to_string(day);
+  }
+  return out;
+}
+
+TEST(Cron, TakesSundayAtEitherEndOfARange) {
+  // As in Nomad, "sun-sun" is the whole week.
+  for (const char* const field : {"0-0", "sun-sun", "0-7"}) EXPECT_EQ(weekdays_of(field), "0123456") << field;
+  EXPECT_EQ(weekdays_of("fri-sun"), "056");
+  EXPECT_EQ(weekdays_of("7-2"), "012");
+}
+
+TEST(Cron, EndsAnOpenRangeOfWeekdaysWithSaturday) {
+  EXPECT_EQ(weekdays_of("mon/2"), "135");
+  EXPECT_EQ(weekdays_of("*/2"), "0246");
+}
+
 TEST(Cron, EndsWhereNoDayFits) {
   EXPECT_EQ(next_of("UTC", "0 0 30 2 *", 1'800'000'000), "none");
   EXPECT_EQ(next_of("UTC", "0 0 1 1 * 2020", 1'800'000'000), "none");
