@@ -39,6 +39,40 @@ std::vector<std::string> problems_of(std::initializer_list<const char*> texts) {
   return validate(config_of(texts)).errors;
 }
 
+TEST(AgentConfig, PassesTemplateRetriesAndTheDefaultLeaseToTheClient) {
+  const AgentConfig config = config_of({R"(
+    client {
+      enabled = true
+      template {
+        consul_retry { attempts = 3 backoff = "2s" max_backoff = "9s" }
+        nomad_retry { attempts = 0 backoff = "4s" }
+        vault_retry { max_backoff = "0s" }
+        vault_default_lease_duration = "40s"
+      }
+    }
+  )"});
+  const auto settings = core_config(config, {}, "/alloc").client->templates;
+  EXPECT_EQ(settings.consul_retry.attempts, 3);
+  EXPECT_EQ(settings.consul_retry.backoff, 2s);
+  EXPECT_EQ(settings.consul_retry.max_backoff, 9s);
+  EXPECT_EQ(settings.nomad_retry.attempts, 0);
+  EXPECT_EQ(settings.nomad_retry.backoff, 4s);
+  EXPECT_EQ(settings.nomad_retry.max_backoff, 1min);
+  EXPECT_FALSE(settings.vault_retry.attempts);
+  EXPECT_EQ(settings.vault_retry.max_backoff, 24h);
+  EXPECT_EQ(settings.vault_default_lease, 40s);
+}
+
+TEST(AgentConfig, RefusesNegativeTemplateRetriesAndLeases) {
+  for (const char* const wrong : {R"(client { template { consul_retry { attempts = -1 } } })",
+                                  R"(client { template { nomad_retry { attempts = -1 } } })",
+                                  R"(client { template { vault_default_lease_duration = "-1s" } })"}) {
+    const auto problems = problems_of({R"(data_dir = "/x" client { enabled = true })", wrong});
+    ASSERT_EQ(problems.size(), 1U) << wrong;
+    EXPECT_TRUE(problems[0].starts_with("client.template")) << problems[0];
+  }
+}
+
 TEST(AgentConfig, SaysHowANewRegionSchedulesAndHowAClientLeaves) {
   const AgentConfig config = config_of({R"(
     server {

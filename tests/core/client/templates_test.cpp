@@ -471,6 +471,57 @@ TEST(Templates, ReadVaultWithoutATokenWhereTheTaskHasNoVaultBlock) {
   }
 }
 
+TEST(Templates, RetryNomadAndConsulEachByItsOwnSetting) {
+  for (const bool reads_consul : {false, true})
+    for (const bool limits_consul : {false, true}) {
+      SCOPED_TRACE(testing::Message() << "reads Consul: " << reads_consul << ", limits Consul: " << limits_consul);
+      client::Config config = Rig::default_config();
+      config.consul.emplace();
+      base::Retry& retry = limits_consul ? config.templates.consul_retry : config.templates.nomad_retry;
+      retry = {.attempts = 2, .backoff = 1min, .max_backoff = 1min};
+      Rig rig(config);  // its servers fail all API requests
+      std::size_t consul_reads = 0;
+      rig.intercept_ = [&](const world::Effect& effect) {
+        const auto* const call = base::get_if<world::CallHttp>(&effect);
+        if (call == nullptr || !call->url.contains("/v1/kv/")) return false;
+        ++consul_reads;
+        rig.tell(world::HttpAnswered{.token = call->token, .status = 500});
+        return true;
+      };
+      model::Task task = Rig::task("t");
+      task.templates = {made_of(reads_consul ? "{{ key \"a\" }}" : "{{ nomadServices }}", "local/a.txt")};
+      rig.run(seconds(2));
+      rig.place("a1", Rig::job_of({task}));
+      rig.run(seconds(55));
+      EXPECT_EQ(rig.told("a1").client_status, model::ClientStatus::pending) << "each retry waits 30 to 60 s";
+      rig.run(seconds(70));
+      const bool is_limited = reads_consul == limits_consul;
+      const std::size_t reads = reads_consul ? consul_reads : rig.calls<wire::rpc::ApiForward>().size();
+      EXPECT_EQ(rig.told("a1").client_status, is_limited ? model::ClientStatus::failed : model::ClientStatus::pending);
+      EXPECT_TRUE(is_limited ? reads == 3 : reads > 10) << reads;
+    }
+}
+
+TEST(Templates, ReadASecretWithoutALeaseAgainWithinTheDefaultLease) {
+  for (const Duration default_lease : {1min, 20min}) {
+    client::Config config = Rig::default_config();
+    config.vaults["default"].url = "http://vault";
+    config.templates.vault_default_lease = default_lease;
+    Rig rig(config);
+    rig.http_bodies_["/v1/old/db"] = R"({"data": {"v": "one"}})";
+    model::Task task = Rig::task("t");
+    task.templates = {made_of("{{ (secret \"old/db\").Data.v }}", "local/a.txt")};
+    rig.run(seconds(2));
+    rig.place("a1", Rig::job_of({task}));
+    rig.run(seconds(10));
+    rig.http_bodies_["/v1/old/db"] = R"({"data": {"v": "two"}})";
+    for (const char* const expected : {"one", "two"}) {
+      rig.run(default_lease / 2);
+      EXPECT_EQ((rig.files_[{"a1", "t/local/a.txt"}]), expected);
+    }
+  }
+}
+
 TEST(Templates, CannotReadOrWriteElsewhere) {
   model::Template source;
   source.source_path = "/etc/passwd";
