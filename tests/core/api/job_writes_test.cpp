@@ -1,10 +1,14 @@
-// Tests each job admission rule against each route that writes or validates a job. These rules do not apply to the
-// servers' own writes: periodic launches and rollbacks of failed deployments.
+// Tests each job admission rule against each route that writes or validates a job, and against the leader's own writes:
+// timed periodic launches and rollbacks of failed deployments. No rule blocks those, because their jobs were admitted
+// earlier.
 #include <array>
 #include <functional>
 #include <string_view>
 
+#include "core/server/deployments.hpp"
+#include "core/server/launches.hpp"
 #include "tests/core/api/fixture.hpp"
+#include "tests/core/server/duty_bench.hpp"
 
 namespace core::api::tests {
 namespace {
@@ -18,7 +22,8 @@ class JobWrites : public Api {
   struct Rule {
     std::string_view words;  // text of the error or warning
     std::function<void()> enact;
-    std::string_view outcomes;  // one for each of ways(): 'R' refused, 'W' warned, '-' neither
+    // One for each of ways(), then for a timed launch and an auto-revert: 'R' refused, 'W' warned, '-' neither.
+    std::string_view outcomes;
   };
 
   static boost::json::object job_named(const std::string& id, const std::string& type, int count = 1) {
@@ -54,6 +59,41 @@ class JobWrites : public Api {
     boost::json::object timed = job_named("timed", "batch");
     timed["Periodic"] = {{"Enabled", true}, {"SpecType", "cron"}, {"Specs", boost::json::array{"@daily"}}};
     put("/v1/jobs", {{"Job", timed}});
+    start_deployment();
+  }
+
+  // Gives the job "web" a stable version 0, and a deployment of version 1 that has no node to run on.
+  void start_deployment() {
+    boost::json::object web = job_named("web", "service");
+    web["Update"] = {{"MaxParallel", 1}, {"AutoRevert", true}};
+    put("/v1/jobs", {{"Job", web}});
+    put("/v1/job/web/stable", {{"JobID", "web"}, {"JobVersion", 0}, {"Stable", true}});
+    web["Meta"] = boost::json::object{{"release", "bad"}};
+    put("/v1/jobs", {{"Job", web}});
+    ::tests::World world{.state = view.held, .now = now.wall, .index = index};
+    world.process(world.new_eval("web", model::EvalTrigger::job_register));
+    view.held = world.state;
+    index = world.index;
+  }
+
+  // Returns the state after a leader has run the duty for a day.
+  template <class Duty>
+  state::State after_a_day_of() const {
+    ::tests::DutyBench<Duty> bench;
+    bench.world = {.state = view.held, .rng = Rng{8}, .now = now.wall, .index = index};
+    bench.begin();
+    for (int hour = 0; hour < 24; ++hour) {
+      bench.wait(1h);
+      bench.commit();
+    }
+    return bench.world.state;
+  }
+  char outcome_of_timed_launch() const {
+    return after_a_day_of<server::Launches>().job_count() == view.held.job_count() + 1 ? '-' : 'R';
+  }
+  char outcome_of_auto_revert() const {
+    const auto web = after_a_day_of<server::Deployments>().job("default", "web");
+    return web->version == 2 && web->meta.empty() ? '-' : 'R';
   }
 
   char outcome_of(const Way& way, std::string_view words) {
@@ -82,13 +122,13 @@ TEST_F(JobWrites, EachRuleHoldsOnEachWay) {
     put("/v1/node/pools", {{"Name", "lab"}, {"SchedulerConfiguration", {{"MemoryOversubscriptionEnabled", false}}}});
   };
   const std::vector<Rule> rules{
-      {"are disabled", configure("RejectJobRegistration", true), "R--RRR-"},
-      {"raw_exec", restrict_namespace("Capabilities", "DisabledTaskDrivers", "raw_exec"), "RRRR---"},
-      {"lab", restrict_namespace("NodePoolConfiguration", "Denied", "lab"), "RRRR---"},
-      {"oversubscription", configure("MemoryOversubscriptionEnabled", false), "WWWW---"},
-      {"oversubscription", limit_the_pool, "WWWW---"},
-      {"oversubscription", [] {}, "-------"},
-      {"count = 3 has no effect", [] {}, "WWWWW--"}};
+      {"are disabled", configure("RejectJobRegistration", true), "R--RRR---"},
+      {"raw_exec", restrict_namespace("Capabilities", "DisabledTaskDrivers", "raw_exec"), "RRRR-----"},
+      {"lab", restrict_namespace("NodePoolConfiguration", "Denied", "lab"), "RRRR-----"},
+      {"oversubscription", configure("MemoryOversubscriptionEnabled", false), "WWWW-----"},
+      {"oversubscription", limit_the_pool, "WWWW-----"},
+      {"oversubscription", [] {}, "---------"},
+      {"count = 3 has no effect", [] {}, "WWWWW----"}};
   const state::State at_first = view.held;
   for (const Rule& rule : rules) {
     std::string outcomes;
@@ -97,6 +137,10 @@ TEST_F(JobWrites, EachRuleHoldsOnEachWay) {
       rule.enact();
       outcomes += outcome_of(way, rule.words);
     }
+    view.held = at_first;
+    rule.enact();
+    outcomes += outcome_of_timed_launch();
+    outcomes += outcome_of_auto_revert();
     EXPECT_EQ(outcomes, rule.outcomes) << rule.words;
   }
 }
