@@ -1,14 +1,18 @@
-"""Passes a marker value from every secret source to every field that could echo it. No response, log or snapshot may
-contain the marker."""
+"""Passes a marker value from every secret source to every field that could echo it. No response, stream, log, snapshot
+or debug bundle may contain the marker, and the client's state only where the manual says so."""
 
 from __future__ import annotations
 
 import base64
+import contextlib
 import gzip
+import http.client
 import itertools
 import json
 import os
 import pathlib
+import tempfile
+import threading
 import urllib.parse
 
 import skips
@@ -70,6 +74,7 @@ USES = {
     "missing-file": (template("{{ file VALUE }}", "local/out"), "Missing"),
     "variable-path": (template("{{ nomadVar VALUE }}", "local/out"), "nomad"),
 }
+STREAMS = ("/v1/event/stream?index=1", "/v1/agent/monitor?log_level=trace&plain=true")
 
 
 def forms(value):
@@ -96,6 +101,20 @@ vault {{ enabled = true address = "{vault.address}" default_identity {{ aud = ["
         items = {"Items": {"key": MARKERS["variable"]}}
         wait_until(lambda: agent.request("PUT", "/v1/var/nomad/jobs", items).status == 200, "the variable is stored")
         return agent
+
+    def follow(self, agent, path):
+        """Returns a buffer that receives the stream until the agent ends."""
+        connection = http.client.HTTPConnection("127.0.0.1", agent.http)
+        connection.request("GET", path)
+        answer, received = connection.getresponse(), bytearray()
+        self.assertEqual(answer.status, 200, path)
+
+        def read():
+            with contextlib.closing(connection), contextlib.suppress(OSError, http.client.HTTPException):
+                while chunk := answer.read1():
+                    received.extend(chunk)
+        threading.Thread(target=read, daemon=True).start()
+        return received
 
     def run_jobs(self, agent):
         words = {}
@@ -130,10 +149,30 @@ vault {{ enabled = true address = "{vault.address}" default_identity {{ aud = ["
         found = {path: agent.get(path).body for path in paths}
         found["a snapshot"] = gzip.decompress(agent.get("/v1/operator/snapshot").body)
         found["the log"] = pathlib.Path(agent.log).read_bytes()
-        return found | self.files(agent, "server")
+        return found | self.files(agent.data, "server") | self.debug_bundle(agent)
 
-    def files(self, agent, folder):
-        return {str(file): file.read_bytes() for file in pathlib.Path(agent.data, folder).rglob("*") if file.is_file()}
+    def debug_bundle(self, agent):
+        folder = tempfile.mkdtemp(dir=self.folder)
+        code, output, errors = agent.nomad("operator", "debug", "-duration=1s", "-interval=1s", "-pprof-duration=100ms",
+                                           "-event-topic=*", "-consul-http-addr=", "-vault-address=", f"-output={folder}")
+        self.assertEqual(code, 0, output + errors)
+        found = {path: gzip.decompress(held) if held.startswith(b"\x1f\x8b") else held
+                 for path, held in self.files(folder).items()}
+        self.assertTrue(any(b"Driver Failure" in held for held in found.values()), "the bundle has the tasks' events")
+        return found
+
+    def files(self, *folder):
+        return {str(file): file.read_bytes() for file in pathlib.Path(*folder).rglob("*") if file.is_file()}
+
+    def crash_and_search_client_state(self, agent, values):
+        """The record of a task may hold its own tokens, and a value from a template that its check uses."""
+        may_hold = {f"tasks-{agent.running(f'{source}-check')[0]['ID']}": value for source, value in zip(SOURCES, values)
+                    if source in ("variable", "vault", "vault-token", "identity")}
+        agent.crash()
+        found = self.files(agent.data, "client")
+        self.assertLessEqual(set(may_hold), {pathlib.Path(path).stem for path in found})
+        for path, held in found.items():
+            self.assert_holds_none({path: held}, set(values) - {may_hold.get(pathlib.Path(path).stem)})
 
     def assert_holds_none(self, places, values):
         self.assertEqual([(place, held[max(held.find(form) - 80, 0):][:160]) for place, held in places.items()
@@ -141,13 +180,19 @@ vault {{ enabled = true address = "{vault.address}" default_identity {{ aud = ["
 
     def test_no_exit_has_a_marker_also_after_a_restart(self):
         agent = self.start()
+        streams = {path: self.follow(agent, path) for path in STREAMS}
         self.run_jobs(agent)
         values = self.values_of_tasks(agent)
         self.assert_holds_none(self.exits(agent), values)
-        agent.crash()
+        wait_until(lambda: all(b"Driver Failure" in held for held in streams.values()), "the streams have the tasks' events")
+        self.crash_and_search_client_state(agent, values)
+        self.assert_holds_none(streams, values)
         agent.start().answers()
+        streams = {path: self.follow(agent, path) for path in STREAMS}
         self.assertEqual(self.values_of_tasks(agent), values)
         self.assert_holds_none(self.exits(agent), values)
+        self.crash_and_search_client_state(agent, values)
+        self.assert_holds_none(streams, values)
 
 
 if __name__ == "__main__":
