@@ -173,6 +173,9 @@ vault {{ enabled = true address = "{vault.address}" default_identity {{ aud = ["
         self.assertLessEqual(set(may_hold), {pathlib.Path(path).stem for path in found})
         for path, held in found.items():
             self.assert_holds_none({path: held}, set(values) - {may_hold.get(pathlib.Path(path).stem)})
+        code, output, errors = support.run(["operator", "client-state", agent.data])
+        self.assertEqual(code, 0, errors)
+        self.assert_holds_none({"operator client-state": output.encode()}, values)
 
     def assert_holds_none(self, places, values):
         self.assertEqual([(place, held[max(held.find(form) - 80, 0):][:160]) for place, held in places.items()

@@ -11,6 +11,16 @@
 #include "core/describe/json.hpp"
 
 namespace agent::cli {
+namespace {
+
+// Shows only the name of each step, because its state may contain tokens and secrets.
+Json stored_tasks_json(core::client::StoredTasks stored) {
+  for (auto& [name, task] : stored.tasks)
+    for (std::string& step : task.steps) step = step.substr(0, step.find(':')) + ":*****";
+  return core::describe::to_json(stored);
+}
+
+}  // namespace
 
 int client_state(Call& call) {
   if (!call.parse_one("<nomad-data-dir>")) return call.exit();
@@ -30,7 +40,7 @@ int client_state(Call& call) {
     const auto tasks = found.tasks.find(id);
     allocations[id] =
         boost::json::object{{"Alloc", core::describe::to_json(stored.alloc)},
-                            {"Tasks", tasks == found.tasks.end() ? Json() : core::describe::to_json(tasks->second)}};
+                            {"Tasks", tasks == found.tasks.end() ? Json() : stored_tasks_json(tasks->second)}};
   }
   call.output(pretty(without_secrets(boost::json::object{{"NodeID", found.node_id},
                                                          {"Metadata", core::describe::to_json(found.metadata)},
