@@ -32,7 +32,7 @@ ALLOWED = {
     "core/state": ["core/describe", "core/model"],
     "core/keyring": ["core/crypto", "core/describe", "core/model", "core/state"],
     "core/scheduler": ["core/describe", "core/model", "core/state"],
-    "core/server": ["core/cron", "core/crypto", "core/describe", "core/gossip", "core/hcl", "core/keyring", "core/model", "core/raft", "core/scheduler", "core/state",
+    "core/server": ["core/cron", "core/crypto", "core/describe", "core/gossip", "core/hcl", "core/keyring", "core/model", "core/parts", "core/raft", "core/scheduler", "core/state",
                     "core/storage", "core/wire", "core/world"],
     "core/migration": ["core/acl", "core/crypto", "core/describe", "core/hcl", "core/jobspec", "core/keyring", "core/model",
                        "core/server", "core/state", "core/wire/serf"],

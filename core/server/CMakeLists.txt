@@ -6,5 +6,5 @@ target_sources(core_server
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     archive.hpp archive_files.hpp gzip_reader.hpp autopilot.hpp blocked_evals.hpp collection.hpp commit_witness.hpp dry_run.hpp row_limits.hpp consensus.hpp csi_claims.hpp deployments.hpp drains.hpp duty.hpp entries.hpp eval_broker.hpp evaluations.hpp event_log.hpp garbage.hpp heartbeats.hpp job_limits.hpp keyring.hpp keyring_config.hpp launches.hpp leadership.hpp membership.hpp missed_evaluations.hpp node_credentials.hpp node_leave.hpp nodes.hpp predecessors.hpp peer_set.hpp peers_file.hpp pure_results.hpp raft_metrics.hpp rejections.hpp replication.hpp replication_config.hpp restoring.hpp rollback.hpp scheduling.hpp scheduling_metrics.hpp scheduler_workers.hpp server.hpp shared_rows.hpp snapshotting.hpp snapshots.hpp tar.hpp twins.hpp variable_locks.hpp)
 target_link_libraries(core_server
-  PUBLIC core_gossip core_keyring core_raft core_scheduler core_state core_storage core_wire_rpc core_world
+  PUBLIC core_gossip core_keyring core_parts core_raft core_scheduler core_state core_storage core_wire_rpc core_world
   PRIVATE core_cron core_hcl core_wire_csi core_wire_protobuf fmt::fmt OpenSSL::Crypto ZLIB::ZLIB)

@@ -5,13 +5,13 @@
 
 namespace core::server {
 
-class Collection {
+class Collection : public Duty {
  public:
   explicit Collection(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects&) { look_at_ = now.instant + leader_.config().garbage.interval; }
-  void wake(Now now, Effects& effects);
-  Instant deadline() const { return look_at_; }
+  void begin(Now now, Effects&) override { look_at_ = now.instant + leader_.config().garbage.interval; }
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override { return look_at_; }
 
  private:
   Leader& leader_;

@@ -17,14 +17,14 @@ namespace core::server {
 /// Whether the node has reported the claim's allocation as terminal, or will never report on it again.
 bool is_claim_over(const state::State& state, const model::CsiClaim& claim);
 
-class CsiClaims {
+class CsiClaims : public Duty {
  public:
   explicit CsiClaims(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects&) { look_at_all(now); }
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects&);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const;
+  void begin(Now now, Effects&) override { look_at_all(now); }
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects&) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override;
 
   void serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWanted& body, Effects& effects);
 

@@ -11,14 +11,14 @@
 
 namespace core::server {
 
-class Deployments {
+class Deployments : public Duty {
  public:
   explicit Deployments(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects& effects);
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const;
+  void begin(Now now, Effects& effects) override;
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override;
 
  private:
   struct Sight;

@@ -70,7 +70,7 @@ void Drains::wake(Now now, Effects& effects) {
   for (const JobKey& job : services) move_some(job, moves);
   // Propose the migrations first, because a new leader ignores nodes whose drain has completed.
   propose_moves(now, std::move(moves), effects);
-  for (const auto& node : drained) end(now, *node, node->drain_strategy->is_over(now.wall), effects);
+  for (const auto& node : drained) end_drain(now, *node, node->drain_strategy->is_over(now.wall), effects);
 }
 
 void Drains::propose_moves(Now now, Moves moves, Effects& effects) {
@@ -153,7 +153,7 @@ void Drains::move_some(const JobKey& key, Moves& moves) const {
   }
 }
 
-void Drains::end(Now now, const model::Node& node, bool late, Effects& effects) {
+void Drains::end_drain(Now now, const model::Node& node, bool late, Effects& effects) {
   log(effects, world::LogLevel::info, "nomad.drain", "node drain complete", {{"node_id", node.id}});
   state::DrainNode command{.node_id = node.id, .drain = std::nullopt, .complete = true, .meta = {}};
   command.event = model::NodeEvent{"Node drain complete", "Drain", {}, now.wall, 0};

@@ -13,14 +13,14 @@
 
 namespace core::server {
 
-class Drains {
+class Drains : public Duty {
  public:
   explicit Drains(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects& effects);
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const { return proposing_ ? Instant::never() : look_at_; }
+  void begin(Now now, Effects& effects) override;
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override { return proposing_ ? Instant::never() : look_at_; }
 
  private:
   using JobKey = std::pair<std::string, std::string>;  // namespace and id
@@ -35,7 +35,7 @@ class Drains {
   void move(const model::Allocation& alloc, bool late, Moves& moves);
   void move_some(const JobKey& job, Moves& moves) const;
   void propose_moves(Now now, Moves moves, Effects& effects);
-  void end(Now now, const model::Node& node, bool late, Effects& effects);
+  void end_drain(Now now, const model::Node& node, bool late, Effects& effects);
   void propose(Now now, state::Command command, Effects& effects);
 
   Leader& leader_;

@@ -1,16 +1,5 @@
 // The leader's work is split into duties. Each duty has its own state, is notified of applied commands and deadlines,
-// and changes the cluster by proposing commands. Leadership owns all duties.
-//
-// A duty is a class that is constructed from a Leader& and implements any of these methods:
-//
-//   void begin(Now, Effects&);                           all entries of earlier terms are applied
-//   void applied(Now, const state::Command&, const state::Applied&, Effects&);
-//                                                        a command from any proposer was applied
-//   void wake(Now, Effects&);                            the deadline of any duty has passed
-//   Instant deadline() const;
-//   void end(const wire::rpc::Failure& why, Effects&);   reply to waiting callers before destruction
-//
-// leadership.hpp lists the duties.
+// and changes the cluster by proposing commands. leadership.hpp lists the duties.
 #pragma once
 
 #include <cstdint>
@@ -96,6 +85,24 @@ class Leader {
   Leader(const Leader&) = default;
   Leader& operator=(const Leader&) = default;
   ~Leader() = default;
+};
+
+/// A duty is constructed from a Leader& and overrides the hooks that it needs.
+class Duty {
+ public:
+  virtual ~Duty() = default;
+
+  /// All entries of earlier terms are applied.
+  virtual void begin(Now, Effects&) {}
+  /// A command from any proposer was applied.
+  virtual void applied(Now, const state::Command&, const state::Applied&, Effects&) {}
+  /// A computation has finished. Returns true if it belongs to this duty.
+  virtual bool computed(Now, world::ComputeToken, Effects&) { return false; }
+  /// A deadline has passed, though not necessarily this duty's.
+  virtual void wake(Now, Effects&) {}
+  virtual Instant deadline() const { return Instant::never(); }
+  /// The duty is about to be destroyed, and must reply to its waiting callers.
+  virtual void end(const wire::rpc::Failure& /*why*/, Effects&) {}
 };
 
 inline void log(Effects& effects, world::LogLevel level, std::string module, std::string message,

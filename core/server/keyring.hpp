@@ -14,16 +14,16 @@
 
 namespace core::server {
 
-class Keyring {
+class Keyring : public Duty {
  public:
   explicit Keyring(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects& effects);
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
-  void wake(Now now, Effects& effects);
+  void begin(Now now, Effects& effects) override;
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
   /// Returns false if the computation does not belong to this duty.
-  bool computed(Now now, world::ComputeToken token, Effects& effects);
-  Instant deadline() const { return pending_proposals_ > 0 ? Instant::never() : look_at_; }
+  bool computed(Now now, world::ComputeToken token, Effects& effects) override;
+  Instant deadline() const override { return pending_proposals_ > 0 ? Instant::never() : look_at_; }
 
  private:
   void look(Now now, Effects& effects);

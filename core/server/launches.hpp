@@ -20,14 +20,14 @@ std::string child_id(const model::Job& job, WallTime launch);
 /// Builds the launch command. If `child` is false, it only records the launch time.
 state::LaunchJob launch_of(const model::Job& job, WallTime launch, bool child, Now now, Rng& rng);
 
-class Launches {
+class Launches : public Duty {
  public:
   explicit Launches(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects& effects);
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const { return look_at_; }
+  void begin(Now now, Effects& effects) override;
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override { return look_at_; }
 
  private:
   using JobKey = std::pair<std::string, std::string>;  // namespace and id

@@ -1,64 +1,23 @@
 #include "core/server/leadership.hpp"
 
-#include <algorithm>
-
 #include "core/server/impl.hpp"
 
 namespace core::server {
-namespace {
 
-template <class>
-Server::Impl& for_each_duty(Server::Impl& server) {
-  return server;
+Outcome outcome_of(std::uint64_t index, const state::Applied& result) {
+  using Code = wire::rpc::FailureCode;
+  const Code code = result.code == state::ErrorCode::node_not_found ? Code::node_not_found : Code::unavailable;
+  return {index, result.error, code};
 }
 
-template <class Act>
-void each(Leadership::Duties& duties, const Act& act) {
-  std::apply([&](auto&... duty) { (act(duty), ...); }, duties);
-}
-
-}  // namespace
-
-template <class... Each>
-Leadership::Leadership(Server::Impl& server, std::tuple<Each...>*) : duties_(for_each_duty<Each>(server)...) {}
-Leadership::Leadership(Server::Impl& server) : Leadership(server, static_cast<Duties*>(nullptr)) {}
-
-void Leadership::begin(Now now, Effects& effects) {
-  established_ = true;
-  each(duties_, [&](auto& duty) {
-    if constexpr (requires { duty.begin(now, effects); }) duty.begin(now, effects);
-  });
-}
-
-void Leadership::applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
-  each(duties_, [&](auto& duty) {
-    if constexpr (requires { duty.applied(now, command, result, effects); })
-      duty.applied(now, command, result, effects);
-  });
-}
-
-void Leadership::wake(Now now, Effects& effects) {
-  each(duties_, [&](auto& duty) {
-    if constexpr (requires { duty.wake(now, effects); }) duty.wake(now, effects);
-  });
-}
-
-Instant Leadership::deadline() const {
-  const auto deadline_of = [](const auto& duty) {
-    if constexpr (requires { duty.deadline(); })
-      return duty.deadline();
-    else
-      return Instant::never();
-  };
-  return std::apply([&](const auto&... duty) { return std::min({deadline_of(duty)...}); }, duties_);
-}
-
-void Leadership::end(const wire::rpc::Failure& why, Effects& effects) {
-  each(duties_, [&](auto& duty) {
-    if constexpr (requires { duty.end(why, effects); }) duty.end(why, effects);
-  });
-  for (const auto& [id, proposal] : proposals)
-    for (const Caller& caller : proposal.owed) reply(caller, why, effects);
+void settle(Now now, const Proposal& proposal, const Outcome& outcome, Effects& effects) {
+  for (const Caller& caller : proposal.owed) {
+    if (!outcome.is_applied())
+      refuse(caller, outcome.code, outcome.error, effects);
+    else if (!proposal.then)
+      reply(caller, wire::rpc::Done{outcome.index}, effects);
+  }
+  if (proposal.then) proposal.then(now, outcome, effects);
 }
 
 // --- how the server comes to it and loses it ---

@@ -13,12 +13,12 @@
 
 namespace core::server {
 
-class MissedEvaluations {
+class MissedEvaluations : public Duty {
  public:
   explicit MissedEvaluations(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects& effects);
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
+  void begin(Now now, Effects& effects) override;
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
 
  private:
   void node_changed(Now now, const std::string& node_id, const std::vector<model::Evaluation>& chosen,

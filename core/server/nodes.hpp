@@ -17,15 +17,15 @@
 
 namespace core::server {
 
-class Nodes {
+class Nodes : public Duty {
  public:
   explicit Nodes(Leader& leader);
 
-  void begin(Now now, Effects& effects);
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const;
-  void end(const wire::rpc::Failure& why, Effects& effects);
+  void begin(Now now, Effects& effects) override;
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override;
+  void end(const wire::rpc::Failure& why, Effects& effects) override;
 
   void serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects);
   void serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat& body, Effects& effects);

@@ -13,14 +13,14 @@
 
 namespace core::server {
 
-class PeerSet {
+class PeerSet : public Duty {
  public:
   /// Reads the Raft and gossip state from `server`.
   explicit PeerSet(Server::Impl& server) : server_(server) {}
 
-  void begin(Now now, Effects& effects);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const;
+  void begin(Now now, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override;
 
   /// Adds, updates or removes a peer if needed.
   void reconcile(Now now, Effects& effects);

@@ -11,13 +11,13 @@
 
 namespace core::server {
 
-class Replication {
+class Replication : public Duty {
  public:
   explicit Replication(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects& effects);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const { return ask_at_; }
+  void begin(Now now, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override { return ask_at_; }
 
  private:
   void answered(Now now, const wire::rpc::Body& answer, Effects& effects);

@@ -15,19 +15,18 @@
 
 namespace core::server {
 
-class Restoring {
+class Restoring : public Duty {
  public:
   explicit Restoring(Leader& leader) : leader_(leader) {}
 
-  void begin(Now now, Effects& effects);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const { return look_again_at_; }
-  void end(const wire::rpc::Failure& why, Effects& effects);
+  void begin(Now now, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override { return look_again_at_; }
+  void end(const wire::rpc::Failure& why, Effects& effects) override;
 
   /// Starts a restore. The result is reported as a Committed or Refused output.
   void restore(Now now, const RestoreRequested& request, Effects& effects);
-  /// Returns true if the computation belongs to this duty.
-  bool computed(Now now, world::ComputeToken token, Effects& effects);
+  bool computed(Now now, world::ComputeToken token, Effects& effects) override;
   /// Whether the last part is pending, which blocks all other proposals.
   bool closes() const;
   /// Discards the parts of a restore that was abandoned or started by another leader.

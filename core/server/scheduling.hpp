@@ -21,19 +21,18 @@
 
 namespace core::server {
 
-class Scheduling {
+class Scheduling : public Duty {
  public:
   explicit Scheduling(Leader& leader) : leader_(leader), broker_({}), rejections_(leader.config().rejections) {}
 
-  void begin(Now now, Effects& effects);
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects);
-  void wake(Now now, Effects& effects);
-  Instant deadline() const;
+  void begin(Now now, Effects& effects) override;
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override;
 
   /// Assigns ready evaluations to idle workers.
   void schedule(Now now, Effects& effects);
-  /// Returns true if the computation belongs to this duty.
-  bool computed(Now now, world::ComputeToken token, Effects& effects);
+  bool computed(Now now, world::ComputeToken token, Effects& effects) override;
 
   EvalBroker::Stats broker() const { return broker_.stats(); }
   std::size_t blocked() const { return blocked_.size(); }

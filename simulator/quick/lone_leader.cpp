@@ -1,17 +1,10 @@
 #include "simulator/quick/lone_leader.hpp"
 
-#include <algorithm>
-#include <tuple>
 #include <utility>
 
-#include "core/server/collection.hpp"
-#include "core/server/deployments.hpp"
-#include "core/server/drains.hpp"
-#include "core/server/launches.hpp"
-#include "core/server/missed_evaluations.hpp"
-#include "core/server/nodes.hpp"
-#include "core/server/scheduling.hpp"
-#include "core/server/variable_locks.hpp"
+#include <boost/mp11.hpp>
+
+#include "core/server/leadership.hpp"
 #include "simulator/quick/leader_view.hpp"
 
 namespace simulator::quick {
@@ -20,18 +13,14 @@ namespace rpc = core::wire::rpc;
 namespace server = core::server;
 namespace state = core::state;
 
-// The duties of server::Leadership that do not need Raft, keys or other regions, in the order that Leadership uses.
-struct LoneLeader::Duties {
-  explicit Duties(server::Leader& leader) : all(leader, leader, leader, leader, leader, leader, leader, leader) {}
-  template <class Act>
-  void each(const Act& act) {
-    std::apply([&](auto&... duty) { (act(duty), ...); }, all);
-  }
-  server::Scheduling& scheduling() { return std::get<server::Scheduling>(all); }
+// These duties need Raft, keys, or calls to other agents. All others run here.
+using OmittedDuties =
+    boost::mp11::mp_list<server::Restoring, server::PeerSet, server::Keyring, server::Replication, server::CsiClaims>;
 
-  std::tuple<server::Nodes, server::Drains, server::Deployments, server::Launches, server::Collection,
-             server::VariableLocks, server::Scheduling, server::MissedEvaluations>
-      all;
+struct LoneLeader::Duties
+    : boost::mp11::mp_apply<server::DutyList,
+                            boost::mp11::mp_set_difference<server::Leadership::Duties, OmittedDuties>> {
+  using DutyList::DutyList;
 };
 
 LoneLeader::LoneLeader(Agenda& agenda, server::Config config, core::Rng rng, core::Duration slowness, Applied applied)
@@ -52,13 +41,13 @@ void LoneLeader::turn(core::base::FunctionRef<void(core::Now, server::Effects&)>
   std::vector<state::Touched> touched;
   server::Effects effects{world, outputs, touched};
   act(agenda_.now(), effects);
-  duties_->scheduling().schedule(agenda_.now(), effects);
+  duties_->get<server::Scheduling>().schedule(agenda_.now(), effects);
   for (const core::world::Effect& effect : world) {
     const auto* const compute = core::base::get_if<core::world::Compute>(&effect);
     if (compute == nullptr) continue;
     compute->work->run();
     agenda_.after(rng_.between(core::Duration{1}, 4 * slowness_), [this, token = compute->token] {
-      turn([&](core::Now now, server::Effects& next) { duties_->scheduling().computed(now, token, next); });
+      turn([&](core::Now now, server::Effects& next) { duties_->computed(now, token, next); });
     });
   }
   for (server::Output& output : outputs)
@@ -68,11 +57,7 @@ void LoneLeader::turn(core::base::FunctionRef<void(core::Now, server::Effects&)>
 
 void LoneLeader::begin() {
   duties_ = std::make_unique<Duties>(static_cast<server::Leader&>(*this));
-  turn([&](core::Now now, server::Effects& effects) {
-    duties_->each([&](auto& duty) {
-      if constexpr (requires { duty.begin(now, effects); }) duty.begin(now, effects);
-    });
-  });
+  turn([&](core::Now now, server::Effects& effects) { duties_->begin(now, effects); });
 }
 
 void LoneLeader::change_leader() {
@@ -85,20 +70,10 @@ void LoneLeader::change_leader() {
   for (const auto& [id, answered] : calls) answered(rpc::Failure{"No cluster leader", rpc::FailureCode::no_leader});
 }
 
-core::Instant LoneLeader::deadline() const {
-  core::Instant next = core::Instant::never();
-  duties_->each([&](const auto& duty) {
-    if constexpr (requires { duty.deadline(); }) next = std::min(next, duty.deadline());
-  });
-  return next;
-}
+core::Instant LoneLeader::deadline() const { return duties_->deadline(); }
 
 void LoneLeader::wake() {
-  turn([&](core::Now now, server::Effects& effects) {
-    duties_->each([&](auto& duty) {
-      if constexpr (requires { duty.wake(now, effects); }) duty.wake(now, effects);
-    });
-  });
+  turn([&](core::Now now, server::Effects& effects) { duties_->wake(now, effects); });
 }
 
 void LoneLeader::request(core::api::Request request, std::function<void(const core::api::Answer&)> answered) {
@@ -120,14 +95,7 @@ void LoneLeader::request(core::api::Request request, std::function<void(const co
 void LoneLeader::call(const Body& body, std::function<void(const Body&)> answered) {
   const server::Caller caller{{}, rpc::CallId{++last_token_}};
   calls_.emplace(caller.call.value, std::move(answered));
-  turn([&](core::Now now, server::Effects& effects) {
-    server::Nodes& nodes = std::get<server::Nodes>(duties_->all);
-    core::base::visit(
-        [&](const auto& one) {
-          if constexpr (requires { nodes.serve(now, caller, one, effects); }) nodes.serve(now, caller, one, effects);
-        },
-        body);
-  });
+  turn([&](core::Now now, server::Effects& effects) { duties_->serve(now, caller, body, effects); });
 }
 
 void LoneLeader::propose(core::Now, state::Command command, server::Proposal proposal, server::Effects&) {
@@ -162,20 +130,8 @@ void LoneLeader::commit() {
   log_.pop_front();
   const state::Applied result = apply(entry.command);
   turn([&](core::Now now, server::Effects& effects) {
-    duties_->each([&](auto& duty) {
-      if constexpr (requires { duty.applied(now, entry.command, result, effects); })
-        duty.applied(now, entry.command, result, effects);
-    });
-    const server::Outcome outcome{state_.index(), result.error};
-    for (const server::Caller& caller : entry.proposal.owed) {
-      if (!outcome.is_applied())
-        server::refuse(
-            caller, result.code == state::ErrorCode::node_not_found ? rpc::FailureCode::node_not_found : outcome.code,
-            outcome.error, effects);
-      else if (!entry.proposal.then)
-        server::reply(caller, rpc::Done{outcome.index}, effects);
-    }
-    if (entry.proposal.then) entry.proposal.then(now, outcome, effects);
+    duties_->applied(now, entry.command, result, effects);
+    server::settle(now, entry.proposal, server::outcome_of(state_.index(), result), effects);
   });
   if (entry.applied) entry.applied(result);
 }
