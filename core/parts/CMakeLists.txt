@@ -1,4 +1,4 @@
-# Building blocks of the agent and the client: a list of parts and a table of their outgoing calls.
+# Building blocks of the agent, the client and the server: a list of parts and a table of their outgoing calls.
 add_library(core_parts STATIC)
 target_sources(core_parts
   PRIVATE call_table.cpp

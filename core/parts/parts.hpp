@@ -84,6 +84,11 @@ class Parts : Slot<Each>... {
   void wake(Turn& turn) {
     (wake_one(get<Each>(), turn), ...);
   }
+  /// Like wake(), but calls `after_each` after each part, for example to deliver its notices.
+  template <class Turn, class After>
+  void wake(Turn& turn, After after_each) {
+    ((wake_one(get<Each>(), turn), after_each()), ...);
+  }
 
   Instant deadline() const { return std::min({deadline_of(get<Each>())...}); }
 

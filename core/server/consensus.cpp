@@ -82,8 +82,14 @@ std::string folder_of(const std::string& directory) { return directory.substr(0,
 }  // namespace
 
 Consensus::Consensus(Config config, Rng rng)
+    : Consensus(std::move(config), rng,
+                {[last = std::uint64_t{1}]() mutable { return world::DiskToken{last += 2}; },
+                 [last = std::uint64_t{1}]() mutable { return world::ComputeToken{last += 2}; }}) {}
+
+Consensus::Consensus(Config config, Rng rng, Tokens tokens)
     : config_(std::move(config)),
       rng_(rng),
+      tokens_(std::move(tokens)),
       wal_({.directory = config_.directory, .marker = config_.marker, .segment_bytes = config_.segment_bytes}),
       snapshots_(config_.snapshots, rng_.fork()),
       witness_(folder_of(config_.directory), config_.commit_mark) {}
@@ -268,13 +274,13 @@ bool Consensus::may_deliver(const raft::ServerId& from, const raft::Message& mes
 }
 
 void Consensus::write_log(world::Effects& effects) {
-  world::DiskBatch batch = wal_.take_batch(next_disk_token());
+  world::DiskBatch batch = wal_.take_batch(tokens_.disk());
   if (auto note = witness_.take_note(*raft_)) batch.ops.emplace_back(std::move(*note));
   effects.push_back(std::move(batch));
 }
 
 void Consensus::write_aside(std::vector<world::DiskOp> ops, world::Effects& effects) {
-  const world::DiskToken token = next_disk_token();
+  const world::DiskToken token = tokens_.disk();
   aside_.insert(token);
   effects.push_back(world::DiskBatch{token, std::move(ops)});
 }
@@ -428,10 +434,10 @@ void Consensus::run(Now now, const raft::Event& event, std::vector<Output>& out,
 void Consensus::tend(Now now, world::Effects& effects) {
   if (broken_ || !raft_) return;
   if (snapshots_.wants_build(now.instant))
-    effects.push_back(snapshots_.build(now.instant, state_, raft_->snapshot_meta(), next_compute_token(),
+    effects.push_back(snapshots_.build(now.instant, state_, raft_->snapshot_meta(), tokens_.compute(),
                                        config_.pure_results, origin_));
-  if (snapshots_.wants_open()) effects.push_back(snapshots_.open(now.instant, next_compute_token()));
-  if (snapshots_.wants_batch()) effects.push_back(snapshots_.take_batch(next_disk_token()));
+  if (snapshots_.wants_open()) effects.push_back(snapshots_.open(now.instant, tokens_.compute()));
+  if (snapshots_.wants_batch()) effects.push_back(snapshots_.take_batch(tokens_.disk()));
 }
 
 void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Effects& effects) {

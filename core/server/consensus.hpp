@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -98,17 +99,23 @@ class Consensus {
   };
   using Output = base::Variant<OutputKinds, base::Copies::yes>;
 
+  /// The owner's sources of tokens for disk batches and computations.
+  struct Tokens {
+    std::function<world::DiskToken()> disk;
+    std::function<world::ComputeToken()> compute;
+  };
+
+  Consensus(Config config, Rng rng, Tokens tokens);
+  /// For an owner without a table of calls. Consensus then uses the tokens for which owns() is true.
   Consensus(Config config, Rng rng);
+  static bool owns(world::DiskToken token) { return token.value % 2 == 1; }
+  static bool owns(world::ComputeToken token) { return token.value % 2 == 1; }
 
   /// What the directories of the log and of the snapshots hold, and what an operator has forced upon it. Until then
   /// nothing else may be asked.
   void recover(Now now, const world::DirectoryRead& log, const world::DirectoryRead& snapshots,
                const std::optional<Recovery>& forced, std::vector<Output>& out, world::Effects& effects);
   void disk_done(Now now, const world::DiskBatchDone& done, std::vector<Output>& out, world::Effects& effects);
-  /// The log's disk batches have odd tokens; the owner's other ones are even.
-  static bool owns(world::DiskToken token) { return token.value % 2 == 1; }
-  /// And so have its computations.
-  static bool owns(world::ComputeToken token) { return token.value % 2 == 1; }
   void computed(Now now, const world::Computed& computed, std::vector<Output>& out, world::Effects& effects);
   void deliver(Now now, const raft::ServerId& from, raft::Message message, std::vector<Output>& out,
                world::Effects& effects);
@@ -161,11 +168,10 @@ class Consensus {
   void tend(Now now, world::Effects& effects);
   void propose_gathered(Now now, std::vector<Output>& out, world::Effects& effects);
   void digest(Now now, std::vector<Snapshotting::Output> said, std::vector<Output>& out, world::Effects& effects);
-  world::DiskToken next_disk_token() { return {2 * ++batches_ + 1}; }
-  world::ComputeToken next_compute_token() { return {2 * ++computations_ + 1}; }
 
   Config config_;
   Rng rng_;
+  Tokens tokens_;
   storage::Wal wal_;
   Snapshotting snapshots_;
   CommitWitness witness_;
@@ -190,8 +196,6 @@ class Consensus {
     raft::Term term;
   };
   std::deque<Accepted> accepted_;  // proposals of ours in the log, not yet applied, by index
-  std::uint64_t batches_ = 0;
-  std::uint64_t computations_ = 0;
   bool broken_ = false;
   RegionLevel region_;
   std::set<std::string> waiting_;  // for older servers, as far as the log was told

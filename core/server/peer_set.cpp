@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/server/impl.hpp"
+#include "core/server/leader/leader_role.hpp"
 
 namespace core::server {
 namespace {
@@ -14,11 +14,13 @@ constexpr std::uint32_t level_of_names = 2;       // the first feature level tha
 
 }  // namespace
 
+PeerSet::PeerSet(LeaderRole& leader) : leader_(leader), replica_(leader.replica()), pool_(leader.pool()) {}
+
 void PeerSet::begin(Now now, Effects& effects) {
   begun_at_ = now.instant;
   reconcile_at_ = now.instant + reconcile_interval;
-  if (server_.state().autopilot() == nullptr)
-    server_.propose(now, state::SetAutopilotConfig{server_.config_.autopilot, {}, now.wall}, {}, effects);
+  if (leader_.state().autopilot() == nullptr)
+    leader_.propose(now, state::SetAutopilotConfig{leader_.config().autopilot, {}, now.wall}, {}, effects);
   reconcile(now, effects);
   look_at_servers(now, effects);
 }
@@ -34,7 +36,7 @@ void PeerSet::wake(Now now, Effects& effects) {
 Instant PeerSet::deadline() const { return std::min(reconcile_at_, look_at_servers_); }
 
 void PeerSet::change(Now now, const raft::ConfigurationChange& change, Effects& effects) {
-  if (!changing_) changing_ = server_.change_peers(now, change, effects);
+  if (!changing_) changing_ = replica_.change(now, change, effects);
 }
 
 void PeerSet::settled(raft::ProposalId proposal, const std::string& error, Effects& effects) {
@@ -49,7 +51,7 @@ void PeerSet::removed_by_hand(Now now, const std::string& id) {
 }
 
 void PeerSet::reconcile(Now now, Effects& effects) {
-  if (changing_ || server_.is_going()) return;
+  if (changing_ || leader_.is_retiring()) return;
   const auto change = next_change(now, effects);
   if (!change) return;
   base::visit(
@@ -69,33 +71,33 @@ void PeerSet::reconcile(Now now, Effects& effects) {
 }
 
 std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& effects) {
-  const raft::Configuration& peers = server_.consensus_->raft()->configuration();
+  const raft::Configuration& peers = replica_.peers();
   std::erase_if(at_taken_address_, [&](const std::string& id) {
-    const ServerMember* member = server_.membership_->find(id);
+    const ServerMember* member = pool_->find(id);
     return member == nullptr || !member->alive();
   });
   std::optional<raft::ConfigurationChange> change;
   // Name the cluster before any peer change. If the name is not committed, the next leader then names a cluster with
   // the same servers.
-  if (peers.cluster.empty() && server_.knows(level_of_names)) change = raft::NameCluster{server_.rng_.uuid()};
+  if (peers.cluster.empty() && leader_.knows(level_of_names)) change = raft::NameCluster{leader_.rng().uuid()};
   std::optional<raft::ConfigurationChange> swapped;  // if two live servers swapped addresses, remove one first
-  for (const auto& [id, member] : server_.membership_->region_servers()) {
+  for (const auto& [id, member] : pool_->region_servers()) {
     if (change) break;
     const auto peer =
         std::find_if(peers.servers.begin(), peers.servers.end(), [&](const auto& p) { return p.id == id; });
     const bool present = peer != peers.servers.end();
     // This server's own address is checked too, because a lone server whose address changed has no peer to correct it.
-    const bool stranger = server_.is_stranger(member);
-    const bool wrong = present ? peer->address != member.rpc.text() : id != server_.id_;
+    const bool stranger = leader_.cluster().is_stranger(member);
+    const bool wrong = present ? peer->address != member.rpc.text() : id != replica_.id();
     const auto removed = removed_by_hand_.find(id);
     const bool stays_out = !present && removed != removed_by_hand_.end() && now.instant < removed->second;
-    const bool leaving = server_.is_leaving(member);
+    const bool leaving = pool_.is_leaving(member);
     if (member.alive() && !leaving && wrong && !stays_out && !stranger) {
       // A new ID at a known address means that the server lost its disk. Remove the old ID first.
       const auto stale = std::find_if(peers.servers.begin(), peers.servers.end(),
                                       [&](const auto& p) { return p.address == member.rpc.text() && p.id != id; });
       if (stale != peers.servers.end() && is_taken(stale->id, member, effects)) {
-        if (stale->id != server_.id_ && server_.membership_->find(stale->id)->rpc != member.rpc)
+        if (stale->id != replica_.id() && pool_->find(stale->id)->rpc != member.rpc)
           swapped = raft::RemoveServer{stale->id};
         continue;
       }
@@ -109,23 +111,24 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
       break;
     }
     // A force-left server that does not respond is dead, so remove it without waiting.
-    if ((member.gone() || stranger || (leaving && !server_.hears(now, id))) && present && id != server_.id_) {
+    if ((member.gone() || stranger || (leaving && !replica_.hears(now, id))) && present && id != replica_.id()) {
       change = raft::RemoveServer{id};
       break;
     }
   }
-  if (!change) change = next_reaped();
-  return change ? change : swapped;
+  if (change) return change;
+  if (const auto reaped = pool_.next_reaped()) return raft::RemoveServer{*reaped};
+  return swapped;
 }
 
 // Whether the peer `by_id`, which Raft lists at the address of `member`, is still alive. If both advertise that
 // address, a configuration was copied and an error is logged. Otherwise the peer has moved. A server that lost its disk
 // does not count, because it is alive only under its new ID.
 bool PeerSet::is_taken(const std::string& by_id, const ServerMember& member, Effects& effects) {
-  const ServerMember* const by = server_.membership_->find(by_id);
+  const ServerMember* const by = pool_->find(by_id);
   if (by == nullptr || !by->alive()) return false;
   if (by->rpc == member.rpc && at_taken_address_.insert(member.id).second) {
-    server_.count("nomad.member.duplicate_address", 1);
+    leader_.count("nomad.member.duplicate_address", 1);
     log(effects, world::LogLevel::error, "nomad",
         "two servers advertise the same RPC address because a configuration was copied. Keeping the server that joined "
         "first; give the other a unique advertise.rpc",
@@ -134,19 +137,9 @@ bool PeerSet::is_taken(const std::string& by_id, const ServerMember& member, Eff
   return true;
 }
 
-// Returns a change that removes a peer that gossip has pruned or reaped, or nullopt if there is no such peer.
-std::optional<raft::ConfigurationChange> PeerSet::next_reaped() {
-  const raft::Configuration& peers = server_.consensus_->raft()->configuration();
-  std::erase_if(server_.reaped_, [&](const std::string& id) {
-    return !peers.contains(id) || id == server_.id_ || server_.membership_->find(id) != nullptr;
-  });
-  if (server_.reaped_.empty()) return std::nullopt;
-  return raft::RemoveServer{*server_.reaped_.begin()};
-}
-
 // Builds autopilot's view of the region's servers from gossip and their latest Raft responses.
 Autopilot::Sight PeerSet::sight_of_servers(Now now) const {
-  const raft::Raft& raft = *server_.consensus_->raft();
+  const raft::Raft& raft = replica_.raft();
   Autopilot::Sight sight;
   // The heartbeat interval is a tenth of the timeout, which with a large raft_multiplier would exceed the last-contact
   // threshold. So the threshold is at least two intervals.
@@ -155,12 +148,12 @@ Autopilot::Sight PeerSet::sight_of_servers(Now now) const {
   for (const raft::Server& peer : raft.configuration().servers) {
     ServerFacts facts{.id = peer.id, .name = {}, .address = peer.address, .version = {}};
     facts.voter = peer.suffrage == raft::Suffrage::voter;
-    if (const ServerMember* member = server_.membership_->find(peer.id)) {
+    if (const ServerMember* member = pool_->find(peer.id)) {
       facts.name = member->name;
       facts.version = member->build;
       facts.serf = member->status;
     }
-    if (peer.id == server_.id_) {
+    if (peer.id == replica_.id()) {
       facts.leader = true;
       facts.serf = gossip::MemberStatus::alive;
       facts.last_index = raft.last_index().value;
@@ -178,22 +171,21 @@ Autopilot::Sight PeerSet::sight_of_servers(Now now) const {
 }
 
 void PeerSet::look_at_servers(Now now, Effects& effects) {
-  const model::AutopilotConfig config = server_.autopilot_config();
+  const model::AutopilotConfig config = leader_.autopilot_config();
   Autopilot::Sight sight = sight_of_servers(now);
   // A new leader has no data on its peers until they answer its first heartbeat.
   const bool unheard = std::ranges::any_of(sight.servers, [](const ServerFacts& one) { return one.last_index == 0; });
   const bool soon = unheard && now.instant < begun_at_ + autopilot_interval;
-  look_at_servers_ =
-      now.instant + (soon ? server_.consensus_->raft()->config().heartbeat_timeout / 10 : autopilot_interval);
+  look_at_servers_ = now.instant + (soon ? replica_.raft().config().heartbeat_timeout / 10 : autopilot_interval);
   autopilot_.look(now, config, std::move(sight));
   if (autopilot_.lacks_third_voter()) look_at_servers_ = std::min(look_at_servers_, now.instant + third_voter_interval);
   reconcile(now, effects);
-  if (changing_ || server_.is_going()) return;
+  if (changing_ || leader_.is_retiring()) return;
   const auto change = autopilot_.next_change(now.instant, config);
   if (!change) return;
   const auto* promoted = base::get_if<raft::AddVoter>(&*change);
   const std::string& id = promoted != nullptr ? promoted->id : base::get<raft::RemoveServer>(*change).id;
-  const raft::Server* peer = server_.consensus_->raft()->configuration().find(id);
+  const raft::Server* peer = replica_.peers().find(id);
   log(effects, world::LogLevel::info, "nomad.autopilot",
       promoted != nullptr ? "Promoting server" : "removing dead server",
       {{"id", id}, {"address", peer != nullptr ? peer->address : ""}});

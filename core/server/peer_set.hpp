@@ -13,10 +13,13 @@
 
 namespace core::server {
 
+class GossipPool;
+class LeaderRole;
+class Replica;
+
 class PeerSet : public Duty {
  public:
-  /// Reads the Raft and gossip state from `server`.
-  explicit PeerSet(Server::Impl& server) : server_(server) {}
+  explicit PeerSet(LeaderRole& leader);
 
   void begin(Now now, Effects& effects) override;
   void wake(Now now, Effects& effects) override;
@@ -36,12 +39,13 @@ class PeerSet : public Duty {
 
  private:
   std::optional<raft::ConfigurationChange> next_change(Now now, Effects& effects);
-  std::optional<raft::ConfigurationChange> next_reaped();
   bool is_taken(const std::string& by_id, const ServerMember& member, Effects& effects);
   Autopilot::Sight sight_of_servers(Now now) const;
   void look_at_servers(Now now, Effects& effects);
 
-  Server::Impl& server_;
+  LeaderRole& leader_;
+  Replica& replica_;
+  GossipPool& pool_;
   Autopilot autopilot_;
   std::optional<raft::ProposalId> changing_;
   std::set<std::string> at_taken_address_;          // IDs of servers with a duplicate address

@@ -1,11 +1,7 @@
 // The server half of an agent: a Raft peer of its region, a gossip member of all regions, and, while it leads,
 // the one who takes writes, hands evaluations to the scheduler, applies plans and watches the nodes.
 //
-// What came in is an Event; what is to be done is appended to Effects. Reading order: server.cpp (what arrives
-// where), outcomes.cpp (what comes of Raft), starting.cpp (what is read first), consensus.cpp (Raft and its disk),
-// membership.cpp (gossip, bootstrap, the peer set), leadership.cpp (what a leader sets up and tears down),
-// scheduling.cpp (evaluations to plans to allocations), nodes.cpp (what clients ask for), levels.cpp (what older
-// servers do not know).
+// What came in is an Event; what is to be done is appended to Effects. server.cpp lists the parts.
 #pragma once
 
 #include <map>
@@ -264,7 +260,7 @@ struct Effects {
 
 class Server {
  public:
-  /// Disk, compute, stream and call tokens count from 1 (streams: even) within this part; the owner translates.
+  /// Disk, compute and call tokens are unique only within this server, so the owner translates them.
   Server(Config config, Rng rng);
   ~Server();
   Server(Server&&) noexcept;
@@ -312,10 +308,9 @@ class Server {
   /// The configuration in force.
   model::AutopilotConfig autopilot_config() const;
 
-  class Impl;  // for the server's own files
-
  private:
-  std::unique_ptr<Impl> impl_;
+  class Machine;
+  std::unique_ptr<Machine> machine_;
 };
 
 }  // namespace core::server

@@ -3,11 +3,11 @@
 
 #include <gtest/gtest.h>
 
-#include "core/server/alloc_waits.hpp"
 #include "core/server/evaluations.hpp"
 #include "core/server/garbage.hpp"
 #include "core/server/launches.hpp"
 #include "core/server/missed_evaluations.hpp"
+#include "core/server/requests/alloc_waits.hpp"
 #include "core/server/scheduling.hpp"
 #include "tests/core/server/duty_bench.hpp"
 

@@ -1,4 +1,4 @@
-#include "core/server/alloc_waits.hpp"
+#include "core/server/requests/alloc_waits.hpp"
 
 namespace core::server {
 

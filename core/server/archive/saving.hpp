@@ -1,0 +1,26 @@
+// Saves a snapshot at an operator's request. Any server can save the state that it has applied.
+#pragma once
+
+#include <vector>
+
+#include "core/server/consensus/replica.hpp"
+
+namespace core::server {
+
+class Saving {
+ public:
+  Saving(Calls& calls, const Replica& replica) : calls_(calls), replica_(replica) {}
+
+  void on(Turn& turn, const SnapshotRequested& request);
+
+ private:
+  static constexpr std::size_t max_waiting = 16;
+
+  void save_next(Turn& turn);
+
+  Calls::Owner calls_;
+  const Replica& replica_;
+  std::vector<Tag> waiting_;  // the requests that the next snapshot will answer
+};
+
+}  // namespace core::server

@@ -1,0 +1,137 @@
+#include "core/server/requests/alloc_queries.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/server/predecessors.hpp"
+#include "core/wire/protobuf/protobuf.hpp"
+#include "core/wire/rpc/framing.hpp"
+
+namespace core::server {
+
+using wire::rpc::Failure;
+using wire::rpc::FailureCode;
+
+namespace {
+
+constexpr std::string_view node_allocs_key = "node:";  // core/state/watch.hpp
+constexpr Duration leaderless_timeout = 10s;           // then clients are sent to other servers
+constexpr Duration max_wait_allowed = 10min;
+constexpr std::size_t max_allocs_a_request = 4096;
+constexpr std::size_t few_allocs = 4;  // requests up to this size skip the frame size check
+constexpr std::size_t max_waiting_nodes = 200'000;
+// a node normally has one blocking call; calls from dead connections expire soon
+constexpr std::size_t max_waits_of_a_node = 8;
+
+/// Visits the ID and alloc_modify_index of each allocation on the node.
+void each_alloc_index(const state::State& state, std::string_view node_id,
+                      base::FunctionRef<void(std::string_view, std::uint64_t)> visit) {
+  state.ended_allocs_of_node(node_id, visit);
+  state.live_allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
+    visit(alloc->id, alloc->alloc_modify_index);
+    return true;
+  });
+}
+
+}  // namespace
+
+std::optional<Failure> AllocQueries::refusal(Now now, const wire::rpc::NodeAllocsWanted& body) {
+  if (const auto node = state().node(body.node_id))
+    if (auto refused = credentials_.refusal(state(), *node, body.secret_id, now.wall)) return refused;
+  return send_away_at_ <= now.instant ? std::optional(no_leader()) : std::nullopt;
+}
+
+std::optional<Failure> AllocQueries::refusal(Now, const wire::rpc::AllocsWanted& body) {
+  if (body.ids.size() <= max_allocs_a_request) return std::nullopt;
+  return Failure{"too many allocations requested", FailureCode::refused};
+}
+
+void AllocQueries::serve(Turn& turn, const Asked& asked, const wire::rpc::NodeAllocsWanted& body) {
+  if (answer_allocs(turn, asked, body, body.max_wait <= Duration{})) return;
+  const Instant until = turn.now.instant + std::min<Duration>(body.max_wait, max_wait_allowed);
+  if (waits_.node_count() >= max_waiting_nodes)
+    return turn.reply(asked, Failure{"too many nodes are waiting for allocations", FailureCode::unavailable});
+  if (waits_.count_of(body.node_id) >= max_waits_of_a_node)
+    return turn.reply(asked, Failure{"too many blocking calls from this node", FailureCode::unavailable});
+  waits_.add(body.node_id, {asked, until});
+}
+
+void AllocQueries::serve(Turn& turn, const Asked& asked, const wire::rpc::AllocsWanted& body) {
+  wire::rpc::Allocs out;
+  // Each allocation includes its whole job. Reject a response that would exceed the frame size before encoding it.
+  std::map<std::pair<std::string, std::uint64_t>, std::size_t> job_bytes;
+  std::size_t bytes = 0;
+  for (const std::string& id : body.ids) {
+    const auto alloc = state().alloc(id);
+    if (alloc == nullptr) continue;
+    if (alloc->job != nullptr && body.ids.size() > few_allocs) {
+      const auto [job, is_new] = job_bytes.try_emplace({alloc->job->id, alloc->job->job_modify_index});
+      if (is_new) job->second = wire::protobuf::encode(*alloc->job).size();
+      bytes += job->second;
+    }
+    if (bytes > wire::rpc::max_frame_bytes)
+      return turn.reply(asked, Failure{wire::rpc::too_large_text, FailureCode::too_large});
+    out.allocs.push_back(*alloc);
+  }
+  turn.reply(asked, std::move(out));
+}
+
+bool AllocQueries::answer_allocs(Turn& turn, const Asked& asked, const wire::rpc::NodeAllocsWanted& body,
+                                 bool timed_out) {
+  std::uint64_t newest = 0;
+  std::uint64_t count = 0;
+  each_alloc_index(state(), body.node_id, [&](std::string_view, std::uint64_t index) {
+    newest = std::max(newest, index);
+    ++count;
+  });
+  // The client's index can be ahead only if an older state was restored. Then everything counts as changed.
+  const bool knows = body.min_index <= state().index();
+  const bool has_news = newest > body.min_index || count < body.listed;
+  if (!has_news && body.min_index != 0 && knows && !timed_out) return false;
+  wire::rpc::NodeAllocs out;
+  each_alloc_index(state(), body.node_id,
+                   [&](std::string_view id, std::uint64_t index) { out.alloc_modify_indexes.emplace(id, index); });
+  state().live_allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (waits_for_predecessor(state(), *alloc)) out.waiting.push_back(alloc->id);
+    return true;
+  });
+  out.index = std::max({newest, knows ? body.min_index : 0, std::uint64_t{1}});
+  out.state_index = state().index();
+  turn.reply(asked, std::move(out));
+  return true;
+}
+
+// Called when the node's allocations change or a wait expires.
+void AllocQueries::answer_waiting(Turn& turn, const std::string& node_id) {
+  waits_.end_if(node_id, [&](const AllocWaits::Wait& one) {
+    const auto& body = base::get<wire::rpc::NodeAllocsWanted>(one.asked.body);
+    return answer_allocs(turn, one.asked, body, one.until <= turn.now.instant);
+  });
+}
+
+void AllocQueries::on(Turn& turn, const Consensus::Applied& applied) {
+  for (const state::Touched& row : applied.result.touched)
+    if (row.table == state::Table::allocs && row.key.starts_with(node_allocs_key))
+      answer_waiting(turn, row.key.substr(node_allocs_key.size()));
+}
+
+void AllocQueries::on(Turn& turn, const Consensus::StateReplaced&) {
+  for (const std::string& node_id : waits_.nodes()) answer_waiting(turn, node_id);
+}
+
+void AllocQueries::on(Turn& turn, const Consensus::LeadershipChanged&) {
+  send_away_at_ = pool_.leader_address() ? Instant::never() : turn.now.instant + leaderless_timeout;
+}
+
+void AllocQueries::wake(Turn& turn) {
+  while (waits_.deadline() <= turn.now.instant) answer_waiting(turn, std::string(waits_.first_due()));
+  if (send_away_at_ > turn.now.instant) return;
+  // A server without a leader gets no updates, so send its waiting clients to other servers.
+  for (const std::string& node_id : waits_.nodes())
+    waits_.end_if(node_id, [&](const AllocWaits::Wait& one) {
+      turn.reply(one.asked, no_leader());
+      return true;
+    });
+}
+
+}  // namespace core::server

@@ -1,0 +1,277 @@
+#include "core/server/start/startup.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/serialize.hpp>
+#include <boost/json/string.hpp>
+
+#include "core/storage/frame.hpp"
+#include "core/storage/snapshots.hpp"
+#include "core/storage/wal.hpp"
+
+namespace core::server {
+namespace {
+
+constexpr const char* identity_file = "node-id";
+constexpr const char* log_marker = "has-log";
+constexpr std::uint64_t segment_bytes = 16 << 20;
+constexpr std::uint64_t dev_segment_bytes = 256 << 10;
+
+// The disk of a dev agent is in memory, where reserved space is not free.
+std::uint64_t log_segment_bytes(const Config& config) {
+  if (config.log_segment_bytes != 0) return config.log_segment_bytes;
+  return config.dev ? dev_segment_bytes : segment_bytes;
+}
+
+// People edit this file, so case and surrounding space are ignored, as in Nomad.
+std::string identity_of(std::string_view file) {
+  constexpr std::string_view space = " \t\r\n";
+  const auto begin = file.find_first_not_of(space);
+  if (begin == std::string_view::npos) return "";
+  std::string out(file.substr(begin, file.find_last_not_of(space) - begin + 1));
+  for (char& c : out)
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  return out;
+}
+
+// 8-4-4-4-12 digits of base 16.
+bool is_uuid(std::string_view text) {
+  if (text.size() != 36) return false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const bool dash = at == 8 || at == 13 || at == 18 || at == 23;
+    const bool digit = (text[at] >= '0' && text[at] <= '9') || (text[at] >= 'a' && text[at] <= 'f');
+    if (dash ? text[at] != '-' : !digit) return false;
+  }
+  return true;
+}
+
+// Recovery removes a segment that has no header: nothing was promised on it.
+bool holds_a_finished_segment(const world::DirectoryRead& read) {
+  return storage::Wal::holds_a_log(read) && std::ranges::any_of(read.files, [](const world::FileContents& file) {
+           return storage::decode_segment_header(file.bytes).has_value();
+         });
+}
+
+std::string log_directory(const Config& config) { return config.directory + "/raft/wal"; }
+std::string raft_directory(const Config& config) { return config.directory + "/raft"; }
+std::string snapshot_directory(const Config& config) { return config.directory + "/raft/snapshots"; }
+
+}  // namespace
+
+void Startup::begin(Turn& turn) {
+  const auto read = [&](Folder folder, std::string path) {
+    const auto then = [this, folder](Turn& later, world::DirectoryRead& done) { directory_read(later, folder, done); };
+    turn.out.emplace_back(world::ReadDirectory{{open_call<world::DirectoryRead>(calls_, then)}, std::move(path)});
+  };
+  read(Folder::identity, config_.directory);
+  read(Folder::gossip, Membership::snapshot_directory(config_));
+  read(Folder::raft, raft_directory(config_));
+  read(Folder::log, log_directory(config_));
+  read(Folder::snapshots, snapshot_directory(config_));
+}
+
+// A failed read is not an empty directory: without its log, the server would start a new cluster.
+void Startup::directory_read(Turn& turn, Folder folder, world::DirectoryRead& read) {
+  if (!read.error.empty()) return cannot_start(turn, read.error);
+  switch (folder) {
+    case Folder::identity:
+      if (std::string wrong = take_identity(turn, read); !wrong.empty()) return cannot_start(turn, std::move(wrong));
+      break;
+    case Folder::gossip:
+      for (const world::FileContents& file : read.files)
+        if (file.name == Membership::snapshot_file) found_.gossip.snapshot = file.bytes;
+      break;
+    case Folder::raft:
+      for (const world::FileContents& file : read.files) {
+        if (file.name == peers_file) found_.peers = file.bytes;
+        if (file.name == recovery_file) found_.recovery = file.bytes;
+        if (file.name == "raft.db") found_.has_foreign_log = true;
+        if (file.name == CommitWitness::mark_file) found_.commit_mark = file.bytes;
+        if (file.name == CommitWitness::older_copy_file)
+          found_.older_copy = file.bytes.substr(0, file.bytes.find('\n'));
+      }
+      break;
+    case Folder::log:
+      found_.log = std::move(read);
+      break;
+    case Folder::snapshots:
+      found_.snapshots = std::move(read);
+      break;
+  }
+  if (calls_.has_open()) return;
+  // With peers.json, an operator accepts the older copy.
+  if (!found_.older_copy.empty() && !found_.peers && !found_.recovery) return cannot_start(turn, found_.older_copy);
+  if (found_.has_foreign_log && !storage::Wal::holds_a_log(found_.log))
+    return cannot_start(turn,
+                        fmt::format("{0}/raft/raft.db is the state of a server of HashiCorp's Nomad, which this agent "
+                                    "cannot read. Give this server an empty data_dir, or move {0} away",
+                                    config_.directory));
+  sync_what_was_read(turn);
+}
+
+void Startup::cannot_start(Turn& turn, std::string reason) {
+  has_failed_ = true;
+  turn.output(Broken{std::move(reason)});
+}
+
+// An error is fatal, because with another ID or other keys this would be a different server.
+std::string Startup::take_identity(Turn& turn, const world::DirectoryRead& read) {
+  for (const world::FileContents& file : read.files) {
+    if (file.name == identity_file) id_ = identity_of(file.bytes);
+    if (file.name == log_marker) found_.had_log = true;
+    if (file.name == Membership::keyring_file) found_.gossip.keyring = file.bytes;
+  }
+  if (!id_.empty() && !is_uuid(id_))
+    return fmt::format(
+        "{}/{}: found {}, expected a UUID such as 9a1b6b4e-6a37-4f3e-9d0c-0d6b8c6f1a2e: restore this server's ID from "
+        "the Raft configuration (`nomad operator raft list-peers`), or move {} away and let it join again as a new "
+        "server",
+        config_.directory, identity_file, boost::json::serialize(boost::json::string(id_.substr(0, 80))),
+        config_.directory);
+  if (!found_.gossip.keyring) return "";
+  if (const auto keys = Membership::read_keyring(*found_.gossip.keyring); !keys)
+    return "failed to read the gossip keyring: " + keys.error();
+  if (!config_.gossip_key.empty())
+    turn.log(world::LogLevel::warn, "nomad", "keyring exists but -encrypt given, using keyring");
+  return "";
+}
+
+std::vector<world::DiskOp> Startup::identity_ops() const {
+  const std::string path = config_.directory + "/" + identity_file;
+  std::vector<world::DiskOp> ops{world::MakeDirectory{config_.directory}, world::Remove{path + ".new"},
+                                 world::WriteAt{path + ".new", 0, id_},   world::Sync{path + ".new"},
+                                 world::Rename{path + ".new", path},      world::SyncDirectory{config_.directory}};
+  ops.emplace_back(world::SyncDirectory{""});  // which names the folder
+  return ops;
+}
+
+// A server that has forgotten its votes and acknowledgements could help to elect two leaders in one term, or a leader
+// that lacks committed entries. A server that stopped before its first record left no marker and keeps its ID, because
+// the others may have bootstrapped with it and need its vote.
+bool Startup::has_lost_its_log() const {
+  return found_.had_log && !storage::Wal::holds_a_log(found_.log) &&
+         !storage::SnapshotStore::holds_a_snapshot(found_.snapshots) && !found_.peers && !found_.recovery;
+}
+
+// Loads the configuration that an operator has forced, now (peers.json) or at an earlier start, and returns the writes
+// that must precede any contact with peers. An error is fatal, because another set of servers could split the cluster.
+std::expected<std::vector<world::DiskOp>, std::string> Startup::take_peers(Turn& turn) {
+  std::vector<world::DiskOp> ops;
+  const std::string folder = raft_directory(config_);
+  const auto at = [&](const char* name) { return folder + "/" + name; };
+  if (found_.recovery) {
+    auto earlier = read_recovery(*found_.recovery);
+    if (!earlier) return std::unexpected(at(recovery_file) + ": " + earlier.error());
+    recovery_ = std::move(*earlier);
+  }
+  if (!recovery_ && !found_.peers) return ops;
+  // Consensus::recover reports a damaged log or snapshot.
+  auto wal = storage::Wal({.directory = log_directory(config_)}).recover(found_.log);
+  auto snapshot = storage::SnapshotStore({.directory = snapshot_directory(config_)}).recover(found_.snapshots);
+  if (!wal || !snapshot) return ops;
+  std::optional<raft::SnapshotMeta> meta;
+  if (snapshot->snapshot) meta = snapshot->snapshot->meta;
+  if (found_.peers) {
+    auto peers = read_peers(*found_.peers);
+    if (!peers) return std::unexpected(at(peers_file) + ": " + peers.error());
+    if (!peers->contains(id_)) return std::unexpected(at(peers_file) + ": no entry has this server's ID, " + id_);
+    Recovery forced = recover_with(std::move(*peers), wal->state.entries, meta);
+    if (forced.entries.empty() && !forced.snapshot) {
+      turn.log(
+          world::LogLevel::warn, "nomad.raft",
+          "ignoring peers.json because this server was never part of a cluster: it will get its peers from the leader");
+    } else {
+      turn.log(world::LogLevel::warn, "nomad.raft", "overriding the Raft configuration with peers.json",
+               {{"servers", forced.configuration.text()}});
+      const std::string fresh = at(recovery_file) + ".new";
+      ops.emplace_back(world::Remove{fresh});
+      ops.emplace_back(world::WriteAt{fresh, 0, write_recovery(forced)});
+      ops.emplace_back(world::Sync{fresh});
+      ops.emplace_back(world::Rename{fresh, at(recovery_file)});
+      recovery_ = std::move(forced);
+    }
+    ops.emplace_back(world::SyncDirectory{folder});
+    ops.emplace_back(world::Rename{at(peers_file), at(used_peers_file)});
+    ops.emplace_back(world::SyncDirectory{folder});
+  } else if (!concerns(*recovery_, wal->state.entries, meta)) {
+    recovery_.reset();
+    ops.emplace_back(world::Remove{at(recovery_file)});
+    if (!found_.older_copy.empty()) ops.emplace_back(world::Remove{at(CommitWitness::older_copy_file)});
+    ops.emplace_back(world::SyncDirectory{folder});
+  }
+  return ops;
+}
+
+// Data that an earlier process wrote but did not sync is read from the page cache, and a power failure would lose it.
+// So it is synced before the server relies on it.
+void Startup::sync_what_was_read(Turn& turn) {
+  world::DiskBatch batch{{}, settle_identity(turn)};
+  batch.ops.emplace_back(world::Sync{config_.directory + "/" + identity_file});
+  batch.ops.emplace_back(world::SyncDirectory{config_.directory});
+  batch.ops.emplace_back(world::SyncDirectory{""});
+  const auto sync = [&](const std::string& directory, const world::DirectoryRead& read) {
+    for (const world::FileContents& file : read.files) batch.ops.emplace_back(world::Sync{directory + "/" + file.name});
+    if (!read.files.empty()) batch.ops.emplace_back(world::SyncDirectory{directory});
+  };
+  sync(log_directory(config_), found_.log);
+  sync(snapshot_directory(config_), found_.snapshots);
+  auto peers = take_peers(turn);
+  if (!peers) return cannot_start(turn, peers.error());
+  batch.ops.insert(batch.ops.end(), peers->begin(), peers->end());
+  batch.token = {open_call<world::DiskBatchDone>(calls_, [this](Turn& later, const world::DiskBatchDone& done) {
+    done.error.empty() ? finish(later) : cannot_start(later, done.error);
+  })};
+  turn.out.emplace_back(std::move(batch));
+}
+
+// Generates a new ID if one is needed, and returns the writes that store it before it is announced.
+std::vector<world::DiskOp> Startup::settle_identity(Turn& turn) {
+  std::vector<world::DiskOp> ops;
+  const std::string marker = config_.directory + "/" + log_marker;
+  const std::string old = id_;
+  const bool lost = has_lost_its_log();
+  if (lost || old.empty()) {
+    id_ = rng_.uuid();
+    ops = identity_ops();
+  }
+  if (lost && !old.empty())
+    turn.log(world::LogLevel::warn, "nomad.raft",
+             "found a node ID but no Raft log or snapshot: the server has lost its Raft state and starts with a new ID",
+             {{"old_id", old}, {"new_id", id_}, {"log", log_directory(config_)}});
+  if (lost)
+    ops.emplace_back(world::Remove{marker});
+  else if (!found_.had_log && holds_a_finished_segment(found_.log))  // after a crash, or from an older release
+    storage::Wal::make_marker(marker, ops);
+  return ops;
+}
+
+void Startup::finish(Turn& turn) {
+  replica_.open({.self = id_,
+                 .address = config_.rpc_advertise.text(),
+                 .directory = log_directory(config_),
+                 .marker = config_.directory + "/" + log_marker,
+                 .raft_multiplier = static_cast<int>(config_.raft_multiplier),
+                 .segment_bytes = log_segment_bytes(config_),
+                 .trailing_logs = config_.trailing_logs,
+                 .append_entries = config_.append_entries,
+                 .append_bytes = config_.append_bytes,
+                 .snapshot_bytes_per_second = config_.snapshot_bytes_per_second,
+                 .level = config_.level,
+                 .version = config_.version,
+                 .snapshots = {.directory = snapshot_directory(config_),
+                               .threshold = config_.snapshot_threshold,
+                               .interval = config_.snapshot_interval,
+                               .chunk_bytes = config_.snapshot_chunk_bytes,
+                               .level = config_.level},
+                 .commit_mark = found_.commit_mark,
+                 .pure_results = config_.pure_results},
+                rng_.fork());
+  replica_.run(turn, &Consensus::recover, found_.log, found_.snapshots, recovery_);
+  pool_.open(id_, found_.gossip, rng_.fork());
+  found_ = {};
+  if (replica_.has_raft()) levels_.update(turn);
+}
+
+}  // namespace core::server
