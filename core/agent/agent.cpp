@@ -88,6 +88,18 @@ struct PartList : parts::Parts<
   using Parts::Parts;
 };
 // clang-format on
+static_assert(PartList::has_valid_hooks<Turn>());
+
+// These hooks are found by name alone, so a private or wrongly typed one fails to compile where it is called.
+struct HookNames {
+  int work, settle, add_metrics;
+};
+template <class Part>
+concept HasWork = !requires { &parts::Probe<Part, HookNames>::work; };
+template <class Part>
+concept HasSettle = !requires { &parts::Probe<Part, HookNames>::settle; };
+template <class Part>
+concept HasMetrics = !requires { &parts::Probe<Part, HookNames>::add_metrics; };
 
 class Agent::Assembly final : public Dispatcher {
  public:
@@ -134,8 +146,8 @@ class Agent::Assembly final : public Dispatcher {
   std::unique_ptr<api::View> view(Turn& turn) override { return get<Views>().view(turn); }
   std::vector<base::Metric> metrics(Now now) override {
     std::vector<base::Metric> out;
-    parts_.each([&](const auto& part) {
-      if constexpr (requires { part.add_metrics(now, out); }) part.add_metrics(now, out);
+    parts_.each([&]<class Part>(const Part& part) {
+      if constexpr (HasMetrics<Part>) part.add_metrics(now, out);
     });
     return out;
   }
@@ -162,15 +174,15 @@ class Agent::Assembly final : public Dispatcher {
 
   void finish(Turn& turn) {
     drain(turn);
-    parts_.each([&](auto& part) {
-      if constexpr (requires { part.settle(turn); })
+    parts_.each([&]<class Part>(Part& part) {
+      if constexpr (HasSettle<Part>)
         if (part.settle(turn)) drain(turn);
     });
   }
 
   void drain(Turn& turn) {
-    const auto works = [&](auto& part) {
-      if constexpr (requires { part.work(turn); })
+    const auto works = [&]<class Part>(Part& part) {
+      if constexpr (HasWork<Part>)
         return part.work(turn);
       else
         return false;

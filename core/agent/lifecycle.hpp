@@ -33,6 +33,8 @@ class Lifecycle {
   bool work(Turn& turn);
   /// While is_up() is false, this is the deadline of the whole agent.
   Instant deadline() const;
+  /// This part has a deadline only while the agent is not up, and admits() handles it.
+  static void wake(Turn&) {}
 
  private:
   struct Fresh {};

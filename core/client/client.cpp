@@ -109,6 +109,7 @@ using ClientParts = parts::Parts<
     Wired<SecretProviders, Config, Calls, LocalNode, Startup>,
     Wired<Shutdown, Config, Calls, ServerLink, Registration, Heartbeat, Allocations, AllocReports, ConsulLink>>;
 // clang-format on
+static_assert(ClientParts::has_valid_hooks<Turn>());
 
 // What one part does may give work to one before it. Work that is left after so many rounds waits for the next event.
 constexpr int max_rounds = 16;

@@ -2,5 +2,5 @@
 add_library(core_parts STATIC)
 target_sources(core_parts
   PRIVATE call_table.cpp
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES call_table.hpp calls.hpp parts.hpp)
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES call_table.hpp calls.hpp hooks.hpp parts.hpp)
 target_link_libraries(core_parts PUBLIC core_world)

@@ -11,11 +11,9 @@
 #include <algorithm>
 
 #include "core/base/time.hpp"
+#include "core/parts/hooks.hpp"
 
 namespace core::parts {
-
-template <class Part, class Turn, class Event>
-concept Takes = requires(Part& part, Turn& turn, const Event& event) { part.on(turn, event); };
 
 template <class Part>
 struct Slot {
@@ -69,6 +67,12 @@ class Parts : Slot<Each>... {
     return (visit(get<Each>()) || ...);
   }
 
+  /// For a static_assert next to the list. The compiler's error names the invalid part.
+  template <class Turn>
+  static consteval bool has_valid_hooks() {
+    return (check_hooks<Each, Turn>() && ...);
+  }
+
   /// Whether any part has an on() for the event.
   template <class Turn, class Event>
   static constexpr bool takes = (Takes<Each, Turn, Event> || ...);
@@ -93,12 +97,19 @@ class Parts : Slot<Each>... {
   Instant deadline() const { return std::min({deadline_of(get<Each>())...}); }
 
  private:
+  template <class Part, class Turn>
+  static consteval bool check_hooks() {
+    static_assert(ValidTimerHooks<Part, Turn>,
+                  "a part has both void wake(Turn&) and Instant deadline() const as public members, or neither");
+    return true;
+  }
   template <class Part, class... Uses>
   static Part& wired(Slot<Wired<Part, Uses...>>& slot) {
     return slot.part;
   }
   template <class Part, class Turn, class Event>
   static void tell_one(Part& part, Turn& turn, const Event& event) {
+    static_assert(ValidEventHook<Part, Turn, Event>, "the hook must be on(Turn&, const Event&)");
     if constexpr (Takes<Part, Turn, Event>) part.on(turn, event);
   }
   template <class Part, class Turn>

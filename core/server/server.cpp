@@ -42,6 +42,7 @@ using ServerParts = parts::Parts<
     Wired<Saving,          Calls, Replica>,
     Wired<Leave,           Replica, GossipPool, LeaderRole>>;
 // clang-format on
+static_assert(ServerParts::has_valid_hooks<Turn>());
 
 class Server::Machine {
  public:
