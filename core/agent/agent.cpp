@@ -36,9 +36,9 @@ namespace core::agent {
 //   bool settle(Turn&);   runs once for each event, when no part has work; true if it may have made some
 //   void add_metrics(Now, std::vector<base::Metric>&) const;
 //
-// The order of the rows is the order of effects. Two things rest on it beyond that: all that the halves and the
-// connections have queued is taken before ChangedRows wakes anybody, and Router hears of changed rows before
-// BlockingQueries starts new computations.
+// The order of the rows is the order of effects. Three things rest on it beyond that: all that the halves and the
+// connections have queued is taken before ChangedRows wakes anybody, Router hears of changed rows before
+// BlockingQueries starts new computations, and Lifecycle is the last to get Stopping and Exiting.
 // clang-format off
 struct PartList : parts::Parts<
     parts::Wired<ServerHalf,      Config, Rng, Calls>,
@@ -123,13 +123,16 @@ class Agent::Assembly final : public Dispatcher {
     const Duration stood_still = clock_.advance(now, [this] { return own_deadline(); });
     const std::size_t from = effects.size();
     Turn turn{now, effects, *this};
-    if (get<Lifecycle>().admits(turn, event)) {
+    const bool is_admitted = get<Lifecycle>().admits(turn, event);
+    tell_notices(turn);
+    if (is_admitted) {
       if (stood_still > Duration{}) get<Lifecycle>().stood_still(turn, stood_still);
       base::visit([&](const auto& what) { dispatch(turn, what); }, event);
       finish(turn);
     }
     calls_.flush(turn);
     get<Monitors>().filter_lines(turn, from);
+    check(turn.notices.empty(), "every notice is delivered in the turn that sends it");
     return turn.steps;
   }
   Instant deadline() const { return clock_.outside(own_deadline()); }
@@ -158,8 +161,8 @@ class Agent::Assembly final : public Dispatcher {
   template <class Event>
   void dispatch(Turn& turn, const Event& event) {
     if constexpr (std::same_as<Event, world::Woken>) {
-      parts_.wake(turn);
-      for (parts::Waiting& call : calls_.wake(turn, turn.now.instant)) notify(turn, CallTimedOut{std::move(call)});
+      parts_.wake(turn, [&] { tell_notices(turn); });
+      for (parts::Waiting& call : calls_.wake(turn, turn.now.instant)) turn.notify(CallTimedOut{std::move(call)});
     } else if constexpr (requires {
                            event.token;
                            event.more;
@@ -176,7 +179,7 @@ class Agent::Assembly final : public Dispatcher {
     drain(turn);
     parts_.each([&]<class Part>(Part& part) {
       if constexpr (HasSettle<Part>)
-        if (part.settle(turn)) drain(turn);
+        if (part.settle(turn) || !turn.notices.empty()) drain(turn);
     });
   }
 
@@ -187,8 +190,16 @@ class Agent::Assembly final : public Dispatcher {
       else
         return false;
     };
-    while (parts_.any(works)) {
-    }
+    tell_notices(turn);
+    while (parts_.any(works)) tell_notices(turn);
+  }
+
+  void tell_notices(Turn& turn) {
+    while (!turn.notices.empty()) tell_batch(turn);
+  }
+  // A function of its own, so that the frequent check above is inlined.
+  void tell_batch(Turn& turn) {
+    for (const Notice& notice : std::exchange(turn.notices, {})) notify(turn, notice);
   }
 
   Instant own_deadline() const {

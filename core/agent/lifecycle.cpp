@@ -46,18 +46,21 @@ void Lifecycle::on(Turn& turn, const world::Signalled& event) {
   if (event.signal == world::Signal::interrupt ? config_.leave_on_interrupt : config_.leave_on_terminate) {
     state_ = Leaving{};
     turn.notify(Stopping{});
-    turn.log(world::LogLevel::info, "agent", "requesting shutdown");
-    if (client_)
-      client_.feed(turn, client::LeaveRequested{});
-    else if (server_)
-      server_.feed(turn, server::LeaveRequested{});
   } else if (client_ && config_.dev) {
     state_ = EndingTasks{};
     turn.notify(Stopping{});
-    client_.feed(turn, client::ShutdownRequested{});
   } else {
     on(turn, ExitWanted{1, "signal"});
   }
+}
+
+void Lifecycle::on(Turn& turn, const Stopping&) {
+  if (is<EndingTasks>()) return client_.feed(turn, client::ShutdownRequested{});
+  turn.log(world::LogLevel::info, "agent", "requesting shutdown");
+  if (client_)
+    client_.feed(turn, client::LeaveRequested{});
+  else if (server_)
+    server_.feed(turn, server::LeaveRequested{});
 }
 
 bool Lifecycle::work(Turn& turn) {
@@ -90,10 +93,14 @@ void Lifecycle::on(Turn& turn, const ExitWanted& event) {
 
 void Lifecycle::end(Turn& turn, ExitWanted exit) {
   check(!is<Ended>(), "an agent exits once");
-  state_ = Ended{};
+  state_ = Ended{std::move(exit)};
   turn.log(world::LogLevel::info, "agent", "shutdown complete");
   turn.notify(Exiting{});
-  turn.out.emplace_back(world::Exited{exit.code, std::move(exit.reason)});
+}
+
+void Lifecycle::on(Turn& turn, const Exiting&) {
+  const ExitWanted& exit = base::get<Ended>(state_).exit;
+  turn.out.emplace_back(world::Exited{exit.code, exit.reason});
 }
 
 Instant Lifecycle::deadline() const {

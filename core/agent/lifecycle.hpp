@@ -29,6 +29,9 @@ class Lifecycle {
 
   void on(Turn& turn, const world::Signalled& event);
   void on(Turn& turn, const ExitWanted& event);
+  /// Lifecycle sends these two notices, and continues here once all other parts have handled them.
+  void on(Turn& turn, const Stopping&);
+  void on(Turn& turn, const Exiting&);
   /// Handles a client that has failed or left.
   bool work(Turn& turn);
   /// While is_up() is false, this is the deadline of the whole agent.
@@ -45,7 +48,9 @@ class Lifecycle {
     ExitWanted exit;
     Instant until;
   };
-  struct Ended {};
+  struct Ended {
+    ExitWanted exit;
+  };
 
   template <class State>
   bool is() const {

@@ -1,7 +1,7 @@
 // Types shared by all parts of the agent: Turn, the notices and the Dispatcher.
 //
-// A part holds references only to the parts that come before it in agent.cpp. To reach a later part it uses the
-// Dispatcher, either to broadcast a Notice or to route a request again.
+// A part holds references only to the parts that come before it in agent.cpp. To reach a later part it sends a
+// Notice, which is delivered after the sender has returned, or routes a request again through the Dispatcher.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +42,7 @@ struct CallerSent {
 };
 /// The server has applied commands that changed these rows.
 struct RowsChanged {
-  const std::vector<state::Touched>& rows;
+  std::vector<state::Touched> rows;
 };
 /// The server has learned of a new leader.
 struct LeaderChanged {};
@@ -60,7 +60,7 @@ struct CallTimedOut {
 struct NoticeKinds
     : base::Alternatives<Started, Stopping, ExitWanted, Exiting, CallersLeft, CallerSent, RowsChanged, LeaderChanged,
                          NoServerAnswers, NodeIdChanged, CallTimedOut, world::SessionOutput, world::SessionEnded> {};
-using Notice = base::Variant<NoticeKinds>;
+using Notice = base::Variant<NoticeKinds, base::Copies::yes>;
 
 /// An api::Outcome and its request. Exactly one part handles each kind of outcome. That part may move from both fields,
 /// and is responsible for replying to the caller.
@@ -75,7 +75,8 @@ struct Turn;
 /// The interface through which a part reaches the others. All methods are synchronous.
 class Dispatcher {
  public:
-  /// Delivers the notice to each part that handles it, in the order in which agent.cpp lists the parts.
+  /// Delivers the notice to each part that handles it, in the order in which agent.cpp lists the parts. Parts use
+  /// Turn::notify instead.
   virtual void notify(Turn& turn, const Notice& notice) = 0;
   /// Routes a request through the API, initially or after a wait, and dispatches the outcome.
   virtual void route(Turn& turn, ApiRequest request, bool timed_out) = 0;
@@ -98,9 +99,10 @@ struct Turn {
   Now now;  // on the agent's clock (clock.hpp)
   world::Effects& out;
   Dispatcher& dispatcher;
-  std::uint64_t steps = 0;  // the cost of requests handled on the event loop
+  std::uint64_t steps = 0;        // the cost of requests handled on the event loop
+  std::vector<Notice> notices{};  // not yet delivered to the parts
 
-  void notify(const Notice& notice) { dispatcher.notify(*this, notice); }
+  void notify(Notice notice) { notices.push_back(std::move(notice)); }
   void route(ApiRequest request, bool timed_out = false) { dispatcher.route(*this, std::move(request), timed_out); }
   void carry_out(ApiRequest& request, api::Outcome outcome) {
     dispatcher.carry_out(*this, request, std::move(outcome));

@@ -68,8 +68,7 @@ void ServerOutputs::take(Turn& turn, server::Left&) { turn.notify(ExitWanted{0, 
 
 bool ChangedRows::work(Turn& turn) {
   if (!server_.has_touched()) return false;
-  const std::vector<state::Touched> rows = server_.take_touched();
-  turn.notify(RowsChanged{rows});
+  turn.notify(RowsChanged{server_.take_touched()});
   return true;
 }
 
