@@ -86,15 +86,19 @@ class Parts : Slot<Each>... {
 
   template <class Turn>
   void wake(Turn& turn) {
-    (wake_one(get<Each>(), turn), ...);
+    wake(turn, [] {});
   }
-  /// Like wake(), but calls `after_each` after each part, for example to deliver its notices.
+  /// Like wake(), but calls `after_each` after each part that has a wake(), for example to deliver its notices.
   template <class Turn, class After>
   void wake(Turn& turn, After after_each) {
-    ((wake_one(get<Each>(), turn), after_each()), ...);
+    (wake_one(get<Each>(), turn, after_each), ...);
   }
 
-  Instant deadline() const { return std::min({deadline_of(get<Each>())...}); }
+  Instant deadline() const {
+    Instant next = Instant::never();
+    (lower_to_deadline(get<Each>(), next), ...);
+    return next;
+  }
 
  private:
   template <class Part, class Turn>
@@ -113,15 +117,15 @@ class Parts : Slot<Each>... {
     if constexpr (Takes<Part, Turn, Event>) part.on(turn, event);
   }
   template <class Part, class Turn>
-  static void wake_one(Part& part, Turn& turn) {
-    if constexpr (requires { part.wake(turn); }) part.wake(turn);
+  static void wake_one(Part& part, Turn& turn, auto& after) {
+    if constexpr (requires { part.wake(turn); }) {
+      part.wake(turn);
+      after();
+    }
   }
   template <class Part>
-  static Instant deadline_of(const Part& part) {
-    if constexpr (requires { part.deadline(); })
-      return part.deadline();
-    else
-      return Instant::never();
+  static void lower_to_deadline(const Part& part, Instant& next) {
+    if constexpr (requires { part.deadline(); }) next = std::min<Instant>(next, part.deadline());
   }
 };
 

@@ -65,7 +65,11 @@ class DutyList {
   }
   // These two run for almost every event. The qualified names avoid virtual calls.
   void wake(Now now, Effects& effects) { (get<Each>().Each::wake(now, effects), ...); }
-  Instant deadline() const { return std::min({get<Each>().Each::deadline()...}); }
+  Instant deadline() const {
+    Instant next = Instant::never();
+    ((next = std::min(next, get<Each>().Each::deadline())), ...);
+    return next;
+  }
 
   /// Passes an RPC to the duty that has a serve() for it. Returns false if there is none.
   bool serve(Now now, const Caller& caller, const wire::rpc::Body& body, Effects& effects) {
