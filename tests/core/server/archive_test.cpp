@@ -1,4 +1,5 @@
 // Saved states: made, opened, cut into commands and restored.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
