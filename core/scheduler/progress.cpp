@@ -1,7 +1,9 @@
 #include "core/scheduler/progress.hpp"
 
 #include <algorithm>
+#include <map>
 
+#include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reconcile.hpp"
 #include "core/scheduler/reschedule.hpp"
 
@@ -17,15 +19,25 @@ bool has_canary_mark(const model::Allocation& alloc) {
 
 Progress::Progress(std::string_view deployment_id, std::span<const model::Allocation* const> allocs) {
   if (deployment_id.empty()) return;
+  std::map<std::int32_t, const model::Allocation*> ended;  // healthy allocations that have ended, by index
   for (const model::Allocation* alloc : allocs) {
     if (alloc->deployment_id != deployment_id || !was_healthy(*alloc)) continue;
     // this canary ended before it replaced an old allocation
     if (has_canary_mark(*alloc) && alloc->terminal()) continue;
     if (alloc->desired_description == not_needed) continue;  // a promotion made this allocation surplus
     proven_.insert(alloc->index());
+    if (alloc->terminal() && alloc->job != nullptr) ended.emplace(alloc->index(), alloc);
     if (has_canary_mark(*alloc) && alloc->serves()) ++healthy_canaries_;
   }
+  // An instance that was refilled with an earlier version while the deployment was held must be updated again.
+  const auto has_fallen_back = [&](const model::Allocation& alloc) {
+    if (ended.empty() || alloc.terminal() || !alloc.next_allocation.empty()) return false;
+    const auto proof = ended.find(alloc.index());
+    return proof != ended.end() && alloc.create_index > proof->second->create_index &&
+           is_older(alloc, *proof->second->job);
+  };
   waiting_ = std::ranges::any_of(allocs, [&](const model::Allocation* alloc) {
+    if (has_fallen_back(*alloc)) return true;
     const bool failed = !alloc->server_terminal() && counts_as_failed(*alloc);
     return alloc->deployment_id == deployment_id && (failed || !alloc->terminal()) && !is_proven(alloc->index());
   });

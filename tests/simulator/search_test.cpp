@@ -81,6 +81,7 @@ TEST(Search, WhatWasFoundHolds) {
        {Found{"waits-for-room", "job w5: 1 of 1 running"},
         Found{"leave-without-heir", "the agent of server-1 exits with code 0: left"},
         Found{"drained-during-canary", "job gen-2: cannot place 1 allocation"},
+        Found{"promoted-after-fallback", "deployment of version 1 failed (Failed due to progress deadline)"},
         Found{"handle-not-kept", "client-2 starts again"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
