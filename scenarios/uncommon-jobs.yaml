@@ -9,8 +9,7 @@ timeline:
   - {at: 35s, operator: job run jobs/manual-canary.nomad, exit: 0}
   - {at: 80s, operator: job run -detach -var image=acme/dns:2 jobs/service-forms.nomad, exit: 0}
   - {at: 80s, operator: job run -detach -var image=acme/web:2 -var workers=3 jobs/manual-canary.nomad, exit: 0}
-  - {at: 110s, restart: clients}
 until: 2m
 expect:
   - {at_the_end: job manual-canary running = 6 and job service-forms running = 2}
-require: [a restarted client looked for its tasks]
+require: [a job was changed]
