@@ -14,6 +14,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
+#include <gtest/gtest.h>
+
 #include "io-real/net/http/http_server.hpp"
 #include "tests/io-real/answers.hpp"
 
