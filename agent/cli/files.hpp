@@ -8,7 +8,7 @@
 
 #include "agent/cli/json.hpp"
 #include "agent/cli/streams.hpp"
-#include "core/server/gzip_reader.hpp"
+#include "core/server/archive/gzip_reader.hpp"
 #include "core/world/disk.hpp"
 
 namespace agent::cli {

@@ -6,7 +6,7 @@
 #include <boost/json/stream_parser.hpp>
 
 #include "core/base/base64.hpp"
-#include "core/server/evaluations.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {

@@ -15,7 +15,7 @@
 #include "core/api/route.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/text.hpp"
-#include "core/server/row_limits.hpp"
+#include "core/server/requests/row_limits.hpp"
 
 namespace core::api {
 namespace {

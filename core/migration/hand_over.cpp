@@ -10,8 +10,8 @@
 #include "core/base/check.hpp"
 #include "core/base/release.hpp"
 #include "core/describe/hash.hpp"
-#include "core/server/entries.hpp"
-#include "core/server/evaluations.hpp"
+#include "core/server/consensus/entries.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/restore.hpp"
 

@@ -16,7 +16,7 @@
 #include "core/migration/msgpack_tree.hpp"
 #include "core/migration/record_kinds.hpp"
 #include "core/migration/wrapped_keys.hpp"
-#include "core/server/row_limits.hpp"
+#include "core/server/requests/row_limits.hpp"
 #include "core/state/restore.hpp"
 
 namespace core::migration {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/server/archive_files.hpp"
+#include "core/server/archive/archive_files.hpp"
 #include "core/state/state.hpp"
 
 namespace core::migration {

@@ -17,7 +17,7 @@
 #include "core/migration/msgpack_tree.hpp"
 #include "core/migration/record_kinds.hpp"
 #include "core/migration/wrapped_keys.hpp"
-#include "core/server/archive_files.hpp"
+#include "core/server/archive/archive_files.hpp"
 
 namespace core::migration {
 namespace {

@@ -125,7 +125,8 @@ class Raft {
   bool committed_in_term() const;
   std::vector<PeerReport> peers() const;
   /// All that decides what this server does next, its timers taken for free to fire whenever they like: equal bytes,
-  /// equal futures. For search on the real code (simulator/explore); a new member belongs in it or in its comment.
+  /// equal futures. For search on the real code (simulator/search/explore); a new member belongs in it or in its
+  /// comment.
   void append_fingerprint(Instant now, std::string& out) const;
   /// A leader's account of its followers; of anybody else nothing. Until the next event.
   std::span<const Progress> progress() const;

@@ -12,7 +12,7 @@
 
 #include "core/base/queue.hpp"
 #include "core/parts/calls.hpp"
-#include "core/server/duty.hpp"
+#include "core/server/leader/duty.hpp"
 
 namespace core::server {
 

@@ -303,7 +303,7 @@ struct LogEntry {
 };
 BOOST_DESCRIBE_STRUCT(LogEntry, (), (command))
 
-/// The same, when it holds what the first release did not know (core/server/entries.hpp).
+/// The same, when it holds what the first release did not know (core/server/consensus/entries.hpp).
 struct NewerEntry {
   std::uint32_t level = 0;  // that a server must know to apply it
   std::string version;      // that proposed it

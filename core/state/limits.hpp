@@ -1,5 +1,5 @@
 // Size limits for stored data. Writers check them before proposing, and every reader (log, RPC, snapshot, restore)
-// accepts at least as much. core/server/row_limits.cpp asserts this.
+// accepts at least as much. core/server/requests/row_limits.cpp asserts this.
 #pragma once
 
 #include <cstddef>

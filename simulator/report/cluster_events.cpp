@@ -6,11 +6,11 @@
 
 #include <fmt/format.h>
 
-#include "simulator/cluster/cluster.hpp"
+#include "simulator/drive/workload/own_jobs.hpp"
 #include "simulator/report/job_words.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/report/task_reasons.hpp"
-#include "simulator/workload/own_jobs.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::report {
 namespace {

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "simulator/checkers/checker.hpp"
+#include "simulator/rules/checker.hpp"
 
 namespace simulator::report {
 

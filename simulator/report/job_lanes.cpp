@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "simulator/cluster/cluster.hpp"
 #include "simulator/report/job_words.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::report {
 namespace {

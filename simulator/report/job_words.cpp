@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "simulator/cluster/cluster.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::report {
 

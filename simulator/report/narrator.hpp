@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "simulator/cluster/cluster.hpp"
 #include "simulator/report/cluster_events.hpp"
 #include "simulator/report/story.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::report {
 

@@ -11,14 +11,14 @@
 #include <string>
 #include <vector>
 
-#include "simulator/checkers/checker.hpp"
-#include "simulator/cluster/cluster.hpp"
 #include "simulator/report/causes.hpp"
 #include "simulator/report/deeds.hpp"
 #include "simulator/report/job_lanes.hpp"
 #include "simulator/report/links.hpp"
 #include "simulator/report/sampling.hpp"
 #include "simulator/report/timeline.hpp"
+#include "simulator/rules/checker.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::report {
 

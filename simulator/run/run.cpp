@@ -9,18 +9,18 @@
 
 #include "core/base/check.hpp"
 #include "core/describe/text.hpp"
-#include "simulator/checkers/ending.hpp"
-#include "simulator/checkers/unplaced.hpp"
-#include "simulator/expect/expectations.hpp"
-#include "simulator/faults/director.hpp"
+#include "simulator/drive/expect/expectations.hpp"
+#include "simulator/drive/faults/director.hpp"
+#include "simulator/drive/workload/generated.hpp"
+#include "simulator/drive/workload/own_jobs.hpp"
+#include "simulator/drive/workload/registers.hpp"
 #include "simulator/report/narrator.hpp"
 #include "simulator/report/recorder.hpp"
 #include "simulator/report/trace.hpp"
+#include "simulator/rules/cluster/ending.hpp"
+#include "simulator/rules/cluster/unplaced.hpp"
 #include "simulator/run/scripts.hpp"
 #include "simulator/scenario/swarm.hpp"
-#include "simulator/workload/generated.hpp"
-#include "simulator/workload/own_jobs.hpp"
-#include "simulator/workload/registers.hpp"
 
 namespace simulator {
 namespace {

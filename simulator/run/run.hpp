@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "simulator/checkers/placements.hpp"
-#include "simulator/checkers/watch.hpp"
-#include "simulator/faults/operation.hpp"
+#include "simulator/drive/faults/operation.hpp"
 #include "simulator/report/timeline.hpp"
+#include "simulator/rules/cluster/placements.hpp"
+#include "simulator/rules/watch/watch.hpp"
 #include "simulator/scenario/scenario.hpp"
 
 namespace simulator {

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "core/base/glob.hpp"
-#include "simulator/generated/behaviour.hpp"
-#include "simulator/workload/own_jobs.hpp"
+#include "simulator/drive/generated/behaviour.hpp"
+#include "simulator/drive/workload/own_jobs.hpp"
 
 namespace simulator {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "simulator/cluster/cluster.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator {
 

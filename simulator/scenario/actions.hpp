@@ -1,4 +1,4 @@
-// What a timeline or a nemesis does: one struct an action. simulator/faults carries them out, a file a family.
+// What a timeline or a nemesis does: one struct an action. simulator/drive/faults carries them out, a file a family.
 #pragma once
 
 #include <cstdint>

@@ -10,7 +10,7 @@
 
 #include "core/jobspec/jobspec.hpp"
 #include "core/scheduler/constraint.hpp"
-#include "simulator/coverage/coverage.hpp"
+#include "simulator/rules/coverage/coverage.hpp"
 #include "simulator/scenario/cli_words.hpp"
 #include "simulator/scenario/rules.hpp"
 #include "simulator/scenario/settings.hpp"

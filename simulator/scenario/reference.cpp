@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "simulator/coverage/coverage.hpp"
+#include "simulator/rules/coverage/coverage.hpp"
 #include "simulator/scenario/condition.hpp"
 #include "simulator/scenario/happening.hpp"
 #include "simulator/scenario/language.hpp"

@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "simulator/generated/mix.hpp"
+#include "simulator/drive/generated/mix.hpp"
 #include "simulator/scenario/cli_words.hpp"
 #include "simulator/scenario/language.hpp"
 #include "simulator/scenario/swarm.hpp"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 
-#include "simulator/coverage/coverage.hpp"
+#include "simulator/rules/coverage/coverage.hpp"
 
 namespace simulator {
 namespace {

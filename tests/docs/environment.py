@@ -9,7 +9,7 @@ import re
 # A name that is passed to one of the functions that read the environment, or that stands in a list of such names.
 _READ = re.compile(r'(?:getenv|variable|environment\.find|\bread|\bset)\(\s*"([A-Z][A-Z0-9_]+)"')
 _LISTED = re.compile(r'"((?:NOMAD|CONSUL|VAULT|AWS|ARM|AZURE|GCE|GOOGLE|NOTIFY|WATCHDOG)_[A-Z0-9_]+)"')
-_SEARCHES = ((_READ, ("agent", "io-real", "core/drivers", "simulator/commands")),
+_SEARCHES = ((_READ, ("agent", "io-real", "core/drivers", "simulator/tools/commands")),
              (_LISTED, ("agent", "io-real/loop", "core/agent/discovery")))
 # A shell's completion or the agent itself sets these.
 _INTERNAL = {"COMP_LINE", "COMP_POINT", "GRPC_TIMEOUT"}

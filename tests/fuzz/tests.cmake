@@ -80,8 +80,8 @@ nomad_fuzzer(connect input/connect_fuzz.cpp LIBRARIES core_consul core_jobspec
 nomad_fuzzer(record input/record_fuzz.cpp LIBRARIES io_real_host
   INSTRUMENT io-real/host/tasks/task_record.cpp)
 nomad_fuzzer(archive input/archive_fuzz.cpp LIBRARIES core_server core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB
-  INSTRUMENT core/server/archive.cpp core/server/archive_files.cpp core/server/gzip_reader.cpp core/server/entries.cpp core/server/snapshots.cpp
-    core/server/tar.cpp core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp
+  INSTRUMENT core/server/archive/archive.cpp core/server/archive/archive_files.cpp core/server/archive/gzip_reader.cpp core/server/consensus/entries.cpp core/server/consensus/snapshots.cpp
+    core/server/archive/tar.cpp core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp
   BELOW core_state core_storage core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB OPTIONS -O0)
 nomad_fuzzer(migration input/migration_fuzz.cpp LIBRARIES core_jobspec core_migration
   INSTRUMENT core/migration/*.cpp core/jobspec/nomad_form.cpp core/wire/serf/msgpack.cpp

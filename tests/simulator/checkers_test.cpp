@@ -2,16 +2,16 @@
 #include <gtest/gtest.h>
 
 #include "made_up_server.hpp"
-#include "simulator/checkers/complete.hpp"
-#include "simulator/checkers/durable.hpp"
-#include "simulator/checkers/elect.hpp"
-#include "simulator/checkers/history.hpp"
-#include "simulator/checkers/immutable.hpp"
-#include "simulator/checkers/log_match.hpp"
-#include "simulator/checkers/mono.hpp"
-#include "simulator/checkers/prefix.hpp"
-#include "simulator/checkers/quorum.hpp"
-#include "simulator/checkers/state_hash.hpp"
+#include "simulator/rules/raft/complete.hpp"
+#include "simulator/rules/raft/durable.hpp"
+#include "simulator/rules/raft/elect.hpp"
+#include "simulator/rules/raft/history.hpp"
+#include "simulator/rules/raft/immutable.hpp"
+#include "simulator/rules/raft/log_match.hpp"
+#include "simulator/rules/raft/mono.hpp"
+#include "simulator/rules/raft/prefix.hpp"
+#include "simulator/rules/raft/quorum.hpp"
+#include "simulator/rules/raft/state_hash.hpp"
 #include "tests/simulator/kept_disk.hpp"
 
 namespace simulator::checkers {

@@ -3,11 +3,11 @@
 #include <gtest/gtest.h>
 
 #include "made_up_server.hpp"
-#include "simulator/checkers/electable.hpp"
-#include "simulator/checkers/no_false.hpp"
-#include "simulator/checkers/node_state.hpp"
-#include "simulator/checkers/rate.hpp"
-#include "simulator/checkers/steady.hpp"
+#include "simulator/rules/cluster/node_state.hpp"
+#include "simulator/rules/gossip/no_false.hpp"
+#include "simulator/rules/gossip/rate.hpp"
+#include "simulator/rules/raft/electable.hpp"
+#include "simulator/rules/raft/steady.hpp"
 
 namespace simulator::checkers {
 namespace {

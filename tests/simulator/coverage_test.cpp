@@ -1,4 +1,4 @@
-#include "simulator/coverage/coverage.hpp"
+#include "simulator/rules/coverage/coverage.hpp"
 
 #include <filesystem>
 #include <fstream>

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "core/storage/wal.hpp"
-#include "simulator/checkers/durable_log.hpp"
+#include "simulator/rules/raft/durable_log.hpp"
 
 namespace simulator::checkers {
 namespace {

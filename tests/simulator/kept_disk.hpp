@@ -4,7 +4,7 @@
 #include "core/storage/frame.hpp"
 #include "io-sim/disk.hpp"
 #include "made_up_server.hpp"
-#include "simulator/checkers/durable_log.hpp"
+#include "simulator/rules/raft/durable_log.hpp"
 
 namespace simulator::checkers {
 

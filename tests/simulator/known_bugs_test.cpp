@@ -16,7 +16,7 @@
 
 #include "simulator/mutants/hunts.hpp"
 #include "simulator/mutants/known_bugs.hpp"
-#include "simulator/promises/promises.hpp"
+#include "simulator/rules/jobs/promises.hpp"
 #include "simulator/search/hunt.hpp"
 #include "tests/simulator/program.hpp"
 #include "tests/simulator/scenario_files.hpp"

@@ -1,5 +1,5 @@
 // LIN: the linear check with versions, the exact search without them, and the one against the other.
-#include "simulator/checkers/linear.hpp"
+#include "simulator/rules/api/linear.hpp"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
-#include "simulator/checkers/linear_search.hpp"
+#include "simulator/rules/api/linear_search.hpp"
 
 namespace simulator::checkers {
 namespace {

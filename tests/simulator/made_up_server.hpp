@@ -8,7 +8,7 @@
 
 #include "core/raft/raft.hpp"
 #include "core/state/state.hpp"
-#include "simulator/checkers/checker.hpp"
+#include "simulator/rules/checker.hpp"
 
 namespace simulator::checkers {
 

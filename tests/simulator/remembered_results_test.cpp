@@ -1,6 +1,6 @@
 // Tests that simulated servers share a cached result only if each would have computed the same result. run_test.cpp
 // checks that sharing does not change whole runs.
-#include "simulator/cluster/remembered_results.hpp"
+#include "simulator/worlds/cluster/remembered_results.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -9,7 +9,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/server/snapshots.hpp"
+#include "core/server/consensus/snapshots.hpp"
 
 namespace simulator {
 namespace {

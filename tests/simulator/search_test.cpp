@@ -12,7 +12,6 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
-#include "simulator/commands/progress.hpp"
 #include "simulator/run/difference.hpp"
 #include "simulator/search/ddmin.hpp"
 #include "simulator/search/hunt.hpp"
@@ -20,6 +19,7 @@
 #include "simulator/search/packing.hpp"
 #include "simulator/search/purposes.hpp"
 #include "simulator/search/slim.hpp"
+#include "simulator/tools/commands/progress.hpp"
 #include "tests/support/paths.hpp"
 
 namespace simulator::search {

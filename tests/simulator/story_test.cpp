@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "simulator/cluster/fiber.hpp"
+#include "simulator/worlds/cluster/fiber.hpp"
 #include "tests/simulator/told.hpp"
 
 namespace simulator {

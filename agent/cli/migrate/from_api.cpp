@@ -14,7 +14,7 @@
 #include "core/base/check.hpp"
 #include "core/base/function_ref.hpp"
 #include "core/describe/json.hpp"
-#include "core/server/row_limits.hpp"
+#include "core/server/requests/row_limits.hpp"
 #include "core/state/restore.hpp"
 
 namespace agent::cli::migrate {

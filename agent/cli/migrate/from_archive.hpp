@@ -6,7 +6,7 @@
 
 #include "agent/cli/migrate/findings.hpp"
 #include "core/cron/time_zones.hpp"
-#include "core/server/gzip_reader.hpp"
+#include "core/server/archive/gzip_reader.hpp"
 
 namespace agent::cli::migrate {
 

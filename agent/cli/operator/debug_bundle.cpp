@@ -8,7 +8,7 @@
 
 #include "agent/cli/files.hpp"
 #include "core/describe/hash.hpp"
-#include "core/server/tar.hpp"
+#include "core/server/archive/tar.hpp"
 
 namespace agent::cli {
 namespace {

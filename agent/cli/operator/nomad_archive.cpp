@@ -10,7 +10,7 @@
 #include "core/migration/hand_over.hpp"
 #include "core/migration/read.hpp"
 #include "core/migration/write.hpp"
-#include "core/server/snapshots.hpp"
+#include "core/server/consensus/snapshots.hpp"
 
 namespace agent::cli {
 namespace {

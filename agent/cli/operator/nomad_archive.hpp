@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "agent/cli/call.hpp"
-#include "core/server/archive_files.hpp"
+#include "core/server/archive/archive_files.hpp"
 
 namespace agent::cli {
 

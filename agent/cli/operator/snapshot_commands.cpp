@@ -14,8 +14,8 @@
 #include "core/api/search/filter.hpp"
 #include "core/migration/hand_over.hpp"
 #include "core/migration/read.hpp"
-#include "core/server/archive_files.hpp"
-#include "core/server/snapshots.hpp"
+#include "core/server/archive/archive_files.hpp"
+#include "core/server/consensus/snapshots.hpp"
 #include "core/state/restore.hpp"
 
 namespace agent::cli {

@@ -9,7 +9,7 @@
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
 #include "core/raft/configuration.hpp"
-#include "core/server/entries.hpp"
+#include "core/server/consensus/entries.hpp"
 
 namespace agent::cli {
 namespace {

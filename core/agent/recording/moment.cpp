@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "core/server/entries.hpp"
-#include "core/server/snapshots.hpp"
+#include "core/server/consensus/entries.hpp"
+#include "core/server/consensus/snapshots.hpp"
 
 namespace core::agent {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/server/membership.hpp"
+#include "core/server/membership/membership.hpp"
 
 namespace core::agent {
 namespace {

@@ -9,7 +9,7 @@
 #include "core/client/services/check.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
-#include "core/server/membership.hpp"
+#include "core/server/membership/membership.hpp"
 
 namespace core::agent {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/crypto/token.hpp"
-#include "core/server/membership.hpp"
+#include "core/server/membership/membership.hpp"
 
 namespace core::agent {
 namespace {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "core/server/membership.hpp"
+#include "core/server/membership/membership.hpp"
 
 namespace core::agent {
 namespace {

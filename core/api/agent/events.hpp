@@ -4,7 +4,7 @@
 #include <string>
 
 #include "core/api/api.hpp"
-#include "core/server/event_log.hpp"
+#include "core/server/requests/event_log.hpp"
 
 namespace core::api {
 

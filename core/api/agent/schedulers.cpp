@@ -1,5 +1,5 @@
 // Routes for a server's scheduler workers: their number and the job types they handle.
-#include "core/server/scheduler_workers.hpp"
+#include "core/server/leader/scheduling/scheduler_workers.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -11,7 +11,7 @@
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/describe/json.hpp"
-#include "core/server/rollback.hpp"
+#include "core/server/leader/rollback.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {

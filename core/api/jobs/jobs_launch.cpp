@@ -9,7 +9,7 @@
 #include "core/api/routes.hpp"
 #include "core/base/base64.hpp"
 #include "core/base/snappy.hpp"
-#include "core/server/launches.hpp"
+#include "core/server/leader/launches.hpp"
 #include "core/state/dispatch.hpp"
 
 namespace core::api {

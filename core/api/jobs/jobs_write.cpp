@@ -23,9 +23,9 @@
 #include "core/jobspec/canonicalize.hpp"
 #include "core/jobspec/connect.hpp"
 #include "core/model/consul_wish.hpp"
-#include "core/server/dry_run.hpp"
-#include "core/server/launches.hpp"
-#include "core/server/row_limits.hpp"
+#include "core/server/leader/launches.hpp"
+#include "core/server/requests/dry_run.hpp"
+#include "core/server/requests/row_limits.hpp"
 #include "core/state/spec.hpp"
 
 namespace core::api {

@@ -16,7 +16,7 @@
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
 #include "core/jobspec/support.hpp"
-#include "core/server/row_limits.hpp"
+#include "core/server/requests/row_limits.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {

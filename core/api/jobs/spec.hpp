@@ -12,7 +12,7 @@
 #include "core/base/budget.hpp"
 #include "core/base/rng.hpp"
 #include "core/model/plan.hpp"
-#include "core/server/job_limits.hpp"
+#include "core/server/requests/job_limits.hpp"
 
 namespace core::api {
 

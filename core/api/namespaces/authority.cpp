@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/api/routes.hpp"
-#include "core/server/shared_rows.hpp"
+#include "core/server/leader/shared_rows.hpp"
 
 namespace core::api {
 

@@ -14,7 +14,7 @@ std::string authoritative_region(const View& view);
 /// Whether the request writes or deletes a global token, including by login.
 bool is_about_global_token(const Call& call);
 
-/// Serves all global objects to servers in other regions (core/server/shared_rows.hpp).
+/// Serves all global objects to servers in other regions (core/server/leader/shared_rows.hpp).
 Outcome shared_rows(Call& call);
 
 }  // namespace core::api

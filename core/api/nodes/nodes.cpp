@@ -5,8 +5,8 @@
 
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
-#include "core/server/evaluations.hpp"
-#include "core/server/node_leave.hpp"
+#include "core/server/leader/node_leave.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {

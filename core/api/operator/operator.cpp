@@ -6,8 +6,8 @@
 
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
-#include "core/server/archive.hpp"
-#include "core/server/garbage.hpp"
+#include "core/server/archive/archive.hpp"
+#include "core/server/leader/garbage.hpp"
 
 namespace core::api {
 

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 #include "core/api/volumes/routes.hpp"
 #include "core/api/volumes/steps.hpp"
-#include "core/server/csi_claims.hpp"
+#include "core/server/leader/csi_claims.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api::volumes {

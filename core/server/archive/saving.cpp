@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/server/archive.hpp"
+#include "core/server/archive/archive.hpp"
 
 namespace core::server {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "core/server/consensus.hpp"
+#include "core/server/consensus/consensus.hpp"
 #include "core/server/turn.hpp"
 
 namespace core::server {

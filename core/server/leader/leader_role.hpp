@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/server/leadership.hpp"
+#include "core/server/leader/leadership.hpp"
 #include "core/server/start/cluster_identity.hpp"
 
 namespace core::server {

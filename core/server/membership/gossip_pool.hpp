@@ -7,7 +7,7 @@
 #include <string>
 
 #include "core/server/consensus/replica.hpp"
-#include "core/server/membership.hpp"
+#include "core/server/membership/membership.hpp"
 
 namespace core::server {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/server/predecessors.hpp"
+#include "core/server/leader/predecessors.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "core/wire/rpc/framing.hpp"
 

@@ -45,7 +45,7 @@ struct Observed {
 };
 BOOST_DESCRIBE_STRUCT(Observed, (), (term, leads, id, last_index, commit_index, commit_term, applied, state_hash))
 
-/// A server's state follows, in so many chunks (core/server/snapshots.hpp).
+/// A server's state follows, in so many chunks (core/server/consensus/snapshots.hpp).
 struct Checkpoint {
   std::uint64_t commit_index = 0;
   std::uint64_t state_hash = 0;

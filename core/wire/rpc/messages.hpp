@@ -200,7 +200,7 @@ struct RaftCarried {
   std::string to;
   raft::Message message;
   std::string cluster{};  // that the sender's log belongs to; empty: not named yet, or by the first release
-  // With vote messages: the last committed entry that the sender holds (core/server/commit_witness.hpp).
+  // With vote messages: the last committed entry that the sender holds (core/server/consensus/commit_witness.hpp).
   std::uint64_t committed_term = 0;
   std::uint64_t committed_index = 0;
 };

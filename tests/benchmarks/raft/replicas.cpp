@@ -29,7 +29,7 @@
 #include <fmt/format.h>
 
 #include "core/agent/rpc/transport.hpp"
-#include "core/server/consensus.hpp"
+#include "core/server/consensus/consensus.hpp"
 #include "core/world/machine.hpp"
 #include "io-real/loop/loop.hpp"
 #include "tests/benchmarks/raft/floor.hpp"

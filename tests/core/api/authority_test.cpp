@@ -1,5 +1,5 @@
 // Tests which requests go to the authoritative region, and the data that other regions replicate from it.
-#include "core/server/shared_rows.hpp"
+#include "core/server/leader/shared_rows.hpp"
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {

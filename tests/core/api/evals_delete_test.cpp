@@ -1,5 +1,5 @@
 // Tests for deleting evaluations.
-#include "core/server/garbage.hpp"
+#include "core/server/leader/garbage.hpp"
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {

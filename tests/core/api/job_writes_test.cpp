@@ -5,8 +5,8 @@
 #include <functional>
 #include <string_view>
 
-#include "core/server/deployments.hpp"
-#include "core/server/launches.hpp"
+#include "core/server/leader/deployments.hpp"
+#include "core/server/leader/launches.hpp"
 #include "tests/core/api/fixture.hpp"
 #include "tests/core/server/duty_bench.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "core/keyring/items.hpp"
 #include "core/keyring/root_keys.hpp"
-#include "core/server/keyring.hpp"
+#include "core/server/leader/keyring.hpp"
 #include "tests/core/api/fixture.hpp"
 #include "tests/core/server/duty_bench.hpp"
 

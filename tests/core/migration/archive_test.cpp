@@ -21,7 +21,7 @@
 #include "core/migration/write.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/scheduler.hpp"
-#include "core/server/garbage.hpp"
+#include "core/server/leader/garbage.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/spec.hpp"
 #include "tests/support/paths.hpp"

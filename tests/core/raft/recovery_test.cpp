@@ -1,11 +1,11 @@
 // peers.json over Raft itself: the quorum is gone for good, some disks are left, and the servers that read them hold by
-// every invariant from then on (core/server/peers_file.hpp).
+// every invariant from then on (core/server/start/peers_file.hpp).
 #include <algorithm>
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "core/server/peers_file.hpp"
+#include "core/server/start/peers_file.hpp"
 #include "simulator/property/raft_cluster.hpp"
 
 namespace {

@@ -5,9 +5,9 @@
 
 #include <zlib.h>
 
-#include "core/server/archive_files.hpp"
-#include "core/server/snapshots.hpp"
-#include "core/server/tar.hpp"
+#include "core/server/archive/archive_files.hpp"
+#include "core/server/archive/tar.hpp"
+#include "core/server/consensus/snapshots.hpp"
 
 namespace tests {
 namespace {

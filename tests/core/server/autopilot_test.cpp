@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <rapidcheck/gtest.h>
 
-#include "core/server/autopilot.hpp"
+#include "core/server/membership/autopilot.hpp"
 #include "tests/support/script.hpp"
 
 namespace tests {

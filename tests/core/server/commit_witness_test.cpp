@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <map>
 
-#include "core/server/commit_witness.hpp"
-#include "core/server/consensus.hpp"
+#include "core/server/consensus/commit_witness.hpp"
+#include "core/server/consensus/consensus.hpp"
 
 namespace tests {
 namespace {

@@ -1,8 +1,8 @@
 // A long-running allocation is treated as failed if it completes because its poststart leader task exits.
 #include <gtest/gtest.h>
 
-#include "core/server/evaluations.hpp"
-#include "core/server/garbage.hpp"
+#include "core/server/leader/garbage.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
 #include "tests/core/scheduler/web_job.hpp"
 
 namespace tests::completed_service {

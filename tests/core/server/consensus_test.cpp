@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/server/consensus.hpp"
+#include "core/server/consensus/consensus.hpp"
 
 namespace tests {
 namespace {

@@ -1,5 +1,5 @@
 // Tests the deployment watcher with the real scheduler and a state that commits immediately.
-#include "core/server/deployments.hpp"
+#include "core/server/leader/deployments.hpp"
 
 #include <utility>
 

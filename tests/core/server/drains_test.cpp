@@ -1,5 +1,5 @@
 // Tests the order, parallelism and completion of node drains.
-#include "core/server/drains.hpp"
+#include "core/server/leader/drains.hpp"
 
 #include <algorithm>
 

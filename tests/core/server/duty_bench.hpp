@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/server/duty.hpp"
+#include "core/server/leader/duty.hpp"
 #include "tests/core/scheduler/world.hpp"
 
 namespace tests {

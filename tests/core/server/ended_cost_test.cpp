@@ -3,12 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include "core/server/evaluations.hpp"
-#include "core/server/garbage.hpp"
-#include "core/server/launches.hpp"
-#include "core/server/missed_evaluations.hpp"
+#include "core/server/leader/garbage.hpp"
+#include "core/server/leader/launches.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/server/leader/scheduling/missed_evaluations.hpp"
+#include "core/server/leader/scheduling/scheduling.hpp"
 #include "core/server/requests/alloc_waits.hpp"
-#include "core/server/scheduling.hpp"
 #include "tests/core/server/duty_bench.hpp"
 
 namespace tests::ended_cost {

@@ -3,9 +3,9 @@
 
 #include "core/describe/compare.hpp"
 #include "core/jobspec/jobspec.hpp"
-#include "core/server/archive.hpp"
-#include "core/server/entries.hpp"
-#include "core/server/snapshots.hpp"
+#include "core/server/archive/archive.hpp"
+#include "core/server/consensus/entries.hpp"
+#include "core/server/consensus/snapshots.hpp"
 #include "core/storage/snapshots.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 

@@ -3,8 +3,8 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
-#include "core/server/blocked_evals.hpp"
-#include "core/server/eval_broker.hpp"
+#include "core/server/leader/scheduling/blocked_evals.hpp"
+#include "core/server/leader/scheduling/eval_broker.hpp"
 
 namespace tests {
 namespace {

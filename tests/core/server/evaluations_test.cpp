@@ -1,11 +1,11 @@
 // Tests which node and allocation changes create an evaluation.
-#include "core/server/evaluations.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
 
 #include <gtest/gtest.h>
 
-#include "core/server/garbage.hpp"
-#include "core/server/missed_evaluations.hpp"
-#include "core/server/scheduling.hpp"
+#include "core/server/leader/garbage.hpp"
+#include "core/server/leader/scheduling/missed_evaluations.hpp"
+#include "core/server/leader/scheduling/scheduling.hpp"
 #include "tests/core/server/duty_bench.hpp"
 
 namespace {

@@ -8,9 +8,9 @@
 #include <gtest/gtest.h>
 
 #include "core/describe/json.hpp"
-#include "core/server/archive.hpp"
-#include "core/server/entries.hpp"
-#include "core/server/snapshots.hpp"
+#include "core/server/archive/archive.hpp"
+#include "core/server/consensus/entries.hpp"
+#include "core/server/consensus/snapshots.hpp"
 #include "tests/support/paths.hpp"
 
 namespace tests {

@@ -1,11 +1,11 @@
 // Tests for garbage collection.
-#include "core/server/garbage.hpp"
+#include "core/server/leader/garbage.hpp"
 
 #include <algorithm>
 
 #include <gtest/gtest.h>
 
-#include "core/server/event_log.hpp"
+#include "core/server/requests/event_log.hpp"
 #include "tests/core/scheduler/world.hpp"
 
 namespace {

@@ -4,7 +4,7 @@
 #include "core/keyring/identities.hpp"
 #include "core/keyring/node_identities.hpp"
 #include "core/keyring/root_keys.hpp"
-#include "core/server/nodes.hpp"
+#include "core/server/leader/nodes.hpp"
 #include "tests/core/server/duty_bench.hpp"
 
 namespace tests::introductions {

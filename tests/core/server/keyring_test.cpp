@@ -1,11 +1,11 @@
 // Tests the leader's handling of root keys and variable locks, with a state that commits immediately.
-#include "core/server/keyring.hpp"
+#include "core/server/leader/keyring.hpp"
 
 #include <gtest/gtest.h>
 
 #include "core/keyring/items.hpp"
 #include "core/keyring/root_keys.hpp"
-#include "core/server/variable_locks.hpp"
+#include "core/server/leader/variable_locks.hpp"
 
 namespace core::server {
 namespace {

@@ -1,5 +1,5 @@
 // Tests the launch times and child jobs of periodic jobs.
-#include "core/server/launches.hpp"
+#include "core/server/leader/launches.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "core/server/node_leave.hpp"
+#include "core/server/leader/node_leave.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "core/keyring/root_keys.hpp"
-#include "core/server/nodes.hpp"
+#include "core/server/leader/nodes.hpp"
 #include "tests/core/server/duty_bench.hpp"
 
 namespace tests::node_signatures {

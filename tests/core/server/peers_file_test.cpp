@@ -1,7 +1,7 @@
 // peers.json, and what becomes of the configurations of a log when it was used.
 #include <gtest/gtest.h>
 
-#include "core/server/peers_file.hpp"
+#include "core/server/start/peers_file.hpp"
 
 namespace tests {
 namespace {

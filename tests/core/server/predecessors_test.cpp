@@ -1,8 +1,8 @@
-#include "core/server/predecessors.hpp"
+#include "core/server/leader/predecessors.hpp"
 
 #include <gtest/gtest.h>
 
-#include "core/server/evaluations.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
 #include "tests/core/scheduler/world.hpp"
 
 namespace {

@@ -1,5 +1,5 @@
 // Tests nodes whose plans are repeatedly rejected.
-#include "core/server/rejections.hpp"
+#include "core/server/leader/scheduling/rejections.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Tests which version a job reverts to when its deployment fails.
-#include "core/server/rollback.hpp"
+#include "core/server/leader/rollback.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,10 +2,10 @@
 #include <gtest/gtest.h>
 
 #include "core/base/utf8.hpp"
-#include "core/server/archive.hpp"
-#include "core/server/entries.hpp"
-#include "core/server/row_limits.hpp"
-#include "core/server/snapshots.hpp"
+#include "core/server/archive/archive.hpp"
+#include "core/server/consensus/entries.hpp"
+#include "core/server/consensus/snapshots.hpp"
+#include "core/server/requests/row_limits.hpp"
 #include "core/state/limits.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 

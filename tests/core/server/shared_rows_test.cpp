@@ -1,5 +1,5 @@
 // Tests the replication of shared objects between regions.
-#include "core/server/shared_rows.hpp"
+#include "core/server/leader/shared_rows.hpp"
 
 #include <map>
 #include <string>
@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "core/server/entries.hpp"
+#include "core/server/consensus/entries.hpp"
 
 namespace core::server {
 namespace {

@@ -1,7 +1,7 @@
 // Snapshots that are made and received at once, over a disk that answers when it likes.
 #include <gtest/gtest.h>
 
-#include "core/server/snapshotting.hpp"
+#include "core/server/consensus/snapshotting.hpp"
 
 namespace tests {
 namespace {

@@ -1,4 +1,4 @@
-#include "core/server/twins.hpp"
+#include "core/server/membership/twins.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Tests when the leader expires and releases a variable's lock.
-#include "core/server/variable_locks.hpp"
+#include "core/server/leader/variable_locks.hpp"
 
 #include <gtest/gtest.h>
 

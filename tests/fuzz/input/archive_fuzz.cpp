@@ -8,9 +8,9 @@
 
 #include <fmt/format.h>
 
-#include "core/server/archive.hpp"
-#include "core/server/snapshots.hpp"
-#include "core/server/tar.hpp"
+#include "core/server/archive/archive.hpp"
+#include "core/server/archive/tar.hpp"
+#include "core/server/consensus/snapshots.hpp"
 #include "core/storage/snapshots.hpp"
 
 namespace {

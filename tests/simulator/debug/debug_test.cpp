@@ -6,9 +6,9 @@
 
 #include <gtest/gtest.h>
 
-#include "simulator/debug/channel.hpp"
-#include "simulator/debug/node_state.hpp"
-#include "simulator/debug/request.hpp"
+#include "simulator/tools/debug/channel.hpp"
+#include "simulator/tools/debug/node_state.hpp"
+#include "simulator/tools/debug/request.hpp"
 #include "tests/simulator/program.hpp"
 #include "tests/support/paths.hpp"
 

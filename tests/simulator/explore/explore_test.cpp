@@ -5,8 +5,8 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
-#include "simulator/explore/explorer.hpp"
 #include "simulator/mutants/known_bugs.hpp"
+#include "simulator/search/explore/explorer.hpp"
 
 namespace simulator::explore {
 namespace {

@@ -3,7 +3,7 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
-#include "simulator/quick/history.hpp"
+#include "simulator/worlds/leader/history.hpp"
 
 namespace simulator::quick {
 namespace {

@@ -1,6 +1,6 @@
 // Three servers of a simulated world, recorded as daemons are: what they did holds; recordings that were doctored so
 // that each agent alone does what its recording says fall together.
-#include "simulator/records/checks.hpp"
+#include "simulator/tools/records/checks.hpp"
 
 #include <functional>
 #include <map>

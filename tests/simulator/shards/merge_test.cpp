@@ -5,8 +5,8 @@
 #include <fmt/ranges.h>
 
 #include "simulator/search/packing.hpp"
-#include "simulator/shards/ledger.hpp"
-#include "simulator/shards/messages.hpp"
+#include "simulator/search/shards/ledger.hpp"
+#include "simulator/search/shards/messages.hpp"
 
 namespace simulator::shards {
 namespace {

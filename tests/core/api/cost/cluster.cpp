@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/api/admission.hpp"
-#include "core/server/entries.hpp"
+#include "core/server/consensus/entries.hpp"
 #include "core/state/limits.hpp"
 
 namespace core::api::tests {

@@ -9,8 +9,8 @@
 #include <rapidcheck.h>
 
 #include "core/describe/compare.hpp"
-#include "core/server/archive.hpp"
-#include "core/server/snapshots.hpp"
+#include "core/server/archive/archive.hpp"
+#include "core/server/consensus/snapshots.hpp"
 #include "core/state/limits.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "tests/core/api/cost/cluster.hpp"

@@ -1,0 +1,250 @@
+#include "core/server/leader/deployments.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "core/scheduler/progress.hpp"
+#include "core/scheduler/reschedule.hpp"
+#include "core/server/leader/rollback.hpp"
+#include "core/state/holds.hpp"
+
+namespace core::server {
+namespace {
+
+namespace text = model::deployment_text;
+
+// Returns the allocation's deployment health. A failed allocation without a health status counts as unhealthy, because
+// clients report no health for an allocation that fails during an in-place update.
+std::optional<bool> health_of(const model::Allocation& alloc) {
+  if (alloc.deployment_status && alloc.deployment_status->healthy) return alloc.deployment_status->healthy;
+  return scheduler::counts_as_failed(alloc) ? std::optional(false) : std::nullopt;
+}
+
+bool has_restarted(const model::Allocation& alloc) {
+  return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.restarts > 0; });
+}
+
+/// Returns the groups that are complete or whose canaries are ready for promotion.
+std::set<std::string> done_groups(const state::State& state, const model::Deployment& deployment,
+                                  const model::Job& job) {
+  std::map<std::string_view, std::vector<const model::Allocation*>> by_group;
+  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    by_group[alloc->task_group].push_back(alloc.get());
+    return true;
+  });
+  std::set<std::string> done;
+  for (const auto& [name, group] : deployment.task_groups) {
+    // scheduler::Progress counts instances by index, which system allocations lack, so use only the deployment's
+    // counters for them.
+    const bool counts_nodes = job.type == "system" && (group.promoted || group.desired_canaries == 0);
+    if (group.is_done() && (counts_nodes || scheduler::Progress(deployment.id, by_group[name]).is_done(group)))
+      done.insert(name);
+  }
+  return done;
+}
+
+}  // namespace
+
+/// The actions that a deployment's allocations require.
+struct Deployments::Sight {
+  bool fails = false;
+  bool rolls_back = false;
+  std::vector<std::string> to_replace;  // unhealthy allocations that may be rescheduled
+  // the latest index at which an allocation became healthy or recovered from a restart
+  std::uint64_t healthy_since = 0;
+};
+
+void Deployments::begin(Now now, Effects&) {
+  leader_.state().deployments("", [&](const state::Ref<model::Deployment>& deployment) {
+    if (deployment->active()) look_at(deployment->id, now.instant);
+    return true;
+  });
+}
+
+void Deployments::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
+  // Releasing a job that was not held changes no rows, and must not restart its progress deadline.
+  const auto* const hold = base::get_if<state::HoldJob>(&command);
+  if (hold != nullptr && !hold->held && result.error.empty() && !result.touched.empty()) note_release(now, *hold);
+  for (const state::Touched& row : result.touched) {
+    if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);
+    if (row.table != state::Table::allocs || setbacks_.empty()) continue;
+    // The deployment's row does not change when a healthy allocation stops or returns, or when one fails without a
+    // health status.
+    const auto alloc = leader_.state().alloc(row.key);
+    if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) && health_of(*alloc).has_value())
+      look_at(alloc->deployment_id, now.instant + gathering_window);
+  }
+}
+
+void Deployments::note_release(Now now, const state::HoldJob& release) {
+  const auto deployment = leader_.state().latest_deployment(release.namespace_, release.job_id);
+  if (deployment == nullptr || !deployment->active()) return;
+  released_at_[deployment->id] = now.wall;
+  look_at(deployment->id, now.instant + gathering_window);
+}
+
+void Deployments::look_at(const std::string& id, Instant when) {
+  const auto [place, fresh] = due_.emplace(id, when);
+  if (!fresh) place->second = std::min(place->second, when);
+}
+
+Instant Deployments::deadline() const {
+  Instant next = Instant::never();
+  for (const auto& [id, when] : due_)
+    if (!proposing_.contains(id)) next = std::min(next, when);
+  return next;
+}
+
+void Deployments::wake(Now now, Effects& effects) {
+  std::vector<std::string> due;
+  for (const auto& [id, when] : due_)
+    if (when <= now.instant && !proposing_.contains(id)) due.push_back(id);
+  for (const std::string& id : due) {
+    due_.erase(id);
+    const auto deployment = leader_.state().deployment(id);
+    if (deployment != nullptr && deployment->active()) {
+      look(now, *deployment, effects);
+    } else {
+      setbacks_.erase(id);
+      released_at_.erase(id);
+    }
+  }
+}
+
+void Deployments::look(Now now, const model::Deployment& deployment, Effects& effects) {
+  const auto job = leader_.state().job(deployment.namespace_, deployment.job_id);
+  // The scheduler cancels deployments whose job was deleted, stopped or updated.
+  if (job == nullptr || job->stop || job->version != deployment.job_version ||
+      job->create_index != deployment.job_create_index)
+    return;
+  // A held job gets no placements and cannot make progress. Releasing it restarts the deadline.
+  if (state::is_held(leader_.state(), *job)) return;
+  const Sight sight = sight_of(now, deployment, *job);
+  if (sight.fails) return fail(now, deployment, text::unhealthy, sight.rolls_back, effects);
+
+  if (deployment.status == model::DeploymentStatus::paused) {
+    setbacks_.erase(deployment.id);
+  } else {
+    const std::set<std::string> done = done_groups(leader_.state(), deployment, *job);
+    WallTime timeout;
+    bool rolls_back = false;
+    for (const auto& [name, group] : deployment.task_groups) {
+      WallTime due = progress_due(now, deployment, name, done.contains(name));
+      if (!due.is_set()) continue;
+      if (const auto released = released_at_.find(deployment.id); released != released_at_.end())
+        due = std::max(due, released->second + group.progress_deadline);
+      if (!timeout.is_set() || due < timeout) timeout = due;
+      rolls_back |= group.auto_revert;
+    }
+    if (timeout.is_set() && timeout <= now.wall) return fail(now, deployment, text::no_progress, rolls_back, effects);
+    if (timeout.is_set()) look_at(deployment.id, now.instant + std::min(timeout - now.wall, longest_wait));
+  }
+
+  const bool all_canaries = std::ranges::all_of(deployment.task_groups, [&](const auto& group) {
+    const auto healthy = std::ranges::count_if(group.second.placed_canaries, [&](const std::string& id) {
+      const auto alloc = leader_.state().alloc(id);
+      return alloc != nullptr && alloc->serves() && scheduler::was_healthy(*alloc);
+    });
+    return healthy >= group.second.desired_canaries;
+  });
+  if (deployment.promotes_itself() && all_canaries) {
+    log(effects, world::LogLevel::info, "nomad.deployments_watcher", "promoting canaries",
+        {{"deployment_id", deployment.id}, {"job", job->id}});
+    return propose(
+        now, deployment.id,
+        state::PromoteDeployment{deployment.id, {}, evaluation_of(deployment, *job, now, leader_.rng()), now.wall},
+        effects);
+  }
+  if (sight.to_replace.empty() && has_been_evaluated_since(*job, sight.healthy_since)) return;
+  state::UpdateDesiredTransition command;
+  command.time = now.wall;
+  for (const std::string& id : sight.to_replace) command.transitions[id].reschedule = true;
+  command.evals = {evaluation_of(deployment, *job, now, leader_.rng())};
+  propose(now, deployment.id, std::move(command), effects);
+}
+
+WallTime Deployments::progress_due(Now now, const model::Deployment& deployment, const std::string& name,
+                                   bool is_done) {
+  const model::DeploymentState& group = deployment.task_groups.at(name);
+  std::map<std::string, WallTime>& setbacks = setbacks_[deployment.id];
+  if (is_done) setbacks.erase(name);
+  if (is_done || group.progress_deadline <= Duration{}) return {};
+  // `require_progress_by` is set at the first placement. Until then, measure the deadline from the deployment's
+  // creation.
+  if (!group.require_progress_by.is_set()) return WallTime{deployment.create_time} + group.progress_deadline;
+  if (!group.is_done()) return group.require_progress_by;
+  // A canary may exit after waiting days for promotion, so its replacement gets a full deadline.
+  const WallTime setback = setbacks.try_emplace(name, now.wall + group.progress_deadline).first->second;
+  return std::max(group.require_progress_by, setback);
+}
+
+Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deployment, const model::Job& job) const {
+  Sight sight;
+  leader_.state().allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    const auto group = deployment.task_groups.find(alloc->task_group);
+    const auto healthy = health_of(*alloc);
+    if (alloc->deployment_id != deployment.id || group == deployment.task_groups.end() || !healthy) return true;
+    if (*healthy) {
+      sight.healthy_since = std::max(sight.healthy_since, alloc->deployment_status->modify_index);
+      // The scheduler replaces fewer allocations while a task waits to restart, so it needs an evaluation after the
+      // restart.
+      if (alloc->serves() && has_restarted(*alloc))
+        sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
+      return true;
+    }
+    if (alloc->server_terminal()) return true;  // the allocation is already being stopped
+    // Without a progress deadline, one unhealthy allocation fails the deployment. With a deadline, the allocation is
+    // rescheduled for as long as its reschedule policy allows.
+    if (group->second.progress_deadline <= Duration{} || !scheduler::has_attempts_left(*alloc, now.wall)) {
+      sight.fails = true;
+      sight.rolls_back |= group->second.auto_revert;
+    } else if (!alloc->desired_transition.reschedule.value_or(false)) {
+      sight.to_replace.push_back(alloc->id);
+    }
+    return true;
+  });
+  return sight;
+}
+
+bool Deployments::has_been_evaluated_since(const model::Job& job, std::uint64_t index) const {
+  if (index == 0) return true;
+  bool found = false;
+  leader_.state().evals_of_job(job.namespace_, job.id, [&](const state::Ref<model::Evaluation>& eval) {
+    const bool is_delayed = eval->status == model::EvalStatus::pending && eval->wait_until.is_set();
+    found = eval->status != model::EvalStatus::canceled && !is_delayed &&
+            (eval->snapshot_index != 0 ? eval->snapshot_index : eval->create_index) >= index;
+    return !found;
+  });
+  return found;
+}
+
+void Deployments::fail(Now now, const model::Deployment& deployment, std::string_view why, bool rolls_back,
+                       Effects& effects) {
+  Rollback rollback = rollback_of(leader_.state(), deployment, why, rolls_back, now.wall);
+  log(effects, world::LogLevel::warn, "nomad.deployments_watcher", "deployment failed",
+      {{"deployment_id", deployment.id}, {"job", deployment.job_id}, {"reason", rollback.description}});
+  const auto job = leader_.state().job(deployment.namespace_, deployment.job_id);
+  state::UpdateDeployment command{.deployment_id = deployment.id, .healthy = {}, .unhealthy = {}};
+  command.change =
+      model::DeploymentChange{deployment.id, model::DeploymentStatus::failed, std::move(rollback.description)};
+  command.job = std::move(rollback.job);
+  command.only_if_current = command.job != nullptr;
+  command.eval = evaluation_of(deployment, *job, now, leader_.rng());
+  command.time = now.wall;
+  propose(now, deployment.id, std::move(command), effects);
+}
+
+// Proposes the command, and then checks the deployment again even if the proposal failed, because the state may have
+// changed.
+void Deployments::propose(Now now, const std::string& id, state::Command command, Effects& effects) {
+  if (!leader_.knows(level_of_deployments)) return look_at(id, now.instant + longest_wait);
+  proposing_.insert(id);
+  const auto then = [this, id](Now at, const Outcome& outcome, Effects&) {
+    proposing_.erase(id);
+    look_at(id, at.instant + (outcome.is_applied() ? gathering_window : 1s));
+  };
+  leader_.propose(now, std::move(command), {.then = then}, effects);
+}
+
+}  // namespace core::server

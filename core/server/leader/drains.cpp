@@ -1,0 +1,174 @@
+#include "core/server/leader/drains.hpp"
+
+#include <algorithm>
+
+#include "core/server/leader/scheduling/evaluations.hpp"
+
+namespace core::server {
+namespace {
+
+bool is_marked_to_move(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
+
+/// Whether the job runs a CSI plugin. Such jobs are drained last, because other allocations need the plugin to release
+/// their volumes.
+bool is_csi_plugin(const model::Job& job) {
+  return std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) {
+    return std::ranges::any_of(group.tasks, [](const model::Task& task) { return task.csi_plugin_config.has_value(); });
+  });
+}
+
+}  // namespace
+
+void Drains::Moves::add(const model::Allocation& alloc) {
+  command.transitions[alloc.id].migrate = true;
+  if (alloc.job != nullptr) jobs.emplace(JobKey{alloc.namespace_, alloc.job_id}, alloc.job);
+}
+
+// Marks the allocation for migration. If it is already marked, it is waiting for capacity, and is evaluated once more
+// when the drain deadline passes.
+void Drains::move(const model::Allocation& alloc, bool late, Moves& moves) {
+  if (alloc.server_terminal()) return;
+  const bool waits = is_marked_to_move(alloc);
+  if (waits && (!late || !forced_.insert(alloc.id).second)) return;
+  moves.add(alloc);
+}
+
+void Drains::begin(Now now, Effects&) {
+  leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (node->drain_strategy) draining_.insert(node->id);
+    return true;
+  });
+  if (!draining_.empty()) look_at_ = now.instant;
+}
+
+void Drains::applied(Now now, const state::Command&, const state::Applied& result, Effects&) {
+  for (const state::Touched& row : result.touched) {
+    if (row.table == state::Table::nodes) {
+      const auto node = leader_.state().node(row.key);
+      if (node != nullptr && node->drain_strategy)
+        draining_.insert(row.key);
+      else if (draining_.erase(row.key) == 0)
+        continue;
+    } else if ((row.table != state::Table::allocs && row.table != state::Table::jobs) || draining_.empty()) {
+      continue;
+    }
+    look_at_ = std::min(look_at_, now.instant + gathering_window);
+  }
+}
+
+void Drains::wake(Now now, Effects& effects) {
+  if (proposing_ != 0 || look_at_ > now.instant) return;
+  look_at_ = Instant::never();
+  if (draining_.empty()) forced_.clear();
+  Moves moves;
+  moves.command.time = now.wall;
+  std::set<JobKey> services;
+  std::vector<state::Ref<model::Node>> drained;
+  for (const std::string& id : draining_)
+    if (auto node = leader_.state().node(id); node && node->drain_strategy && look(now, *node, moves, services))
+      drained.push_back(std::move(node));
+  for (const JobKey& job : services) move_some(job, moves);
+  // Propose the migrations first, because a new leader ignores nodes whose drain has completed.
+  propose_moves(now, std::move(moves), effects);
+  for (const auto& node : drained) end_drain(now, *node, node->drain_strategy->is_over(now.wall), effects);
+}
+
+void Drains::propose_moves(Now now, Moves moves, Effects& effects) {
+  if (moves.command.transitions.empty()) return;
+  for (const auto& [key, job] : moves.jobs) {
+    const auto current = leader_.state().job(key.first, key.second);
+    moves.command.evals.push_back(
+        evaluation_of(current != nullptr ? *current : *job, model::EvalTrigger::node_drain, now, leader_.rng()));
+  }
+  propose(now, std::move(moves.command), effects);
+}
+
+bool Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKey>& services) {
+  const model::DrainStrategy& drain = *node.drain_strategy;
+  const bool late = drain.is_over(now.wall);
+  std::vector<state::Ref<model::Allocation>> last;
+  bool others = false;
+  leader_.state().live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->job == nullptr) return true;
+    if (alloc->job->type == "system") {
+      if (!drain.ignore_system_jobs) last.push_back(alloc);
+      return true;
+    }
+    if (is_csi_plugin(*alloc->job)) {
+      last.push_back(alloc);
+      return true;
+    }
+    others = true;
+    if (late)
+      move(*alloc, late, moves);
+    else if (alloc->job->type == "service")
+      services.emplace(alloc->namespace_, alloc->job_id);
+    return true;
+  });
+  if (late || !others)
+    for (const auto& alloc : last) move(*alloc, late, moves);
+  // A down or disconnected node cannot report that its tasks have exited.
+  const bool silent = node.status == model::NodeStatus::down || node.status == model::NodeStatus::disconnected;
+  if ((!others && last.empty()) || (late && silent)) return true;
+  if (!late && drain.force_deadline.is_set())
+    look_at_ = std::min(look_at_, now.instant + std::min(drain.force_deadline - now.wall, longest_wait));
+  return false;
+}
+
+// At most `max_parallel` allocations of a group migrate at once, and the rest stay in service. An allocation reported
+// unhealthy still counts as in service, because it would otherwise block the drain until the deadline.
+void Drains::move_some(const JobKey& key, Moves& moves) const {
+  struct Group {
+    std::int64_t in_service = 0;
+    std::int64_t on_their_way = 0;
+    std::vector<state::Ref<model::Allocation>> movable;
+  };
+  const state::State& state = leader_.state();
+  std::map<std::string, Group> groups;
+  state.allocs_of_job(key.first, key.second, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->terminal()) return true;
+    Group& group = groups[alloc->task_group];
+    if (is_marked_to_move(*alloc) || moves.command.transitions.contains(alloc->id)) {
+      ++group.on_their_way;
+      return true;
+    }
+    const auto& status = alloc->deployment_status;
+    if (!status || !status->healthy) {
+      const auto previous = state.alloc(alloc->previous_allocation);
+      if (previous != nullptr && is_marked_to_move(*previous)) ++group.on_their_way;
+    } else if (!status->canary && alloc->client_status != model::ClientStatus::unknown) {
+      ++group.in_service;  // canaries are excluded, because they are in addition to the group's count
+    }
+    if (draining_.contains(alloc->node_id)) group.movable.push_back(alloc);
+    return true;
+  });
+  const auto job = state.job(key.first, key.second);
+  for (const auto& [name, group] : groups) {
+    const model::TaskGroup* const wanted = job != nullptr ? job->find_group(name) : nullptr;
+    if (wanted == nullptr) continue;  // the group was removed, so the scheduler stops its allocations
+    const std::int64_t at_once = wanted->migrate ? wanted->migrate->max_parallel : 1;
+    const std::int64_t out_of_service = std::max(wanted->count.value_or(1) - group.in_service, group.on_their_way);
+    const std::int64_t may_go = std::min<std::int64_t>(at_once - out_of_service, std::ssize(group.movable));
+    for (std::int64_t i = 0; i < may_go; ++i) moves.add(*group.movable[static_cast<std::size_t>(i)]);
+  }
+}
+
+void Drains::end_drain(Now now, const model::Node& node, bool late, Effects& effects) {
+  log(effects, world::LogLevel::info, "nomad.drain", "node drain complete", {{"node_id", node.id}});
+  state::DrainNode command{.node_id = node.id, .drain = std::nullopt, .complete = true, .meta = {}};
+  command.event = model::NodeEvent{"Node drain complete", "Drain", {}, now.wall, 0};
+  if (late) command.event->details["deadline_reached"] = "true";
+  command.time = now.wall;
+  propose(now, std::move(command), effects);
+}
+
+void Drains::propose(Now now, state::Command command, Effects& effects) {
+  ++proposing_;
+  const auto then = [this](Now at, const Outcome& outcome, Effects&) {
+    --proposing_;
+    look_at_ = std::min(look_at_, at.instant + (outcome.is_applied() ? gathering_window : 1s));
+  };
+  leader_.propose(now, std::move(command), {.then = then}, effects);
+}
+
+}  // namespace core::server

@@ -1,0 +1,107 @@
+// Leader-only state. It exists from this server's election until it loses leadership. Proposal continuations are
+// destroyed with it, so none can run later.
+#pragma once
+
+#include <algorithm>
+#include <concepts>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "core/parts/parts.hpp"
+#include "core/raft/event.hpp"
+#include "core/server/archive/restoring.hpp"
+#include "core/server/leader/collection.hpp"
+#include "core/server/leader/csi_claims.hpp"
+#include "core/server/leader/deployments.hpp"
+#include "core/server/leader/drains.hpp"
+#include "core/server/leader/duty.hpp"
+#include "core/server/leader/keyring.hpp"
+#include "core/server/leader/launches.hpp"
+#include "core/server/leader/nodes.hpp"
+#include "core/server/leader/replication.hpp"
+#include "core/server/leader/scheduling/missed_evaluations.hpp"
+#include "core/server/leader/scheduling/scheduling.hpp"
+#include "core/server/leader/variable_locks.hpp"
+#include "core/server/membership/peer_set.hpp"
+
+namespace core::server {
+
+/// The outcome of a command that was applied at `index`.
+Outcome outcome_of(std::uint64_t index, const state::Applied& result);
+/// Replies to the proposal's callers and runs its continuation.
+void settle(Now now, const Proposal& proposal, const Outcome& outcome, Effects& effects);
+
+/// Owns the duties and calls their hooks in list order.
+template <class... Each>
+class DutyList {
+ public:
+  using Duties = std::tuple<Each...>;
+
+  explicit DutyList(std::derived_from<Leader> auto& leader) : duties_(leader) {}
+  DutyList(const DutyList&) = delete;
+  DutyList& operator=(const DutyList&) = delete;
+
+  template <class One>
+  One& get() {
+    return duties_.template get<One>();
+  }
+  template <class One>
+  const One& get() const {
+    return duties_.template get<One>();
+  }
+
+  /// Whether all entries of earlier terms are applied and the duties have started.
+  bool is_established() const { return established_; }
+  void begin(Now now, Effects& effects) {
+    established_ = true;
+    (get<Each>().begin(now, effects), ...);
+  }
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
+    (get<Each>().applied(now, command, result, effects), ...);
+  }
+  bool computed(Now now, world::ComputeToken token, Effects& effects) {
+    return (get<Each>().computed(now, token, effects) || ...);
+  }
+  // These two run for almost every event. The qualified names avoid virtual calls.
+  void wake(Now now, Effects& effects) { (get<Each>().Each::wake(now, effects), ...); }
+  Instant deadline() const {
+    Instant next = Instant::never();
+    ((next = std::min(next, get<Each>().Each::deadline())), ...);
+    return next;
+  }
+
+  /// Passes an RPC to the duty that has a serve() for it. Returns false if there is none.
+  bool serve(Now now, const Caller& caller, const wire::rpc::Body& body, Effects& effects) {
+    return base::visit([&](const auto& one) { return (offer(get<Each>(), now, caller, one, effects) || ...); }, body);
+  }
+
+  /// Fails all waiting callers with `why`.
+  void end(const wire::rpc::Failure& why, Effects& effects) {
+    (get<Each>().end(why, effects), ...);
+    for (const auto& [id, proposal] : proposals)
+      for (const Caller& caller : proposal.owed) reply(caller, why, effects);
+  }
+
+  std::map<raft::ProposalId, Proposal> proposals;  // the duties' pending proposals
+
+ private:
+  static bool offer(auto& duty, const Now& now, const Caller& caller, const auto& body, Effects& effects) {
+    constexpr bool serves = requires { duty.serve(now, caller, body, effects); };
+    if constexpr (serves) duty.serve(now, caller, body, effects);
+    return serves;
+  }
+
+  parts::Parts<Each...> duties_;
+  bool established_ = false;
+};
+
+class Leadership : public DutyList<Restoring, Nodes, PeerSet, Drains, Deployments, Launches, Collection, Keyring,
+                                   VariableLocks, Replication, CsiClaims, Scheduling, MissedEvaluations> {
+ public:
+  using DutyList::DutyList;
+
+  std::set<raft::ServerId> left_behind;  // servers already logged as too old to read the log
+};
+
+}  // namespace core::server

@@ -1,0 +1,341 @@
+// What clients tell the leader.
+#include "core/server/leader/nodes.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include <fmt/format.h>
+
+#include "core/describe/compare.hpp"
+#include "core/keyring/identities.hpp"
+#include "core/keyring/node_identities.hpp"
+#include "core/model/node_pool.hpp"
+#include "core/scheduler/disconnect.hpp"
+#include "core/server/leader/node_leave.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/server/requests/row_limits.hpp"
+
+namespace core::server {
+namespace {
+
+using wire::rpc::FailureCode;
+
+constexpr Duration update_batch_window = 50ms;  // clients' reports are gathered that long into one entry
+constexpr std::size_t max_allocs_a_report = 4096;
+constexpr std::size_t max_updates_an_entry = 1024;  // then one is written at once; with a report's more it fits the log
+constexpr Duration heartbeat_when_in_doubt = 2s;    // whether there are two of a node
+constexpr double least_signatures_a_second = 100;
+constexpr std::int64_t signatures_at_once = 128;
+constexpr Duration longest_leave = 24h * 365 * 100;  // so that its end is a valid time
+
+std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>& registered) {
+  if (registered == nullptr) return "missing node for client registration";
+  const model::Node& node = *registered;
+  if (node.id.empty()) return "missing node ID for client registration";
+  if (node.datacenter.empty()) return "missing datacenter for client registration";
+  if (node.name.empty()) return "missing node name for client registration";
+  if (node.attributes.empty()) return "missing attributes for client registration";
+  if (node.secret_id.empty()) return "missing node secret ID for client registration";
+  constexpr std::int64_t most = std::int64_t{1} << 40;  // of MHz and of MiB
+  const auto& has = node.node_resources;
+  const auto& keeps = node.reserved_resources;
+  for (const std::int64_t amount :
+       {std::int64_t{has.cpu.cpu_shares}, std::int64_t{has.memory.memory_mb}, std::int64_t{has.disk.disk_mb},
+        std::int64_t{keeps.cpu.cpu_shares}, std::int64_t{keeps.memory.memory_mb}, std::int64_t{keeps.disk.disk_mb}})
+    if (amount < 0 || amount > most)
+      return fmt::format("invalid resources for client registration: found {}, expected 0 to {}", amount, most);
+  if (node.node_pool == "all") return "node is not allowed to register in node pool \"all\"";
+  if (std::string why = refusal_of_row(node); !why.empty()) return why;
+  return std::nullopt;
+}
+
+model::NodeEvent node_event(std::string message, std::string subsystem, Now now) {
+  return {std::move(message), std::move(subsystem), {}, now.wall, 0};
+}
+
+}  // namespace
+
+Nodes::Nodes(Leader& leader)
+    : leader_(leader),
+      heartbeats_(leader.config().heartbeats, leader.chances().heartbeats),
+      twins_(leader.chances().twins) {}
+
+void Nodes::begin(Now now, Effects&) {
+  leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (node->status != model::NodeStatus::down) heartbeats_.inherit(now, node->id);
+    return true;
+  });
+}
+
+void Nodes::applied(Now, const state::Command& command, const state::Applied&, Effects&) {
+  const auto forget = [&](const std::vector<std::string>& ids) {
+    for (const std::string& id : ids) {
+      if (leader_.state().node(id) != nullptr) continue;
+      heartbeats_.forget(id);
+      twins_.forget(id);
+    }
+  };
+  if (const auto* gone = base::get_if<state::DeregisterNodes>(&command)) forget(gone->node_ids);
+  if (const auto* collected = base::get_if<state::DeleteEvals>(&command)) forget(collected->node_ids);
+}
+
+void Nodes::wake(Now now, Effects& effects) {
+  for (const std::string& node_id : heartbeats_.expired(now)) expired(now, node_id, effects);
+  if (flush_updates_at_ <= now.instant) flush_updates(now, effects);
+}
+
+Instant Nodes::deadline() const { return std::min(heartbeats_.deadline(), flush_updates_at_); }
+
+void Nodes::end(const wire::rpc::Failure& why, Effects& effects) {
+  for (const Caller& caller : update_calls_) reply(caller, why, effects);
+}
+
+void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects) {
+  if (const auto why = why_invalid(body.node)) return refuse(caller, FailureCode::refused, *why, effects);
+  const model::Node& node = *body.node;
+  const auto known = leader_.state().node(node.id);
+  if (known && known->secret_id != node.secret_id)
+    return refuse(caller, FailureCode::wrong_secret, wire::rpc::other_secret_text, effects);
+  const bool is_in_its_pool = known && model::pool_named(known->node_pool) == model::pool_named(node.node_pool);
+  if (!is_in_its_pool && !is_introduced(now, caller, body, effects)) return;
+  if (is_second_agent(caller, node.id, twins_.registers(now.instant, node.id, body.life), effects)) return;
+  if (known) undo_leave(now, *known, {body.life, node.status == model::NodeStatus::initializing}, effects);
+  state::RegisterNode command{node, {}, now.wall};
+  command.node.status = known ? known->status : model::NodeStatus::initializing;
+  if (!known) command.node.events = {node_event("Node registered", "Cluster", now)};
+  if (known && needs_evaluation(*known, node))
+    command.evals = evaluations_of_node(leader_.state(), *known, model::EvalTrigger::node_update, now, leader_.rng());
+  const bool with_identity = is_identity_due(now, node, body.identity, body.wants_identity);
+  leader_.propose(now, std::move(command), then_heard(caller, node.id, with_identity), effects);
+}
+
+bool Nodes::is_client_of(Now now, const Caller& caller, const model::Node& node, std::string_view shown,
+                         Effects& effects) {
+  auto refusal = leader_.credentials().refusal(leader_.state(), node, shown, now.wall);
+  if (!refusal) return true;
+  reply(caller, std::move(*refusal), effects);
+  return false;
+}
+
+// Clients of older releases neither ask for one nor show one.
+bool Nodes::is_identity_due(Now now, const model::Node& node, std::string_view shown, bool is_wanted) {
+  if (is_wanted) return true;
+  if (shown.find('.') == std::string_view::npos) return false;
+  const keyring::NodeIdentity* const identity = leader_.credentials().identity(leader_.state(), node, shown, now.wall);
+  return identity == nullptr || keyring::is_renewal_due(leader_.state(), *identity, node, now.wall);
+}
+
+std::string Nodes::sign_identity(Now now, const model::Node& node) {
+  const keyring::Issuer issuer{leader_.config().region, leader_.config().keyring.issuer};
+  return leader_.credentials().signer().sign(
+      leader_.state(), keyring::node_claims(node, keyring::node_identity_ttl(leader_.state(), node.node_pool), issuer,
+                                            leader_.chances().identities.uuid(), now.wall));
+}
+
+// A signature costs more than all the rest of a registration. If thousands of nodes got one at once, the answers would
+// come after the clients' timeouts, and the clients would register again and again. A node without an identity shows
+// its secret, and asks again with each heartbeat: so the rate is twice that of heartbeats.
+bool Nodes::may_sign(Instant now) {
+  const double rate = std::max(least_signatures_a_second, 2 * leader_.config().heartbeats.max_per_second);
+  const Duration each{static_cast<std::int64_t>(1e9 / rate)};
+  const Instant done = std::max(signed_until_, now) + each;
+  if (done > now + signatures_at_once * each) return false;
+  signed_until_ = done;
+  return true;
+}
+
+bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects) {
+  const std::string& enforcement = leader_.config().introduction.enforcement;
+  if (enforcement != "warn" && enforcement != "strict") return true;
+  const model::Node& node = *body.node;
+  // It was in this pool before, and was forgotten meanwhile.
+  const auto known = leader_.state().node(node.id);
+  const auto* const identity = leader_.credentials().identity(leader_.state(), node, body.identity, now.wall);
+  if (!known && identity != nullptr && identity->node_pool == model::pool_named(node.node_pool)) return true;
+  const bool shows_one = !body.introduction.empty();
+  if (shows_one && keyring::introduces(leader_.state(), body.introduction, node, now.wall)) return true;
+  std::string why =
+      shows_one ? "the introduction token is not valid for this node" : "the node has no introduction token";
+  if (known || identity != nullptr)
+    why += fmt::format(". The node needs a new introduction token to move from the pool \"{}\" to \"{}\"",
+                       model::pool_named(known ? known->node_pool : identity->node_pool),
+                       model::pool_named(node.node_pool));
+  // Nomad's line, level and keys: alerts look for them before an operator moves from `warn` to `strict`.
+  log(effects, enforcement == "warn" ? world::LogLevel::warn : world::LogLevel::error, "nomad.client",
+      shows_one ? "node registration introduction claims mismatch" : "node registration without introduction token",
+      {{"enforcement_level", enforcement},
+       {"node_id", node.id},
+       {"node_pool", node.node_pool},
+       {"node_name", node.name},
+       {"reason", why}});
+  if (enforcement == "warn") return true;
+  refuse(caller, FailureCode::refused, "Permission denied: " + why, effects);
+  return false;
+}
+
+void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat& body, Effects& effects) {
+  const auto node = leader_.state().node(body.node_id);
+  if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
+  if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
+  if (is_second_agent(caller, body.node_id, twins_.beats(now.instant, body.node_id, body.life, body.stamp), effects))
+    return;
+  if (body.status != model::NodeStatus::ready && body.status != model::NodeStatus::down &&
+      body.status != model::NodeStatus::initializing)
+    return refuse(caller, FailureCode::refused, "invalid status for node", effects);
+  if (body.status == model::NodeStatus::ready) undo_leave(now, *node, {body.life, false}, effects);
+  const bool with_identity = is_identity_due(now, *node, body.secret_id, body.wants_identity);
+  if (node->status == body.status) return reply_heard(now, caller, body.node_id, with_identity, effects);
+  state::UpdateNodeStatus command{body.node_id, body.status, std::nullopt, {}, now.wall};
+  if (node->status == model::NodeStatus::down && body.status == model::NodeStatus::ready)
+    command.event = node_event("Node reregistered by heartbeat", "Cluster", now);
+  command.evals = evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_update, now, leader_.rng());
+  leader_.propose(now, std::move(command), then_heard(caller, body.node_id, with_identity), effects);
+}
+
+bool Nodes::is_second_agent(const Caller& caller, const std::string& node_id, Twins::Verdict verdict,
+                            Effects& effects) {
+  if (verdict == Twins::Verdict::found)
+    log(effects, world::LogLevel::error, "nomad",
+        "two agents run under one node ID because a client's data directory was copied. The first keeps the ID, and "
+        "the other registers as a new node",
+        {{"node_id", node_id}});
+  if (verdict == Twins::Verdict::fine) return false;
+  // The other has registered in its place: it registers again, as one that nobody knows.
+  if (verdict == Twins::Verdict::found)
+    refuse(caller, FailureCode::node_not_found, "node not found", effects);
+  else
+    refuse(caller, FailureCode::second_agent, wire::rpc::second_agent_text, effects);
+  return true;
+}
+
+Proposal Nodes::then_heard(const Caller& caller, const std::string& node_id, bool with_identity) {
+  const auto then = [this, caller, node_id, with_identity](Now now, const Outcome& outcome, Effects& effects) {
+    if (outcome.is_applied()) reply_heard(now, caller, node_id, with_identity, effects);
+  };
+  return {.then = then, .owed = {caller}};
+}
+
+void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_id, bool with_identity,
+                        Effects& effects) {
+  const auto node = leader_.state().node(node_id);
+  wire::rpc::NodeHeard heard;
+  // A node that is down has no time to run out.
+  if (node && node->status == model::NodeStatus::down)
+    heartbeats_.forget(node_id);
+  else
+    heard.heartbeat_ttl = heartbeats_.heard(now, node_id);
+  const Twins::Asks asks = twins_.asks(now.instant, node_id);
+  heard.stamp = asks.stamp;
+  if (asks.soon) heard.heartbeat_ttl = std::min(heard.heartbeat_ttl, heartbeat_when_in_doubt);
+  heard.servers = leader_.server_addresses();
+  heard.index = leader_.state().index();
+  heard.ineligible = node && node->scheduling_eligibility == model::Eligibility::ineligible;
+  if (node && with_identity && may_sign(now.instant)) heard.identity = sign_identity(now, *node);
+  reply(caller, std::move(heard), effects);
+}
+
+// How long the node is to be waited for: as long as the most patient of the groups that run there. Nothing: it is down.
+std::optional<Duration> Nodes::patience_with(Now now, const model::Node& node) const {
+  std::optional<Duration> most;
+  if (node.status != model::NodeStatus::ready && node.status != model::NodeStatus::disconnected) return most;
+  leader_.state().live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    const model::TaskGroup* const group = alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
+    const bool runs =
+        alloc->client_status == model::ClientStatus::running || alloc->client_status == model::ClientStatus::unknown;
+    const auto patience = group != nullptr ? scheduler::lost_after(*group) : std::nullopt;
+    if (alloc->server_terminal() || !runs || !patience) return true;
+    const auto since = scheduler::away_since(*alloc);
+    const Duration left = since ? *since + *patience - now.wall : *patience;
+    if (left > Duration{} && (!most || left > *most)) most = left;
+    return true;
+  });
+  return most;
+}
+
+void Nodes::expired(Now now, const std::string& node_id, Effects& effects) {
+  const auto node = leader_.state().node(node_id);
+  if (!node || node->status == model::NodeStatus::down) return;
+  const auto patience = patience_with(now, *node);
+  if (patience) heartbeats_.away_until(node_id, now.instant + *patience + 1s);
+  if (patience && node->status == model::NodeStatus::disconnected) return;
+  log(effects, world::LogLevel::warn, "nomad.heartbeat", "node TTL expired", {{"node_id", node_id}});
+  state::UpdateNodeStatus command{node_id,
+                                  patience ? model::NodeStatus::disconnected : model::NodeStatus::down,
+                                  node_event("Node heartbeat missed", "Cluster", now),
+                                  {},
+                                  now.wall};
+  command.evals = evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_update, now, leader_.rng());
+  const auto then = [this, node_id, now](Now at, const Outcome& outcome, Effects&) {
+    invalidations_.add(at.instant - now.instant);
+    if (!outcome.is_applied()) heartbeats_.look_again(at, node_id);
+  };
+  leader_.propose(now, std::move(command), {.then = then}, effects);
+}
+
+void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& body, Effects& effects) {
+  const auto node = leader_.state().node(body.node_id);
+  if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
+  if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
+  if (body.deadline > longest_leave) return refuse(caller, FailureCode::refused, "drain deadline is too long", effects);
+  std::vector<state::Command> commands =
+      commands_to_leave(leader_.state(), *node, body, leader_.knows(level_of_deployments), now, leader_.rng());
+  if (commands.empty()) return reply(caller, wire::rpc::Done{leader_.state().index()}, effects);
+  log(effects, world::LogLevel::info, "nomad", "node is leaving: migrating its allocations",
+      {{"node_id", body.node_id}});
+  for (state::Command& command : commands)
+    leader_.propose(now, std::move(command), &command == &commands.back() ? Proposal{.owed = {caller}} : Proposal{},
+                    effects);
+}
+
+// If the proposal is lost, so is the registration behind it; and each heartbeat tries again.
+void Nodes::undo_leave(Now now, const model::Node& node, AgentLife life, Effects& effects) {
+  if (auto command = command_to_return(leader_.state(), node, life, now, leader_.rng()))
+    leader_.propose(now, std::move(*command), {}, effects);
+}
+
+void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& body, Effects& effects) {
+  const auto node = leader_.state().node(body.node_id);
+  if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
+  if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
+  if (node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected)
+    return refuse(caller, FailureCode::refused,
+                  fmt::format("node {} is not allowed to update allocs while in status {}", body.node_id,
+                              node->status == model::NodeStatus::down ? "down" : "disconnected"),
+                  effects);
+  if (body.allocs.size() > max_allocs_a_report)
+    return refuse(caller, FailureCode::refused, "too many allocations in one update", effects);
+  // Reports of many nodes share an entry, so one that cannot be stored must not get into it.
+  for (const model::Allocation& alloc : body.allocs)
+    if (const std::string why = refusal_of_row(alloc); !why.empty())
+      return refuse(caller, FailureCode::refused, why, effects);
+  const std::pair stamp{body.life, body.number};
+  std::pair newest{node->report_life, node->report_number};
+  if (const auto gathered = update_stamps_.find(body.node_id); gathered != update_stamps_.end())
+    newest = std::max(newest, gathered->second);
+  // The client has given this call up long ago, and said more since.
+  if (stamp <= newest)
+    return refuse(caller, FailureCode::unavailable, "superseded by a newer allocation update", effects);
+  update_stamps_[body.node_id] = stamp;
+  for (const model::Allocation& alloc : body.allocs) {
+    // A client speaks for its own allocations only.
+    const auto known = leader_.state().alloc(alloc.id);
+    if (known && known->node_id == body.node_id) updates_.insert_or_assign(alloc.id, alloc);
+  }
+  update_calls_.push_back(caller);
+  if (updates_.size() >= max_updates_an_entry) return flush_updates(now, effects);
+  if (flush_updates_at_ == Instant::never()) flush_updates_at_ = now.instant + update_batch_window;
+}
+
+void Nodes::flush_updates(Now now, Effects& effects) {
+  flush_updates_at_ = Instant::never();
+  state::UpdateAllocsFromClient command;
+  command.time = now.wall;
+  for (auto& [id, alloc] : updates_) command.allocs.push_back(std::move(alloc));
+  updates_.clear();
+  for (const auto& [node_id, stamp] : std::exchange(update_stamps_, {}))
+    command.reports.push_back({node_id, stamp.first, stamp.second});
+  command.evals = evaluations_of_updates(leader_.state(), command.allocs, now, leader_.rng());
+  leader_.propose(now, std::move(command), {.owed = std::exchange(update_calls_, {})}, effects);
+}
+
+}  // namespace core::server

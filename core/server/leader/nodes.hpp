@@ -1,0 +1,73 @@
+// The leader's handling of client registrations, heartbeats, allocation updates and leaves. A client that misses its
+// heartbeat is marked down or disconnected.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/server/leader/duty.hpp"
+#include "core/server/leader/heartbeats.hpp"
+#include "core/server/leader/node_leave.hpp"
+#include "core/server/membership/twins.hpp"
+
+namespace core::server {
+
+class Nodes : public Duty {
+ public:
+  explicit Nodes(Leader& leader);
+
+  void begin(Now now, Effects& effects) override;
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
+  void wake(Now now, Effects& effects) override;
+  Instant deadline() const override;
+  void end(const wire::rpc::Failure& why, Effects& effects) override;
+
+  void serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects);
+  void serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat& body, Effects& effects);
+  void serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& body, Effects& effects);
+  void serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& body, Effects& effects);
+
+  /// Prevents any heartbeat from expiring before `time`.
+  void wait_until(Instant time) { heartbeats_.wait_until(time); }
+  std::size_t watched() const { return heartbeats_.size(); }
+  /// For each missed heartbeat, how long it took to commit the new status.
+  const base::Samples& invalidations() const { return invalidations_; }
+
+ private:
+  std::optional<Duration> patience_with(Now now, const model::Node& node) const;
+  void expired(Now now, const std::string& node_id, Effects& effects);
+  /// Checks the introduction token. Returns false if the registration was rejected.
+  bool is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects);
+  bool is_second_agent(const Caller& caller, const std::string& node_id, Twins::Verdict verdict, Effects& effects);
+  /// Rejects the call and returns false unless the caller is the node's client.
+  bool is_client_of(Now now, const Caller& caller, const model::Node& node, std::string_view shown, Effects& effects);
+  /// Whether to issue a node identity, because the client requested it or the current identity needs renewal.
+  bool is_identity_due(Now now, const model::Node& node, std::string_view shown, bool is_wanted);
+  /// Whether the rate limit allows signing an identity now. If so, counts the signature against the limit.
+  bool may_sign(Instant now);
+  std::string sign_identity(Now now, const model::Node& node);
+  Proposal then_heard(const Caller& caller, const std::string& node_id, bool with_identity);
+  void reply_heard(Now now, const Caller& caller, const std::string& node_id, bool with_identity, Effects& effects);
+  void undo_leave(Now now, const model::Node& node, AgentLife life, Effects& effects);
+  void flush_updates(Now now, Effects& effects);
+
+  Leader& leader_;
+  Heartbeats heartbeats_;
+  base::Samples invalidations_;
+  Twins twins_;
+  Instant signed_until_{};  // rate limiter state; each signature advances this time
+
+  // Client updates waiting to be batched.
+  std::map<std::string, model::Allocation> updates_;  // the newest update per allocation
+  // The sequence stamp of each node's newest update, keyed by node ID.
+  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> update_stamps_;
+  std::vector<Caller> update_calls_;
+  Instant flush_updates_at_ = Instant::never();
+};
+
+}  // namespace core::server

@@ -1,0 +1,45 @@
+#include "core/server/leader/predecessors.hpp"
+
+#include <algorithm>
+
+namespace core::server {
+namespace {
+
+constexpr int max_predecessors = 64;  // how far back a chain of previous allocations is followed
+
+bool has_started_a_task(const model::Allocation& alloc) {
+  return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });
+}
+
+// Whether the allocation's tasks are still stopping. An allocation is marked `failed` as soon as one task fails, even
+// while the others are still being killed.
+bool is_still_ending(const model::Allocation& alloc) {
+  if (alloc.client_status == model::ClientStatus::failed)
+    return std::ranges::any_of(alloc.task_states,
+                               [](const auto& task) { return task.second.state == model::TaskRunState::running; });
+  return alloc.server_terminal() && !alloc.client_terminal() && alloc.client_status != model::ClientStatus::unknown;
+}
+
+bool is_in_contact(const state::Ref<model::Node>& node) {
+  return node != nullptr && node->status != model::NodeStatus::down && node->status != model::NodeStatus::disconnected;
+}
+
+}  // namespace
+
+bool waits_for_predecessor(const state::State& state, const model::Allocation& alloc) {
+  if (alloc.server_terminal() || alloc.client_status != model::ClientStatus::pending) return false;
+  const model::Allocation* successor = &alloc;
+  for (int i = 0; i < max_predecessors && !successor->previous_allocation.empty(); ++i) {
+    const auto previous = state.alloc(successor->previous_allocation);
+    if (previous == nullptr) return false;
+    if (previous->node_id != alloc.node_id && is_still_ending(*previous) &&
+        is_in_contact(state.node(previous->node_id)))
+      return true;
+    // An allocation that started has already waited for its own predecessors.
+    if (has_started_a_task(*previous)) return false;
+    successor = previous.get();
+  }
+  return false;
+}
+
+}  // namespace core::server

@@ -1,0 +1,115 @@
+#include "core/server/leader/scheduling/evaluations.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "core/describe/compare.hpp"
+#include "core/scheduler/late_update.hpp"
+#include "core/scheduler/reschedule.hpp"
+
+namespace core::server {
+namespace {
+
+bool is_on_all_nodes(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
+
+bool has_verdict(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->healthy; }
+
+/// Why a client's report calls for an evaluation of the job, which is null when it has been purged.
+std::optional<model::EvalTrigger> trigger_of(const state::State& state, const model::Allocation& stored,
+                                             const model::Allocation& update, const model::Job* job) {
+  const bool is_failure = scheduler::counts_as_failed(stored, update);
+  const bool failed = is_failure && update.followup_eval_id.empty();
+  if (job == nullptr || job->stop) {
+    if (!update.client_terminal()) return std::nullopt;
+    return failed ? model::EvalTrigger::alloc_failure : model::EvalTrigger::job_deregister;
+  }
+  // System and sysbatch jobs are not rescheduled: the same node would fail again at once.
+  if (failed && !is_on_all_nodes(*job)) return model::EvalTrigger::alloc_failure;
+  // Its client has stopped it, for example in a state that a restore has undone.
+  if (update.client_status == model::ClientStatus::complete && !is_failure &&
+      scheduler::is_to_keep_running(*job, stored.task_group))
+    return model::EvalTrigger::alloc_failure;
+  if (stored.client_status == model::ClientStatus::unknown && update.client_status != model::ClientStatus::unknown)
+    return model::EvalTrigger::reconnect;
+  if (!has_verdict(stored) && (has_verdict(update) || failed) && scheduler::is_late_update(state, stored))
+    return model::EvalTrigger::rolling_update;
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool follows_nodes(const model::Job& job) {
+  if (!is_on_all_nodes(job) || job.stop || job.is_periodic() || job.is_parameterized()) return false;
+  return job.type == "system" || job.status != model::JobStatus::dead;
+}
+
+model::Evaluation evaluation_of(const model::Job& job, model::EvalTrigger trigger, Now now, Rng& rng) {
+  model::Evaluation eval;
+  eval.id = rng.uuid();
+  eval.namespace_ = job.namespace_;
+  eval.priority = job.priority;
+  eval.type = job.type;
+  eval.triggered_by = trigger;
+  eval.job_id = job.id;
+  eval.job_modify_index = job.job_modify_index;
+  eval.status = model::EvalStatus::pending;
+  eval.create_time = now.wall.unix_ns;
+  eval.modify_time = now.wall.unix_ns;
+  return eval;
+}
+
+std::vector<model::Evaluation> evaluations_of_node(const state::State& state, const model::Node& node,
+                                                   model::EvalTrigger trigger, Now now, Rng& rng) {
+  std::vector<model::Evaluation> out;
+  std::set<std::pair<std::string, std::string>> seen;
+  const auto add = [&](const model::Job& job) {
+    if (!seen.emplace(job.namespace_, job.id).second) return;
+    out.push_back(evaluation_of(job, trigger, now, rng));
+    out.back().node_id = node.id;
+    out.back().node_modify_index = node.modify_index;
+  };
+  state.live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    // Also for one that is stopping, which may have to be marked lost.
+    const auto current = state.job(alloc->namespace_, alloc->job_id);
+    if (current)
+      add(*current);
+    else if (alloc->job)
+      add(*alloc->job);
+    return true;
+  });
+  state.hot_jobs("*", "", [&](const state::Ref<model::Job>& job) {
+    if (follows_nodes(*job)) add(*job);
+    return true;
+  });
+  return out;
+}
+
+std::vector<model::Evaluation> evaluations_of_updates(const state::State& state,
+                                                      const std::vector<model::Allocation>& updates, Now now,
+                                                      Rng& rng) {
+  std::vector<model::Evaluation> out;
+  std::set<std::pair<std::string, std::string>> seen;
+  for (const model::Allocation& update : updates) {
+    const auto alloc = state.alloc(update.id);
+    if (!alloc || alloc->terminal()) continue;
+    const auto job = state.job(alloc->namespace_, alloc->job_id);
+    const auto trigger = trigger_of(state, *alloc, update, job.get());
+    const model::Job* const of = job ? job.get() : alloc->job.get();
+    if (trigger && of != nullptr && seen.emplace(of->namespace_, of->id).second)
+      out.push_back(evaluation_of(*of, *trigger, now, rng));
+  }
+  return out;
+}
+
+bool needs_evaluation(const model::Node& before, const model::Node& after) {
+  return before.datacenter != after.datacenter || before.name != after.name || before.node_class != after.node_class ||
+         before.node_pool != after.node_pool || before.attributes != after.attributes || before.meta != after.meta ||
+         before.node_max_allocs != after.node_max_allocs || !describe::equal(before.drivers, after.drivers) ||
+         !describe::equal(before.host_volumes, after.host_volumes) ||
+         !describe::equal(before.node_resources, after.node_resources) ||
+         !describe::equal(before.csi_node_plugins, after.csi_node_plugins);
+}
+
+}  // namespace core::server

@@ -1,0 +1,442 @@
+#include "core/server/leader/scheduling/scheduling.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/scheduler/applier.hpp"
+#include "core/scheduler/scheduler.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/server/requests/dry_run.hpp"
+
+namespace core::server {
+namespace {
+
+constexpr std::size_t cancel_batch = 728;  // evaluations in one log entry
+constexpr std::size_t max_plan_queue = 4096;
+constexpr std::size_t max_placements_an_entry = 4096;  // a few megabytes
+constexpr Duration follow_up_wait = 1min;
+constexpr Duration follow_up_spread = 5min;
+constexpr Duration unblock_failed_interval = 60s;
+constexpr const char* superseded = "canceled after more recent eval was processed";
+
+// Whether a volume may be usable now on any node: it is new or free, or a controller is back.
+bool may_free_volumes(const state::State& state, const state::Command& command) {
+  if (const auto* change = base::get_if<state::ChangeCsiClaim>(&command))
+    return change->claim.state == model::CsiClaimState::released;
+  if (const auto* put = base::get_if<state::PutHostVolume>(&command)) return !put->volume.changing;
+  if (const auto* registered = base::get_if<state::RegisterNode>(&command))
+    return !registered->node.csi_controller_plugins.empty();
+  if (const auto* status = base::get_if<state::UpdateNodeStatus>(&command)) {
+    const auto node = state.node(status->node_id);
+    return node != nullptr && !node->csi_controller_plugins.empty();
+  }
+  return base::holds_alternative<state::PutCsiVolume>(command) ||
+         base::holds_alternative<state::DeleteHostVolume>(command) ||
+         base::holds_alternative<state::DeleteHostVolumeClaim>(command);
+}
+
+// One pass of the scheduler, to be run on any thread.
+class Planning final : public world::Work {
+ public:
+  Planning(state::State snapshot, model::Evaluation eval, Rng rng, WallTime now, scheduler::Config config,
+           scheduler::NodeView nodes)
+      : snapshot_(std::move(snapshot)),
+        eval_(std::move(eval)),
+        rng_(rng),
+        now_(now),
+        config_(config),
+        nodes_(std::move(nodes)) {}
+  void run() override { scheduled_ = scheduler::plan(snapshot_, eval_, rng_, now_, config_, nodes_); }
+  scheduler::NodeView take_nodes() { return std::move(nodes_); }
+  scheduler::Scheduled take() { return std::move(scheduled_); }
+
+ private:
+  state::State snapshot_;
+  model::Evaluation eval_;
+  Rng rng_;
+  WallTime now_;
+  scheduler::Config config_;
+  scheduler::NodeView nodes_;
+  scheduler::Scheduled scheduled_;
+};
+
+}  // namespace
+
+void Scheduling::begin(Now now, Effects& effects) {
+  if (const auto& wanted = leader_.config().scheduler;
+      wanted && leader_.state().scheduler_config().modify_index == 0 && leader_.knows(level_of_deployments))
+    leader_.propose(now, state::SetSchedulerConfig{*wanted, 0, now.wall}, {}, effects);
+  std::vector<state::Ref<model::Evaluation>> restored;
+  leader_.state().hot_evals([&](const state::Ref<model::Evaluation>& eval) {
+    if (!eval->terminal()) restored.push_back(eval);
+    return true;
+  });
+  for (const state::Ref<model::Evaluation>& eval : restored) take(now, eval, effects);
+  look_again_at_blocked(now);
+  unblock_failed_at_ = now.instant + unblock_failed_interval;
+}
+
+void Scheduling::wake(Now now, Effects& effects) {
+  failed(now, broker_.wake(now), effects);
+  if (unblock_failed_at_ <= now.instant) {
+    unblock_failed_at_ = now.instant + unblock_failed_interval;
+    run_again(now, blocked_.unblock_failed());
+  }
+  schedule(now, effects);
+}
+
+Instant Scheduling::deadline() const { return std::min(broker_.deadline(last_now_), unblock_failed_at_); }
+
+void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
+  out.push_back(base::Metric::gauge_of("nomad.plan.queue_depth", static_cast<double>(plan_queue_.size())));
+  add_broker_metrics(broker_, out);
+  add_blocked_metrics(blocked_, leader_.state(), out);
+  times_.add_metrics(out);
+}
+
+void Scheduling::applied(Now now, const state::Command& command, const state::Applied&, Effects& effects) {
+  if (may_free_volumes(leader_.state(), command)) look_again_at_blocked(now);
+  base::visit(
+      [&]<class T>(const T& what) {
+        if constexpr (std::same_as<T, state::RegisterNode>) {
+          take(now, what.evals, effects);
+          capacity_changed(now, what.node.id);
+        } else if constexpr (std::same_as<T, state::UpdateNodeStatus> ||
+                             std::same_as<T, state::UpdateNodeEligibility>) {
+          take(now, what.evals, effects);
+          evaluate_stranded(now, {what.node_id}, what.evals, effects);
+          capacity_changed(now, what.node_id);
+        } else if constexpr (std::same_as<T, state::UpdateDeployment> || std::same_as<T, state::PromoteDeployment> ||
+                             std::same_as<T, state::LaunchJob> || std::same_as<T, state::HoldJob>) {
+          if (what.eval) take(now, {*what.eval}, effects);
+          if constexpr (std::same_as<T, state::UpdateDeployment>)
+            // While it is paused, repairs use the old version, which may have room where the new one had none.
+            if (const auto deployment = leader_.state().deployment(what.deployment_id); deployment && !what.eval)
+              look_again_at_job(now, deployment->namespace_, deployment->job_id);
+        } else if constexpr (std::same_as<T, state::DrainNode>) {
+          take(now, what.evals, effects);
+          capacity_changed(now, what.node_id);
+        } else if constexpr (std::same_as<T, state::RegisterJob> || std::same_as<T, state::DeregisterJob>) {
+          if (!what.eval) return;
+          if (auto waiting = blocked_.untrack(what.eval->namespace_, what.eval->job_id))
+            cancel(now, {*waiting}, "canceled because the job was changed", effects);
+          take(now, {*what.eval}, effects);
+        } else if constexpr (std::same_as<T, state::DeregisterNodes> || std::same_as<T, state::UpdateEvals> ||
+                             std::same_as<T, state::UpdateDesiredTransition>) {
+          take(now, what.evals, effects);
+        } else if constexpr (std::same_as<T, state::ApplyPlanResult>) {
+          take(now, what.preemption_evals, effects);
+          std::set<std::string> nodes;
+          for (const model::Allocation& placed : what.placements) nodes.insert(placed.node_id);
+          evaluate_stranded(now, nodes, {}, effects);
+          for (const model::AllocStop& stop : what.stops) capacity_changed(now, stop.node_id);
+        } else if constexpr (std::same_as<T, state::UpdateAllocsFromClient>) {
+          take(now, what.evals, effects);
+          for (const model::Allocation& alloc : what.allocs) {
+            const auto stored = leader_.state().alloc(alloc.id);
+            if (stored == nullptr || !stored->client_terminal()) continue;
+            capacity_changed(now, stored->node_id);
+            // Its node may take nothing. But another version of the job may now fill the instance, and the allocation
+            // no longer counts for distinct_property.
+            const auto node = leader_.state().node(stored->node_id);
+            if (stored->desired_transition.migrate == true || node == nullptr || !node->ready())
+              look_again_at_job(now, stored->namespace_, stored->job_id);
+          }
+        }
+      },
+      command);
+}
+
+void Scheduling::take(Now now, const std::vector<model::Evaluation>& evals, Effects& effects) {
+  for (const model::Evaluation& eval : evals)
+    if (const auto stored = leader_.state().eval(eval.id)) take(now, stored, effects);
+}
+
+// An evaluation came into the state, or was there when this server began to lead.
+void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effects& effects) {
+  if (eval->status == model::EvalStatus::pending) return broker_.enqueue(now, *eval);
+  if (eval->status == model::EvalStatus::canceled) return broker_.drop_delayed(eval->id);
+  if (eval->status != model::EvalStatus::blocked) return;
+  BlockedEvals::Blocked blocked = blocked_.block(eval);
+  if (blocked.run_now) broker_.enqueue(now, *blocked.run_now);
+  if (blocked.duplicate)
+    cancel(now, {*blocked.duplicate},
+           fmt::format("existing blocked evaluation exists for job \"{}\"", blocked.duplicate->job_id), effects);
+}
+
+// A plan and the end of a node may both be under way at once, and neither then knows of the other: the evaluations
+// that the end of a node calls for were chosen before the plan was applied. Whoever is applied second finds the
+// allocations that were placed on a node that is down.
+void Scheduling::evaluate_stranded(Now now, const std::set<std::string>& node_ids,
+                                   const std::vector<model::Evaluation>& chosen, Effects& effects) {
+  std::set<std::pair<std::string, std::string>> jobs;
+  for (const model::Evaluation& eval : chosen) jobs.emplace(eval.namespace_, eval.job_id);
+  state::UpdateEvals command{{}, now.wall};
+  for (const std::string& id : node_ids) {
+    const auto node = leader_.state().node(id);
+    if (!node || node->status != model::NodeStatus::down) continue;
+    for (model::Evaluation& eval :
+         evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_update, now, leader_.rng()))
+      if (jobs.emplace(eval.namespace_, eval.job_id).second) command.evals.push_back(std::move(eval));
+  }
+  if (!command.evals.empty()) leader_.propose(now, std::move(command), {}, effects);
+}
+
+// Room that appeared under the leader before woke evaluations in its memory alone. Those it did not come to are still
+// blocked in the state, and nothing would wake them again: each that may use a node that is there is looked at once
+// more.
+void Scheduling::look_again_at_blocked(Now now) {
+  std::set<std::string> classes;
+  leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (node->ready()) classes.insert(node->computed_class);
+    return true;
+  });
+  for (const std::string& computed_class : classes)
+    run_again(now, blocked_.unblock(computed_class, leader_.state().index()));
+}
+
+void Scheduling::look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id) {
+  if (const auto waiting = blocked_.untrack(namespace_, job_id)) run_again(now, {waiting});
+}
+
+void Scheduling::schedule(Now now, Effects& effects) {
+  last_now_ = now;
+  if (leader_.state().scheduler_config().pause_eval_broker) return;
+  while (runs_.size() < leader_.config().schedulers.count) {
+    auto delivery = broker_.dequeue(now, leader_.config().schedulers);
+    if (!delivery) return;
+    if (leader_.state().eval(delivery->eval.id) == nullptr) {  // an operator deleted it
+      cancel(now, broker_.ack(now, delivery->eval.id, delivery->token), superseded, effects);
+      continue;
+    }
+    const std::uint64_t run = ++last_run_;
+    scheduler::Attempt attempt(delivery->eval);
+    runs_.emplace(run, Run{std::move(*delivery), std::move(attempt), {}});
+    compute_plan(now, run, effects);
+  }
+}
+
+void Scheduling::compute_plan(Now now, std::uint64_t run, Effects& effects) {
+  const scheduler::Attempt& attempt = *runs_.at(run).attempt;
+  const world::ComputeToken token = leader_.next_computation();
+  const scheduler::Config config =
+      scheduler_config_for(leader_.state(), attempt.eval(), leader_.knows(level_of_deployments));
+  scheduler::NodeView nodes;
+  if (!idle_views_.empty()) {
+    nodes = std::move(idle_views_.back());
+    idle_views_.pop_back();
+  }
+  auto work = std::make_shared<Planning>(leader_.state(), attempt.eval(), leader_.rng().fork(), now.wall, config,
+                                         std::move(nodes));
+  effects.world.push_back(world::Compute{token, "schedule " + attempt.eval().type, work});
+  computing_.emplace(token, std::pair{run, std::move(work)});
+}
+
+bool Scheduling::computed(Now now, world::ComputeToken token, Effects& effects) {
+  const auto found = computing_.find(token);
+  if (found == computing_.end()) return false;
+  const std::uint64_t run = found->second.first;
+  auto& planning = static_cast<Planning&>(*found->second.second);
+  scheduler::Scheduled scheduled = planning.take();
+  if (idle_views_.size() == max_idle_views) idle_views_.erase(idle_views_.begin());
+  idle_views_.push_back(planning.take_nodes());
+  computing_.erase(found);
+  if (const auto at = runs_.find(run); at != runs_.end())
+    take_step(now, run, at->second.attempt->planned(std::move(scheduled)), effects);
+  return true;
+}
+
+// A run whose time is over has a successor, which would place the same once more.
+bool Scheduling::is_overdue(std::uint64_t run) {
+  if (broker_.is_out(runs_.at(run).delivery)) return false;
+  runs_.erase(run);
+  return true;
+}
+
+void Scheduling::take_step(Now now, std::uint64_t run, scheduler::Step step, Effects& effects) {
+  if (is_overdue(run)) return schedule(now, effects);
+  Run& work = runs_.at(run);
+  if (auto* submit = base::get_if<scheduler::Submit>(&step)) {
+    if (plan_queue_.size() >= max_plan_queue) return abandon(now, run, effects);
+    // Follow-ups are stored before the plan that names them; the log keeps the order.
+    if (!submit->first.empty())
+      leader_.propose(now, state::UpdateEvals{std::move(submit->first), now.wall}, {}, effects);
+    if (!runs_.contains(run)) return;
+    work.plan = std::move(submit->plan);
+    work.submitted = now.instant;
+    plan_queue_.emplace(-work.plan.priority, ++plan_order_, run);
+    return apply_next_plan(now, effects);
+  }
+  // This server applies before it answers, so its own state is always new enough to plan again.
+  if (base::holds_alternative<scheduler::Replan>(step)) return compute_plan(now, run, effects);
+  auto& finish = base::get<scheduler::Finish>(step);
+  const auto then = [this, run](Now at, const Outcome& outcome, Effects& out) {
+    outcome.is_applied() ? finished(at, run, out) : abandon(at, run, out);
+  };
+  leader_.propose(now, state::UpdateEvals{std::move(finish.evals), now.wall}, {.then = then}, effects);
+}
+
+void Scheduling::give_up(Now now, const std::string& node_id, Effects& effects) {
+  const auto node = leader_.state().node(node_id);
+  if (node == nullptr || node->scheduling_eligibility == model::Eligibility::ineligible) return;
+  log(effects, world::LogLevel::warn, "nomad", "too many plan rejections for a node: marking it ineligible",
+      {{"node_id", node_id}});
+  model::NodeEvent event{
+      "Node marked as ineligible for scheduling due to multiple plan rejections", "Scheduler", {}, now.wall, 0};
+  leader_.propose(now,
+                  state::UpdateNodeEligibility{node_id, model::Eligibility::ineligible, std::move(event), {}, now.wall},
+                  {}, effects);
+}
+
+// One plan at a time is checked against the state with all earlier ones applied.
+void Scheduling::apply_next_plan(Now now, Effects& effects) {
+  while (!applying_plan_ && !plan_queue_.empty()) {
+    const std::uint64_t run = std::get<2>(*plan_queue_.begin());
+    plan_queue_.erase(plan_queue_.begin());
+    const auto found = runs_.find(run);
+    if (found == runs_.end() || is_overdue(run)) continue;
+    const model::Plan plan = std::move(found->second.plan);
+    std::vector<scheduler::Rejection> rejections;
+    model::PlanResult result = scheduler::evaluate_plan(leader_.state(), plan, &rejections);
+    leader_.count("nomad.plan.node_rejected", rejections.size());
+    for (const scheduler::Rejection& one : rejections) {
+      log(effects, world::LogLevel::info, "nomad", "plan for node rejected",
+          {{"node_id", one.node_id},
+           {"reason", one.reason},
+           {"eval_id", plan.eval_id},
+           {"namespace", plan.job ? plan.job->namespace_ : ""}});
+      if (rejections_.add(now.instant, one.node_id)) give_up(now, one.node_id, effects);
+    }
+    // One log entry holds so many; the scheduler looks again for the rest.
+    if (result.placements.size() > max_placements_an_entry && !plan.all_at_once) {
+      result.placements.resize(max_placements_an_entry);
+      result.refresh_index = leader_.state().index();
+    }
+    const bool deploys =
+        plan.deployment != nullptr || !plan.deployment_changes.empty() || !plan.deployment_sizes.empty();
+    const bool refused = plan.all_at_once && !result.rejected_nodes.empty();
+    if (result.stops.empty() && result.placements.empty() && (!deploys || refused)) {
+      plan_done(now, run, result, effects);
+      continue;
+    }
+    applying_plan_ = true;
+    state::ApplyPlanResult command{plan.eval_id, plan.job, result.stops, result.placements, {}, now.wall};
+    command.preemption_evals = evaluations_of_preempted(now, result.placements);
+    command.deployment = plan.deployment;
+    command.deployment_changes = plan.deployment_changes;
+    command.deployment_sizes = plan.deployment_sizes;
+    const auto then = [this, run, now, result = std::move(result)](Now at, const Outcome& outcome, Effects& out) {
+      if (!outcome.is_applied()) {
+        abandon(at, run, out);
+        applying_plan_ = false;
+        return apply_next_plan(at, out);
+      }
+      times_.plan_applied(at.instant - now.instant);
+      model::PlanResult done = result;
+      done.alloc_index = outcome.index;
+      plan_done(at, run, done, out);
+    };
+    leader_.propose(now, std::move(command), {.then = then}, effects);
+  }
+}
+
+// Jobs that made room for these: what they lost has to run elsewhere.
+std::vector<model::Evaluation> Scheduling::evaluations_of_preempted(Now now,
+                                                                    const std::vector<model::Allocation>& placements) {
+  std::vector<model::Evaluation> out;
+  std::set<std::pair<std::string, std::string>> jobs;
+  for (const model::Allocation& placement : placements)
+    for (const std::string& id : placement.preempted_allocations) {
+      const auto alloc = leader_.state().alloc(id);
+      if (alloc == nullptr || !jobs.emplace(alloc->namespace_, alloc->job_id).second) continue;
+      const auto job = leader_.state().job(alloc->namespace_, alloc->job_id);
+      if (job != nullptr && !job->stop)
+        out.push_back(evaluation_of(*job, model::EvalTrigger::preemption, now, leader_.rng()));
+    }
+  return out;
+}
+
+void Scheduling::plan_done(Now now, std::uint64_t run, const model::PlanResult& result, Effects& effects) {
+  applying_plan_ = false;
+  if (const auto found = runs_.find(run); found != runs_.end()) {
+    times_.plan_answered(now.instant - found->second.submitted);
+    take_step(now, run, found->second.attempt->answered(result, leader_.rng(), now.wall), effects);
+  }
+  apply_next_plan(now, effects);
+}
+
+void Scheduling::finished(Now now, std::uint64_t run, Effects& effects) {
+  const auto found = runs_.find(run);
+  if (found == runs_.end()) return;
+  const EvalBroker::Delivery delivery = std::move(found->second.delivery);
+  runs_.erase(found);
+  times_.acknowledged(now.instant, delivery);
+  cancel(now, broker_.ack(now, delivery.eval.id, delivery.token), superseded, effects);
+  schedule(now, effects);
+}
+
+void Scheduling::abandon(Now now, std::uint64_t run, Effects& effects) {
+  const auto found = runs_.find(run);
+  if (found == runs_.end()) return;
+  const EvalBroker::Delivery delivery = std::move(found->second.delivery);
+  runs_.erase(found);
+  if (broker_.nack(now, delivery.eval.id, delivery.token)) failed(now, {delivery.eval}, effects);
+}
+
+void Scheduling::failed(Now now, const std::vector<model::Evaluation>& evals, Effects& effects) {
+  for (model::Evaluation eval : evals) {
+    eval.queued_allocations.clear();
+    std::erase_if(runs_, [&](const auto& run) { return run.second.delivery.eval.id == eval.id; });
+    log(effects, world::LogLevel::warn, "nomad", "eval reached delivery limit, marking as failed", {{"eval", eval.id}});
+    model::Evaluation next = eval;
+    next.id = leader_.rng().uuid();
+    next.status = model::EvalStatus::pending;
+    next.status_description.clear();
+    next.triggered_by = model::EvalTrigger::failed_follow_up;
+    next.previous_eval = eval.id;
+    next.wait_until = now.wall + follow_up_wait + leader_.rng().between(Duration{}, follow_up_spread);
+    next.create_time = next.modify_time = now.wall.unix_ns;
+    next.create_index = next.modify_index = 0;
+    eval.status = model::EvalStatus::failed;
+    eval.status_description = "evaluation reached delivery limit (3)";
+    eval.next_eval = next.id;
+    const auto then = [this, eval](Now at, const Outcome& outcome, Effects&) {
+      if (!outcome.is_applied()) broker_.enqueue(at, eval);
+    };
+    leader_.propose(now, state::UpdateEvals{{eval, next}, now.wall}, {.then = then}, effects);
+  }
+}
+
+void Scheduling::cancel(Now now, std::vector<model::Evaluation> evals, const std::string& why, Effects& effects) {
+  std::erase_if(evals, [&](const model::Evaluation& eval) { return leader_.state().eval(eval.id) == nullptr; });
+  while (!evals.empty()) {
+    state::UpdateEvals command;
+    command.time = now.wall;
+    while (!evals.empty() && command.evals.size() < cancel_batch) {
+      model::Evaluation eval = std::move(evals.back());
+      evals.pop_back();
+      eval.status = model::EvalStatus::canceled;
+      eval.status_description = why;
+      eval.queued_allocations.clear();  // the job's summary would take these old numbers
+      command.evals.push_back(std::move(eval));
+    }
+    leader_.propose(now, std::move(command), {}, effects);
+  }
+}
+
+void Scheduling::capacity_changed(Now now, const std::string& node_id) {
+  const auto node = leader_.state().node(node_id);
+  if (!node || !node->ready()) return;
+  run_again(now, blocked_.unblock(node->computed_class, leader_.state().index()));
+}
+
+// Those that are still blocked: the state cancels some by itself, when a later one of their job was dealt with.
+void Scheduling::run_again(Now now, const std::vector<state::Ref<model::Evaluation>>& woken) {
+  for (const state::Ref<model::Evaluation>& eval : woken)
+    if (const auto stored = leader_.state().eval(eval->id);
+        stored != nullptr && stored->status == model::EvalStatus::blocked)
+      broker_.enqueue(now, *stored);
+}
+
+}  // namespace core::server

@@ -1,0 +1,111 @@
+// Runs operator commands and checks COMMAND: every command succeeds on a healthy cluster. A failure is excused if:
+// - the target server, a leader and a majority were not connected from five seconds before the command until its end,
+// - the leader's disk or the link to the leader was faulty, or
+// - allocations could not be placed while a fault was in effect anywhere.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "simulator/drive/faults/director.hpp"
+#include "simulator/rules/sound.hpp"
+#include "simulator/scenario/cli_words.hpp"
+
+namespace simulator {
+namespace {
+
+constexpr int exit_not_placed = 2;  // exit code of `job run` and similar commands when allocations could not be placed
+
+}  // namespace
+
+void Director::act(const Doing&, const OperatorCommand& command) {
+  Selector some;
+  some.kind = Selector::Kind::random_servers;
+  some.in = cluster_.regions().front();
+  const std::vector<NodeId> who = those_up(command.on.empty() ? Selectors{some} : command.on);
+  if (who.empty()) return tell(fmt::format("no agent is available for the command: nomad {}", command.words));
+  tell(fmt::format("the operator runs a command on {}: nomad {}", cluster_.name(who.front()), command.words));
+  Typed typed{who.front(), cluster_.world().now(), {}};
+  for (std::size_t region = 0; region < cluster_.regions().size(); ++region) {
+    typed.leaders.push_back(cluster_.established_leader(region));
+    typed.hindered = typed.hindered || !typed.leaders.back() || hindered(typed.at, *typed.leaders.back());
+  }
+  typed_.push_back(typed.when);
+  command_line_.run(command.words, command.folder, who.front(),
+                    [this, &command, typed](const CommandLine::Ended& ended) {
+                      typed_.erase(std::find(typed_.begin(), typed_.end(), typed.when));
+                      judge(command, typed, ended);
+                    });
+}
+
+void Director::judge(const OperatorCommand& command, const Typed& typed, const CommandLine::Ended& ended) {
+  std::string text = fmt::format("nomad {}: exit code {}", command.words, ended.exit);
+  if (ended.exit != 0 && !ended.errors.empty()) text += fmt::format(" ({})", what_it_told(ended.errors));
+  tell(text);
+  if (command.show)
+    for (std::string_view rest = ended.output; !rest.empty();) {
+      const std::string_view line = rest.substr(0, rest.find('\n'));
+      tell(fmt::format("  | {}", line));
+      rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    }
+  const bool is_judged = ended.exit == 0 || command.exit;
+  if (is_judged && !(ended.output + ended.errors).contains(command.says))
+    expectations_.fall(
+        fmt::format("{}: {}; the command did not print \"{}\"", scenario_.line_of(command.place), text, command.says));
+  const auto exit = static_cast<std::uint64_t>(ended.exit);
+  if (command.exit) {
+    // If the scenario expects the command to fail but all faults have already ended, accept any exit code.
+    if (over_ && command.exit->low > 0) return;
+    if (exit < command.exit->low || exit > command.exit->high)
+      expectations_.fall(fmt::format("{}: {}; expected {}", scenario_.line_of(command.place), text, command.exit->low));
+  } else if (exit != 0 && !command.may_fail && !failed_command_ && !faults_excuse(typed, ended.exit)) {
+    failed_command_ = fmt::format("{}: {}, run on {}; no fault explains the failure", scenario_.line_of(command.place),
+                                  text, cluster_.name(typed.at));
+  }
+}
+
+bool Director::hindered(NodeId asked, NodeId leader) const {
+  const io_sim::World& world = cluster_.world();
+  return !checkers::is_sound(world.disk(leader).faults()) ||
+         (asked != leader && (!checkers::is_sound(world.network().link(asked, leader), CommandLine::patience) ||
+                              !checkers::is_sound(world.network().link(leader, asked), CommandLine::patience)));
+}
+
+// Returns whether a fault can explain the command's failure. It checks every region, because commands can be forwarded
+// and some commands query all regions.
+bool Director::faults_excuse(const Typed& typed, int exit) const {
+  if (typed.hindered || (exit == exit_not_placed && faults_.felt(typed.when))) return true;
+  const TrueTime since = std::max(typed.when, TrueTime{} + command_calm) - command_calm;
+  const io_sim::World& world = cluster_.world();
+  for (std::size_t region = 0; region < typed.leaders.size(); ++region) {
+    const NodeId leader = typed.leaders[region].value();
+    checkers::ServerSet members = 0;
+    int there = 0;  // number of servers connected to the leader now; the last sample in `health_` may be stale
+    for (NodeId node = 0; node < cluster_.servers(); ++node) {
+      if (cluster_.region_of(node) != region || cluster_.has_left(node)) continue;
+      members |= checkers::ServerSet{1} << node;
+      there += meet_now(node, leader) ? 1 : 0;
+    }
+    const bool restarted = world.runs_since(leader) > typed.when || world.runs_since(typed.at) > typed.when;
+    if (restarted || 2 * there <= __builtin_popcount(members) || !meet_now(typed.at, leader) ||
+        hindered(typed.at, leader) || health_.majority_since(members, leader, since) == 0 ||
+        !health_.meet_since(typed.at, leader, since))
+      return true;
+  }
+  return false;
+}
+
+bool Director::meet_now(NodeId a, NodeId b) const {
+  const io_sim::World& world = cluster_.world();
+  const auto runs = [&](NodeId node) { return world.is_up(node) && !world.is_paused(node); };
+  return runs(a) && runs(b) && world.network().reaches(a, b) && world.network().reaches(b, a);
+}
+
+// Returns whether the run should keep waiting for an operator command or request. The wait for a command is limited,
+// because some commands never exit.
+bool Director::awaits_command() const {
+  if (answers_due_ > 0) return true;
+  return std::any_of(typed_.begin(), typed_.end(),
+                     [&](TrueTime when) { return cluster_.world().now() < when + CommandLine::patience; });
+}
+
+}  // namespace simulator

@@ -1,0 +1,159 @@
+#include "simulator/drive/generated/job_files.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <boost/json/serialize.hpp>
+
+#include "simulator/drive/generated/job_blocks.hpp"
+#include "simulator/drive/generated/job_text.hpp"
+
+namespace simulator::generated {
+namespace {
+
+namespace json = boost::json;
+
+struct JobKind {
+  std::string_view name;  // one of job_types
+  const char* type;
+  std::size_t weight;
+};
+constexpr std::array job_kinds{
+    JobKind{"service", "service", 48},    JobKind{"batch", "batch", 15},           JobKind{"system", "system", 16},
+    JobKind{"sysbatch", "sysbatch", 6},   JobKind{"periodic", "batch", 4},         JobKind{"periodic", "sysbatch", 4},
+    JobKind{"parameterized", "batch", 5}, JobKind{"parameterized", "sysbatch", 2},
+};
+
+// Adds a Connect sidecar to the group. The sidecar uses the driver of the group's first task, which the nodes are known
+// to have. If that task is a container, the servers choose the sidecar's driver.
+void join_mesh(json::object& group) {
+  const json::string& driver = group.at("Tasks").at(0).at("Driver").as_string();
+  json::object task{{"Resources", json::object{{"CPU", 20}, {"MemoryMB", 10}}}};
+  if (driver != "docker" && driver != "podman") {
+    task["Driver"] = driver;
+    task["Config"] = json::object{{"command", "/usr/bin/envoy"}};
+  }
+  json::object connect{{"SidecarTask", std::move(task)}};
+  connect["SidecarService"].emplace_object()["Proxy"].emplace_object()["Upstreams"].emplace_array().emplace_back(
+      json::object{{"DestinationName", "gen-1"}, {"LocalBindPort", 9191}});
+  json::object& service = group.at("Services").as_array().front().as_object();
+  service["Provider"] = "consul";
+  service["Connect"] = std::move(connect);
+}
+
+// Adjusts settings that depend on each other.
+void make_consistent(json::object& job) {
+  const json::value* promotes_itself = nullptr;
+  for (json::value& value : job.at("TaskGroups").as_array()) {
+    json::object& group = value.as_object();
+    group.erase("Services");
+    if (group.contains("Networks")) {
+      const json::object check{
+          {"Type", "http"}, {"Path", "/"}, {"Interval", 3'000'000'000}, {"Timeout", 1'000'000'000}};
+      group["Services"] = json::array{json::object{
+          {"Name", job.at("ID")}, {"Provider", "nomad"}, {"PortLabel", "http"}, {"Checks", json::array{check}}}};
+      if (group.at("Networks").at(0).as_object().contains("Mode")) join_mesh(group);
+    }
+    // All groups that have canaries must have the same auto_promote value, so copy it from the first such group.
+    json::value* const update = group.if_contains("Update");
+    if (update == nullptr || !update->as_object().contains("Canary")) continue;
+    static const json::value no = false;
+    const json::value* const own = update->as_object().if_contains("AutoPromote");
+    if (promotes_itself == nullptr)
+      promotes_itself = own != nullptr ? own : &no;
+    else
+      update->as_object()["AutoPromote"] = *promotes_itself;
+  }
+}
+
+void draw_blocks(const Drawing& drawing, Block::Of of, json::object& into) {
+  for (const Block& block : job_blocks())
+    if (block.of == of && block.is_for(drawing.type) && drawing.dice.chance(block.percent))
+      into[block.key] = block.draw(drawing);
+}
+
+json::object draw_group(const Drawing& drawing, const char* name) {
+  json::object group{{"Name", name}};
+  draw_blocks(drawing, Block::Of::group, group);
+  return group;
+}
+
+// Changes exactly one task setting, so that this setting alone determines how the job is updated.
+std::string change_setting(Dice& dice, json::object& task) {
+  const std::int64_t number = 1 + static_cast<std::int64_t>(dice.below(5));
+  const std::string word = std::to_string(number);
+  json::object resources = task.at("Resources").as_object();
+  const char* const resource = dice.one_of({"MemoryMB", "MemoryMaxMB", "SecretsMB", "CPU"});
+  if (!resources.contains("Cores") || resource != std::string_view("CPU"))
+    resources[resource] = resource == std::string_view("MemoryMaxMB") ? 2000 + number : 20 + number;
+  json::object config = task.at("Config").as_object();
+  config["args"] = json::array{json::value(word)};
+  const json::object settings{
+      {"Resources", std::move(resources)},
+      {"Config", std::move(config)},
+      {"Meta", json::object{{"tag", word}}},
+      {"User", number % 2 == 0 ? "nobody" : ""},
+      {"KillTimeout", number * 1'000'000'000},
+      {"LogConfig", json::object{{"MaxFiles", number}, {"MaxFileSizeMB", 1}, {"Disabled", number == 1}}},
+      {"Templates", json::array{json::object{{"DestPath", "local/build"}, {"EmbeddedTmpl", word}}}}};
+  const json::key_value_pair& setting = *(settings.begin() + dice.below(settings.size() + 2) % settings.size());
+  task[setting.key()] = setting.value();
+  return text_of(setting.key(), setting.value());
+}
+
+std::string change_once(const Drawing& drawing, json::object& job) {
+  Dice& dice = drawing.dice;
+  json::array& groups = job.at("TaskGroups").as_array();
+  if (dice.chance(4)) {
+    if (groups.size() == 1) return "new group " + text_of(groups.emplace_back(draw_group(drawing, "b")));
+    groups.pop_back();
+    return "remove group b";
+  }
+  if (dice.chance(12)) {
+    json::object& group = groups[dice.below(groups.size())].as_object();
+    return fmt::format("{}.main.{}", group.at("Name").as_string().c_str(),
+                       change_setting(dice, group.at("Tasks").as_array().front().as_object()));
+  }
+  const Block& block = dice.by_weight(job_blocks(), [&](const Block& one) { return one.is_for(drawing.type); });
+  json::object& owner = block.of == Block::Of::job ? job : groups[dice.below(groups.size())].as_object();
+  const std::string where = block.of == Block::Of::job ? "" : fmt::format("{}.", owner.at("Name").as_string().c_str());
+  constexpr std::size_t always = 100;
+  if (block.percent < always && owner.contains(block.key) && dice.chance(30)) {
+    owner.erase(block.key);
+    return fmt::format("remove {}{}", where, block.key);
+  }
+  const json::value& value = owner[block.key] = block.draw(drawing);
+  return where + text_of(block.key, value);
+}
+
+}  // namespace
+
+json::object draw_job(Dice& dice, const Mix& mix, const Nodes& nodes, const std::string& id) {
+  const JobKind& kind = dice.by_weight(job_kinds, [&](const JobKind& one) {
+    return mix.types.empty() || std::ranges::find(mix.types, one.name) != mix.types.end();
+  });
+  const Drawing drawing{dice, mix, nodes, kind.type};
+  json::object job{{"ID", id}, {"Type", kind.type}};
+  if (kind.name == "parameterized") job["ParameterizedJob"] = json::object{};
+  if (kind.name == "periodic")
+    job["Periodic"] = json::object{{"Spec", dice.one_of({"*/30 * * * * * *", "*/20 * * * * * *"})},
+                                   {"ProhibitOverlap", dice.chance(60)}};
+  draw_blocks(drawing, Block::Of::job, job);
+  json::array groups{draw_group(drawing, "a")};
+  if (dice.chance(15)) groups.push_back(draw_group(drawing, "b"));
+  job["TaskGroups"] = std::move(groups);
+  make_consistent(job);
+  return job;
+}
+
+std::string change_job(Dice& dice, const Mix& mix, const Nodes& nodes, json::object& job) {
+  const std::string type(job.at("Type").as_string());
+  const Drawing drawing{dice, mix, nodes, type};
+  std::string what = change_once(drawing, job);
+  if (dice.chance(25)) what += "; " + change_once(drawing, job);
+  make_consistent(job);
+  return what;
+}
+
+}  // namespace simulator::generated

@@ -1,0 +1,121 @@
+#include "simulator/drive/workload/generated.hpp"
+
+#include <string>
+
+namespace simulator {
+
+GeneratedSteps::GeneratedSteps(Cluster& cluster, const Scenario& scenario, Operator& api, Story& story,
+                               checkers::PromiseWatch& watch, FaultTimes& faults, io_sim::Choices& choices,
+                               const Operations* only)
+    : cluster_(cluster),
+      scenario_(scenario),
+      api_(api),
+      story_(story),
+      watch_(watch),
+      faults_(faults),
+      choices_(choices),
+      only_(only),
+      mix_{1, scenario.workload->types, scenario.workload->drivers, scenario.workload->without} {}
+
+void GeneratedSteps::begin() {
+  const WorkloadPlan& plan = *scenario_.workload;
+  io_sim::Stream chance = choices_.stream("workload");
+  mix_.jobs = draw(chance, plan.jobs);
+  const std::uint64_t steps = draw(chance, plan.steps);
+  const auto entry = static_cast<std::uint32_t>(scenario_.timeline.size() + scenario_.nemeses.size());
+  TrueTime at = TrueTime{} + plan.from;
+  for (std::uint32_t number = 0; number < steps && at <= TrueTime{} + scenario_.until; ++number) {
+    cluster_.world().at(at, [this, entry, number] { take_step({entry, number}); });
+    // Some steps immediately follow the previous step, while the cluster is still handling it.
+    constexpr double hurried = 0.2;
+    const core::Duration pause = draw(chance, plan.pause);
+    at = at + (chance.chance(hurried) ? pause / 100 : pause);
+  }
+}
+
+void GeneratedSteps::end() {
+  is_over_ = true;
+  for (const std::string& name : desk_.away) bring_back(*cluster_.find(name));
+}
+
+void GeneratedSteps::take_step(Operation operation) {
+  if (is_over_ || (only_ != nullptr && !only_->contains(operation))) return;
+  carried_out_.push_back(operation);
+  io_sim::Stream chance = choices_.stream("workload", std::to_string(operation.occurrence));
+  const auto below = [&](std::uint64_t bound) { return chance.below(bound); };
+  generated::Dice dice(below);
+  const generated::Step step = generated::draw_step(dice, mix_, watch_.promises().state(), desk_);
+  if (!step.text.empty()) story_.tell(cluster_.world().now(), step.text);
+  core::base::visit([this](const auto& action) { carry_out(action); }, step.action);
+}
+
+// Sends each request only once, because a retried request could arrive after any later step.
+void GeneratedSteps::carry_out(const generated::Requests& requests) {
+  for (const generated::Request& request : requests)
+    api_.request_once(request.method, request.target, request.body,
+                      [this, target = request.target, sent = watch_.wall()](const Operator::Answer& answer) {
+                        if (answer.status == 200) return watch_.promises().past().granted(sent, target);
+                        const std::string why = answer.status == 0 ? "no answer" : answer.body;
+                        story_.tell(cluster_.world().now(), "refused: " + why.substr(0, why.find('\n')));
+                      });
+}
+
+void GeneratedSteps::carry_out(const generated::NodeEvent& event) {
+  using Kind = generated::NodeEvent::Kind;
+  io_sim::World& world = cluster_.world();
+  const auto node = cluster_.find(event.name);
+  if (!node) return;
+  if (event.kind == Kind::replace) {
+    cluster_.note_replaced(*node);
+    world.reformat(*node);
+  }
+  if (event.kind == Kind::back || event.kind == Kind::replace) return bring_back(*node);
+  if (!world.is_up(*node)) return;
+  if (event.kind == Kind::power_loss) world.lose_power(*node);
+  if (event.kind == Kind::shut_down) world.shut_down(*node);
+  if (event.kind == Kind::leave) {
+    cluster_.note_left(*node);
+    world.signal(*node, core::world::Signal::interrupt);
+  }
+  if (event.kind != Kind::cut) return;
+  std::vector<NodeId> others;
+  for (NodeId other = 0; other < cluster_.size(); ++other)
+    if (other != *node) others.push_back(other);
+  cuts_[*node] = {world.network().cut_between({*node}, others), world.network().cut_between(others, {*node})};
+}
+
+// Reconnects the node and starts its agent if it is down. An agent that is still leaving is restarted after it exits.
+void GeneratedSteps::bring_back(NodeId node) {
+  constexpr core::Duration look_again{500'000'000};
+  io_sim::World& world = cluster_.world();
+  if (const auto cuts = cuts_.extract(node))
+    for (const auto cut : cuts.mapped()) world.network().heal(cut);
+  if (world.is_up(node)) {
+    if (cluster_.has_left(node)) world.at(world.now() + look_again, [this, node] { bring_back(node); });
+    return;
+  }
+  cluster_.note_started(node);
+  world.start(node);
+}
+
+void GeneratedSteps::carry_out(const generated::EndTask& end) {
+  if (const auto node = cluster_.find(end.node_name))
+    cluster_.world().host(*node).kill_for_memory({end.alloc_id, "main"});
+}
+
+void GeneratedSteps::carry_out(const generated::Relabel& relabel) {
+  const std::string value = relabel.value ? '"' + *relabel.value + '"' : "null";
+  carry_out(generated::Requests{{"POST", "/v1/client/metadata?node_id=" + relabel.node_id,
+                                 R"({"Meta":{")" + relabel.key + "\":" + value + "}}"}});
+}
+
+void GeneratedSteps::carry_out(generated::NewLeader) {
+  const auto leader = cluster_.leader();
+  if (!leader) return;
+  faults_.begin();
+  cluster_.world().kill(*leader);
+  cluster_.world().start(*leader);
+  faults_.end(cluster_.world().now());
+}
+
+}  // namespace simulator

@@ -1,0 +1,140 @@
+// DRAIN: before its deadline, a drain migrates `migrate.max_parallel` service allocations at a time, lets batch jobs
+// finish and stops system jobs last. It completes when the node is empty, and stops all remaining allocations at the
+// deadline. A node's eligibility matches what operators requested.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "simulator/rules/jobs/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Drains final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong changed(const Change& change) override {
+    for (const auto& [before, after] : change.allocs) {
+      if (before == nullptr || after == nullptr || is_migrating(*before) || !is_migrating(*after)) continue;
+      if (past_.was_asked("/v1/allocation/" + after->id + "/stop") || past_.has_left(after->node_id)) continue;
+      const model::Allocation& alloc = *after;
+      Wrong wrong;
+      const auto may_move = [&](const State& state) {
+        const Wrong found = judge_move(change, state, alloc);
+        if (!wrong) wrong = found;
+        return !found;
+      };
+      if (!change.was_right(may_move)) return fmt::format("{} is marked for migration {}", title_of(alloc), *wrong);
+    }
+    for (const auto& [before, after] : change.nodes)
+      if (before != nullptr && after != nullptr)
+        if (const Wrong wrong = judge_node(change, *before, *after)) return fmt::format("{} {}", after->name, *wrong);
+    return std::nullopt;
+  }
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    for (const Ref<model::Node>& node : moment.nodes) {
+      if (node->drain_strategy) owe_drain(moment, *node, debts);
+      if (node->scheduling_eligibility == model::Eligibility::ineligible && !was_asked_about(*node) &&
+          node->status == model::NodeStatus::ready && moment.hosts.works(*node))
+        debts.push_back(fmt::format("{} is ineligible without an operator request", node->name));
+    }
+  }
+
+ private:
+  bool was_asked_about(const model::Node& node) const {
+    return past_.was_asked("/v1/node/" + node.id + "/drain") || past_.was_asked("/v1/node/" + node.id + "/eligibility");
+  }
+
+  bool may_be_late(WallTime now, const model::DrainStrategy& drain) const {
+    return drain.deadline < Duration{} ||
+           (drain.deadline > Duration{} && may_be_over(now, drain.started_at, drain.deadline));
+  }
+
+  // Returns the allocations that the drain must wait for.
+  static Allocs remaining(const State& state, const model::Node& node, bool with_system_jobs) {
+    Allocs out;
+    state.allocs_of_node(node.id, [&](const Alloc& alloc) {
+      if (!alloc->client_terminal() && (with_system_jobs || alloc->job->type != "system")) out.push_back(alloc);
+      return true;
+    });
+    return out;
+  }
+
+  Wrong judge_move(const Change& change, const State& state, const model::Allocation& alloc) const {
+    const auto node = state.node(alloc.node_id);
+    if (node == nullptr || !node->drain_strategy) return "from a node that is not draining";
+    const bool is_system = alloc.job->type == "system";
+    if (is_system && node->drain_strategy->ignore_system_jobs) return "by a drain that ignores system jobs";
+    if (may_be_late(change.now, *node->drain_strategy)) return std::nullopt;
+    if (is_batch(*alloc.job)) return "before the deadline, although it belongs to a batch job";
+    if (is_system) {
+      const Allocs others = remaining(state, *node, false);
+      const bool is_last = std::ranges::all_of(others, [](const Alloc& other) { return other->server_terminal(); });
+      return is_last ? Wrong() : Wrong("before the other jobs have left the node");
+    }
+    const Group group = group_in(state, alloc);
+    if (!group.is_wanted()) return std::nullopt;
+    // Migrating an allocation that is not healthy does not reduce availability.
+    const auto judged = [](const Alloc& one) { return !one->terminal() && !is_migrating(*one) && health_of(*one); };
+    const Alloc then = state.alloc(alloc.id);
+    if (then == nullptr) return "before it was placed";
+    if (then->terminal() || health_of(*then) == false || !is_on_ready_node(state, *then)) return std::nullopt;
+    const auto staying = std::ranges::count_if(group.allocs, [&](const Alloc& one) {
+      const Alloc later = change.after.alloc(one->id);
+      const bool is_stopped_by_hand = past_.was_asked("/v1/allocation/" + one->id + "/stop");
+      return judged(one) && (later == nullptr || !is_migrating(*later) || is_stopped_by_hand);
+    });
+    const std::int64_t at_once = group.spec->migrate ? group.spec->migrate->max_parallel : 1;
+    if (staying >= group.count() - at_once || !judged(then)) return std::nullopt;
+    return fmt::format("and leaves only {} of {} allocations healthy, but migrate.max_parallel is {}", staying,
+                       group.count(), at_once);
+  }
+
+  Wrong judge_node(const Change& change, const model::Node& before, const model::Node& after) const {
+    if (after.drain_strategy && after.scheduling_eligibility == model::Eligibility::eligible)
+      return "is draining but still eligible";
+    const bool is_complete = after.last_drain && after.last_drain->status == model::DrainStatus::complete;
+    if (!before.drain_strategy || after.drain_strategy || !is_complete) return std::nullopt;
+    const auto was_empty = [&](const State& state) {
+      const auto node = state.node(after.id);
+      if (node == nullptr || !node->drain_strategy) return false;
+      return node->status != model::NodeStatus::ready ||
+             remaining(state, *node, !node->drain_strategy->ignore_system_jobs).empty();
+    };
+    return change.was_right(was_empty) ? Wrong() : Wrong("is reported as drained but still has allocations");
+  }
+
+  void owe_drain(const Moment& moment, const model::Node& node, Debts& debts) const {
+    const model::DrainStrategy& drain = *node.drain_strategy;
+    const Allocs left = remaining(moment.state, node, !drain.ignore_system_jobs);
+    if (left.empty()) return debts.push_back(fmt::format("{} is empty, but its drain does not complete", node.name));
+    const bool is_late =
+        drain.deadline < Duration{} || (drain.force_deadline.is_set() && is_over(moment.now, drain.force_deadline, {}));
+    const bool only_system_jobs = remaining(moment.state, node, false).empty();
+    for (const Alloc& alloc : left) {
+      if (alloc->server_terminal() || node.status != model::NodeStatus::ready) continue;
+      if (is_late || only_system_jobs)
+        debts.push_back(fmt::format("the drain of {} does not stop {}", node.name, title_of(*alloc)));
+      else if (alloc->job->type == "service" && !is_migrating(*alloc) && is_all_healthy(moment.state, *alloc))
+        debts.push_back(fmt::format("the drain of {} does not migrate {}", node.name, title_of(*alloc)));
+    }
+  }
+
+  static bool is_all_healthy(const State& state, const model::Allocation& alloc) {
+    const Group group = group_in(state, alloc);
+    const auto is_well = [&](const Alloc& one) { return is_settled(state, *one) && health_of(*one) == true; };
+    const auto is_in_service = [&](const Alloc& one) { return is_well(one) && !is_canary(*one); };
+    return group.is_wanted() && std::ranges::count_if(group.allocs, is_in_service) >= group.count() &&
+           std::ranges::all_of(group.allocs, [&](const Alloc& one) { return one->terminal() || is_well(one); });
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_drains(const Terms& terms, const Past& past) {
+  return std::make_unique<Drains>(terms, past);
+}
+
+}  // namespace simulator::promises

@@ -1,0 +1,108 @@
+// GARBAGE: garbage collection removes only terminal objects, and not before their threshold unless an operator forces
+// it. It eventually removes stopped jobs, finished batch jobs and down nodes.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "simulator/rules/jobs/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Garbage final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong changed(const Change& change) override {
+    for (const auto& [before, after] : change.allocs) {
+      if (after != nullptr) continue;
+      const std::string& id = before->id;
+      const auto has_ended = [&](const State& state) {
+        const Alloc then = state.alloc(id);
+        return then != nullptr && (then->client_terminal() || (then->terminal() && !is_on_ready_node(state, *then)));
+      };
+      if (!change.was_right(has_ended))
+        return fmt::format("{} is garbage collected before it has ended", title_of(*before));
+      if (is_early(change.now, end_of(*before), std::min(terms_.eval_threshold, terms_.job_threshold)))
+        return fmt::format("{} is garbage collected before its GC threshold has elapsed", title_of(*before));
+    }
+    for (const auto& [before, after] : change.jobs) {
+      if (after != nullptr || past_.was_asked("/v1/job/" + before->id + "?purge=true")) continue;
+      if (before->status != model::JobStatus::dead || !(before->stop || is_batch(*before)))
+        return fmt::format("job {} is garbage collected before it has ended", before->id);
+      if (is_early(change.now, WallTime{before->submit_time}, terms_.job_threshold))
+        return fmt::format("job {} is garbage collected before the job GC threshold has elapsed", before->id);
+    }
+    for (const auto& [before, after] : change.deployments)
+      if (after == nullptr && before->active() && change.after.job(before->namespace_, before->job_id) != nullptr)
+        return fmt::format("a deployment of job {} is garbage collected while it is running", before->job_id);
+    for (const auto& [before, after] : change.nodes) {
+      if (after != nullptr || past_.was_asked("/v1/node/" + before->id + "/purge")) continue;
+      if (before->status != model::NodeStatus::down)
+        return fmt::format("{} is garbage collected but is not down", before->name);
+      if (is_early(change.now, down_since(*before), terms_.node_threshold))
+        return fmt::format("{} is garbage collected before the node GC threshold has elapsed", before->name);
+    }
+    return std::nullopt;
+  }
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    for (const Ref<model::Node>& node : moment.nodes) {
+      if (node->status != model::NodeStatus::down || !is_late(moment.now, down_since(*node), terms_.node_threshold))
+        continue;
+      // A node is kept while one of its allocations is waiting for capacity elsewhere or must not be replaced.
+      bool is_needed = false;
+      moment.state.allocs_of_node(node->id, [&](const Alloc& alloc) {
+        is_needed = (!alloc->terminal() && !is_per_node(*alloc->job)) ||
+                    !is_late(moment.now, WallTime{alloc->modify_time}, terms_.node_threshold);
+        return !is_needed;
+      });
+      if (!is_needed)
+        debts.push_back(fmt::format(
+            "{} has been down longer than the node GC threshold but has not been garbage collected", node->name));
+    }
+    for (const Group& group : moment.groups)
+      if (group.spec != nullptr && group.spec == &group.job->task_groups.front() && is_forgotten(moment, *group.job))
+        debts.push_back(fmt::format(
+            "job {} has been dead longer than the job GC threshold but has not been garbage collected", group.job->id));
+  }
+
+ private:
+  static WallTime down_since(const model::Node& node) {
+    return WallTime{0} + std::chrono::seconds(node.status_updated_at);
+  }
+
+  bool is_early(WallTime now, WallTime since, Duration threshold) const {
+    return !past_.was_asked("/v1/system/gc") && !may_be_over(now, since, threshold);
+  }
+
+  bool is_late(WallTime now, WallTime since, Duration threshold) const {
+    return is_over(now, since, threshold + terms_.collection_interval + 1s);
+  }
+
+  bool is_forgotten(const Moment& moment, const model::Job& job) const {
+    if (job.status != model::JobStatus::dead || !(job.stop || job.type == "batch" || !job.parent_id.empty()))
+      return false;
+    const auto is_old = [&](std::int64_t time) { return is_late(moment.now, WallTime{time}, terms_.job_threshold); };
+    bool is_all_old = is_old(job.submit_time);
+    if (!is_all_old) return false;
+    moment.state.job_versions(job.namespace_, job.id, [&](const Ref<model::Job>& version) {
+      return is_all_old = is_all_old && !version->version_tag;
+    });
+    moment.state.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {
+      return is_all_old = is_all_old && alloc->client_terminal() && is_old(alloc->modify_time);
+    });
+    moment.state.evals_of_job(job.namespace_, job.id, [&](const Ref<model::Evaluation>& eval) {
+      return is_all_old = is_all_old && is_old(eval->modify_time);
+    });
+    return is_all_old;
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_garbage(const Terms& terms, const Past& past) {
+  return std::make_unique<Garbage>(terms, past);
+}
+
+}  // namespace simulator::promises

@@ -1,0 +1,56 @@
+// HANDOVER: a stopping allocation holds its memory until its tasks have exited, and its replacement starts only after
+// that. Neither rule applies if the allocation's node was unresponsive, because the servers cannot wait for such a
+// node.
+
+#include <fmt/format.h>
+
+#include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/room.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Handover final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong starting(const Moment& moment, const Process& process) override {
+    const Alloc alloc = heard(moment.state, process.alloc_id);
+    const auto node = alloc == nullptr ? nullptr : moment.state.node(alloc->node_id);
+    if (node == nullptr) return std::nullopt;
+    std::int64_t memory = memory_of_task(*alloc, process.task);
+    const auto processes = moment.hosts.processes();
+    for (const Process& other : *processes) {
+      const Alloc owner = heard(moment.state, other.alloc_id);
+      if (owner == nullptr || (other.alloc_id == process.alloc_id && other.task == process.task)) continue;
+      const bool has_failed = owner->client_status == model::ClientStatus::failed;
+      if (owner->id == alloc->previous_allocation && !past_.silent_since(owner->node_id) && !has_failed)
+        return fmt::format("{} starts on {} while its predecessor {} still runs on {}", title_of(*alloc),
+                           alloc->node_name, title_of(*owner), owner->node_name);
+      if (owner->node_id == alloc->node_id) memory += memory_of_task(*owner, other.task);
+    }
+    if (memory <= capacity_of(*node).memory_mb) return std::nullopt;
+    return fmt::format("{} starts on {}, where running tasks now reserve {} MB of memory, but the capacity is {} MB",
+                       title_of(*alloc), node->name, memory, capacity_of(*node).memory_mb);
+  }
+
+ private:
+  // Returns the allocation, or null if it no longer exists or its status was ever `unknown` or `lost`.
+  static Alloc heard(const State& state, const std::string& id) {
+    const Alloc alloc = state.alloc(id);
+    return alloc != nullptr && alloc->alloc_states.empty() ? alloc : nullptr;
+  }
+
+  static std::int64_t memory_of_task(const model::Allocation& alloc, const std::string& name) {
+    const model::Task* const task = spec_of(alloc).find_task(name);
+    return task != nullptr && task->resources ? task->resources->memory_mb : 0;
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_handover(const Terms& terms, const Past& past) {
+  return std::make_unique<Handover>(terms, past);
+}
+
+}  // namespace simulator::promises

@@ -1,0 +1,141 @@
+// INSTANCES: a group of a service or batch job never has more live allocations than its count plus its canaries. It
+// eventually reaches its count, with a unique index for each allocation. Lost, disconnected and migrating allocations
+// are replaced regardless of any deployment.
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/room.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Instances final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong changed(const Change& change) override {
+    for (const auto& [before, after] : change.allocs) {
+      if (before != nullptr || is_per_node(*after->job)) continue;
+      const model::Allocation& placed = *after;
+      if (!change.was_right([&](const State& state) { return is_within_count(change, state, placed); }))
+        return fmt::format("{} is placed, and its group then has more live {}", title_of(placed),
+                           is_canary(placed) ? "canaries than its update block allows" : "allocations than its count");
+    }
+    return std::nullopt;
+  }
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    for (const Group& group : moment.groups) {
+      if (!group.is_wanted() || is_per_node(*group.job)) continue;
+      std::set<std::string_view> names;
+      std::int64_t settled = 0;
+      for (const Alloc& alloc : group.allocs) {
+        if (is_on_trial(moment.state, *alloc) || !is_settled(moment.state, *alloc)) continue;
+        ++settled;
+        if (!names.insert(alloc->name).second)
+          debts.push_back(fmt::format("allocation name {} is used twice", alloc->name));
+        if (alloc->index() >= group.count() && has_version(*alloc, *group.job) && !past_.is_held(moment.state, group))
+          debts.push_back(fmt::format("{} has an index that is too high for its group's count", title_of(*alloc)));
+      }
+      if (settled > group.count()) debts.push_back(group.title() + " has more live allocations than its count");
+      if (settled >= group.count()) continue;
+      owe_repairs(moment, group, debts);
+      if (!past_.is_held(moment.state, group) && places_taken(moment, group) < group.count())
+        owe_placement(moment, group, nullptr, group.title() + " has fewer allocations than its count", debts);
+    }
+  }
+
+ private:
+  // Returns whether the group stays within its count, or its canary count if `placed` is a canary. It counts the live
+  // allocations in `state`, plus those that the change places, minus those that the change stops.
+  static bool is_within_count(const Change& change, const State& state, const model::Allocation& placed) {
+    const Group group = group_in(state, placed);
+    if (group.spec == nullptr) return false;
+    const auto counts = [&](const model::Allocation& alloc) {
+      return is_live(alloc) &&
+             (alloc.create_index > state.index() ? is_canary(alloc) : is_on_trial(state, alloc)) == is_canary(placed);
+    };
+    std::int64_t live = std::ranges::count_if(group.allocs, [&](const Alloc& alloc) {
+      const Alloc later = change.after.alloc(alloc->id);
+      return counts(*alloc) && is_on_ready_node(state, *alloc) && later != nullptr && is_live(*later);
+    });
+    bool adds = false;
+    for (const auto& [before, after] : change.allocs) {
+      if (before != nullptr || after->task_group != placed.task_group || !counts(*after)) continue;
+      ++live;
+      const Alloc previous = change.before.alloc(after->previous_allocation);
+      adds = adds || previous == nullptr || !is_live(*previous) || is_live(*change.after.alloc(previous->id));
+    }
+    // After a promotion, the part of a plan that stops surplus allocations may be rejected. So if the state changed
+    // during planning, accept a plan that only replaces live allocations.
+    if (!adds && !change.is_undisturbed_since(change.oldest_index)) return true;
+    return live <= (!is_canary(placed) ? group.count() : group.spec->update ? group.spec->update->canary : 0);
+  }
+
+  // Whether `replace = false` or `stop_on_client_after` prevents replacing this allocation on an unresponsive node.
+  bool is_left_alone(const Moment& moment, const Group& group, const model::Allocation& alloc) const {
+    const auto since = past_.silent_since(alloc.node_id);
+    return std::ranges::any_of(std::array{group.spec, &spec_of(alloc)}, [&](const model::TaskGroup* spec) {
+      const auto wait = stop_on_client_after(*spec);
+      const WallTime from = std::max(since.value_or(WallTime{}), WallTime{alloc.modify_time});
+      return (!replaces_disconnected(*spec) && lost_after(*spec)) ||
+             (wait && !is_over(moment.now, from, *wait + terms_.silence));
+    });
+  }
+
+  // Returns whether the first reschedule attempt of a disconnected allocation is due. Such an allocation is replaced
+  // according to its reschedule policy, as if it had failed.
+  bool has_first_attempt(const Moment& moment, const model::Allocation& alloc) const {
+    const auto since = past_.silent_since(alloc.node_id);
+    const model::TaskGroup& spec = spec_of(alloc);
+    return may_be_rescheduled(spec) && !alloc.reschedule_tracker && since &&
+           is_over(moment.now, *since, spec.reschedule_policy->delay);
+  }
+
+  void owe_repairs(const Moment& moment, const Group& group, Debts& debts) const {
+    if (places_taken(moment, group) > group.count()) return;
+    for (const Alloc& alloc : group.allocs) {
+      if (alloc->terminal() || is_on_trial(moment.state, *alloc) || !alloc->next_allocation.empty()) continue;
+      const auto node = moment.state.node(alloc->node_id);
+      const bool is_silent =
+          node == nullptr || node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
+      if (is_silent ? is_left_alone(moment, group, *alloc) : !is_migrating(*alloc)) continue;
+      if (node != nullptr && node->status == model::NodeStatus::disconnected && !has_first_attempt(moment, *alloc))
+        continue;
+      const char* const why = is_silent ? "is on an unresponsive node" : "is marked for migration";
+      owe_placement(moment, group, alloc->job.get(), fmt::format("{} {} but is not replaced", title_of(*alloc), why),
+                    debts);
+    }
+  }
+
+  // Counts the allocation names that need no placement: names that are in use, and names whose last allocation has
+  // ended and does not have to be replaced.
+  std::int64_t places_taken(const Moment& moment, const Group& group) const {
+    std::set<std::string_view> names;
+    const bool ends = is_batch(*group.job);
+    for (const Alloc& alloc : group.allocs) {
+      const bool is_done = ends && alloc->client_status == model::ClientStatus::complete;
+      const bool is_replaced = alloc->terminal() && !alloc->next_allocation.empty();
+      if (is_on_trial(moment.state, *alloc) || (is_replaced && !(is_done && ended_by_itself(*alloc)))) continue;
+      const bool is_lost = alloc->client_status == model::ClientStatus::lost || !alloc->alloc_states.empty();
+      if (!alloc->terminal() || (is_done && has_version(*alloc, *group.job)) ||
+          (is_lost && is_left_alone(moment, group, *alloc)))
+        names.insert(alloc->name);
+    }
+    for (const auto& [name, ending] : past_.endings(*group.job, group.spec->name))
+      if (!ends || ending.version == group.job->version) names.insert(name);
+    return std::ssize(names);
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_instances(const Terms& terms, const Past& past) {
+  return std::make_unique<Instances>(terms, past);
+}
+
+}  // namespace simulator::promises

@@ -1,0 +1,18 @@
+// Declares the checkers' factory functions. Each checker has its own file, and promises.cpp gives it its invariant
+// name.
+#pragma once
+
+#include <memory>
+
+#include "simulator/rules/jobs/promise.hpp"
+
+namespace simulator::promises {
+
+using MakePromise = std::unique_ptr<Promise>(const Terms& terms, const Past& past);
+
+MakePromise make_placement, make_preemption, make_instances, make_stops, make_updates, make_deployments,
+    make_rescheduling, make_drains, make_disconnects, make_once, make_system_jobs, make_launches, make_statuses,
+    make_garbage, make_locks, make_handover, make_restarts, make_kills, make_health, make_lifecycle, make_ranking,
+    make_scores, make_resources, make_reasons, make_task_events, make_holds, make_interruptions, make_cores;
+
+}  // namespace simulator::promises

@@ -1,0 +1,80 @@
+// History that the checkers need beyond the state store: operator requests, and data that garbage collection may
+// remove.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "simulator/rules/jobs/rows.hpp"
+
+namespace simulator::promises {
+
+struct Change;
+
+/// Records how the last allocation with a given name ended while its job still needed it. For system and sysbatch jobs,
+/// endings are recorded per node instead of per name.
+struct Ending {
+  enum class How {
+    completed,
+    failed,
+    drained,      // a batch allocation that a drain stopped
+    interrupted,  // stopped by its client or an operator; it may or may not run again
+  };
+  How how = How::completed;
+  std::uint64_t version = 0;
+  std::uint64_t index = 0;  // index of the first state that showed the ending
+};
+using Endings = std::map<std::string, Ending>;
+
+class Past {
+ public:
+  /// Records a write request. It may be applied at any later time, or never.
+  void asked(WallTime now, std::string_view target);
+  /// Records that the request sent at time `sent` succeeded with status 200.
+  void granted(WallTime sent, std::string_view target);
+  /// Records that the node's agent was asked to leave.
+  void leaving(const std::string& node_id) { asked_[leave_of(node_id)] = WallTime{0}; }
+  void take(const Change& change);
+
+  /// Returns when the last request for `target` was sent. `target` is a path, with or without a query string.
+  std::optional<WallTime> last_asked(const std::string& target) const;
+  bool was_asked(const std::string& target) const { return asked_.contains(target); }
+  bool has_left(const std::string& node_id) const { return asked_.contains(leave_of(node_id)); }
+  /// When the last successful (200) request for this target was sent.
+  std::optional<WallTime> last_granted(const std::string& target) const;
+  /// Returns the number of requests, node changes and evictions so far. While this number is constant, the cluster has
+  /// no external input.
+  std::uint64_t disturbances() const { return disturbances_; }
+
+  /// Returns the newest deployment of this job version that `state` has or once had, or null if there was none.
+  Ref<model::Deployment> deployment_of(const State& state, const model::Job& job) const;
+  /// Whether the group's newest deployment is paused, has failed or is waiting for canary promotion.
+  bool is_held(const State& state, const Group& group) const;
+  /// Returns how the group's allocations ended, keyed by place_of(). An entry is removed when its allocation is
+  /// replaced.
+  const Endings& endings(const model::Job& job, const std::string& group) const;
+  static const std::string& place_of(const model::Allocation& alloc);
+  /// When the node last stopped being ready, by the leader's clock and rounded down to a second.
+  std::optional<WallTime> silent_since(const std::string& node_id) const;
+
+ private:
+  static std::string leave_of(const std::string& node_id) { return "leave " + node_id; }
+  void take_ending(const State& state, const Alloc& before, const model::Allocation& after);
+
+  std::map<std::string, WallTime> asked_;
+  std::map<std::string, WallTime> granted_;
+  std::uint64_t disturbances_ = 0;
+  struct Collected {
+    Ref<model::Deployment> deployment;
+    std::uint64_t index = 0;
+  };
+  std::vector<Collected> collected_;
+  std::map<std::pair<std::uint64_t, std::string>, Endings> endings_;  // keyed by job create index and group
+  std::map<std::string, WallTime> silent_since_;
+};
+
+}  // namespace simulator::promises

@@ -1,0 +1,188 @@
+#include "simulator/rules/jobs/promises.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/describe/text.hpp"
+#include "simulator/rules/jobs/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+namespace state = core::state;
+
+struct Listed {
+  std::string_view invariant;
+  MakePromise* make;
+  bool outlasts_restores = false;  // the checker keeps no history, so it stays valid after a restore
+};
+
+constexpr std::array listed{
+    Listed{"PLACE", make_placement},
+    Listed{"PREEMPT", make_preemption},
+    Listed{"UPDATE", make_updates},
+    Listed{"DEPLOYMENT", make_deployments},
+    Listed{"ONCE", make_once},
+    Listed{"RESCHEDULE", make_rescheduling},
+    Listed{"DRAIN", make_drains},
+    Listed{"DISCONNECT", make_disconnects},
+    Listed{"STOP", make_stops},
+    Listed{"INSTANCES", make_instances},
+    Listed{"SYSTEM", make_system_jobs},
+    Listed{"LAUNCHES", make_launches},
+    Listed{"STATUS", make_statuses},
+    Listed{"GARBAGE", make_garbage},
+    Listed{"LOCK", make_locks},
+    Listed{"HANDOVER", make_handover},
+    Listed{"RESTART", make_restarts},
+    Listed{"KILL", make_kills},
+    Listed{"VERDICT", make_health},
+    Listed{"LIFECYCLE", make_lifecycle},
+    Listed{"RANK", make_ranking},
+    Listed{"SCORES", make_scores},
+    Listed{"RESOURCES", make_resources},
+    Listed{"REASON", make_reasons},
+    Listed{"EVENTS", make_task_events},
+    Listed{"HELD", make_holds, true},
+    Listed{"INTERRUPTED", make_interruptions},
+    Listed{"CORES", make_cores},
+};
+
+constexpr std::size_t max_earlier_states = 2000;
+
+template <class Row>
+void note_edit(std::vector<Edit<Row>>& edits, Ref<Row> before, Ref<Row> after) {
+  if (before != after) edits.push_back({std::move(before), std::move(after)});
+}
+
+void note_edits(Change& change, const state::Touched& row) {
+  const State& before = change.before;
+  const State& after = change.after;
+  if (row.table == state::Table::allocs)
+    note_edit(change.allocs, before.alloc(row.key), after.alloc(row.key));
+  else if (row.table == state::Table::jobs)
+    note_edit(change.jobs, before.row<state::Jobs>(row.key), after.row<state::Jobs>(row.key));
+  else if (row.table == state::Table::deployments)
+    note_edit(change.deployments, before.deployment(row.key), after.deployment(row.key));
+  else if (row.table == state::Table::nodes)
+    note_edit(change.nodes, before.node(row.key), after.node(row.key));
+  else if (row.table == state::Table::variables)
+    note_edit(change.variables, before.row<state::Variables>(row.key), after.row<state::Variables>(row.key));
+  else if (row.table == state::Table::evals)
+    note_edit(change.evals, before.eval(row.key), after.eval(row.key));
+}
+
+}  // namespace
+
+bool Change::was_right(core::base::FunctionRef<bool(const State&)> is_right) const {
+  if (is_right(before)) return true;
+  for (auto one = earlier.rbegin(); one != earlier.rend() && one->state.index() >= oldest_index; ++one)
+    if (is_right(one->state)) return true;
+  return false;
+}
+
+bool Change::is_undisturbed_since(std::uint64_t index) const {
+  return before.table_index(state::Table::allocs) <= index && before.table_index(state::Table::nodes) <= index &&
+         before.table_index(state::Table::node_pools) <= index && before.scheduler_config().modify_index <= index;
+}
+
+std::vector<std::string_view> invariants() {
+  std::vector<std::string_view> out;
+  for (const Listed& one : listed) out.push_back(one.invariant);
+  return out;
+}
+
+Promises::Promises(const Terms& terms, const Hosts& hosts) : terms_(terms), hosts_(hosts) {
+  for (const Listed& one : listed) promises_.push_back(one.make(terms_, past_));
+}
+
+Promises::~Promises() = default;
+
+template <class Ask>
+void Promises::ask_all(const Ask& ask) {
+  for (std::size_t i = 0; i < promises_.size() && !broken_; ++i) {
+    if (is_restored_ && !listed[i].outlasts_restores) continue;
+    if (Wrong wrong = ask(*promises_[i])) broken_ = Broken{std::string(listed[i].invariant), std::move(*wrong)};
+  }
+}
+
+void Promises::committed(WallTime now, std::uint64_t log_index, const state::Command& command) {
+  State next = state_;
+  const state::Applied result = next.apply(log_index, command);
+  applied(now, command, result, std::move(next));
+}
+
+void Promises::applied(WallTime now, const state::Command& command, const state::Applied& result, State state) {
+  is_restored_ = is_restored_ || result.replaced;
+  while (!earlier_.empty() &&
+         (earlier_.front().replaced_at + terms_.decision_age < now || earlier_.size() > max_earlier_states))
+    earlier_.pop_front();
+  Change change{now, state_, state, earlier_, oldest_index_for(command)};
+  for (const state::Touched& row : result.touched) note_edits(change, row);
+  ask_all([&](Promise& promise) { return promise.changed(change); });
+  past_.take(change);
+  earlier_.push_back({std::exchange(state_, std::move(state)), now});
+}
+
+// Returns the oldest state index that the command can be based on, or 0 if unknown. The state that a plan was computed
+// from always includes the plan's evaluation and the job's previous plan.
+std::uint64_t Promises::oldest_index_for(const state::Command& command) {
+  const auto* const plan = core::base::get_if<state::ApplyPlanResult>(&command);
+  const auto eval = plan == nullptr ? nullptr : state_.eval(plan->eval_id);
+  if (eval == nullptr) return 0;
+  std::uint64_t& last = last_plans_[state::job_key(eval->namespace_, eval->job_id)];
+  return std::max(eval->create_index, std::exchange(last, state_.index() + 1));
+}
+
+Moment Promises::moment(WallTime now) { return {now, calm_since_, state_, groups_, nodes_, hosts_}; }
+
+void Promises::starting(WallTime now, const Process& process) {
+  ask_all([&](Promise& promise) { return promise.starting(moment(now), process); });
+}
+
+void Promises::signalled(WallTime now, const Process& process, std::int32_t signal) {
+  ask_all([&](Promise& promise) { return promise.signalled(moment(now), process, signal); });
+}
+
+void Promises::ended(WallTime now, const Process& process, bool well) {
+  for (const auto& promise : promises_) promise->ended(moment(now), process, well);
+}
+
+void Promises::look(WallTime now, bool is_calm) {
+  if (is_restored_) return owed_since_.clear();
+  if (!is_calm) calm_since_ = now;
+  if (std::exchange(listed_at_, state_.index()) != state_.index()) {
+    groups_ = groups_in(state_);
+    nodes_.clear();
+    state_.nodes("", [&](const Ref<model::Node>& node) {
+      nodes_.push_back(node);
+      return true;
+    });
+  }
+  const bool schedules = !state_.scheduler_config().pause_eval_broker;
+  const auto before = std::exchange(owed_since_, {});
+  for (std::size_t i = 0; i < promises_.size(); ++i) {
+    Debts debts;
+    promises_[i]->owed(moment(now), debts);
+    for (std::string& what : debts) {
+      std::pair key{i, std::move(what)};
+      const auto known = before.find(key);
+      const WallTime since = is_calm && schedules && known != before.end() ? known->second : now;
+      if (now - since >= terms_.patience && !broken_)
+        broken_ = Broken{std::string(listed[i].invariant), fmt::format("{} (unresolved for {})", key.second,
+                                                                       core::describe::duration_text(terms_.patience))};
+      owed_since_.emplace(std::move(key), since);
+    }
+  }
+}
+
+std::vector<Broken> Promises::debts() const {
+  std::vector<Broken> out;
+  for (const auto& [key, since] : owed_since_) out.push_back({std::string(listed[key.first].invariant), key.second});
+  return out;
+}
+
+}  // namespace simulator::promises

@@ -1,0 +1,82 @@
+// Checks all rules (promises) of the manual in one region.
+//
+// The owner reports each committed command, operator request and process event, and calls look() every few seconds.
+// Commands are applied to a private copy of the state, so the checkers see the rows before and after each command.
+//
+// Liveness is checked only while the cluster is calm (no faults, one leader). Work that stays pending for
+// Terms::patience of continuous calm is a violation.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "simulator/rules/jobs/promise.hpp"
+
+namespace simulator::promises {
+
+struct Broken {
+  std::string invariant;
+  std::string what;
+};
+
+/// The names of the invariants, in the order in which they are checked.
+std::vector<std::string_view> invariants();
+
+class Promises {
+ public:
+  /// `hosts` must outlive this object.
+  Promises(const Terms& terms, const Hosts& hosts);
+  Promises(const Promises&) = delete;
+  Promises& operator=(const Promises&) = delete;
+  ~Promises();
+
+  /// Call once per command, in log order.
+  void committed(WallTime now, std::uint64_t log_index, const core::state::Command& command);
+  /// Like committed(), for an owner that has already applied the command. `state` is the resulting state.
+  void applied(WallTime now, const core::state::Command& command, const core::state::Applied& result, State state);
+  /// Returns the history, in which the caller records operator requests.
+  Past& past() { return past_; }
+  void starting(WallTime now, const Process& process);
+  void signalled(WallTime now, const Process& process, std::int32_t signal);
+  void ended(WallTime now, const Process& process, bool well);
+  /// Runs the liveness checks. `is_calm` means that there was no fault and no leader change since the last call.
+  void look(WallTime now, bool is_calm);
+
+  /// The first promise that was broken.
+  const std::optional<Broken>& broken() const { return broken_; }
+  /// Returns the work that was pending at the last call to look().
+  std::vector<Broken> debts() const;
+  const State& state() const { return state_; }
+
+ private:
+  Moment moment(WallTime now);
+  std::uint64_t oldest_index_for(const core::state::Command& command);
+  template <class Ask>
+  void ask_all(const Ask& ask);
+
+  const Terms terms_;
+  const Hosts& hosts_;
+  Past past_;
+  std::vector<std::unique_ptr<Promise>> promises_;
+  State state_;
+  std::deque<EarlierState> earlier_;
+  std::map<std::string, std::uint64_t> last_plans_;  // index of each job's last plan
+  bool is_restored_ = false;                         // a snapshot restore invalidated the history
+
+  std::uint64_t listed_at_ = 0;  // index of the state that the cached groups and nodes come from
+  std::vector<Group> groups_;
+  std::vector<Ref<model::Node>> nodes_;
+
+  WallTime calm_since_{0};
+  // since when each piece of work has been pending, keyed by checker index and description
+  std::map<std::pair<std::size_t, std::string>, WallTime> owed_since_;
+  std::optional<Broken> broken_;
+};
+
+}  // namespace simulator::promises

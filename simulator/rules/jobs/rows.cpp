@@ -1,0 +1,226 @@
+#include "simulator/rules/jobs/rows.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "core/describe/compare.hpp"
+
+namespace simulator::promises {
+namespace {
+
+Group group_named(const State& state, const std::string& namespace_, const std::string& id, const std::string& name) {
+  Group out{.job = state.job(namespace_, id), .allocs = {}};
+  if (out.job != nullptr) out.spec = out.job->find_group(name);
+  state.allocs_of_job(namespace_, id, [&](const Alloc& alloc) {
+    if (alloc->task_group == name) out.allocs.push_back(alloc);
+    return true;
+  });
+  return out;
+}
+
+bool has_blocked_evaluation(const State& state, const model::Job& job) {
+  bool found = false;
+  state.evals_of_job(job.namespace_, job.id, [&](const Ref<model::Evaluation>& eval) {
+    found = eval->status == model::EvalStatus::blocked;
+    return !found;
+  });
+  return found;
+}
+
+// Returns a copy of the group without the settings that can be updated in place.
+model::TaskGroup without_in_place_settings(model::TaskGroup group) {
+  group.count.reset();
+  group.update.reset();
+  group.migrate.reset();
+  group.scaling.reset();
+  group.restart_policy.reset();
+  group.reschedule_policy.reset();
+  group.disconnect.reset();
+  group.shutdown_delay.reset();
+  group.constraints.clear();
+  group.affinities.clear();
+  group.spreads.clear();
+  for (model::Task& task : group.tasks) {
+    task.restart_policy.reset();
+    task.kill_timeout.reset();
+    task.log_config.reset();
+    task.constraints.clear();
+    task.affinities.clear();
+  }
+  return group;
+}
+
+bool runs_the_same(const model::Task& old, const model::Task& task) {
+  const auto logs = [](const model::Task& one) { return !one.log_config || !one.log_config->disabled; };
+  return old.driver == task.driver && old.config == task.config && old.env == task.env && old.user == task.user &&
+         logs(old) == logs(task) && core::describe::equal(old.resources, task.resources) &&
+         core::describe::equal(old.templates, task.templates);
+}
+
+// Returns the metadata that a task sees in NOMAD_META_*.
+std::map<std::string, std::string> meta_of(const model::Job& job, const model::TaskGroup& group,
+                                           const model::Task& task) {
+  std::map<std::string, std::string> out = job.meta;
+  for (const auto* nearer : {&group.meta, &task.meta})
+    for (const auto& [key, value] : *nearer) out[key] = value;
+  return out;
+}
+
+}  // namespace
+
+bool Group::is_wanted() const {
+  return job != nullptr && spec != nullptr && !job->stop && !job->is_periodic() && !job->is_parameterized();
+}
+
+std::string Group::title() const { return fmt::format("group {} of job {}", spec->name, job->id); }
+
+std::vector<Group> groups_in(const State& state) {
+  std::vector<Group> out;
+  state.jobs("*", "", [&](const Ref<model::Job>& job) {
+    const bool is_blocked = has_blocked_evaluation(state, *job);
+    for (const model::TaskGroup& group : job->task_groups) {
+      out.push_back(group_in(state, *job, group.name));
+      out.back().is_blocked = is_blocked;
+    }
+    return true;
+  });
+  std::set<std::tuple<std::string_view, std::string_view, std::string_view>> gone;
+  state.allocs("", [&](const Alloc& alloc) {
+    if (alloc->client_terminal()) return true;
+    const auto job = state.job(alloc->namespace_, alloc->job_id);
+    if (job != nullptr && job->find_group(alloc->task_group) != nullptr) return true;
+    if (gone.emplace(alloc->namespace_, alloc->job_id, alloc->task_group).second)
+      out.push_back(group_in(state, *alloc));
+    return true;
+  });
+  return out;
+}
+
+Group group_in(const State& state, const model::Allocation& alloc) {
+  return group_named(state, alloc.namespace_, alloc.job_id, alloc.task_group);
+}
+
+Group group_in(const State& state, const model::Job& job, const std::string& name) {
+  return group_named(state, job.namespace_, job.id, name);
+}
+
+bool is_per_node(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
+bool is_batch(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
+
+const model::TaskGroup& spec_of(const model::Allocation& alloc) {
+  const model::TaskGroup* const group = alloc.job == nullptr ? nullptr : alloc.job->find_group(alloc.task_group);
+  core::check(group != nullptr, "an allocation's job must contain its task group");
+  return *group;
+}
+
+bool is_live(const model::Allocation& alloc) {
+  return !alloc.terminal() && alloc.client_status != model::ClientStatus::unknown;
+}
+
+bool is_canary(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->canary; }
+bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
+
+bool ended_by_itself(const model::Allocation& alloc) {
+  return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
+    const auto state = alloc.task_states.find(task.name);
+    return !task.lifecycle && state != alloc.task_states.end() && state->second.started_at.is_set() &&
+           std::ranges::find(state->second.events, "Killing", &model::TaskEvent::type) == state->second.events.end();
+  });
+}
+
+bool is_on_draining_node(const State& state, const model::Allocation& alloc) {
+  const auto node = state.node(alloc.node_id);
+  return node != nullptr && node->drain_strategy;
+}
+
+bool is_on_trial(const State& state, const model::Allocation& alloc) {
+  const auto deployment = is_canary(alloc) ? state.deployment(alloc.deployment_id) : nullptr;
+  return is_canary(alloc) && (deployment == nullptr || awaits_promotion(*deployment, alloc.task_group));
+}
+
+std::optional<bool> health_of(const model::Allocation& alloc) {
+  return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
+}
+
+bool has_version(const model::Allocation& alloc, const model::Job& job) {
+  return alloc.job->create_index == job.create_index && alloc.job->version == job.version;
+}
+
+bool has_version(const model::Deployment& deployment, const model::Job& job) {
+  return deployment.job_create_index == job.create_index && deployment.job_version == job.version;
+}
+
+bool is_on_ready_node(const State& state, const model::Allocation& alloc) {
+  const auto node = state.node(alloc.node_id);
+  return node != nullptr && node->status == model::NodeStatus::ready;
+}
+
+bool is_settled(const State& state, const model::Allocation& alloc) {
+  return is_live(alloc) && !is_migrating(alloc) && is_on_ready_node(state, alloc);
+}
+
+WallTime end_of(const model::Allocation& alloc) {
+  WallTime last;
+  for (const auto& [name, task] : alloc.task_states) last = std::max(last, task.finished_at);
+  const WallTime written{alloc.modify_time};
+  return last.is_set() ? std::min(last, written) : written;
+}
+
+std::string title_of(const model::Allocation& alloc) {
+  constexpr std::size_t short_id = 8;
+  return fmt::format("{} ({})", alloc.name, alloc.id.substr(0, short_id));
+}
+
+bool rolls(const model::Job& job, const model::TaskGroup& group) {
+  return !is_batch(job) && group.update && group.update->max_parallel > 0;
+}
+
+bool awaits_promotion(const model::Deployment& deployment, const std::string& group) {
+  const auto found = deployment.task_groups.find(group);
+  return found != deployment.task_groups.end() && found->second.desired_canaries > 0 && !found->second.promoted;
+}
+
+std::optional<Duration> lost_after(const model::TaskGroup& group) {
+  if (group.disconnect && group.disconnect->lost_after > Duration{}) return group.disconnect->lost_after;
+  return group.max_client_disconnect;
+}
+
+std::optional<Duration> stop_on_client_after(const model::TaskGroup& group) {
+  if (group.disconnect && group.disconnect->stop_on_client_after) return group.disconnect->stop_on_client_after;
+  return group.stop_after_client_disconnect;
+}
+
+bool replaces_disconnected(const model::TaskGroup& group) {
+  return !group.prevent_reschedule_on_lost && (!group.disconnect || group.disconnect->replace.value_or(true));
+}
+
+bool may_be_rescheduled(const model::TaskGroup& group) {
+  return group.reschedule_policy && (group.reschedule_policy->unlimited || group.reschedule_policy->attempts > 0);
+}
+
+Update update_between(const model::Job& before, const model::Job& after, std::string_view group) {
+  const model::TaskGroup* const old_group = before.find_group(group);
+  const model::TaskGroup* const new_group = after.find_group(group);
+  if (old_group == nullptr || new_group == nullptr || old_group->tasks.size() != new_group->tasks.size())
+    return Update::destructive;
+  for (const model::Task& task : new_group->tasks) {
+    const model::Task* const old = old_group->find_task(task.name);
+    if (old == nullptr || !runs_the_same(*old, task) ||
+        meta_of(before, *old_group, *old) != meta_of(after, *new_group, task))
+      return Update::destructive;
+  }
+  if (!core::describe::equal(old_group->networks, new_group->networks) ||
+      !core::describe::equal(old_group->volumes, new_group->volumes) ||
+      !core::describe::equal(old_group->ephemeral_disk, new_group->ephemeral_disk))
+    return Update::destructive;
+  const bool is_same =
+      before.meta == after.meta && before.type == after.type &&
+      core::describe::equal(without_in_place_settings(*old_group), without_in_place_settings(*new_group));
+  return is_same ? Update::in_place : Update::either;
+}
+
+}  // namespace simulator::promises

@@ -1,0 +1,141 @@
+// UPDATE: a new version replaces at most `max_parallel` allocations at a time, none before its canaries are promoted,
+// and none while its deployment is paused or failed. Until promotion, replacements for failures use the old version. An
+// update that is not blocked reaches every allocation.
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/room.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class Updates final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong changed(const Change& change) override {
+    std::map<std::string, Allocs> successors;  // keyed by group name, which is unique because a plan covers one job
+    for (const auto& [before, after] : change.allocs) {
+      if (before != nullptr) continue;
+      if (Wrong wrong = judge_version(change, *after)) return wrong;
+      if (is_first_without_deployment(change, *after))
+        return fmt::format("{} is an initial allocation of a job with an update block but has no deployment",
+                           title_of(*after));
+      const Alloc previous = change.after.alloc(after->previous_allocation);
+      if (previous != nullptr && !has_version(*previous, *after->job) && rolls(*after->job, spec_of(*after)))
+        successors[after->task_group].push_back(after);
+    }
+    for (const auto& entry : successors) {
+      Wrong wrong;
+      const auto is_allowed = [&](const State& state) {
+        const Wrong found = judge_pace(state, entry.second);
+        if (!wrong) wrong = found;
+        return !found;
+      };
+      if (!change.was_right(is_allowed))
+        return fmt::format("{} replaces an allocation of an older version {}", title_of(*entry.second.front()), *wrong);
+    }
+    return std::nullopt;
+  }
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    for (const Group& group : moment.groups) {
+      if (!group.is_wanted()) continue;
+      const auto old = std::ranges::find_if(group.allocs, [&](const Alloc& alloc) {
+        return !has_version(*alloc, *group.job) && is_settled(moment.state, *alloc) &&
+               moment.state.node(alloc->node_id)->ready();
+      });
+      if (old == group.allocs.end() || past_.is_held(moment.state, group) || waits_for_health(moment, group)) continue;
+      const std::string what = fmt::format("{} is not updated to version {}", title_of(**old), group.job->version);
+      if (!is_per_node(*group.job))
+        owe_placement(moment, group, nullptr, what, debts);
+      else if (!group.is_blocked)
+        debts.push_back(what);
+    }
+  }
+
+ private:
+  bool is_first_without_deployment(const Change& change, const model::Allocation& alloc) const {
+    const model::Job& job = *alloc.job;
+    // Servers of the project's first release do not create deployments.
+    if (terms_.has_older_servers) return false;
+    return alloc.deployment_id.empty() && job.version == 0 && rolls(job, spec_of(alloc)) &&
+           past_.deployment_of(change.before, job) == nullptr && group_in(change.before, alloc).allocs.empty();
+  }
+
+  bool waits_for_health(const Moment& moment, const Group& group) const {
+    const auto deployment = past_.deployment_of(moment.state, *group.job);
+    // A system job can wait for health without an active deployment, because nodes that missed the deployment still get
+    // a rolling update.
+    if (!is_per_node(*group.job) && (deployment == nullptr || !deployment->active())) return false;
+    if (!rolls(*group.job, *group.spec)) return false;
+    return std::ranges::any_of(group.allocs, [&](const Alloc& alloc) {
+      const bool is_well = health_of(*alloc) == true && alloc->client_status == model::ClientStatus::running;
+      if (!alloc->terminal() && !is_live(*alloc)) return true;  // a disconnected allocation counts as not healthy
+      return has_version(*alloc, *group.job) && !alloc->server_terminal() && !is_well;
+    });
+  }
+
+  Wrong judge_version(const Change& change, const model::Allocation& alloc) const {
+    const auto is_allowed = [&](const State& state) {
+      const Group group = group_in(state, alloc);
+      if (group.spec == nullptr) return false;
+      auto deployment = past_.deployment_of(state, *group.job);
+      if (deployment == nullptr) deployment = past_.deployment_of(change.after, *group.job);
+      const bool has_canaries = deployment != nullptr && awaits_promotion(*deployment, alloc.task_group);
+      if (!has_version(alloc, *group.job)) return has_canaries || past_.is_held(state, group);
+      const Alloc previous = state.alloc(alloc.previous_allocation);
+      return !has_canaries || is_canary(alloc) || is_per_node(*group.job) ||
+             (previous != nullptr && has_version(*previous, *group.job));
+    };
+    if (change.was_right(is_allowed)) return std::nullopt;
+    const auto job = change.before.job(alloc.namespace_, alloc.job_id);
+    const bool is_old = job == nullptr || !has_version(alloc, *job);
+    return fmt::format("{} is placed with version {}, which is {}", title_of(alloc), alloc.job->version,
+                       is_old ? "outdated" : "not promoted");
+  }
+
+  Wrong judge_pace(const State& state, const Allocs& successors) const {
+    const model::Allocation& first = *successors.front();
+    Allocs updates;  // the successors that replace a live allocation that is not a canary
+    for (const Alloc& successor : successors) {
+      const Alloc previous = state.alloc(successor->previous_allocation);
+      if (previous == nullptr) return "that did not exist";
+      if (is_settled(state, *previous) && !is_canary(*previous)) updates.push_back(successor);
+    }
+    if (updates.empty()) return std::nullopt;
+    const model::Allocation& update = *updates.front();
+    const model::UpdateStrategy& strategy = *spec_of(update).update;
+    const auto deployment = past_.deployment_of(state, *update.job);
+    const auto status = deployment == nullptr ? model::DeploymentStatus::running : deployment->status;
+    if (status == model::DeploymentStatus::paused) return "while its deployment is paused";
+    if (status == model::DeploymentStatus::failed) return "after its deployment has failed";
+    const bool is_proven = status == model::DeploymentStatus::successful;
+    if (!is_proven && update.deployment_id.empty()) return "without a deployment";
+    const bool has_begun = deployment != nullptr && deployment->task_groups.contains(first.task_group);
+    const bool needs_promotion = has_begun ? awaits_promotion(*deployment, first.task_group) : strategy.canary > 0;
+    const Alloc previous = state.alloc(update.previous_allocation);
+    const bool is_only_renamed = previous->name != update.name &&
+                                 update_between(*previous->job, *update.job, update.task_group) == Update::in_place;
+    if (!is_proven && needs_promotion && !is_canary(update) && !is_only_renamed) return "before canaries are promoted";
+    const auto under_way = std::ranges::count_if(group_in(state, first).allocs, [&](const Alloc& alloc) {
+      return deployment != nullptr && deployment->active() && alloc->deployment_id == deployment->id &&
+             is_settled(state, *alloc) && is_canary(*alloc) == is_canary(update) && health_of(*alloc) != true;
+    });
+    if (std::ssize(updates) + under_way <= strategy.max_parallel) return std::nullopt;
+    return fmt::format(
+        "as one of {} simultaneous updates while {} earlier updates are not healthy yet; max_parallel is {}",
+        updates.size(), under_way, strategy.max_parallel);
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_updates(const Terms& terms, const Past& past) {
+  return std::make_unique<Updates>(terms, past);
+}
+
+}  // namespace simulator::promises

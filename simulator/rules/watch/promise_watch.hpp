@@ -1,0 +1,46 @@
+// Checks the rules of the manual (promises/) in a full simulation. Only the first region is checked.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "simulator/rules/checker.hpp"
+#include "simulator/rules/jobs/promises.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
+#include "simulator/worlds/cluster/fault_times.hpp"
+
+namespace simulator::checkers {
+
+/// Passes commits, requests and process events to the rule checkers in promises/, and runs their periodic checks every
+/// few seconds.
+class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
+ public:
+  PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults);
+
+  void begin() { look(); }
+  /// Call for each committed command. `commit.command` must not be null.
+  void committed(const Commit& commit);
+  void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
+  void launching(NodeId node, TrueTime at, const io_sim::Launch& launch) override;
+  void signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) override;
+  void task_ended(NodeId node, TrueTime at, const io_sim::HostTask& task) override;
+
+  promises::Promises& promises() { return promises_; }
+  core::WallTime wall() const;
+  bool has_seen_a_placement() const { return promises_.state().table_index(core::state::Table::allocs) > 0; }
+
+ private:
+  bool works(const core::model::Node& node) const override;
+  std::optional<std::vector<promises::Process>> processes() const override;
+  promises::Process process_of(NodeId node, const core::world::TaskKey& key) const;
+  void look();
+
+  Cluster& cluster_;
+  const FaultTimes& faults_;
+  promises::Promises promises_;
+  std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // the leader and its term at the last check
+};
+
+}  // namespace simulator::checkers

@@ -1,0 +1,77 @@
+// A production agent in a simulated world whose streams use real sockets. All other effects stay simulated. RPC frames
+// are inspected to measure heartbeat latency.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/agent/agent.hpp"
+#include "core/wire/rpc/framing.hpp"
+#include "io-sim/world.hpp"
+#include "simulator/tools/load/limit_watch.hpp"
+#include "simulator/tools/load/sockets.hpp"
+#include "simulator/tools/load/tally.hpp"
+
+namespace simulator::load {
+
+/// State shared by all clients of a load test. The world is declared last because it owns the clients, which use the
+/// other members.
+struct Surroundings {
+  Sockets sockets;
+  Tally tally;
+  LimitWatch limits;
+  io_sim::World world{0, {}};
+};
+
+class NetworkedClient final : public core::world::Machine, private Sockets::Owner {
+ public:
+  NetworkedClient(Surroundings& around, io_sim::NodeId node, core::agent::Config config, std::uint64_t seed)
+      : around_(around), node_(node), agent_(std::move(config), seed) {}
+  ~NetworkedClient() override;
+
+  void handle(core::Now now, const core::world::Event& event, core::world::Effects& effects) override;
+  core::Instant deadline() const override { return arrived_.empty() ? agent_.deadline() : core::Instant{}; }
+
+ private:
+  using CallId = core::wire::rpc::CallId;
+  struct Connection {
+    core::world::StreamId stream;
+    core::Address server;
+    core::WallTime opened;
+    bool is_answered = false;
+    core::wire::rpc::FrameReader sent{true};
+    core::wire::rpc::FrameReader received{false};
+    // The IDs of the calls in flight, and the time at which the pending heartbeat was sent.
+    CallId registration{}, heartbeat{}, watch{};
+    core::WallTime heartbeat_sent{};
+  };
+  using Connections = std::map<Sockets::Socket, Connection>;
+
+  /// Executes a stream effect on a real socket, or counts a log line. Returns false for any other effect, which the
+  /// simulated world must handle.
+  bool carry_out(const core::world::Effect& effect);
+  void open(const core::world::OpenStream& open);
+  void note_sent(Connection& connection, std::string_view bytes);
+  void note_received(Connection& connection, std::string_view bytes, core::WallTime arrived);
+  void set_watch(Connection& connection, CallId call);
+  void forget(Connections::iterator connection);
+  Connections::iterator find(core::world::StreamId stream);
+  void tell(core::world::Event event);
+
+  void connected(Sockets::Socket socket) override;
+  void received(Sockets::Socket socket, std::string_view bytes, core::WallTime arrived) override;
+  void closed(Sockets::Socket socket, std::string reason) override;
+
+  Surroundings& around_;
+  io_sim::NodeId node_;
+  core::agent::Agent agent_;
+  Connections connections_;
+  std::vector<core::world::Event> arrived_;  // socket events to pass to the agent in the next handle() call
+  std::uint32_t watches_ = 0;                // connections with an open blocking query for allocations
+  bool is_registered_ = false;
+};
+
+}  // namespace simulator::load

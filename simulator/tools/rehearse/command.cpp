@@ -1,0 +1,220 @@
+// Implements `nomad-sim rehearse`: captures the cluster, plans the events, simulates them and prints the result.
+#include <algorithm>
+#include <fstream>
+
+#include <fmt/format.h>
+
+#include "agent/cli/files.hpp"
+#include "core/jobspec/api_json.hpp"
+#include "core/jobspec/canonicalize.hpp"
+#include "core/jobspec/connect.hpp"
+#include "simulator/tools/commands/commands.hpp"
+#include "simulator/tools/rehearse/answer.hpp"
+#include "simulator/tools/rehearse/rehearsal.hpp"
+#include "simulator/tools/rehearse/request.hpp"
+
+namespace simulator::rehearse {
+namespace {
+
+using agent::cli::Call;
+
+constexpr Duration usual_length = std::chrono::minutes(10);
+constexpr Duration time_to_recover = std::chrono::minutes(5);  // how long a rehearsal continues after its scenario ends
+constexpr Duration api_timeout = std::chrono::minutes(1);
+
+std::expected<Capture, std::string> capture_of(Call& call, const std::string& from) {
+  if (from.empty() || from.contains("://")) {
+    if (!from.empty()) call.api().options().address = from;
+    call.api().options().patience = api_timeout;
+    return capture_from_api(call.api(), core::WallTime{call.io().now()});
+  }
+  const auto bytes = agent::cli::open_packed_file(call.io(), from);
+  if (!bytes)
+    return std::unexpected(fmt::format("cannot read {}: {}{}", from, bytes.error(),
+                                       from.contains(':') ? ". An address must start with http:// or https://" : ""));
+  auto capture = capture_from_archive(*bytes);
+  if (!capture) return std::unexpected(fmt::format("{} is not a valid snapshot archive: {}", from, capture.error()));
+  return capture;
+}
+
+// Adds the requested nodes and returns their IDs.
+std::expected<std::vector<std::string>, std::string> add_nodes(Capture& capture, const Request& request) {
+  std::vector<Member> members;
+  for (const model::Node& node : capture.nodes)
+    if (!request.additions.empty() && node.status != model::NodeStatus::down)
+      members.push_back({node.name, node.name, node.datacenter, std::make_shared<const model::Node>(node)});
+  std::vector<std::string> out;
+  for (const Request::Addition& addition : request.additions) {
+    Notes of_servers;
+    const auto like = select(members, addition.like, of_servers);
+    if (!like) return std::unexpected("-like: " + like.error());
+    if (like->size() != 1)
+      return std::unexpected(
+          fmt::format("-like: \"{}\" matches {} nodes, but must match exactly one", addition.like, like->size()));
+    for (std::uint64_t i = 0; i < addition.count; ++i) {
+      capture.nodes.push_back(node_like(*members[*like->begin()].node, out.size() + 1));
+      out.push_back(capture.nodes.back().id);
+    }
+  }
+  return out;
+}
+
+// Parses a job file as `nomad job run` does, and applies the server-side defaults.
+std::expected<JobRef, std::string> job_in_file(Call& call, const Request& request, const std::string& file,
+                                               const std::string& region) {
+  auto json = agent::cli::read_job(call, file, request.job_flags);
+  if (!json) return std::unexpected(fmt::format("{}: {}", file, json.error()));
+  if (const std::string wrong = agent::cli::text(agent::cli::validated_alone(*json), "Error"); !wrong.empty())
+    return std::unexpected(fmt::format("{}: {}", file, wrong));
+  auto job = core::jobspec::job_from_json(json->as_object());
+  if (!job) return std::unexpected(fmt::format("{}: {}", file, job.error()));
+  if (job->region.empty() || job->region == "global") job->region = region;
+  if (job->region != region)
+    return std::unexpected(
+        fmt::format("{}: the job is for region {}, but the cluster's region is {}", file, job->region, region));
+  if (agent::cli::text(*json, "Namespace").empty()) job->namespace_ = call.asked_namespace();
+  core::jobspec::canonicalize(*job);
+  core::jobspec::add_proxies(*job);
+  core::jobspec::add_implied_constraints(*job);
+  return std::make_shared<const model::Job>(std::move(*job));
+}
+
+// Adds the faults from -partition, -drain and -kill to the plot. Returns an error message, or an empty string on
+// success.
+std::string add_faults(Plot& plot, const Request& request, const std::vector<Member>& members, Notes& notes) {
+  for (const std::string& words : request.partitions) {
+    const auto sides = select_sides(members, words, notes);
+    if (!sides) return "-partition: " + sides.error();
+    Partition partition;
+    for (const Selection& side : *sides) partition.sides.sides.push_back(selectors_of(members, side));
+    plot.scenario.timeline.push_back(at_once(std::move(partition)));
+  }
+  for (const std::string& words : request.drains) {
+    Notes of_servers;
+    auto who = select(members, words, of_servers);
+    if (!who) return "-drain: " + who.error();
+    std::erase_if(*who, [&](std::size_t number) { return members[number].node == nullptr; });
+    if (who->empty()) return fmt::format("-drain: \"{}\" is a server, and only clients can be drained", words);
+    const Span deadline{request.drain_deadline, request.drain_deadline};
+    plot.scenario.timeline.push_back(at_once(Drain{selectors_of(members, *who), deadline}));
+  }
+  for (const std::string& words : request.kills) {
+    const auto who = select(members, words, notes);
+    if (!who) return "-kill: " + who.error();
+    plot.scenario.timeline.push_back(at_once(PowerLoss{selectors_of(members, *who)}));
+  }
+  return "";
+}
+
+std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Capture& capture, Replica& replica) {
+  const auto stand_in = [&](const std::string& file, bool fails = false) -> std::expected<JobRef, std::string> {
+    const auto job = job_in_file(call, request, file, capture.region);
+    if (!job) return job;
+    if (!fails) capture.notes.assumptions.push_back(fmt::format("The tasks of {} start and pass their checks.", file));
+    return replica.stand_ins.of(*job, fails);
+  };
+  auto plot = request.scenario_file.empty() ? Plot{} : load_plot(request.scenario_file, capture, replica, stand_in);
+  if (!plot) return plot;
+  if (request.length && *request.length < plot->scenario.until)
+    return std::unexpected(fmt::format("-for is shorter than the scenario in {}", request.scenario_file));
+  plot->scenario.until = request.length.value_or(std::max(plot->scenario.until + time_to_recover, usual_length));
+  plot->expectations = request.expectations;
+  for (const Request::Run& run : request.runs) {
+    const auto job = stand_in(run.file, run.fails);
+    if (!job) return std::unexpected(job.error());
+    plot->registrations.push_back({{}, *job});
+  }
+  if (std::string wrong = add_faults(*plot, request, replica.members, capture.notes); !wrong.empty())
+    return std::unexpected(std::move(wrong));
+  return plot;
+}
+
+// The next two functions fill in `answer`. They return an error message, or an empty string on success.
+
+std::string play_seeds(const Request& request, const Replica& replica, const Plot& plot, Answer& answer) {
+  std::string page;
+  for (std::uint64_t seed = request.seed; seed < request.seed + request.seeds; ++seed) {
+    Rehearsal rehearsal(replica, plot, seed, !request.page_file.empty());
+    if (std::string error = rehearsal.warm_up(); !error.empty()) return error;
+    merge(answer.outcome, rehearsal.play());
+    if (!answer.outcome.error.empty()) return answer.outcome.error;
+    if (!request.page_file.empty() && answer.outcome.seed == seed) page = rehearsal.page();
+  }
+  if (request.page_file.empty()) return "";
+  std::ofstream file(request.page_file);
+  return file << page << std::flush ? "" : "cannot write " + request.page_file;
+}
+
+std::string play_survey(const Request& request, const Replica& replica, const Plot& plot, Notes& notes,
+                        Answer& answer) {
+  auto losses = survey(replica, plot, request.rack_key, request.seed, request.seeds, notes);
+  if (!losses) return losses.error();
+  answer.survey = std::move(*losses);
+  for (const SurveyedLoss& loss : answer.survey) {
+    Outcome verdict{.runs = loss.outcome.runs,
+                    .failed = loss.outcome.failed,
+                    .assumptions = loss.outcome.assumptions,
+                    .doubts = loss.outcome.doubts};
+    for (FailedExpectation& failed : verdict.failed) failed.why += " after the loss of " + loss.what;
+    merge(answer.outcome, std::move(verdict));
+  }
+  return "";
+}
+
+std::expected<Answer, std::string> answer_to(Call& call, const Request& request) {
+  auto capture = capture_of(call, request.from);
+  if (!capture) return std::unexpected(capture.error());
+  if (capture->servers.empty()) return std::unexpected("the cluster reports no servers");
+  if (std::ranges::count(capture->nodes, model::NodeStatus::ready, &model::Node::status) == 0)
+    return std::unexpected("the cluster has no ready nodes");
+  // An archive does not record which server was the leader, so use the first server.
+  if (std::ranges::none_of(capture->servers, &CapturedServer::leads)) capture->servers.front().leads = true;
+  auto added = add_nodes(*capture, request);
+  if (!added) return std::unexpected(added.error());
+  Replica replica(*capture, request.rack_key);
+  auto plot = plot_of(call, request, *capture, replica);
+  if (!plot) return std::unexpected(plot.error());
+  plot->added = std::move(*added);
+  Answer answer{capture->region,     capture->servers.size(), replica.cluster.clients.size() - plot->added.size(),
+                replica.live_allocs, plot->scenario.until,    request.seeds};
+  answer.outcome.runs = 0;
+  for (const Expected& expected : request.expectations) answer.expectations.push_back(expected.text);
+  if (!plot->scenario.expect.empty()) answer.expectations.push_back(request.scenario_file);
+  const std::string error = request.survey ? play_survey(request, replica, *plot, capture->notes, answer)
+                                           : play_seeds(request, replica, *plot, answer);
+  if (!error.empty()) return std::unexpected(error);
+  // Also list failures that do not come from -expect, such as a failed operator command in the scenario.
+  for (const FailedExpectation& failed : answer.outcome.failed) add_new(answer.expectations, {failed.expectation});
+  add_new(answer.outcome.assumptions, capture->notes.assumptions);
+  add_new(answer.outcome.doubts, capture->notes.doubts);
+  return answer;
+}
+
+}  // namespace
+}  // namespace simulator::rehearse
+
+int simulator::commands::rehearse_story(const Invocation& invocation) {
+  namespace cli = agent::cli;
+  cli::Streams io = cli::real_streams();
+  const cli::Command command{.name = "operator rehearse"};
+  cli::Call call(command, invocation.arguments, io);
+  cli::RehearseFlags flags;
+  flags.add_to(call.flags);
+  const auto is_help = [](std::string_view word) { return word == "--help" || word == "-help" || word == "-h"; };
+  if (std::ranges::any_of(invocation.arguments, is_help)) {
+    fmt::print(
+        "Usage: nomad-sim rehearse [options] [SCENARIO]\n\n{}\nIt also accepts nomad's connection flags and "
+        "environment variables, such as -token and NOMAD_CACERT.\n\nOptions\n{}",
+        cli::rehearse_help, call.flags.usage());
+    return exit_held;
+  }
+  if (!call.parse()) return exit_scenario;
+  const auto request = rehearse::read_request(flags, call.args);
+  const auto answer = request ? rehearse::answer_to(call, *request) : std::unexpected(request.error());
+  if (!answer) {
+    call.error("Error rehearsing: " + answer.error());
+    return exit_scenario;
+  }
+  io.out(request->json ? json_of(*answer) : text_of(*answer, request->verbose));
+  return exit_code_of(*answer);
+}

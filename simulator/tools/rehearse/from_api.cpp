@@ -1,0 +1,267 @@
+// Captures a region through the HTTP API, using only routes and fields that HashiCorp's Nomad also has.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "agent/cli/json.hpp"
+#include "core/describe/json.hpp"
+#include "simulator/tools/rehearse/capture.hpp"
+
+namespace simulator::rehearse {
+namespace {
+
+namespace cli = agent::cli;
+using cli::Json;
+
+constexpr std::uint16_t status_forbidden = 403;
+constexpr std::uint16_t status_not_found = 404;
+
+// After the first error, the reader sends no more requests and returns empty values.
+class ApiReader {
+ public:
+  explicit ApiReader(cli::Api& api) : api_(api) {}
+
+  std::expected<Capture, std::string> read(core::WallTime now) && {
+    out_.taken = now;
+    read_nodes();
+    read_servers();
+    read_heartbeats();
+    read_jobs();
+    read_evals();
+    read_settings();
+    read_volumes();
+    check_namespaces();
+    if (!error_.empty()) return std::unexpected(error_);
+    return std::move(out_);
+  }
+
+ private:
+  enum class If { needed, still_there, allowed };
+
+  // Sends a GET request and returns the response, or null on failure. A failure sets `error_` unless `wanted` permits
+  // its status. `right` is the ACL capability to name in the error message.
+  Json get(const std::string& path, const cli::Query& query, std::string_view right, If wanted = If::needed) {
+    if (!error_.empty()) return nullptr;
+    auto answer = api_.get(path, query);
+    if (answer) return std::move(*answer);
+    const std::uint16_t status = answer.error().status;
+    if (wanted == If::still_there && status == status_not_found) return nullptr;
+    if (wanted == If::allowed && (status == status_forbidden || status == status_not_found)) return nullptr;
+    error_ = status == status_forbidden ? fmt::format("permission denied for {}: the token needs {}", path, right)
+                                        : fmt::format("cannot read {}: {}", path, answer.error().text);
+    return nullptr;
+  }
+
+  template <class T>
+  T decoded(const Json& value, std::string_view what) {
+    T out{};
+    const auto read = core::describe::from_json(core::describe::type_of<T>(), value, &out);
+    if (!read && error_.empty()) error_ = fmt::format("cannot read {}: {}", what, read.error().text());
+    return out;
+  }
+
+  template <class T>
+  std::shared_ptr<const T> row(const Json& value, std::string_view what) {
+    return std::make_shared<const T>(decoded<T>(value, what));
+  }
+
+  // Allocations and versions share one copy of each version of a job.
+  JobRef job_of(const Json& value) {
+    JobRef& known = jobs_[{cli::text(value, "Namespace"), cli::text(value, "ID"), cli::number(value, "ModifyIndex")}];
+    if (known == nullptr) known = row<model::Job>(value, "job " + cli::text(value, "ID"));
+    return known;
+  }
+
+  void read_nodes() {
+    const Json list = get("/v1/nodes", {}, "node:read");
+    if (error_.empty() && !list.is_array()) error_ = "/v1/nodes did not answer with a list of nodes";
+    for (const Json& stub : cli::items(list)) {
+      const std::string path = "/v1/node/" + cli::url_escaped(cli::text(stub, "ID"));
+      const Json node = get(path, {}, "node:read", If::still_there);
+      if (node.is_null()) continue;
+      out_.nodes.push_back(decoded<model::Node>(node, path));
+      Json allocs = get(path + "/allocations", all_, "node:read", If::still_there);
+      if (!allocs.is_array()) continue;
+      for (Json& alloc : allocs.as_array()) read_alloc(alloc);
+    }
+  }
+
+  void read_alloc(Json& value) {
+    if (!cli::at(value, "Job").is_object()) {
+      if (error_.empty())
+        error_ = fmt::format("the response for allocation {} does not include its job", cli::text(value, "ID"));
+      return;
+    }
+    JobRef job = job_of(cli::at(value, "Job"));
+    value.as_object().erase("Job");
+    value.as_object().erase("Metrics");
+    out_.allocs.push_back(decoded<model::Allocation>(value, "allocation " + cli::text(value, "ID")));
+    out_.allocs.back().job = std::move(job);
+  }
+
+  void read_servers() {
+    const Json peers = get("/v1/status/peers", {}, "no capabilities");
+    const std::string leader = cli::text(get("/v1/status/leader", {}, "no capabilities"));
+    const Json members = get("/v1/agent/members", {}, "node:read");
+    for (const Json& peer : cli::items(peers)) {
+      CapturedServer server{.name = cli::text(peer), .leads = cli::text(peer) == leader};
+      for (const Json& member : cli::items(members, "Members")) {
+        const Json& tags = cli::at(member, "Tags");
+        const std::string port = cli::text(tags, "port");
+        const auto is_at = [&](const std::string& host) {
+          return cli::text(peer) == fmt::format("{}:{}", host, port) ||
+                 cli::text(peer) == fmt::format("[{}]:{}", host, port);
+        };
+        if (!is_at(cli::text(tags, "rpc_addr")) && !is_at(cli::text(member, "Addr"))) continue;
+        // several members can share an address; keep the live one
+        if (!server.machine.empty() && server.alive) continue;
+        out_.region = cli::text(tags, "region");
+        server.name = cli::text(member, "Name");
+        server.machine = server.name.substr(0, server.name.rfind('.' + out_.region));
+        server.datacenter = cli::text(tags, "dc");
+        server.alive = cli::text(member, "Status") == "alive";
+      }
+      if (server.machine.empty())
+        out_.notes.doubts.push_back(
+            fmt::format("The server at {} is not a known member and may be down.", server.name));
+      out_.servers.push_back(std::move(server));
+    }
+  }
+
+  void read_heartbeats() {
+    const Json self = get("/v1/agent/self", {}, "agent:read", If::allowed);
+    const Json& server = cli::at(self, {"config", "Server"});
+    if (!cli::truth(server, "Enabled") || cli::text(cli::at(self, {"config", "Region"})) != out_.region) {
+      out_.notes.assumptions.emplace_back(
+          "Heartbeats use the default settings. To use the cluster's actual settings, connect to a server in the "
+          "region with a token that has agent:read.");
+      return;
+    }
+    for (const char* const key :
+         {"MinHeartbeatTTL", "HeartbeatGrace", "FailoverHeartbeatTTL", "MaxHeartbeatsPerSecond"})
+      if (cli::real(cli::at(server, key)) > 0) out_.server_settings[key] = cli::at(server, key);
+  }
+
+  void read_jobs() {
+    const Json list = get("/v1/jobs", all_, "list-jobs and read-job");
+    for (const Json& stub : cli::items(list)) {
+      if (cli::text(stub, "Status") == "dead") continue;
+      const std::string path = "/v1/job/" + cli::url_escaped(cli::text(stub, "ID"));
+      const cli::Query in{{"namespace", cli::text(stub, "Namespace")}};
+      const Json job = get(path, in, "read-job", If::still_there);
+      if (job.is_null()) continue;
+      out_.jobs.push_back(job_of(job));
+      if (out_.jobs.back()->version == 0) {
+        out_.versions.push_back(out_.jobs.back());
+        continue;
+      }
+      const Json versions = get(path + "/versions", in, "read-job", If::still_there);
+      for (const Json& version : cli::items(versions, "Versions")) out_.versions.push_back(job_of(version));
+    }
+    const Json deployments = get("/v1/deployments", all_, "read-job");
+    for (const Json& deployment : cli::items(deployments))
+      out_.deployments.push_back(decoded<model::Deployment>(deployment, "a deployment"));
+  }
+
+  void read_evals() {
+    for (const char* const status : {"pending", "blocked"}) {
+      const Json list = get("/v1/evaluations", {{"namespace", "*"}, {"status", status}}, "read-job");
+      for (const Json& stub : cli::items(list)) {
+        boost::json::object known;  // omit TriggeredBy, whose value this program may not recognize
+        for (const char* const key : {"ID", "Namespace", "Priority", "Type", "JobID", "WaitUntil", "CreateIndex"})
+          known[key] = cli::at(stub, key);
+        out_.open_evals.push_back(decoded<model::Evaluation>(known, "an evaluation"));
+      }
+    }
+  }
+
+  void read_settings() {
+    const Json scheduler = get("/v1/operator/scheduler/configuration", {}, "operator:read", If::allowed);
+    if (const Json& config = cli::at(scheduler, "SchedulerConfig"); config.is_object())
+      out_.settings.emplace_back(core::state::SchedulerConfigRecord{row<model::SchedulerConfig>(config, "settings")});
+    else
+      out_.notes.doubts.emplace_back("The token lacks operator:read, so the default scheduler configuration is used.");
+    const Json pools = get("/v1/node/pools", {}, "node_pool:read", If::allowed);
+    std::set<std::string> unread;
+    for (const model::Node& node : out_.nodes) unread.insert(node.node_pool);
+    for (const Json& pool : cli::items(pools)) {
+      unread.erase(cli::text(pool, "Name"));
+      out_.settings.emplace_back(core::state::NodePoolRecord{row<model::NodePool>(pool, "a node pool")});
+    }
+    unread.erase("default");  // the default pool cannot be modified
+    if (!unread.empty())
+      out_.notes.assumptions.push_back(
+          fmt::format("The token cannot read the node pools {}, so their scheduler settings are ignored.",
+                      fmt::join(unread, ", ")));
+    const Json namespaces = get("/v1/namespaces", {}, "any capability in a namespace");
+    for (const Json& one : cli::items(namespaces))
+      out_.settings.emplace_back(core::state::NamespaceRecord{row<model::Namespace>(one, "a namespace")});
+  }
+
+  void read_volumes() {
+    std::set<std::string> unread;
+    for (const model::Node& node : out_.nodes)
+      for (const auto& [name, volume] : node.host_volumes)
+        if (!volume.id.empty()) unread.insert(volume.id);
+    if (unread.empty()) return;
+    const Json list = get("/v1/volumes", {{"namespace", "*"}, {"type", "host"}}, "host-volume-read", If::allowed);
+    for (const Json& stub : cli::items(list)) {
+      const std::string id = cli::text(stub, "ID");
+      const Json volume = get("/v1/volume/host/" + cli::url_escaped(id), {{"namespace", cli::text(stub, "Namespace")}},
+                              "host-volume-read", If::allowed);
+      if (volume.is_null()) continue;
+      unread.erase(id);
+      out_.settings.emplace_back(core::state::HostVolumeRecord{row<model::DynamicHostVolume>(volume, "a volume")});
+    }
+    const Json claims = get("/v1/volumes/claims", all_, "host-volume-read", If::allowed);
+    for (const Json& claim : cli::items(claims))
+      out_.settings.emplace_back(core::state::HostVolumeClaimRecord{row<model::HostVolumeClaim>(claim, "a claim")});
+    if (!unread.empty())
+      out_.notes.doubts.emplace_back("The token lacks host-volume-read for some dynamic host volumes.");
+  }
+
+  // Checks that the token can read all namespaces. Lists omit objects that the token cannot read, so hidden allocations
+  // would look like free capacity. The check includes a nonexistent namespace, because only a wildcard rule grants
+  // access to it.
+  void check_namespaces() {
+    const auto may_read = [&](const std::string& name) {
+      for (const char* const list : {"/v1/deployments", "/v1/jobs"}) {
+        const auto answer = api_.get(list, {{"namespace", name}, {"per_page", "1"}});
+        if (!answer && answer.error().status == status_forbidden) return false;
+      }
+      return true;
+    };
+    if (!error_.empty()) return;
+    bool reads_all = may_read("no-such-namespace");
+    for (const core::state::Record& record : out_.settings)
+      if (const auto* const one = core::base::get_if<core::state::NamespaceRecord>(&record))
+        reads_all = reads_all && may_read(one->namespace_->name);
+    if (!reads_all) {
+      out_.notes.doubts.emplace_back(
+          "The token lacks read-job or list-jobs in some namespaces. Their allocations are missing, so nodes may have "
+          "less free capacity.");
+      return;
+    }
+    const auto token = api_.get("/v1/acl/token/self");
+    if (token && cli::text(*token, "Type") == "client" && cli::text(*token, "AccessorID") != "acls-disabled")
+      out_.notes.assumptions.emplace_back(
+          "The token's policies do not deny access to any namespace that has allocations.");
+  }
+
+  cli::Api& api_;
+  const cli::Query all_{{"namespace", "*"}};
+  std::map<std::tuple<std::string, std::string, std::int64_t>, JobRef> jobs_;
+  Capture out_;
+  std::string error_;
+};
+
+}  // namespace
+
+std::expected<Capture, std::string> capture_from_api(agent::cli::Api& api, core::WallTime now) {
+  return ApiReader(api).read(now);
+}
+
+}  // namespace simulator::rehearse

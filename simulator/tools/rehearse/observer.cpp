@@ -1,0 +1,224 @@
+#include "simulator/tools/rehearse/observer.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "simulator/report/story.hpp"
+
+namespace simulator::rehearse {
+namespace {
+
+std::int32_t queued_of(const core::state::State& now, const GroupOutcome& group) {
+  const auto summary = now.job_summary(group.namespace_, group.job);
+  if (summary == nullptr) return 0;
+  const auto found = summary->summary.find(group.group);
+  return found == summary->summary.end() ? 0 : found->second.queued;
+}
+
+}  // namespace
+
+Observer::Observer(const Cluster& cluster, const Replica& replica)
+    : cluster_(cluster),
+      replica_(replica),
+      began_(cluster.world().now()),
+      looked_(began_),
+      leader_(cluster.established_leader()),
+      hosts_(cluster.size()) {
+  core::check(leader_.has_value(), "a rehearsal must start with a leader");
+  first_index_ = cluster.server(*leader_)->state().index();
+  look();
+  for (auto& [key, group] : groups_) {
+    group.seen.before = group.seen.lowest = group.seen.after;
+    group.queued_before = queued_of(state_, group.seen);
+  }
+  for (NodeId node = 0; node < hosts_.size(); ++node)
+    for (const auto& [id, group] : hosts_[node].up) up_before_.emplace_back(node, id);
+}
+
+// Marks the host as changed when a task starts or a disk write completes. A client writes every allocation change to
+// disk, so this also catches changes made by the servers.
+void Observer::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
+  if (core::base::holds_alternative<core::world::TaskStarted>(event) ||
+      core::base::holds_alternative<core::world::DiskBatchDone>(event))
+    hosts_[node].changed = true;
+}
+
+Observer::Group& Observer::group_of(const GroupKey& key) {
+  const auto [found, is_new] = groups_.try_emplace(key);
+  GroupOutcome& seen = found->second.seen;
+  if (is_new) std::tie(seen.namespace_, seen.job, seen.group) = key;
+  return found->second;
+}
+
+void Observer::committed(const core::state::Command& command) {
+  const auto note = [&](const std::string& what, const std::string& node_id) {
+    const auto node = state_.node(node_id);
+    NodeChange& change = node_changes_.try_emplace(what, NodeChange{elapsed()}).first->second;
+    change.last = elapsed();
+    change.names.push_back(node == nullptr ? node_id : node->name);
+  };
+  if (const auto* const status = core::base::get_if<core::state::UpdateNodeStatus>(&command)) {
+    note(status->status == model::NodeStatus::down           ? "the servers mark {} down"
+         : status->status == model::NodeStatus::disconnected ? "the servers mark {} disconnected"
+                                                             : "the servers receive heartbeats from {} again",
+         status->node_id);
+  } else if (const auto* const drain = core::base::get_if<core::state::DrainNode>(&command)) {
+    if (drain->complete) note("the drain of {} is complete", drain->node_id);
+  } else if (const auto* const again = core::base::get_if<core::state::RegisterNode>(&command)) {
+    registered_.insert(again->node.name);
+  } else if (const auto* const update = core::base::get_if<core::state::UpdateEvals>(&command)) {
+    for (const model::Evaluation& eval : update->evals)
+      for (const auto& [name, failure] : eval.failed_tg_allocs) {
+        Group& group = group_of({eval.namespace_, eval.job_id, name});
+        const std::int32_t more = failure.coalesced_failures + 1 - group.queued_before;
+        if (more <= 0) continue;
+        group.seen.no_room = std::max(group.seen.no_room, more);
+        group.seen.why = reason_of(failure);
+      }
+  }
+}
+
+void Observer::look() {
+  const Duration passed = cluster_.world().now() - std::exchange(looked_, cluster_.world().now());
+  look_at_leader();
+  if (!leader_) leaderless_for_ += passed;
+  look_at_jobs();
+  look_at_nodes();
+  for (auto node = static_cast<NodeId>(cluster_.servers()); node < hosts_.size(); ++node) {
+    const std::uint64_t life = cluster_.world().life(node);
+    const bool is_another_life = std::exchange(hosts_[node].life, life) != life;
+    if (std::exchange(hosts_[node].changed, false) || is_another_life) look_at_host(node);
+  }
+  for (auto& [key, group] : groups_) {
+    GroupOutcome& seen = group.seen;
+    seen.lowest = std::min(seen.lowest, seen.after);
+    group.highest = std::max(group.highest, seen.after);
+    seen.ends_below_count = seen.after < std::min(seen.count, group.highest) && seen.type == "service";
+    if (seen.ends_below_count) seen.below_count_for += passed;
+  }
+}
+
+void Observer::look_at_leader() {
+  const auto leader = cluster_.established_leader();
+  if (leader != leader_)
+    lines_.push_back({elapsed(), leader ? cluster_.name(*leader) + " is the leader" : "there is no leader"});
+  leader_ = leader;
+  if (leader && cluster_.server(*leader)->state().index() > state_.index()) state_ = cluster_.server(*leader)->state();
+}
+
+void Observer::look_at_jobs() {
+  const std::uint64_t index = state_.table_index(core::state::Table::jobs);
+  if (std::exchange(jobs_index_, index) == index) return;
+  for (auto& [key, group] : groups_) group.seen.count = 0;
+  state_.jobs("*", "", [&](const JobRef& job) {
+    if (job->stop || job->is_periodic() || job->is_parameterized()) return true;
+    for (const model::TaskGroup& group : job->task_groups) {
+      GroupOutcome& seen = group_of({job->namespace_, job->id, group.name}).seen;
+      seen.type = job->type;
+      seen.count = group.count.value_or(1);
+    }
+    return true;
+  });
+}
+
+void Observer::look_at_nodes() {
+  const std::uint64_t index = state_.table_index(core::state::Table::nodes);
+  if (std::exchange(nodes_index_, index) == index) return;
+  for (std::size_t number = cluster_.servers(); number < hosts_.size(); ++number) {
+    const auto node = state_.node(replica_.members[number].node->id);
+    const bool given_up =
+        node == nullptr || node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
+    if (std::exchange(hosts_[number].given_up, given_up) != given_up) hosts_[number].changed = true;
+  }
+}
+
+bool Observer::is_up(NodeId node, const model::Allocation& alloc) const {
+  const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+  if (alloc.server_terminal() || hosts_[node].given_up || group == nullptr) return false;
+  const auto& tasks = cluster_.world().host(node).tasks();
+  return std::ranges::all_of(group->tasks, [&](const model::Task& task) {
+    if (task.lifecycle) return true;
+    const auto found = tasks.find({alloc.id, task.name});
+    // A task that is about to crash does not count as up.
+    return found != tasks.end() && !found->second.ended && !task.env.contains(failing_variable) &&
+           found->second.runs_since + found->second.life.starts_in <= cluster_.world().now();
+  });
+}
+
+void Observer::look_at_host(NodeId node) {
+  Host& host = hosts_[node];
+  for (const auto& [id, group] : std::exchange(host.up, {})) --group->seen.after;
+  for (const auto& [key, task] : cluster_.world().host(node).tasks()) {
+    const auto alloc = task.ended || host.up.contains(key.alloc_id) ? nullptr : state_.alloc(key.alloc_id);
+    if (alloc == nullptr || !is_up(node, *alloc)) continue;
+    Group& group = group_of({alloc->namespace_, alloc->job_id, alloc->task_group});
+    ++group.seen.after;
+    host.up.emplace(alloc->id, &group);
+    if (alloc->create_index > first_index_) first_up_.try_emplace(alloc->id, elapsed());
+  }
+}
+
+void Observer::count_lost(std::map<GroupKey, Group>& groups) const {
+  for (const auto& [node, id] : up_before_) {
+    const auto alloc = hosts_[node].up.contains(id) ? nullptr : state_.alloc(id);
+    if (alloc == nullptr) continue;
+    const bool has_finished = is_batch(alloc->job->type) && alloc->client_status == model::ClientStatus::complete &&
+                              !alloc->server_terminal();
+    if (!has_finished) ++groups.at({alloc->namespace_, alloc->job_id, alloc->task_group}).seen.lost;
+  }
+}
+
+void Observer::add_moves(Outcome& out) const {
+  Duration last{};
+  state_.allocs("", [&](const core::state::Ref<model::Allocation>& alloc) {
+    if (alloc->create_index <= first_index_) return true;
+    const auto previous = state_.alloc(alloc->previous_allocation);
+    Move move{alloc->namespace_, alloc->name, previous == nullptr ? "" : previous->node_name, alloc->node_name};
+    if (const auto up = first_up_.find(alloc->id); up != first_up_.end()) move.up_at = up->second;
+    last = std::max(last, move.up_at.value_or(last));
+    out.moves.push_back(std::move(move));
+    return true;
+  });
+  std::ranges::stable_sort(out.moves, {}, [](const Move& move) { return std::tie(move.namespace_, move.name); });
+  if (!first_up_.empty())
+    out.story.push_back({last, first_up_.size() == 1
+                                   ? "1 new allocation is up"
+                                   : fmt::format("the last of {} new allocations is up", first_up_.size())});
+}
+
+void Observer::add_node_lines(Outcome& out) const {
+  for (const auto& [what, change] : node_changes_) {
+    std::vector<std::string> names = change.names;
+    std::ranges::sort(names);
+    std::string text = fmt::format(fmt::runtime(what), list_text(names));
+    if (change.last - change.first >= std::chrono::seconds(1))
+      text += fmt::format(" (the first at {})", span_text(change.first));
+    out.story.push_back({change.last, std::move(text)});
+  }
+  if (!registered_.empty())
+    out.assumptions.push_back(
+        fmt::format("A restarted node has the simulator's addresses, host networks and version attributes: {}.",
+                    list_text({registered_.begin(), registered_.end()})));
+}
+
+Outcome Observer::outcome() const {
+  Outcome out;
+  out.story = lines_;
+  out.leaderless_for = leaderless_for_;
+  out.runs_without_leader = leader_ ? 0 : 1;
+  std::map<GroupKey, Group> groups = groups_;
+  count_lost(groups);
+  for (auto& [key, group] : groups) {
+    GroupOutcome& seen = group.seen;
+    seen.unplaced = std::clamp(queued_of(state_, seen) - group.queued_before, 0, seen.no_room);
+    seen.runs_below_count = seen.below_count_for > Duration{} ? 1 : 0;
+    seen.runs_without_room = seen.no_room > 0 ? 1 : 0;
+    out.groups.push_back(std::move(seen));
+  }
+  add_node_lines(out);
+  add_moves(out);
+  return out;
+}
+
+}  // namespace simulator::rehearse

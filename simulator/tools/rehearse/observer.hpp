@@ -1,0 +1,84 @@
+// Observes a rehearsal: running instances, placements, placement failures and leadership.
+//
+// The observer reads task states directly from the hosts, so an instance on a failed machine counts as down before any
+// server detects the failure.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/state/state.hpp"
+#include "simulator/tools/rehearse/outcome.hpp"
+#include "simulator/tools/rehearse/replica.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
+
+namespace simulator::rehearse {
+
+class Observer final : public io_sim::Watcher {
+ public:
+  /// Starts observing at the current time. The cluster must have a leader.
+  Observer(const Cluster& cluster, const Replica& replica);
+
+  void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
+  void task_ended(NodeId node, TrueTime, const io_sim::HostTask&) override { hosts_[node].changed = true; }
+  void committed(const core::state::Command& command);
+  /// Samples the cluster's state. Call this at short intervals, because the interval determines the precision of the
+  /// reported times.
+  void look();
+
+  /// The state of the most recent leader.
+  const core::state::State& state() const { return state_; }
+  /// Returns the outcome so far, including the groups that were not affected.
+  Outcome outcome() const;
+
+ private:
+  struct Group {
+    GroupOutcome seen;
+    std::int32_t highest = 0;
+    std::int32_t queued_before = 0;
+  };
+  struct Host {
+    bool changed = true;
+    bool given_up = false;  // the servers no longer consider the node ready
+    std::uint64_t life = 0;
+    std::map<std::string, Group*> up;  // keyed by allocation ID
+  };
+
+  Group& group_of(const GroupKey& key);
+  void look_at_leader();
+  void look_at_jobs();
+  void look_at_nodes();
+  void look_at_host(NodeId node);
+  bool is_up(NodeId node, const model::Allocation& alloc) const;
+  void count_lost(std::map<GroupKey, Group>& groups) const;
+  void add_moves(Outcome& out) const;
+  void add_node_lines(Outcome& out) const;
+  Duration elapsed() const { return cluster_.world().now() - began_; }
+
+  const Cluster& cluster_;
+  const Replica& replica_;
+  const TrueTime began_;
+  TrueTime looked_;
+  core::state::State state_;
+  std::uint64_t first_index_ = 0;
+  std::uint64_t jobs_index_ = 0;
+  std::uint64_t nodes_index_ = 0;
+  std::optional<NodeId> leader_;
+  Duration leaderless_for_{};
+  std::vector<Host> hosts_;  // indexed by node
+  std::map<GroupKey, Group> groups_;
+  std::vector<std::pair<NodeId, std::string>> up_before_;  // allocations that were up at the start
+  std::map<std::string, Duration> first_up_;               // when each new allocation first came up
+  std::vector<Line> lines_;
+  struct NodeChange {
+    Duration first{};
+    Duration last{};
+    std::vector<std::string> names;
+  };
+  std::map<std::string, NodeChange> node_changes_;  // keyed by event text
+  std::set<std::string> registered_;                // nodes that registered again
+};
+
+}  // namespace simulator::rehearse

@@ -1,0 +1,357 @@
+#include "simulator/tools/rehearse/rehearsal.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <boost/json/serialize.hpp>
+
+#include "agent/cli/api.hpp"
+#include "core/client/store.hpp"
+#include "core/describe/json.hpp"
+#include "core/server/archive/archive.hpp"
+#include "core/server/consensus/snapshots.hpp"
+#include "core/state/restore.hpp"
+#include "simulator/drive/faults/director.hpp"
+#include "simulator/report/page.hpp"
+#include "simulator/tools/commands/reporting.hpp"
+
+namespace simulator::rehearse {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration look_interval = 100ms;
+constexpr Duration setup_timeout = 2min;
+constexpr std::size_t archive_chunk_bytes = 1 << 20;
+
+Scenario scenario_of(const Replica& replica, const Plot& plot) {
+  Scenario out = plot.scenario;
+  out.cluster = replica.cluster;
+  return out;
+}
+
+// Builds the state to restore from the replica's rows. It keeps the keys and cluster ID of `own`, the simulated
+// servers' state, because the simulated clients already use them.
+std::expected<core::state::State, std::string> state_of(const Replica& replica, const core::state::State& own) {
+  using namespace core::state;
+  const std::uint64_t index = std::max(replica.index, own.index());
+  std::vector<Record> first;
+  if (own.level().level > 1) first.emplace_back(own.level());
+  first.emplace_back(SnapshotHead{index, std::vector<std::uint64_t>(table_count, index), own.cluster_id()});
+  own.rows<RootKeys>("", [&](const Ref<model::RootKey>& key) {
+    first.emplace_back(RootKeyRecord{key});
+    return true;
+  });
+  if (own.autopilot() != nullptr) first.emplace_back(AutopilotRecord{own.autopilot()});
+  Restore restore;
+  for (const std::vector<Record>* const records : {&std::as_const(first), &replica.rows})
+    for (const Record& record : *records)
+      if (auto added = restore.add(record); !added) return std::unexpected(added.error());
+  return std::move(restore).finish();
+}
+
+// Returns the longest heartbeat interval of a client. The warm-up must last this long, because a new leader uses the
+// long failover TTL for each client until its first heartbeat, while the real leader already uses the normal TTL.
+Duration longest_heartbeat(const Cluster& cluster) {
+  const auto& server = cluster.plan(0).config->server;
+  const Duration by_rate{
+      static_cast<std::int64_t>(static_cast<double>(cluster.clients()) / server.max_heartbeats_per_second * 1e9)};
+  return 2 * std::max(server.min_heartbeat_ttl, by_rate);
+}
+
+// Fills in `rollout` from the job's first deployment after `index`. That deployment belongs to the submitted version; a
+// later one may be a rollback.
+void describe_rollout(Rollout& rollout, const model::Job& job, const core::state::State& now, std::uint64_t index) {
+  core::state::Ref<model::Deployment> first;
+  now.deployments_of_job(job.namespace_, job.id, [&](const core::state::Ref<model::Deployment>& one) {
+    if (one->create_index > index && (first == nullptr || one->create_index < first->create_index)) first = one;
+    return true;
+  });
+  if (first == nullptr) return;
+  rollout.status = core::describe::to_json(first->status).as_string();
+  rollout.description = first->status_description;
+}
+
+// Marks a registered job that has no deployment as "incomplete" if one of its groups is not fully placed or running.
+void judge_without_deployment(Rollout& rollout, const model::Job& job, const std::vector<GroupOutcome>& groups) {
+  const auto fails = [](const model::Task& task) { return task.env.contains(failing_variable); };
+  for (const GroupOutcome& group : groups) {
+    if (rollout.status != "registered" || group.namespace_ != job.namespace_ || group.job != job.id) continue;
+    const model::TaskGroup* const wanted = job.find_group(group.group);
+    if (wanted == nullptr || group.count == 0) continue;
+    if (group.unplaced > 0)
+      rollout = {job.id, "incomplete", fmt::format("registered, but {} cannot be placed", group.name())};
+    else if (std::ranges::any_of(wanted->tasks, fails) || (group.type == "service" && group.after < group.count))
+      rollout = {job.id, "incomplete",
+                 fmt::format("registered, but not all instances of {} are running", group.name())};
+  }
+}
+
+}  // namespace
+
+Rehearsal::Rehearsal(const Replica& replica, const Plot& plot, std::uint64_t seed, bool with_page)
+    : replica_(replica),
+      plot_(plot),
+      seed_(seed),
+      scenario_(scenario_of(replica, plot)),
+      choices_(io_sim::Lineage{seed}),
+      world_(choices_, {}),
+      cluster_(world_, scenario_, {}, choices_),
+      operator_(cluster_, choices_),
+      watch_(cluster_, scenario_, faults_),
+      scripts_(cluster_, scenario_, choices_),
+      task_script_(cluster_, replica) {
+  if (with_page) {
+    cluster_events_.emplace(cluster_);
+    world_.watch(&narrator_.emplace(cluster_, page_story_));
+  }
+  watch_.on_command = [this](const checkers::Commit& commit) { committed(commit); };
+  world_.watch(&watch_);
+  if (with_page) world_.watch(&recorder_.emplace(cluster_));
+}
+
+void Rehearsal::committed(const checkers::Commit& commit) {
+  if (observer_) observer_->committed(*commit.command);
+  if (!narrator_) return;
+  const std::vector<report::ClusterEvent> events = cluster_events_->read(commit);
+  narrator_->tell(commit.sight.at, events);
+  recorder_->committed(commit, events, cluster_events_->state(0));
+}
+
+bool Rehearsal::run_for(Duration span) {
+  if (violation_) return false;
+  try {
+    world_.run_until(world_.now() + span);
+    violation_ = watch_.violation();
+  } catch (const std::exception& failed) {
+    violation_ = checkers::Violation{"CHECK", world_.now(), failed.what()};
+  }
+  return !violation_;
+}
+
+std::string Rehearsal::ask(const std::string& target, std::string body) {
+  const auto answer = std::make_shared<std::optional<Operator::Answer>>();
+  operator_.request("PUT", target, std::move(body), [answer](const Operator::Answer& got) { *answer = got; });
+  while (!*answer)
+    if (!run_for(look_interval)) return "an invariant failed";
+  return (*answer)->status == 200 ? "" : fmt::format("{}: {} {}", target, (*answer)->status, (*answer)->body);
+}
+
+std::string Rehearsal::start_agents() {
+  const core::client::Config client;
+  for (NodeId node = 0; node < cluster_.size(); ++node) {
+    const Member& member = replica_.members[node];
+    if (cluster_.name(node) != member.name)
+      return fmt::format("the agent configuration for {} is invalid", member.name);
+    world_.clock(node).step_wall(replica_.taken - world_.clock_reading(node).wall);
+    if (member.node == nullptr) continue;
+    const core::client::Store store(client);
+    std::vector<core::world::DiskOp> ops = store.put_ids(member.node->id, member.node->secret_id).ops;
+    ops.emplace_back(core::world::SyncDirectory{store.directory()});
+    world_.disk(node).carry_out(ops);
+  }
+  cluster_.start_all();
+  const auto is_complete = [&] {
+    const auto leader = cluster_.established_leader();
+    return leader && cluster_.server(*leader)->state().node_count() == cluster_.clients();
+  };
+  while (!is_complete())
+    if (!run_for(1s) || world_.now() > TrueTime{} + setup_timeout) return "not all clients have registered";
+  // Let pending registrations finish, because a registration after the restore would overwrite the restored node.
+  run_for(2s);
+  for (NodeId node = 0; node < cluster_.servers(); ++node) {
+    if (!replica_.members[node].leads || cluster_.leads(node)) continue;
+    const std::string id = agent::cli::url_escaped(cluster_.server(node)->id());
+    if (std::string error = ask("/v1/operator/raft/transfer-leadership?id=" + id, ""); !error.empty()) return error;
+    run_for(1s);
+  }
+  return cluster_.established_leader() ? "" : "there is no leader";
+}
+
+std::string Rehearsal::restore() {
+  const core::server::Server& leader = *cluster_.server(*cluster_.established_leader());
+  const auto state = state_of(replica_, leader.state());
+  if (!state) return state.error();
+  const core::raft::SnapshotMeta meta{core::raft::Index{state->index()}, leader.raft()->term(), core::raft::Index{1},
+                                      leader.raft()->configuration()};
+  auto archive =
+      core::server::pack_archive(*core::server::snapshot_of(*state, meta, archive_chunk_bytes), replica_.taken);
+  return archive ? ask("/v1/operator/snapshot", std::move(*archive)) : archive.error();
+}
+
+std::string Rehearsal::warm_up() {
+  std::string error = start_agents();
+  // Start at a round time, which makes the report easier to read.
+  const Duration earliest = world_.now() - TrueTime{} + longest_heartbeat(cluster_) + 15s;
+  const TrueTime begins = TrueTime{} + (earliest / 30s + 1) * 30s;
+  task_script_.story_begins_at(begins);
+  if (error.empty()) error = restore();
+  if (error.empty()) run_for(std::max(begins - world_.now(), Duration{}));
+  if (violation_) error = fmt::format("the invariant {} failed: {}", violation_->invariant, violation_->what);
+  if (error.empty() && !cluster_.established_leader()) error = "there is no leader";
+  if (!error.empty()) return "the simulator cannot build this cluster: " + error;
+  // Stop the dead servers only now, so that autopilot has not removed them and they still count towards the quorum.
+  for (NodeId node = 0; node < cluster_.servers(); ++node) {
+    if (replica_.members[node].alive) continue;
+    faults_.begin();
+    world_.lose_power(node);
+  }
+  world_.watch(&observer_.emplace(cluster_, replica_));
+  return "";
+}
+
+// Schedules the steps that the director does not support. Adds one entry per job to `rollouts`.
+void Rehearsal::begin_own_steps(Story& story, std::vector<Rollout>& rollouts) {
+  if (!plot_.added.empty())
+    story.tell(world_.now(), fmt::format("the cluster grows by {}", counted(plot_.added.size(), "new node")));
+  for (const std::string& id : plot_.added)
+    operator_.request("PUT", fmt::format("/v1/node/{}/eligibility", id), R"({"Eligibility":"eligible"})",
+                      [](const auto&) {});
+  for (const Registration& registration : plot_.registrations) {
+    const model::Job& job = *registration.job;
+    const std::size_t number = rollouts.size();
+    rollouts.push_back({job.id, "not registered", ""});
+    // This callback also receives the error responses of attempts that the operator retries.
+    const auto answered = [&rollouts, &job, number](const Operator::Answer& answer) {
+      if (answer.status == 0) return;
+      rollouts[number] =
+          answer.status == 200 ? Rollout{job.id, "registered", ""} : Rollout{job.id, "not registered", answer.body};
+    };
+    world_.at(world_.now() + registration.at, [this, &story, &job, answered] {
+      story.tell(world_.now(), fmt::format("the job {} is submitted", job.id));
+      const boost::json::object body{{"Job", core::describe::to_json(job)}};
+      operator_.request("PUT", "/v1/jobs?namespace=" + agent::cli::url_escaped(job.namespace_),
+                        boost::json::serialize(body), answered, 0, answered);
+    });
+  }
+}
+
+void Rehearsal::add_doubts(Outcome& outcome) const {
+  if (violation_)
+    outcome.doubts.push_back(fmt::format("The run ended early, because the invariant {} failed: {}",
+                                         violation_->invariant, violation_->what));
+  std::vector<std::string> fewer;
+  std::vector<std::string> more;
+  for (const GroupOutcome& group : outcome.groups) {
+    const GroupKey key{group.namespace_, group.job, group.group};
+    const auto feature = replica_.stand_ins.incomplete().find(key);
+    if (feature != replica_.stand_ins.incomplete().end() && (group.is_affected() || group.after != group.before))
+      outcome.doubts.push_back(fmt::format("{} uses {}, which a rehearsal ignores: it may fit on fewer nodes.",
+                                           group.name(), feature->second));
+    if (group.type != "service") continue;
+    const auto found = replica_.running.find(key);
+    const std::int32_t really = found == replica_.running.end() ? 0 : found->second;
+    if (group.before < std::min(really, group.count)) fewer.push_back(group.name());
+    if (group.before > really) more.push_back(group.name());
+  }
+  if (!fewer.empty())
+    outcome.doubts.push_back(
+        fmt::format("Fewer instances of {} run in the simulator than in the cluster.", list_text(fewer)));
+  if (!more.empty())
+    outcome.assumptions.push_back(
+        fmt::format("Pending instances of {} start before the rehearsal begins.", list_text(more)));
+}
+
+// Adds a warning to `outcome.doubts` if the rehearsal ends before the servers notice a fault, or during a drain or a
+// deployment.
+void Rehearsal::doubt_early_end(Outcome& outcome) const {
+  const auto leader = cluster_.established_leader();
+  if (!leader) return;
+  std::vector<std::string> unnoticed;
+  std::vector<std::string> draining;
+  for (auto number = static_cast<NodeId>(cluster_.servers()); number < cluster_.size(); ++number) {
+    const model::Node& captured = *replica_.members[number].node;
+    const auto node = observer_->state().node(captured.id);
+    if (node == nullptr || node->status != model::NodeStatus::ready) continue;
+    if (!world_.is_up(number)) unnoticed.push_back(node->name);
+    if (node->drain_strategy && !captured.drain_strategy) draining.push_back(node->name);
+  }
+  const auto& settings = cluster_.plan(0).config->server;
+  const Duration time_to_notice = outcome.leaderless_for > Duration{}
+                                      ? settings.failover_heartbeat_ttl
+                                      : longest_heartbeat(cluster_) + settings.heartbeat_grace;
+  if (world_.network().cuts() > 0 && plot_.scenario.until <= time_to_notice) unnoticed.emplace_back("the partition");
+  if (!unnoticed.empty())
+    outcome.doubts.push_back(
+        fmt::format("The rehearsal ends before the servers react to {}. Use a longer -for.", list_text(unnoticed)));
+  if (!draining.empty())
+    outcome.doubts.push_back(fmt::format(
+        "The rehearsal ends during the drain of {}. Use a longer -for or a shorter -deadline.", list_text(draining)));
+  for (const Rollout& rollout : outcome.rollouts)
+    if (rollout.status == "running")
+      outcome.doubts.push_back(fmt::format(
+          "The rehearsal ends during the deployment of {}. Use a longer -for, or set auto_promote if it has canaries.",
+          rollout.job));
+}
+
+Outcome Rehearsal::play(const std::vector<Entry>& more) {
+  const TrueTime began = world_.now();
+  const std::uint64_t first_index = observer_->state().index();
+  scenario_.timeline.insert(scenario_.timeline.end(), more.begin(), more.end());
+  postpone(scenario_, began - TrueTime{});
+  std::vector<StoryLine> told;
+  Story story(nullptr, &told);
+  Happenings happenings(cluster_);
+  Expectations expectations(cluster_, scenario_, happenings);
+  world_.watch(&happenings);
+  world_.watch(&expectations);
+  Director director(
+      Stage{cluster_, operator_, story, scenario_, happenings, expectations, watch_.health(), faults_, choices_});
+  director.begin();
+  std::vector<Rollout> rollouts;
+  begin_own_steps(story, rollouts);
+  while (world_.now() < TrueTime{} + scenario_.until && run_for(look_interval)) observer_->look();
+
+  Outcome out = observer_->outcome();
+  out.seed = seed_;
+  out.rollouts = std::move(rollouts);
+  for (std::size_t i = 0; i < out.rollouts.size(); ++i) {
+    describe_rollout(out.rollouts[i], *plot_.registrations[i].job, observer_->state(), first_index);
+    judge_without_deployment(out.rollouts[i], *plot_.registrations[i].job, out.groups);
+  }
+  for (auto line = told.rbegin(); line != told.rend(); ++line) {
+    out.story.insert(out.story.begin(), {line->at - began, line->text});
+    page_lines_.push_back(*line);
+  }
+  std::ranges::stable_sort(out.story, {}, &Line::at);
+  page_lines_.push_back({began, "the rehearsal begins"});
+  add_new(out.assumptions, task_script_.assumptions());
+  add_doubts(out);
+  doubt_early_end(out);
+  judge(plot_.expectations, out);
+  std::vector<std::string> unmet = expectations.missing();
+  if (expectations.fallen()) unmet.insert(unmet.begin(), *expectations.fallen());
+  if (director.failed_command()) unmet.push_back(*director.failed_command());
+  if (!unmet.empty()) out.failed.push_back({scenario_.file, unmet.front()});
+  for (const Rollout& rollout : out.rollouts) {
+    if (rollout.status != "not registered") continue;
+    if (out.leaderless_for == Duration{} && !rollout.description.empty())
+      out.error = fmt::format("the servers rejected job {}: {}", rollout.job, rollout.description);
+    out.doubts.push_back(fmt::format("The job {} was never registered.", rollout.job));
+  }
+  std::erase_if(out.groups, [](const GroupOutcome& group) { return !group.is_affected(); });
+  for (const FailedExpectation& failed : out.failed)
+    page_failures_.push_back({"EXPECT", world_.now(), failed.expectation + ": " + failed.why});
+  if (violation_) page_failures_.push_back(*violation_);
+  return out;
+}
+
+std::string Rehearsal::page() {
+  narrator_->finish(world_.now());
+  std::ranges::stable_sort(page_lines_, {}, &StoryLine::at);
+  const report::Timeline timeline = recorder_->finish(std::move(page_lines_), page_failures_);
+  RunResult result;
+  result.violations = page_failures_;
+  result.lineage = {seed_};
+  result.trace_hash = world_.trace_hash();
+  result.events = world_.events();
+  result.servers = cluster_.servers();
+  result.clients = cluster_.clients();
+  result.virtual_time = world_.now() - TrueTime{};
+  report::ScenarioOutcome about;
+  about.name = "rehearsal";
+  about.about = fmt::format("A rehearsal on a copy of the region {}.", scenario_.cluster.region);
+  return report::html_page(timeline, about, commands::outcome_of(result, timeline, ""));
+}
+
+}  // namespace simulator::rehearse

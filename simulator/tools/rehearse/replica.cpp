@@ -1,0 +1,220 @@
+#include "simulator/tools/rehearse/replica.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "core/describe/json.hpp"
+#include "core/state/schema.hpp"
+
+namespace simulator::rehearse {
+namespace {
+
+namespace state = core::state;
+using boost::json::object;
+
+// With segments at least this large, the servers restore a state in production-sized parts.
+constexpr std::uint64_t segment_bytes = 4 << 20;
+
+Count exactly(std::int64_t number) {
+  const auto value = static_cast<std::uint64_t>(std::max<std::int64_t>(number, 1));
+  return {value, value};
+}
+
+// Returns the settings that the client registers with before the restore and after a restart. They only approximate
+// `node`; the restored state contains the exact record.
+NodeGroup group_of_client(const model::Node& node, const std::string& name, const std::string& rack_key) {
+  const model::NodeResources& has = node.node_resources;
+  const model::NodeReservedResources& keeps = node.reserved_resources;
+  NodeGroup out;
+  out.datacenter = node.datacenter;
+  out.node_class = node.node_class;
+  out.pool = node.node_pool;
+  out.meta = node.meta;
+  if (node.meta.contains(rack_key)) out.rack = node.meta.at(rack_key);
+  out.machine = MachinePlan{.cpu_mhz = exactly(has.cpu.cpu_shares),
+                            .cores = exactly(has.cpu.total_cpu_cores),
+                            .memory_mb = exactly(has.memory.memory_mb),
+                            .disk_mb = exactly(has.disk.disk_mb),
+                            .attributes = node.attributes,
+                            .docker = false,
+                            .java = false,
+                            .qemu = false,
+                            .networks = false};
+  out.machine->attributes.erase("unique.network.ip-address");
+  object volumes;
+  for (const auto& [volume_name, volume] : node.host_volumes)
+    volumes[volume_name] = core::describe::to_json(agent::config::HostVolume{volume.path, volume.read_only});
+  const agent::config::Reserved reserved{.cpu = static_cast<std::int32_t>(keeps.cpu.cpu_shares),
+                                         .memory = static_cast<std::int32_t>(keeps.memory.memory_mb),
+                                         .disk = static_cast<std::int32_t>(keeps.disk.disk_mb),
+                                         .reserved_ports = keeps.networks.reserved_host_ports};
+  out.config.said["Name"] = name;
+  out.config.said["Client"] = object{{"MinDynamicPort", has.min_dynamic_port},
+                                     {"MaxDynamicPort", has.max_dynamic_port},
+                                     {"NodeMaxAllocs", node.node_max_allocs},
+                                     {"HostVolume", std::move(volumes)},
+                                     {"Reserved", core::describe::to_json(reserved)}};
+  return out;
+}
+
+void add_members(Replica& out, const Capture& capture, const std::string& rack_key) {
+  out.cluster.region = capture.region;
+  out.cluster.log_segment.bytes = segment_bytes;
+  out.cluster.config.said["Server"] = capture.server_settings;
+  out.cluster.servers.clear();
+  std::map<std::string, int> uses;
+  for (const CapturedServer& server : capture.servers) {
+    NodeGroup& group = out.cluster.servers.emplace_back();
+    group.datacenter = server.datacenter;
+    group.config.said["Name"] = server.name;
+    out.members.push_back({server.name, server.machine, server.datacenter, nullptr, server.alive, server.leads});
+    ++uses[server.name];
+  }
+  const auto has_agent = [](const model::Node& node) {
+    return node.status == model::NodeStatus::ready || node.status == model::NodeStatus::initializing;
+  };
+  std::vector<std::shared_ptr<const model::Node>> nodes;
+  for (const model::Node& real : capture.nodes) {
+    nodes.push_back(std::make_shared<const model::Node>(stand_in_of(real)));
+    out.rows.emplace_back(state::NodeRecord{nodes.back()});
+    out.index = std::max(out.index, real.modify_index);
+    if (has_agent(real)) ++uses[real.name];
+  }
+  std::ranges::stable_sort(nodes, {}, &model::Node::name);
+  for (const auto& node : nodes) {
+    if (!has_agent(*node)) continue;
+    const std::string name = uses[node->name] == 1 ? node->name : fmt::format("{}-{:.8}", node->name, node->id);
+    out.cluster.clients.push_back(group_of_client(*node, name, rack_key));
+    out.members.push_back({name, node->name, node->datacenter, node});
+  }
+}
+
+// Returns a simplified copy of `alloc`. Active allocations lose their task states, because the simulated client starts
+// their tasks again. Terminal and unknown allocations keep theirs, because rescheduling needs the times.
+model::Allocation stand_in_alloc(model::Allocation alloc) {
+  alloc.job = nullptr;
+  alloc.metrics = nullptr;
+  alloc.services.clear();
+  alloc.network_status.reset();
+  for (auto& [name, task] : alloc.allocated_resources.tasks) task.devices.clear();
+  for (model::NetworkResource& network : alloc.allocated_resources.shared.networks) network.mode = "host";
+  const bool is_unknown = alloc.client_status == model::ClientStatus::unknown;
+  if (alloc.server_terminal() && !alloc.client_terminal() && !is_unknown)
+    alloc.client_status = model::ClientStatus::complete;
+  if (!alloc.client_terminal() && !is_unknown) alloc.task_states.clear();
+  for (auto& [name, task] : alloc.task_states) task.events.clear();
+  return alloc;
+}
+
+void count_in(model::TaskGroupSummary& summary, model::ClientStatus status) {
+  using enum model::ClientStatus;
+  ++(status == pending    ? summary.starting
+     : status == running  ? summary.running
+     : status == complete ? summary.complete
+     : status == failed   ? summary.failed
+     : status == lost     ? summary.lost
+                          : summary.unknown);
+}
+
+using Summaries = std::map<std::string, model::JobSummary>;  // keyed by job_key()
+
+Summaries add_jobs(Replica& out, const Capture& capture) {
+  Summaries summaries;
+  for (const JobRef& job : capture.jobs) {
+    out.rows.emplace_back(state::JobRecord{out.stand_ins.of(job)});
+    out.index = std::max(out.index, job->modify_index);
+    model::JobSummary& summary = summaries[state::job_key(job->namespace_, job->id)];
+    summary.job_id = job->id;
+    summary.namespace_ = job->namespace_;
+    summary.create_index = summary.modify_index = job->create_index;
+    summary.children.emplace();
+    for (const model::TaskGroup& group : job->task_groups) summary.summary[group.name] = {};
+    if (job->is_periodic())
+      out.rows.emplace_back(state::PeriodicLaunchRecord{
+          std::make_shared<const model::PeriodicLaunch>(model::PeriodicLaunch{job->namespace_, job->id, out.taken})});
+  }
+  for (const JobRef& job : capture.jobs)
+    if (const auto parent = summaries.find(state::job_key(job->namespace_, job->parent_id)); parent != summaries.end())
+      ++(job->status == model::JobStatus::pending ? parent->second.children->pending
+                                                  : parent->second.children->running);
+  for (const JobRef& version : capture.versions)
+    out.rows.emplace_back(state::JobVersionRecord{out.stand_ins.of(version)});
+  return summaries;
+}
+
+void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
+  std::set<std::string> with_agent;
+  for (const Member& member : out.members)
+    if (member.node) with_agent.insert(member.node->id);
+  std::map<JobRef, std::uint64_t> numbers;  // keyed by pointer, so iterating would be nondeterministic
+  for (const model::Allocation& real : capture.allocs) {
+    const auto summary = summaries.find(state::job_key(real.namespace_, real.job_id));
+    if (summary == summaries.end()) continue;
+    const auto [number, is_new] = numbers.try_emplace(real.job, numbers.size() + 1);
+    if (is_new) out.rows.emplace_back(state::EmbeddedJob{out.stand_ins.of(real.job)});
+    const auto alloc = std::make_shared<const model::Allocation>(stand_in_alloc(real));
+    out.rows.emplace_back(state::AllocRecord{alloc, number->second});
+    out.index = std::max(out.index, real.modify_index);
+    if (real.job->create_index == summary->second.create_index)
+      count_in(summary->second.summary[real.task_group], alloc->client_status);
+    if (real.terminal()) continue;
+    ++out.live_allocs;
+    if (is_batch(real.job->type)) out.started[real.id] = core::WallTime{real.create_time};
+    if (real.job->type == "service" && real.serves() && with_agent.contains(real.node_id))
+      ++out.running[{real.namespace_, real.job_id, real.task_group}];
+  }
+}
+
+// Adds the open evaluations and the deployments. Blocked evaluations become pending, because they refer to computed
+// node classes that the stand-in nodes do not have.
+void add_open_work(Replica& out, const Capture& capture, const Summaries& summaries) {
+  for (const model::Evaluation& real : capture.open_evals) {
+    if (!summaries.contains(state::job_key(real.namespace_, real.job_id))) continue;
+    model::Evaluation eval;
+    eval.id = real.id;
+    eval.namespace_ = real.namespace_;
+    eval.priority = real.priority;
+    eval.type = real.type;
+    eval.triggered_by = model::EvalTrigger::queued_allocs;
+    eval.job_id = real.job_id;
+    eval.wait_until = real.wait_until;
+    eval.create_index = eval.modify_index = real.create_index;
+    eval.create_time = eval.modify_time = out.taken.unix_ns;
+    out.index = std::max(out.index, eval.modify_index);
+    out.rows.emplace_back(state::EvalRecord{std::make_shared<const model::Evaluation>(std::move(eval))});
+  }
+  for (const model::Deployment& deployment : capture.deployments) {
+    if (!summaries.contains(state::job_key(deployment.namespace_, deployment.job_id))) continue;
+    out.index = std::max(out.index, deployment.modify_index);
+    out.rows.emplace_back(state::DeploymentRecord{std::make_shared<const model::Deployment>(deployment)});
+  }
+}
+
+}  // namespace
+
+Replica::Replica(const Capture& capture, const std::string& rack_key)
+    : rows(capture.settings), taken(capture.taken), times(capture.allocs) {
+  add_members(*this, capture, rack_key);
+  Summaries summaries = add_jobs(*this, capture);
+  add_allocs(*this, capture, summaries);
+  add_open_work(*this, capture, summaries);
+  for (auto& [key, summary] : summaries)
+    rows.emplace_back(state::JobSummaryRecord{std::make_shared<const model::JobSummary>(std::move(summary))});
+}
+
+model::Node node_like(const model::Node& like, std::size_t number) {
+  model::Node out = like;
+  out.id = fmt::format("add{:05}-0000-4000-8000-000000000000", number);
+  out.name = fmt::format("new-{}", number);
+  out.attributes["unique.hostname"] = out.name;
+  out.status = model::NodeStatus::ready;
+  out.scheduling_eligibility = model::Eligibility::ineligible;
+  out.drain_strategy.reset();
+  out.last_drain.reset();
+  std::erase_if(out.host_volumes, [](const auto& volume) { return !volume.second.id.empty(); });
+  return out;
+}
+
+}  // namespace simulator::rehearse

@@ -1,0 +1,47 @@
+// The simulator's copy of a captured region: the machines to start and the state rows to restore.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "simulator/scenario/scenario.hpp"
+#include "simulator/tools/rehearse/capture.hpp"
+#include "simulator/tools/rehearse/stand_ins.hpp"
+#include "simulator/tools/rehearse/task_times.hpp"
+
+namespace simulator::rehearse {
+
+/// A simulated agent. Nodes that are down or disconnected have a row, but no agent.
+struct Member {
+  std::string name;  // the real name, made unique within the simulation
+  std::string machine;
+  std::string datacenter;
+  std::shared_ptr<const model::Node> node;  // null for a server
+  bool alive = true;
+  bool leads = false;
+};
+
+struct Replica {
+  /// `rack_key` is the node metadata key that holds the rack name.
+  Replica(const Capture& capture, const std::string& rack_key);
+
+  ClusterPlan cluster;
+  std::vector<Member> members;            // indexed by simulator node number, servers first
+  std::vector<core::state::Record> rows;  // in snapshot order, without the header
+  std::uint64_t index = 1;                // upper bound of the rows' indexes
+  core::WallTime taken;
+  JobStandIns stand_ins;
+  TaskTimes times;
+  std::map<GroupKey, std::int32_t> running;       // service allocations running on ready nodes in the real cluster
+  std::map<std::string, core::WallTime> started;  // start times of unfinished batch allocations, by ID
+  std::size_t live_allocs = 0;
+};
+
+/// Returns a new node with the hardware, attributes and metadata of `like`. The node is ineligible until the warm-up
+/// ends.
+model::Node node_like(const model::Node& like, std::size_t number);
+
+inline bool is_batch(std::string_view job_type) { return job_type == "batch" || job_type == "sysbatch"; }
+
+}  // namespace simulator::rehearse

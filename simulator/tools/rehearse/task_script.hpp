@@ -1,0 +1,41 @@
+// Task behaviour in a rehearsal. Tasks use the timings observed in the real cluster unless the scenario overrides them.
+#pragma once
+
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "simulator/tools/rehearse/replica.hpp"
+#include "simulator/worlds/cluster/cluster.hpp"
+
+namespace simulator::rehearse {
+
+class TaskScript {
+ public:
+  /// Replaces the world's task script. The previous script still supplies any behaviour that a scenario file sets.
+  TaskScript(Cluster& cluster, const Replica& replica);
+  TaskScript(const TaskScript&) = delete;
+  TaskScript& operator=(const TaskScript&) = delete;
+  ~TaskScript() = default;
+
+  /// Before `at`, tasks start immediately, because they are already running in the real cluster.
+  void story_begins_at(TrueTime at) { story_begins_ = at; }
+  /// Returns the assumptions made for started tasks that have no timing history.
+  std::vector<std::string> assumptions() const;
+
+ private:
+  io_sim::TaskLife life_of(NodeId node, const io_sim::Launch& launch);
+  std::optional<Duration> run_time(const model::Allocation& alloc, const model::Task& task, const TaskSamples& own);
+  Duration one_of(const std::vector<Duration>& samples, Duration otherwise);
+
+  const Cluster& cluster_;
+  const Replica& replica_;
+  io_sim::Stream chance_;
+  std::function<io_sim::TaskLife(NodeId, const io_sim::Launch&)> of_scenario_;
+  TrueTime story_begins_ = TrueTime::never();
+  std::set<std::string> without_starts_;  // jobs with no recorded start time
+  std::set<std::string> without_runs_;
+};
+
+}  // namespace simulator::rehearse

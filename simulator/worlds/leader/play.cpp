@@ -1,0 +1,239 @@
+// Runs one history: builds its cluster, executes its steps, and checks the promises until every short deadline has
+// passed.
+#include <algorithm>
+#include <deque>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/state/watch.hpp"
+#include "simulator/drive/generated/steps.hpp"
+#include "simulator/worlds/leader/changes_text.hpp"
+#include "simulator/worlds/leader/history.hpp"
+#include "simulator/worlds/leader/model_client.hpp"
+#include "simulator/worlds/leader/model_node.hpp"
+
+namespace simulator::quick {
+namespace {
+
+using namespace std::chrono_literals;
+using generated::Dice;
+
+constexpr core::Duration look_interval = 4s;
+constexpr core::Duration aftermath = 80s;  // how long checking continues after the last step
+constexpr std::uint64_t max_events = 2'000'000;
+
+// Yields the numbers in order, then zeros.
+class Reader {
+ public:
+  explicit Reader(const Numbers& numbers) : numbers_(numbers) {}
+  std::uint64_t operator()(std::uint64_t bound) { return at_ < numbers_.size() ? numbers_[at_++] % bound : 0; }
+
+ private:
+  const Numbers& numbers_;
+  std::size_t at_ = 0;
+};
+
+struct Setup {
+  std::size_t nodes = 0;
+  std::size_t jobs = 0;
+  core::Duration slowness{};
+  bool collects_soon = false;
+  bool nodes_differ = false;
+  std::uint64_t seed = 0;
+
+  explicit Setup(const Numbers& numbers) {
+    Reader reader(numbers);
+    Dice dice(reader);
+    nodes = dice.one_of<std::size_t>({3, 2, 4, 5, 3, 4, 7});
+    jobs = 1 + dice.below(3);
+    slowness = dice.one_of<core::Duration>({2ms, 2ms, 30ms, 150ms});
+    collects_soon = dice.chance(35);
+    seed = dice.below(std::size_t{1} << 32);
+    nodes_differ = dice.chance(65);
+  }
+
+  core::server::Config config() const {
+    core::server::Config out;
+    out.heartbeats = {.min_ttl = 6s, .grace = 2s, .failover_ttl = 14s};
+    out.schedulers.count = 2;
+    if (collects_soon)
+      out.garbage = {.interval = 10s, .jobs = 30s, .evals = 15s, .batch_evals = 15s, .deployments = 15s, .nodes = 30s};
+    return out;
+  }
+
+  promises::Terms terms() const {
+    const core::server::GarbageConfig garbage = config().garbage;
+    return {.clock_error = 1s,
+            .decision_age = 100ms + 20 * slowness,
+            .patience = 20s,
+            .silence = 14s,
+            .collection_interval = garbage.interval,
+            .job_threshold = garbage.jobs,
+            .eval_threshold = garbage.evals,
+            .node_threshold = garbage.nodes};
+  }
+};
+
+class Play final : private promises::Hosts {
+ public:
+  Play(const History& history, generated::Mix mix, Telling telling)
+      : history_(history),
+        setup_(history.cluster),
+        mix_(std::move(mix)),
+        telling_(telling),
+        rng_(setup_.seed),
+        promises_(setup_.terms(), *this),
+        leader_(agenda_, setup_.config(), rng_.fork(), setup_.slowness,
+                [this](const auto& command, const auto& result) { applied(command, result); }) {
+    mix_.jobs = setup_.jobs;
+    for (std::size_t i = 0; i < setup_.nodes; ++i) {
+      core::model::Node node = plain_node(i);
+      if (setup_.nodes_differ) tell(fmt::format("{}: {}", node.name, vary(node, rng_)));
+      clients_.emplace_back(agenda_, leader_, std::move(node), rng_.fork());
+    }
+  }
+
+  Played run() && {
+    tell(fmt::format("{} clients with 1000 MB of memory each{}", setup_.nodes,
+                     setup_.collects_soon ? "; garbage is collected early" : ""));
+    try {
+      look();
+      pass(2s);
+      for (const Numbers& numbers : history_.steps) take_step(numbers);
+      pass(aftermath);
+      out_.broken = promises_.broken();
+    } catch (const core::base::CheckFailed& failed) {
+      out_.broken = promises::Broken{"CHECK", failed.what()};
+    }
+    if (out_.broken) tell(fmt::format("{}: {}", out_.broken->invariant, out_.broken->what));
+    out_.hash = leader_.state().hash();
+    return std::move(out_);
+  }
+
+ private:
+  bool works(const core::model::Node& node) const override {
+    return std::ranges::any_of(clients_,
+                               [&](const ModelClient& one) { return one.node().id == node.id && one.works(); });
+  }
+  std::optional<std::vector<promises::Process>> processes() const override { return std::nullopt; }
+
+  void tell(const std::string& text) {
+    if (telling_ != Telling::nothing)
+      out_.story += fmt::format("{:8.3f}s  {}\n", static_cast<double>(agenda_.instant().ns) / 1e9, text);
+  }
+
+  void pass(core::Duration time) {
+    const core::Instant end = agenda_.instant() + time;
+    while (!promises_.broken()) {
+      const core::Instant wake_at = leader_.deadline();
+      if (std::min(wake_at, agenda_.next()) > end) return agenda_.pass_until(end);
+      core::check(++events_ < max_events, "the servers must become idle between steps");
+      if (agenda_.next() <= wake_at) {
+        agenda_.do_next();
+      } else {
+        agenda_.pass_until(wake_at);
+        leader_.wake();
+      }
+    }
+  }
+
+  void look() {
+    promises_.look(agenda_.now().wall, !std::exchange(has_new_leader_, false));
+    agenda_.after(look_interval, [this] { look(); });
+  }
+
+  void applied(const core::state::Command& command, const core::state::Applied& result) {
+    ++out_.commands;
+    const core::state::State& state = leader_.state();
+    out_.placed += state.alloc_count() - std::min(state.alloc_count(), promises_.state().alloc_count());
+    if (telling_ == Telling::everything)
+      for (const std::string& line : changes_text(promises_.state(), state, result)) tell("    " + line);
+    promises_.applied(agenda_.now().wall, command, result, state);
+    if (std::ranges::find(result.touched, core::state::Table::allocs, &core::state::Touched::table) ==
+        result.touched.end())
+      return;
+    for (ModelClient& client : clients_)
+      client.allocs_changed(
+          std::ranges::binary_search(result.touched, core::state::watch::node_allocs(client.node().id)));
+  }
+
+  void take_step(const Numbers& numbers) {
+    if (promises_.broken()) return;
+    Reader reader(numbers);
+    Dice dice(reader);
+    const auto pause = dice.one_of<core::Duration>({16s, 16s, 6s, 6s, 2s, 300ms, 0s, 40s});
+    const generated::Step step = generated::draw_step(dice, mix_, leader_.state(), desk_);
+    tell(step.text);
+    core::base::visit([this](const auto& action) { carry_out(action); }, step.action);
+    pass(pause);
+  }
+
+  void carry_out(std::monostate) {}
+
+  void carry_out(const generated::Requests& requests) {
+    for (const generated::Request& request : requests) {
+      const core::WallTime sent = agenda_.now().wall;
+      ++out_.requests;
+      promises_.past().asked(sent, request.target);
+      core::api::Request http;
+      http.method = request.method;
+      http.target = request.target;
+      http.body = request.body;
+      leader_.request(std::move(http), [this, sent, target = request.target](const core::api::Answer& answer) {
+        if (answer.status == 200) return promises_.past().granted(sent, target);
+        ++out_.refused;
+        tell(fmt::format("    refused ({}): {}", answer.status, answer.body.substr(0, 200)));
+      });
+    }
+  }
+
+  ModelClient& client_named(const std::string& name) {
+    return *std::ranges::find(clients_, name, [](const ModelClient& one) { return one.node().name; });
+  }
+
+  void carry_out(const generated::NodeEvent& event) {
+    using Kind = generated::NodeEvent::Kind;
+    ModelClient& client = client_named(event.name);
+    if (event.kind == Kind::power_loss || event.kind == Kind::shut_down) client.lose_power();
+    if (event.kind == Kind::cut) client.cut_off();
+    if (event.kind == Kind::back) client.come_back();
+    if (event.kind == Kind::replace) client.become_new_node();
+    if (event.kind != Kind::leave) return;
+    promises_.past().leaving(client.node().id);
+    client.leave();
+  }
+
+  void carry_out(const generated::EndTask& end) { client_named(end.node_name).crash_task(end.alloc_id); }
+
+  void carry_out(const generated::Relabel& relabel) {
+    client_named(relabel.node_name).relabel(relabel.key, relabel.value);
+  }
+
+  void carry_out(generated::NewLeader) {
+    has_new_leader_ = true;
+    leader_.change_leader();
+  }
+
+  const History& history_;
+  const Setup setup_;
+  generated::Mix mix_;
+  const Telling telling_;
+  Played out_;
+  core::Rng rng_;
+  Agenda agenda_;
+  promises::Promises promises_;
+  LoneLeader leader_;
+  std::deque<ModelClient> clients_;
+  generated::Desk desk_;
+  bool has_new_leader_ = true;
+  std::uint64_t events_ = 0;
+};
+
+}  // namespace
+
+Played play(const History& history, const generated::Mix& mix, Telling telling) {
+  return Play(history, mix, telling).run();
+}
+
+}  // namespace simulator::quick
