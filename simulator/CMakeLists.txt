@@ -22,7 +22,7 @@ simulator_library(simulator_promises rules/jobs)
 target_link_libraries(simulator_promises PUBLIC core_state PRIVATE PkgConfig::re2)
 
 simulator_library(simulator_quick worlds/leader)
-target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server)
+target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server io_sim)
 
 simulator_library(simulator_explore search/explore)
 target_link_libraries(simulator_explore PUBLIC simulator_property core_raft PRIVATE core_describe)
@@ -36,14 +36,15 @@ target_link_libraries(simulator_shards PUBLIC agent_cli simulator)
 simulator_library(simulator_rehearse tools/rehearse)
 target_link_libraries(simulator_rehearse PUBLIC agent_cli simulator PRIVATE core_client core_jobspec core_server)
 
-simulator_library(simulator worlds/cluster drive/expect drive/faults drive/workload
+simulator_library(simulator worlds worlds/cluster worlds/gossip worlds/raft package/released
+  drive/expect drive/faults drive/workload
   rules rules/api rules/cluster rules/coverage rules/gossip rules/raft rules/tasks rules/watch
   report run search tools/commands tools/debug tools/records)
 target_sources(simulator PRIVATE mutants/bench.cpp options.cpp ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   PUBLIC FILE_SET HEADERS FILES mutants/bench.hpp options.hpp)
 target_link_libraries(simulator
   PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state core_wire_protobuf
-    simulator_generated simulator_mutants simulator_promises
+    simulator_generated simulator_mutants simulator_promises simulator_property
   PRIVATE agent_cli core_client core_gossip core_server core_wire_rpc core_wire_serf
     simulator_explore simulator_load simulator_page simulator_quick simulator_rehearse simulator_shards
     Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)

@@ -17,11 +17,12 @@ import sys
 FIELDS = {"Breaks": "breaks", "Seen in": "seen_in", "Found by": "found_by"}
 HUNK = re.compile(r"@@ -(\d+)(?:,\d+)? \+\d+(?:,\d+)? @@")
 SWITCH = re.compile(r'\bmutant\("(\w+)"\)')
-# Maps the suite names that "Hunted in:" accepts, other than scenarios, to their enumerators in hunts.hpp.
-SUITES = {"gossip histories": "gossip_histories", "job histories": "job_histories", "short bench": "short_bench",
-          "RuleBench": "rule_bench", "ClusterBench": "cluster_bench", "ExploreBench": "explore_bench"}
-SCENARIO = re.compile(r"([a-z0-9-]+)(?: seeds (\d+)\.\.(\d+))?")
+# Maps the suite names that "Hunted in:" accepts, other than scenarios and worlds, to their enumerators in hunts.hpp.
+SUITES = {"short bench": "short_bench", "RuleBench": "rule_bench", "ClusterBench": "cluster_bench",
+          "ExploreBench": "explore_bench"}
+SCENARIO = re.compile(r"([a-z0-9-]+)( histories)?(?: seeds (\d+)\.\.(\d+))?")
 DEFAULT_SEEDS = (1, 200)
+DEFAULT_HISTORIES = (1, 3000)
 
 
 class Unfit(Exception):
@@ -52,10 +53,12 @@ def parse_hunt(file: str, text: str) -> Hunt:
     found = SCENARIO.fullmatch(text)
     if not found:
         raise Unfit(f"{file}: \"Hunted in:\" has \"{text}\"; expected SCENARIO, SCENARIO seeds FIRST..LAST, "
-                    f"or one of: {', '.join(SUITES)}")
-    first, last = (int(found[2]), int(found[3])) if found[2] else DEFAULT_SEEDS
+                    f"WORLD histories, or one of: {', '.join(SUITES)}")
+    first, last = (int(found[3]), int(found[4])) if found[3] else DEFAULT_HISTORIES if found[2] else DEFAULT_SEEDS
     if last < first:
         raise Unfit(f"{file}: the seed range of \"{text}\" is empty")
+    if found[2]:
+        return Hunt("histories", "jobs" if found[1] == "job" else found[1], first, last - first + 1)
     return Hunt("scenario", found[1], first, last - first + 1)
 
 

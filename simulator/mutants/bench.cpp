@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 
 #include "simulator/mutants/known_bugs.hpp"
-#include "simulator/property/gossip_hunt.hpp"
 #include "simulator/search/minimise.hpp"
+#include "simulator/worlds/gossip/history.hpp"
 
 namespace simulator::mutants {
 namespace {
@@ -23,7 +23,8 @@ double thread_seconds() {
   return static_cast<double>(now.tv_sec) + static_cast<double>(now.tv_nsec) / 1e9;
 }
 
-constexpr std::size_t history_operations = 12;
+search::Subject gossip_histories() { return {worlds::gossip_world, worlds::gossip_world.default_steps}; }
+
 constexpr std::uint64_t histories_a_run = 4;  // which take about as long as the run
 
 // Histories of small pools of gossip alone say nothing of the other parts: only bugs that make one of their laws fall
@@ -36,11 +37,11 @@ bool shows_in_histories(const KnownBug* mutant) {
 
 void look_at_history(std::uint64_t seed, Search& out) {
   ++out.runs;
-  const std::string fallen = property::run(property::GossipHistory::drawn(seed, history_operations));
-  if (fallen.empty()) return;
+  const RunResult result = gossip_histories().run({.seed = seed});
+  if (result.verdict != Verdict::fell) return;
   out.found = true;
-  out.invariant = property::law_of(fallen);
-  out.what = fallen;
+  out.invariant = result.violations[0].invariant;
+  out.what = result.violations[0].what;
   out.seed = seed;
 }
 
@@ -76,19 +77,13 @@ Search search(const std::vector<Scenario>& scenarios, std::uint64_t base, double
 }
 
 std::optional<std::size_t> cut_down(const std::vector<Scenario>& scenarios, const Search& found, double seconds) {
-  if (found.scenario.empty()) {
-    const double ends = thread_seconds() + seconds;
-    const auto falls = [&](const property::GossipHistory& smaller) {
-      return thread_seconds() < ends && property::law_of(property::run(smaller)) == found.invariant;
-    };
-    return property::cut_down(property::GossipHistory::drawn(found.seed, history_operations), falls).operations.size();
-  }
-  const auto scenario =
-      std::find_if(scenarios.begin(), scenarios.end(), [&](const Scenario& one) { return one.file == found.scenario; });
-  const RunResult recorded = run_once(*scenario, {.seed = found.seed, .record = true});
+  const search::Subject subject =
+      found.scenario.empty() ? gossip_histories() : *std::ranges::find(scenarios, found.scenario, &Scenario::file);
+  const RunResult recorded = subject.run({.seed = found.seed, .record = true});
   const auto time = std::chrono::nanoseconds(static_cast<std::int64_t>(seconds * 1e9));
-  const auto small = search::minimise(*scenario, search::case_of(recorded), found.invariant, time);
-  return small ? std::optional(small->result.operations.size()) : std::nullopt;
+  const auto small = search::minimise(subject, search::case_of(recorded), found.invariant, time);
+  if (!small) return std::nullopt;
+  return subject.world != nullptr ? small->result.events : small->result.operations.size();
 }
 
 Row run_row(const KnownBug* mutant, const std::vector<Scenario>& scenarios, const BenchOptions& options) {

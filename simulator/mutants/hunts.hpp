@@ -10,13 +10,13 @@
 namespace simulator::mutants {
 
 /// The test suites that search for known bugs. README.md describes what each suite runs.
-enum class Suite { scenario, gossip_histories, job_histories, short_bench, rule_bench, cluster_bench, explore_bench };
+enum class Suite { scenario, histories, short_bench, rule_bench, cluster_bench, explore_bench };
 
 struct Hunt {
   std::string_view bug;  // the bug's ID, such as "K04"
   Suite suite;
-  // The remaining fields are used only for Suite::scenario.
-  std::string_view scenario;  // the name of a file in scenarios/, without ".yaml"
+  // The remaining fields are used only for Suite::scenario and Suite::histories.
+  std::string_view scenario;  // the name of a file in scenarios/, without ".yaml", or of a small world
   std::uint64_t first_seed;
   std::uint64_t seeds;
 };

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/property/gossip_mix.hpp"
 #include "simulator/property/gossip_pool.hpp"
 
 namespace simulator::property {
@@ -129,47 +130,12 @@ std::optional<GossipOperation> read(Words& words) {
   return read_of_member(words);
 }
 
-enum class Kind { start, heal, kill, leave, force_leave, split, lose, stall };
-
-GossipOperation draw_one(core::Rng& rng, Kind kind, std::size_t members, std::size_t member) {
-  switch (kind) {
-    case Kind::start:
-      return StartMember{member};
-    case Kind::heal:
-      return HealPool{};
-    case Kind::kill:
-      return KillMember{member};
-    case Kind::leave:
-      return LeaveMember{member};
-    case Kind::force_leave:
-      return ForceLeaveMember{rng.below(members), member};
-    case Kind::split:
-      return SplitPool{rng.below(std::uint64_t{1} << members)};
-    case Kind::lose:
-      return LoseDatagrams{rng.below(40)};
-    case Kind::stall:
-      break;
-  }
-  return StallMember{member, rng.between(1s, 10s)};
-}
-
 }  // namespace
 
 GossipOperations draw_gossip_operations(core::Rng& rng, std::size_t members, std::size_t count) {
-  std::vector<Kind> kinds{Kind::start};
-  for (const Kind kind : {Kind::heal, Kind::kill, Kind::leave, Kind::force_leave, Kind::split, Kind::lose, Kind::stall})
-    if (rng.chance(0.4)) kinds.push_back(kind);
-  const core::Duration longest = rng.chance(0.3) ? core::Duration{4min} : core::Duration{10s};
-  const bool one_most = rng.chance(0.5);
-  const std::size_t favourite = rng.below(members);
+  const GossipMix mix(rng, members);
   GossipOperations out;
-  for (; count > 0; --count) {
-    out.push_back(PassTime{rng.between(100ms, longest)});
-    const Kind kind = kinds[rng.below(kinds.size())];
-    const std::size_t drawn = rng.below(members);
-    const bool again = one_most && rng.chance(0.8);
-    out.push_back(draw_one(rng, kind, members, again ? favourite : drawn));
-  }
+  for (; count > 0; --count) mix.add_step(rng, out);
   return out;
 }
 

@@ -56,8 +56,7 @@ using GossipOperation = std::variant<PassTime, StartMember, KillMember, LeaveMem
                                      HealPool, LoseDatagrams, StallMember>;
 using GossipOperations = std::vector<GossipOperation>;
 
-/// A history of `count` operations with time between them. What may happen at all, how long the pauses are and whom
-/// it happens to most are drawn first: a history in which everything happens at once shows little.
+/// A history of `count` operations with time between them. See gossip_mix.hpp.
 GossipOperations draw_gossip_operations(core::Rng& rng, std::size_t members, std::size_t count);
 
 /// "c is killed"

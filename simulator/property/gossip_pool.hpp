@@ -41,6 +41,7 @@ class GossipPool {
   std::string settle();
   /// Empty, or the first law that fell and how.
   std::string violation() const;
+  const std::optional<Broken>& broken() const { return invariants_.broken(); }
 
   /// Starts member `i` (again), with nothing remembered. Its address is 127.0.0.1:i+1.
   void start(std::size_t i);

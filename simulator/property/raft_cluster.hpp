@@ -70,6 +70,7 @@ class RaftCluster {
 
   /// Empty, or the first invariant that fell and how.
   std::string violation() const;
+  const std::optional<Broken>& broken() const { return invariants_.broken(); }
   core::Instant now() const { return now_; }
   std::size_t size() const { return nodes_.size(); }
   std::optional<std::size_t> leader() const;

@@ -35,6 +35,7 @@ std::size_t numbers_in(const io_sim::Script& script) {
 }
 
 std::string parts_of(const Case& of) {
+  if (of.limit.servers == 0U) return counted(numbers_in(of.choices), "choice");  // a small world
   return fmt::format("{}, {}, {}, {}", counted(of.only ? of.only->size() : 0, "event"),
                      counted(of.limit.servers.value_or(0), "server"), counted(of.limit.clients.value_or(0), "client"),
                      counted(numbers_in(of.choices), "choice"));
@@ -64,7 +65,7 @@ std::expected<bool, std::string> write_file(const std::string& path, const std::
 
 // A run and its scenario on the way to their file.
 struct FallenRun {
-  Scenario scenario;
+  Subject subject;
   Case played;
   RunResult result;
   std::optional<std::uint64_t> whole;  // which run it was
@@ -84,14 +85,17 @@ std::string text_to_save(const FallenRun& run, const std::string& mutant) {
                   .violation = run.result.violations.empty() ? checkers::Violation{} : run.result.violations[0],
                   .held = run.result.violations.empty(),
                   .trace_hash = run.result.trace_hash,
-                  .scenario = run.scenario.file,
-                  .files = run.scenario.files,
-                  .played = run.played});
+                  .scenario = run.subject.scenario.file,
+                  .files = run.subject.scenario.files,
+                  .played = run.played,
+                  .world = run.subject.world != nullptr ? run.subject.scenario.name : "",
+                  .max_steps = run.subject.max_steps});
 }
 
 // Written out anew the text may well be longer.
 void slim_down(FallenRun& run, const std::string& mutant, Wall::time_point deadline) {
-  auto smaller = slim(run.scenario, run.played);
+  if (run.subject.world != nullptr) return;
+  auto smaller = slim(run.subject.scenario, run.played);
   if (!smaller) return;
   RunOptions options = options_for(smaller->played);
   options.deadline = deadline;
@@ -147,7 +151,7 @@ std::expected<Kept, std::string> save(const Target& target, FallenRun run, const
 std::expected<Kept, std::string> cut_down_and_save(FallenRun run, const Target& target, const KeepOptions& options) {
   const Case whole = run.played;
   const auto deadline = Wall::now() + options.time;
-  auto small = minimise(run.scenario, whole, run.result.violations[0].invariant, options.time, options.interrupted);
+  auto small = minimise(run.subject, whole, run.result.violations[0].invariant, options.time, options.interrupted);
   if (!small)
     return std::unexpected(
         std::string("replaying the run's choices gave a different result; investigate with --check-determinism"));
@@ -185,17 +189,16 @@ std::uint64_t identity_of(const Scenario& scenario, const RunResult& run, const 
 
 }  // namespace
 
-std::expected<Kept, std::string> keep(const Scenario& scenario, const RunResult& failed, const KeepOptions& options) {
-  RunResult recorded = run_once(
-      scenario,
+std::expected<Kept, std::string> keep(const Subject& subject, const RunResult& failed, const KeepOptions& options) {
+  RunResult recorded = subject.run(
       {.seed = failed.lineage[0], .descent = {failed.lineage.begin() + 1, failed.lineage.end()}, .record = true});
   if (recorded.choices_too_long) return std::unexpected(too_long);
   if (recorded.verdict != Verdict::fell || recorded.trace_hash != failed.trace_hash)
     return std::unexpected(std::string("a second run gave a different result; investigate with --check-determinism"));
   Case whole = case_of(recorded);
-  const Target target{path_for(scenario, recorded, options.folder), false, options.mutant};
-  const std::uint64_t identity = identity_of(scenario, recorded, options.mutant);
-  FallenRun run{scenario, std::move(whole), std::move(recorded), identity};
+  const Target target{path_for(subject.scenario, recorded, options.folder), false, options.mutant};
+  const std::uint64_t identity = identity_of(subject.scenario, recorded, options.mutant);
+  FallenRun run{subject, std::move(whole), std::move(recorded), identity};
   auto kept = save(target, run, fmt::format("saved without minimising: {}", parts_of(run.played)));
   const bool interrupted = options.interrupted != nullptr && *options.interrupted;
   if (interrupted || options.time <= std::chrono::nanoseconds{}) return kept;
@@ -214,15 +217,15 @@ std::expected<std::string, std::string> replay_text(const Scenario& scenario, co
   return text;
 }
 
-std::expected<Kept, std::string> keep_smaller(const ReplayFile& file, const Scenario& scenario, const std::string& path,
+std::expected<Kept, std::string> keep_smaller(const ReplayFile& file, const Subject& subject, const std::string& path,
                                               std::chrono::nanoseconds time) {
   RunOptions options = options_for(file.played);
   options.record = true;
-  RunResult recorded = run_once(scenario, options);
+  RunResult recorded = subject.run(options);
   if (recorded.verdict != Verdict::fell)
     return std::unexpected(std::string("the run does not fail in this build, so there is nothing to minimise"));
   Case whole = case_of(recorded);
-  return cut_down_and_save({scenario, std::move(whole), std::move(recorded), file.whole}, {path, true, file.mutant},
+  return cut_down_and_save({subject, std::move(whole), std::move(recorded), file.whole}, {path, true, file.mutant},
                            {.time = time});
 }
 

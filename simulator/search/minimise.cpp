@@ -26,9 +26,9 @@ bool is_fault(const Scenario& scenario, const Operation& operation) {
 
 class Minimiser {
  public:
-  Minimiser(const Scenario& scenario, std::string invariant, Wall::time_point deadline,
+  Minimiser(const Subject& subject, std::string invariant, Wall::time_point deadline,
             const std::atomic<bool>* interrupted)
-      : scenario_(scenario), invariant_(std::move(invariant)), deadline_(deadline), interrupted_(interrupted) {}
+      : subject_(subject), invariant_(std::move(invariant)), deadline_(deadline), interrupted_(interrupted) {}
 
   // Whether the whole case falls, however long that takes: what is kept must have been seen to.
   bool whole_falls(const Case& whole) { return try_out(whole, std::nullopt); }
@@ -67,9 +67,9 @@ class Minimiser {
     options.deadline = deadline;
     if (deadline) options.give_up = interrupted_;
     // What falls while the run goes on, falls in a smaller run at about the same time; what falls at the end needs one.
-    if (best_ && best_->violations[0].at < TrueTime{} + scenario_.until)
+    if (best_ && best_->violations[0].at < TrueTime{} + subject_.scenario.until)
       options.stop_at = best_->violations[0].at - TrueTime{} + later_by;
-    RunResult result = run_once(scenario_, options);
+    RunResult result = subject_.run(options);
     if (result.verdict != Verdict::fell || result.violations[0].invariant != invariant_ || result.choices_too_long)
       return false;
     case_ = case_of(result);
@@ -84,7 +84,7 @@ class Minimiser {
     std::vector<Operation> all;
     Operations needed;
     for (const Operation& operation : *case_.only) {
-      const bool stays = needs_its_jobs() && !is_fault(scenario_, operation);
+      const bool stays = needs_its_jobs() && !is_fault(subject_.scenario, operation);
       if (stays)
         needed.insert(operation);
       else
@@ -167,7 +167,7 @@ class Minimiser {
     }
   }
 
-  const Scenario& scenario_;
+  const Subject& subject_;
   std::string invariant_;
   Wall::time_point deadline_;
   const std::atomic<bool>* interrupted_;
@@ -179,10 +179,10 @@ class Minimiser {
 
 }  // namespace
 
-std::optional<Minimised> minimise(const Scenario& scenario, const Case& failing, const std::string& invariant,
+std::optional<Minimised> minimise(const Subject& subject, const Case& failing, const std::string& invariant,
                                   std::chrono::nanoseconds time, const std::atomic<bool>* interrupted) {
   const auto began = Wall::now();
-  Minimiser minimiser(scenario, invariant, began + time, interrupted);
+  Minimiser minimiser(subject, invariant, began + time, interrupted);
   if (!minimiser.whole_falls(failing)) return std::nullopt;
   minimiser.run();
   Minimised out = std::move(minimiser).result();

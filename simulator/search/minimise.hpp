@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "simulator/search/case.hpp"
+#include "simulator/search/subject.hpp"
 
 namespace simulator::search {
 
@@ -22,7 +23,7 @@ struct Minimised {
 /// that ends with the time. Nothing when they do not lead to the same fall again, which no
 /// run of the simulator should do. The smallest case always falls: it is the last one that was seen to.
 /// It ends early, too, when `interrupted` is set.
-std::optional<Minimised> minimise(const Scenario& scenario, const Case& failing, const std::string& invariant,
+std::optional<Minimised> minimise(const Subject& subject, const Case& failing, const std::string& invariant,
                                   std::chrono::nanoseconds time, const std::atomic<bool>* interrupted = nullptr);
 
 }  // namespace simulator::search

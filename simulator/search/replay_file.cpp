@@ -8,6 +8,7 @@
 #include "core/describe/hash.hpp"
 #include "simulator/scenario/problem.hpp"
 #include "simulator/search/packing.hpp"
+#include "simulator/worlds/small_world.hpp"
 
 namespace simulator::search {
 namespace {
@@ -105,7 +106,9 @@ class Parser {
       if (!script->empty())
         return std::unexpected(fmt::format("stream {} appears both packed and in plain text", script->begin()->first));
     }
-    if (!out_.files.contains(out_.scenario))
+    if (!out_.world.empty() && seen_.contains("scenario"))
+      return std::unexpected("the replay file names both a world and a scenario");
+    if (out_.world.empty() && !out_.files.contains(out_.scenario))
       return std::unexpected(fmt::format("the replay file does not contain its scenario \"{}\"", out_.scenario));
     return std::move(out_);
   }
@@ -180,6 +183,8 @@ class Parser {
       return take_hash(line, out_.trace_hash);
     else if (key == "scenario")
       out_.scenario = line;
+    else if (key == "world")
+      return take_world(line);
     else if (key == "nodes")
       return take_nodes(line);
     else if (key == "operations")
@@ -224,6 +229,12 @@ class Parser {
     packed_ += line;
   }
 
+  std::string take_world(std::string_view line) {
+    out_.world = take_word(line);
+    if (!out_.world.empty() && parse_number(line, out_.max_steps) && out_.max_steps <= worlds::step_limit) return "";
+    return fmt::format("expected the name of a world and a number of steps up to {}", worlds::step_limit);
+  }
+
   std::string take_nodes(std::string_view line) {
     out_.lines.nodes = line_;
     std::size_t servers = 0;
@@ -261,9 +272,9 @@ class Parser {
   }
 
   static constexpr const char* cut_short = "the replay file is truncated: the last line must be \"end HASH\"";
-  inline static const std::vector<std::string_view> known{"build",      "whole",  "mutant",   "fell",
-                                                          "held",       "trace",  "scenario", "nodes",
-                                                          "operations", "stream", "packed",   "file"};
+  inline static const std::vector<std::string_view> known{"build",  "whole",    "mutant", "fell",       "held",
+                                                          "trace",  "scenario", "nodes",  "operations", "stream",
+                                                          "packed", "file",     "world"};
   std::string_view text_;
   std::size_t line_ = 1;
   ReplayFile out_;
@@ -294,10 +305,12 @@ std::string text_of(const ReplayFile& file) {
                        one_line(file.violation.what));
   if (file.held) out += "held\n";
   if (file.trace_hash) out += fmt::format("trace {:016x}\n", *file.trace_hash);
-  out += fmt::format("scenario {}\n", file.scenario);
-  if (file.played.limit.servers && file.played.limit.clients)
+  const bool is_cluster = file.world.empty();
+  out += is_cluster ? fmt::format("scenario {}\n", file.scenario)
+                    : fmt::format("world {} {}\n", file.world, file.max_steps);
+  if (is_cluster && file.played.limit.servers && file.played.limit.clients)
     out += fmt::format("nodes {} {}\n", *file.played.limit.servers, *file.played.limit.clients);
-  if (file.played.only) {
+  if (is_cluster && file.played.only) {
     out += "operations";
     for (const Operation& operation : *file.played.only) out += ' ' + text_of(operation);
     out += '\n';

@@ -16,6 +16,7 @@
 //
 // The last line has the hash of all lines before it. `whole` tells which run it was before it was cut down. `build`,
 // `fell` (or `held`) and `trace` tell how the saved run ended: a file that was altered on purpose does without them.
+// A history of a small world has the line `world NAME STEPS` in place of `scenario`, `nodes`, `operations` and `file`.
 #pragma once
 
 #include <expected>
@@ -48,6 +49,9 @@ struct ReplayFile {
     std::map<std::string, std::size_t> streams;  // those in plain text
   };
   Lines lines;
+
+  std::string world;  // a small world, in place of a scenario; empty: none
+  std::size_t max_steps = 0;
 
   /// Whether it says how the run must end.
   bool tells_its_end() const { return !build.empty() && (held || !violation.invariant.empty()) && trace_hash; }

@@ -50,7 +50,11 @@ testing::AssertionResult has_found(const Output& search, std::string_view bug, s
                                      << search.text;
 }
 
-std::string id_of(const testing::TestParamInfo<std::string>& bug) { return bug.param; }
+std::string name_of_hunt(const testing::TestParamInfo<mutants::Hunt>& one) {
+  std::string name = fmt::format("{}_{}", one.param.bug, one.param.scenario);
+  std::ranges::replace(name, '-', '_');
+  return name;
+}
 
 class KnownBug : public testing::TestWithParam<mutants::Hunt> {};
 
@@ -62,44 +66,33 @@ TEST_P(KnownBug, IsFoundInItsScenario) {
   EXPECT_TRUE(has_found(search, hunt.bug, "fell"));
 }
 
-INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug, testing::ValuesIn(mutants::hunts_in(Suite::scenario)),
-                         [](const testing::TestParamInfo<mutants::Hunt>& one) {
-                           std::string name = fmt::format("{}_{}", one.param.bug, one.param.scenario);
-                           std::ranges::replace(name, '-', '_');
-                           return name;
-                         });
+INSTANTIATE_TEST_SUITE_P(Simulator, KnownBug, testing::ValuesIn(mutants::hunts_in(Suite::scenario)), name_of_hunt);
 
-// Scheduler and leader bugs that violate a guarantee in the manual.
-class KnownBugOfJobs : public testing::TestWithParam<std::string> {};
+class KnownBugOfSmallWorld : public testing::TestWithParam<mutants::Hunt> {};
 
-TEST_P(KnownBugOfJobs, IsFoundInGeneratedHistories) {
-  const Output search = run_with_known_bugs("jobs --seeds 3000 --no-shrink --mutant " + GetParam());
-  EXPECT_TRUE(has_found(search, GetParam(), "failed"));
+TEST_P(KnownBugOfSmallWorld, IsFoundAndReplaysFromItsFile) {
+  const mutants::Hunt& hunt = GetParam();
+  const Output search =
+      run_with_known_bugs(fmt::format("{} --seed {} --seeds {} --no-shrink --save {} --mutant {}", hunt.scenario,
+                                      hunt.first_seed, hunt.seeds, testing::TempDir(), hunt.bug));
+  ASSERT_EQ(search.code, 1) << search.text;
+  const std::string file = search.text.substr(0, search.text.find(": "));
+  EXPECT_TRUE(has_found(run_with_known_bugs("replay --quiet " + file), hunt.bug, "fell"));
+  std::filesystem::remove(file);
 }
 
-INSTANTIATE_TEST_SUITE_P(Simulator, KnownBugOfJobs, testing::ValuesIn(mutants::bugs_hunted_in(Suite::job_histories)),
-                         id_of);
+INSTANTIATE_TEST_SUITE_P(Simulator, KnownBugOfSmallWorld, testing::ValuesIn(mutants::hunts_in(Suite::histories)),
+                         name_of_hunt);
 
-// Gossip bugs are tested with random histories of small pools, hundreds of which run in seconds.
-class KnownBugOfGossip : public testing::TestWithParam<std::string> {};
-
-TEST_P(KnownBugOfGossip, IsFoundInTheHistoriesOfSmallPools) {
-  const Output hunt = run_with_known_bugs("gossip --seeds 1000 --mutant " + GetParam());
+TEST(KnownBugs, APrintedGossipHistoryFailsInTheSameWay) {
+  const Output hunt = run_with_known_bugs("gossip --seeds 1000 --mutant K42");
   ASSERT_EQ(hunt.code, 1) << hunt.text;
-  const mutants::KnownBug* const known = mutants::find_known_bug(GetParam());
-  ASSERT_NE(known, nullptr);
-  const std::string fallen = hunt.text.substr(0, hunt.text.find(" fell")).substr(std::string("gossip: ").size());
-  EXPECT_TRUE(known->is_found_by(fallen)) << hunt.text;
-  // The printed history replays with the same result.
-  const std::string file = testing::TempDir() + "gossip-" + GetParam() + ".history";
+  const std::string file = testing::TempDir() + "gossip-K42.history";
   std::ofstream(file) << hunt.text.substr(hunt.text.rfind("\nseed ") + 1);
-  const Output again = run_with_known_bugs("gossip --history " + file + " --mutant " + GetParam());
+  const Output again = run_with_known_bugs("gossip --mutant K42 --history " + file);
   EXPECT_EQ(again.code, 1) << again.text;
   EXPECT_EQ(again.text.substr(0, again.text.find('\n')), hunt.text.substr(0, hunt.text.find('\n')));
 }
-
-INSTANTIATE_TEST_SUITE_P(Simulator, KnownBugOfGossip,
-                         testing::ValuesIn(mutants::bugs_hunted_in(Suite::gossip_histories)), id_of);
 
 // A quick check that each of these invariants fails for some bug. The histories above cover the gossip invariants
 // (VIEW, NOFALSE, RATE and LEFT).

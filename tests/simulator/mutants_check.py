@@ -83,7 +83,7 @@ class Patches(unittest.TestCase):
         self.assertEqual(self.apply(K01=text), (0, ""))
         self.assertEqual((self.root / "out/hunts.inc").read_text().splitlines(),
                          ['{"K01", Suite::scenario, "ring", 1, 200},', '{"K01", Suite::scenario, "figure-8", 301, 50},',
-                          '{"K01", Suite::gossip_histories, "", 0, 0},'])
+                          '{"K01", Suite::histories, "gossip", 1, 3000},'])
 
     def test_one_that_no_test_would_hunt_is_refused(self):
         for hunted_in, message in (("", 'K01.patch has no line "Hunted in: ..."'),
@@ -106,7 +106,8 @@ class Hunts(unittest.TestCase):
 
     def test_each_scenario_exists(self):
         self.assertEqual([(bug, hunt.scenario) for bug, hunt in self.hunts
-                          if hunt.scenario and not (ROOT / f"scenarios/{hunt.scenario}.yaml").exists()], [])
+                          if hunt.suite == "scenario"
+                          and not (ROOT / f"scenarios/{hunt.scenario}.yaml").exists()], [])
 
     def test_explore_bench_has_the_bugs_that_name_it(self):
         # explore_test.cpp has its own list of bugs, because each bug needs a search depth and a fault budget.

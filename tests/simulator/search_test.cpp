@@ -328,7 +328,7 @@ TEST(ReplayFile, KnowsWhateverRunsDrawFor) {
   for (const char* folder : {"/simulator", "/io-sim"})
     for (const auto& entry : std::filesystem::recursive_directory_iterator(tests::source_dir() + folder)) {
       const std::string path = entry.path().string();
-      const bool is_other = path.find("/property/") != std::string::npos || path.find("/explore/") != std::string::npos;
+      const bool is_other = path.contains("/simulator/worlds/") && !path.contains("/worlds/cluster/");
       if (is_other || !(path.ends_with(".cpp") || path.ends_with(".hpp"))) continue;
       std::ifstream in(path);
       const std::string text{std::istreambuf_iterator<char>(in), {}};

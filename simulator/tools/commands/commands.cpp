@@ -9,6 +9,7 @@
 #include "core/base/release.hpp"
 #include "simulator/scenario/problem.hpp"
 #include "simulator/search/build_id.hpp"
+#include "simulator/tools/commands/histories.hpp"
 
 namespace simulator::commands {
 namespace {
@@ -66,6 +67,8 @@ const std::vector<Command>& all() {
       {"explore", "check every event order of a few Raft servers, up to a given depth", explore},
       {"gossip", "run property tests on small gossip pools", gossip},
       {"jobs", "run property tests on the servers with random jobs and operator commands", jobs},
+      {"raft", "run property tests on small Raft clusters",
+       [](const Invocation& call) { return run_histories(call, "raft"); }},
       {"load", "run simulated clients against real servers and measure heartbeat latency", generate_load},
       {"mutants", "check that injected bugs are detected (needs the mutants build preset)", mutants},
   };

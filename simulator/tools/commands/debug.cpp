@@ -48,6 +48,8 @@ std::expected<Subject, std::string> read_subject(const std::string& path, std::u
   } else {
     auto input = read_replay_input(path);
     if (!input) return std::unexpected(input.error());
+    if (!input->file.world.empty())
+      return std::unexpected(path + ": the debugger needs a run of a scenario; use `nomad-sim replay` for this file");
     out.replayed.emplace(std::move(*input));
   }
   return out;

@@ -66,6 +66,12 @@ int judge(const std::string& path, const search::ReplayFile& file, const RunResu
 int replay_kept_run(const std::string& path, const ReplaySettings& settings) {
   const auto input = read_replay_input(path);
   if (!input) return refuse_file(input.error());
+  const search::Subject subject = input->subject();
+  if (subject.world != nullptr && (settings.until || !settings.trace_file.empty() || !settings.page.empty()))
+    return refuse(
+        "replay",
+        fmt::format("--until, --trace and --html need a run of a scenario, and {} is a history of `nomad-sim {}`", path,
+                    subject.world->name));
   RunOptions options = search::options_for(input->file.played);
   std::FILE* const told = told_beside(settings.trace_file);
   options.story = settings.quiet ? nullptr : told;
@@ -74,16 +80,16 @@ int replay_kept_run(const std::string& path, const ReplaySettings& settings) {
   if (!settings.page.empty()) options.timeline = &timeline;
   options.stop_at = settings.until;
   if (!settings.quiet && !input->file.violation.invariant.empty())
-    fmt::print(told, "{}: {} fell at {}: {}\n", input->scenario.name, input->file.violation.invariant,
+    fmt::print(told, "{}: {} fell at {}: {}\n", subject.scenario.name, input->file.violation.invariant,
                time_text(input->file.violation.at), input->file.violation.what);
-  const RunResult result = run_once(input->scenario, options);
+  const RunResult result = subject.run(options);
   if (result.verdict == Verdict::scenario_wrong) return refuse_file(result.error);
   for (const checkers::Violation& violation : result.violations)
     fmt::print(told, "{:>12}  {} fell: {}\n", time_text(violation.at), violation.invariant, violation.what);
-  fmt::print(told, "{}: {}  trace {:016x}\n", input->scenario.name, verdict_word(result), result.trace_hash);
+  fmt::print(told, "{}: {}  trace {:016x}\n", subject.scenario.name, verdict_word(result), result.trace_hash);
   print_unplaced(result, settings.quiet, told);
   if (!settings.page.empty()) {
-    report::ScenarioOutcome scenario = outcome_of(input->scenario);
+    report::ScenarioOutcome scenario = outcome_of(subject.scenario);
     report::SeedOutcome seed = outcome_of(result, timeline, fmt::format("nomad-sim replay {}", path));
     seed.seed.clear();
     add_only_run(scenario, seed, result);

@@ -56,7 +56,27 @@ std::string names_what_is_not_there(const ReplayInput& input) {
   return names_what_is_not_there(input.file, turned ? *turned : input.scenario);
 }
 
+// Returns what is wrong with the file's scenario or world, or an empty string.
+std::string load_subject(ReplayInput& input) {
+  const search::ReplayFile& file = input.file;
+  if (!file.world.empty())
+    return search::find_small_world(file.world) != nullptr ? ""
+                                                           : fmt::format("this build has no world \"{}\"", file.world);
+  Files files(file.files);
+  auto scenario = load_scenario(file.scenario, files);
+  if (!scenario)
+    return fmt::format("this build cannot load the scenario in the replay file{}: {}",
+                       file.build.empty() ? "" : ", which was saved by " + file.build, scenario.error());
+  input.scenario = std::move(*scenario);
+  return names_what_is_not_there(input);
+}
+
 }  // namespace
+
+search::Subject ReplayInput::subject() const {
+  if (file.world.empty()) return scenario;
+  return {*search::find_small_world(file.world), file.max_steps};
+}
 
 std::expected<ReplayInput, std::string> read_replay_input(const std::string& path) {
   std::error_code ignored;
@@ -71,14 +91,8 @@ std::expected<ReplayInput, std::string> read_replay_input(const std::string& pat
   const std::string text{std::istreambuf_iterator<char>(in), {}};
   auto file = search::parse_replay_file(text);
   if (!file) return std::unexpected(fmt::format("{}: {}", path, file.error()));
-  Files files(file->files);
-  auto scenario = load_scenario(file->scenario, files);
-  if (!scenario)
-    return std::unexpected(fmt::format("{}: this build cannot load the scenario in the replay file{}: {}", path,
-                                       file->build.empty() ? "" : ", which was saved by " + file->build,
-                                       scenario.error()));
-  ReplayInput out{std::move(*file), std::move(*scenario)};
-  if (const std::string wrong = names_what_is_not_there(out); !wrong.empty())
+  ReplayInput out{std::move(*file), {}};
+  if (const std::string wrong = load_subject(out); !wrong.empty())
     return std::unexpected(fmt::format("{}: {}", path, wrong));
   if (!out.file.mutant.empty() && !mutants::switch_on(out.file.mutant))
     return std::unexpected(

@@ -5,12 +5,15 @@
 #include <string>
 
 #include "simulator/search/replay_file.hpp"
+#include "simulator/search/subject.hpp"
 
 namespace simulator::commands {
 
 struct ReplayInput {
   search::ReplayFile file;
-  Scenario scenario;
+  Scenario scenario;  // empty for a small world
+
+  search::Subject subject() const;
 };
 
 /// The error is the whole line to print.

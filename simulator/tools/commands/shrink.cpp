@@ -26,7 +26,7 @@ int shrink(const Invocation& invocation) {
   if (files->size() != 1) return refuse("shrink", "expects one replay file");
   const auto input = read_replay_input(files->at(0));
   if (!input) return refuse_file(input.error());
-  const auto kept = search::keep_smaller(input->file, input->scenario, out.empty() ? files->at(0) : out, time);
+  const auto kept = search::keep_smaller(input->file, input->subject(), out.empty() ? files->at(0) : out, time);
   if (!kept) return refuse_file(fmt::format("{}: {}", files->at(0), kept.error()));
   fmt::print("{}: {}\n  replay: {} replay {}\n", kept->path, kept->summary, invocation.program, kept->path);
   return exit_held;

@@ -1,30 +1,19 @@
 // Runs generated workloads against the server logic only (see README.md).
-//
-// A history consists of lists of numbers: one for the cluster and one per step. Every combination of numbers is a valid
-// history, and a missing number counts as 0, the simplest choice. This lets RapidCheck and cut_down() shrink a failing
-// history.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "simulator/drive/generated/mix.hpp"
 #include "simulator/rules/jobs/promises.hpp"
+#include "simulator/worlds/small_world.hpp"
+
+namespace simulator::worlds {
+extern const SmallWorld jobs_world;
+}
 
 namespace simulator::quick {
-
-using Numbers = std::vector<std::uint32_t>;
-
-struct History {
-  Numbers cluster;
-  std::vector<Numbers> steps;
-  friend bool operator==(const History&, const History&) = default;
-};
-
-/// Generates a history of 1 to `most_steps` steps.
-History draw_history(std::uint64_t seed, std::size_t most_steps);
 
 struct Played {
   std::optional<promises::Broken> broken;
@@ -34,11 +23,11 @@ struct Played {
   std::uint64_t requests = 0;
   std::uint64_t refused = 0;  // rejected requests
   std::uint64_t placed = 0;   // allocations placed
+  std::uint64_t steps = 0;
+  core::Instant ended;
 };
-enum class Telling { nothing, steps, everything };
-Played play(const History& history, const generated::Mix& mix, Telling telling = Telling::nothing);
-
-/// Returns a smaller history that breaks the same promise. `history` must break a promise.
-History cut_down(History history, const generated::Mix& mix);
+using Telling = worlds::Detail;
+Played play(io_sim::Choices& choices, std::size_t max_steps, const generated::Mix& mix,
+            Telling telling = Telling::nothing);
 
 }  // namespace simulator::quick

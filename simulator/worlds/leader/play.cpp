@@ -23,17 +23,6 @@ constexpr core::Duration look_interval = 4s;
 constexpr core::Duration aftermath = 80s;  // how long checking continues after the last step
 constexpr std::uint64_t max_events = 2'000'000;
 
-// Yields the numbers in order, then zeros.
-class Reader {
- public:
-  explicit Reader(const Numbers& numbers) : numbers_(numbers) {}
-  std::uint64_t operator()(std::uint64_t bound) { return at_ < numbers_.size() ? numbers_[at_++] % bound : 0; }
-
- private:
-  const Numbers& numbers_;
-  std::size_t at_ = 0;
-};
-
 struct Setup {
   std::size_t nodes = 0;
   std::size_t jobs = 0;
@@ -42,8 +31,8 @@ struct Setup {
   bool nodes_differ = false;
   std::uint64_t seed = 0;
 
-  explicit Setup(const Numbers& numbers) {
-    Reader reader(numbers);
+  explicit Setup(io_sim::Stream stream) {
+    const auto reader = [&](std::uint64_t bound) { return stream.below(bound); };
     Dice dice(reader);
     nodes = dice.one_of<std::size_t>({3, 2, 4, 5, 3, 4, 7});
     jobs = 1 + dice.below(3);
@@ -77,9 +66,9 @@ struct Setup {
 
 class Play final : private promises::Hosts {
  public:
-  Play(const History& history, generated::Mix mix, Telling telling)
-      : history_(history),
-        setup_(history.cluster),
+  Play(io_sim::Choices& choices, std::size_t max_steps, generated::Mix mix, Telling telling)
+      : steps_(worlds::draw_steps(choices, max_steps)),
+        setup_(choices.stream("cluster")),
         mix_(std::move(mix)),
         telling_(telling),
         rng_(setup_.seed),
@@ -100,7 +89,7 @@ class Play final : private promises::Hosts {
     try {
       look();
       pass(2s);
-      for (const Numbers& numbers : history_.steps) take_step(numbers);
+      for (io_sim::Stream& step : steps_) take_step(step);
       pass(aftermath);
       out_.broken = promises_.broken();
     } catch (const core::base::CheckFailed& failed) {
@@ -108,6 +97,8 @@ class Play final : private promises::Hosts {
     }
     if (out_.broken) tell(fmt::format("{}: {}", out_.broken->invariant, out_.broken->what));
     out_.hash = leader_.state().hash();
+    out_.steps = steps_.size();
+    out_.ended = agenda_.instant();
     return std::move(out_);
   }
 
@@ -158,9 +149,9 @@ class Play final : private promises::Hosts {
           std::ranges::binary_search(result.touched, core::state::watch::node_allocs(client.node().id)));
   }
 
-  void take_step(const Numbers& numbers) {
+  void take_step(io_sim::Stream& stream) {
     if (promises_.broken()) return;
-    Reader reader(numbers);
+    const auto reader = [&](std::uint64_t bound) { return stream.below(bound); };
     Dice dice(reader);
     const auto pause = dice.one_of<core::Duration>({16s, 16s, 6s, 6s, 2s, 300ms, 0s, 40s});
     const generated::Step step = generated::draw_step(dice, mix_, leader_.state(), desk_);
@@ -215,7 +206,7 @@ class Play final : private promises::Hosts {
     leader_.change_leader();
   }
 
-  const History& history_;
+  std::vector<io_sim::Stream> steps_;
   const Setup setup_;
   generated::Mix mix_;
   const Telling telling_;
@@ -232,8 +223,8 @@ class Play final : private promises::Hosts {
 
 }  // namespace
 
-Played play(const History& history, const generated::Mix& mix, Telling telling) {
-  return Play(history, mix, telling).run();
+Played play(io_sim::Choices& choices, std::size_t max_steps, const generated::Mix& mix, Telling telling) {
+  return Play(choices, max_steps, mix, telling).run();
 }
 
 }  // namespace simulator::quick

@@ -1,7 +1,7 @@
 // Drawn histories of gossip pools: the laws hold in all of them, and fall when something is wrong.
 #include <gtest/gtest.h>
 
-#include "simulator/property/gossip_hunt.hpp"
+#include "simulator/package/released/gossip_hunt.hpp"
 #include "simulator/property/gossip_pool.hpp"
 
 namespace simulator::property {

@@ -3,7 +3,7 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
-#include "simulator/worlds/leader/history.hpp"
+#include "simulator/package/released/quick_history.hpp"
 
 namespace simulator::quick {
 namespace {

@@ -1,9 +1,8 @@
-// Drawn histories of small gossip pools: from a seed, cut down when a law falls, written down and read again.
+// Drawn histories of small gossip pools: from a seed, written down and read again.
 #pragma once
 
 #include <cstdint>
 #include <expected>
-#include <functional>
 #include <string>
 #include <string_view>
 
@@ -28,13 +27,6 @@ std::string text(const GossipHistory& history);
 
 /// Runs it, and lets it settle. Empty, or the first law that fell and how: "LEFT fell at ...".
 std::string run(const GossipHistory& history);
-
-/// The name of the law in that: "LEFT".
-std::string law_of(const std::string& violation);
-
-/// As long as `falls` is true of what is left: leaves operations and members out, makes one pause of two, and times
-/// round. A `falls` that gives up says no.
-GossipHistory cut_down(GossipHistory history, const std::function<bool(const GossipHistory&)>& falls);
 
 /// What happened in a run of it, a line each: the operations, and what the members told of each other. Only the last
 /// `most` lines: the end is what matters.

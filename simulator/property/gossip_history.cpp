@@ -1,4 +1,4 @@
-#include "simulator/property/gossip_hunt.hpp"
+#include "simulator/property/gossip_history.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -10,8 +10,6 @@
 #include "simulator/property/gossip_pool.hpp"
 
 namespace simulator::property {
-
-using namespace std::chrono_literals;
 
 namespace {
 
@@ -43,100 +41,6 @@ std::expected<GossipHistory, std::string> parse_head(std::string_view line) {
   history.members = members;
   return history;
 }
-
-// Cuts one history down: each try that still falls takes its place.
-class Shrinking {
- public:
-  using Falls = std::function<bool(const GossipHistory&)>;
-
-  Shrinking(GossipHistory history, const Falls& falls) : history_(std::move(history)), falls_(falls) {}
-
-  GossipHistory small() {
-    for (bool smaller = true; smaller;) {
-      smaller = leave_out();
-      smaller |= fewer_members();
-      smaller |= rounder_times();
-    }
-    return history_;
-  }
-
- private:
-  using Place = std::ptrdiff_t;
-
-  bool take(GossipHistory smaller) {
-    if (!falls_(smaller)) return false;
-    history_ = std::move(smaller);
-    return true;
-  }
-
-  // Halves first, then quarters, and so on down to single operations.
-  bool leave_out() {
-    bool any = join_pauses();
-    for (std::size_t length = history_.operations.size(); length > 0; length /= 2)
-      for (std::size_t at = history_.operations.size(); at > 0;) {
-        const std::size_t from = at > length ? at - length : 0;
-        GossipHistory without = history_;
-        without.operations.erase(without.operations.begin() + static_cast<Place>(from),
-                                 without.operations.begin() + static_cast<Place>(at));
-        any |= take(std::move(without));
-        at = from;
-      }
-    any |= join_pauses();
-    return any;
-  }
-
-  // The same run, told in fewer lines.
-  bool join_pauses() {
-    GossipHistory joined = history_;
-    joined.operations.clear();
-    for (const GossipOperation& operation : history_.operations) {
-      const auto* const pause = std::get_if<PassTime>(&operation);
-      auto* const before = joined.operations.empty() ? nullptr : std::get_if<PassTime>(&joined.operations.back());
-      if (pause != nullptr && before != nullptr)
-        before->time += pause->time;
-      else
-        joined.operations.push_back(operation);
-    }
-    return joined.operations.size() < history_.operations.size() && take(std::move(joined));
-  }
-
-  bool fewer_members() {
-    bool any = false;
-    while (history_.members > 2) {
-      GossipHistory fewer = history_;
-      --fewer.members;
-      if (!take(std::move(fewer))) break;
-      any = true;
-    }
-    return any;
-  }
-
-  static core::Duration* time_of(GossipOperation& operation) {
-    if (auto* const pause = std::get_if<PassTime>(&operation)) return &pause->time;
-    if (auto* const stall = std::get_if<StallMember>(&operation)) return &stall->time;
-    return nullptr;
-  }
-
-  bool rounder_times() {
-    constexpr core::Duration units[] = {10s, 1s, 100ms, 1ms};
-    bool any = false;
-    for (std::size_t at = 0; at < history_.operations.size(); ++at)
-      for (const core::Duration unit : units) {
-        GossipHistory rounder = history_;
-        core::Duration* const time = time_of(rounder.operations[at]);
-        if (time == nullptr || *time % unit == 0ns) break;
-        *time -= *time % unit;
-        if (*time == 0ns) continue;
-        if (!take(std::move(rounder))) continue;
-        any = true;
-        break;
-      }
-    return any;
-  }
-
-  GossipHistory history_;
-  const Falls& falls_;
-};
 
 }  // namespace
 
@@ -187,12 +91,6 @@ std::string run(const GossipHistory& history) {
   GossipPool pool = GossipPool::of(history.members, Draws(history.seed));
   pool.apply(history.operations);
   return pool.settle();
-}
-
-std::string law_of(const std::string& violation) { return violation.substr(0, violation.find(' ')); }
-
-GossipHistory cut_down(GossipHistory history, const std::function<bool(const GossipHistory&)>& falls) {
-  return Shrinking(std::move(history), falls).small();
 }
 
 std::string story(const GossipHistory& history, std::size_t most) {

@@ -1,0 +1,39 @@
+#include "simulator/search/subject.hpp"
+
+#include <array>
+#include <cstdio>
+
+#include "simulator/worlds/gossip/history.hpp"
+#include "simulator/worlds/leader/history.hpp"
+#include "simulator/worlds/raft/history.hpp"
+
+namespace simulator::search {
+
+const worlds::SmallWorld* find_small_world(std::string_view name) {
+  static constexpr std::array table{&worlds::gossip_world, &worlds::jobs_world, &worlds::raft_world};
+  for (const worlds::SmallWorld* world : table)
+    if (world->name == name) return world;
+  return nullptr;
+}
+
+RunResult Subject::run(const RunOptions& options) const {
+  if (world == nullptr) return run_once(scenario, options);
+  auto choices = options.script != nullptr ? io_sim::Choices(*options.script) : io_sim::Choices(options.seed);
+  if (options.record) choices.record();
+  const worlds::Outcome outcome =
+      world->play(choices, max_steps, options.story != nullptr ? worlds::Detail::everything : worlds::Detail::nothing);
+  if (options.story != nullptr) std::fputs(outcome.story.c_str(), options.story);
+  RunResult result;
+  result.verdict = outcome.violation ? Verdict::fell : Verdict::held;
+  if (outcome.violation) result.violations = {*outcome.violation};
+  result.seed = options.seed;
+  result.lineage = {options.seed};
+  result.trace_hash = outcome.hash;
+  result.events = outcome.steps;
+  result.choices = choices.recorded();
+  result.choices_too_long = choices.too_long();
+  result.unasked = choices.unasked();
+  return result;
+}
+
+}  // namespace simulator::search
