@@ -1,15 +1,17 @@
-// What a checker is: it looks at a server after each event that changed it, and says when an invariant fell.
+// The views of agents and hosts that the hooks of a Rule receive.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/raft/raft.hpp"
 #include "core/state/command.hpp"
 #include "core/state/state.hpp"
 #include "io-sim/world.hpp"
+#include "simulator/rules/rule.hpp"
 
 namespace simulator {
 class Cluster;
@@ -60,22 +62,45 @@ struct Round {
   const Health& health;
 };
 
-class Checker {
- public:
-  virtual ~Checker() = default;
-  virtual std::string_view invariant() const = 0;
-  /// What is wrong, in a sentence; nothing when all is well.
-  virtual std::optional<std::string> saw(const Sight&) { return std::nullopt; }
-  virtual std::optional<std::string> committed(const Commit&) { return std::nullopt; }
-  /// For what takes time to go wrong.
-  virtual std::optional<std::string> at_intervals(const Round&) { return std::nullopt; }
+/// An event that an agent has just handled.
+struct Handled {
+  NodeId node;
+  TrueTime at;
+  const core::world::Event& event;
+  const core::world::Effects& effects;
+  bool has_faults;  // a fault is active or has just ended
 };
 
-struct Violation {
-  std::string invariant;
+/// A host is about to start a process or container.
+struct TaskLaunch {
+  NodeId node;
   TrueTime at;
-  std::string what;
-  std::optional<NodeId> node{};  // at whose event it was seen; nothing: by a look at the whole cluster
+  const Cluster& cluster;
+  const io_sim::Launch& launch;
+  const core::model::Allocation* alloc;  // null if an engine starts a container after its agent has ended
+};
+
+struct TaskSignal {
+  NodeId node;
+  TrueTime at;
+  const core::world::TaskKey& key;
+};
+
+struct TaskEnd {
+  NodeId node;
+  const io_sim::HostTask& task;
+};
+
+/// The cluster after the faults have ended.
+struct RunEnd {
+  const Cluster& cluster;
+  const std::vector<bool>& written;  // for each region, whether a write has succeeded since then
+};
+
+/// A rule that knows its name, and so can also run without the table, for example on recordings.
+class Checker : public Rule {
+ public:
+  virtual std::string_view invariant() const = 0;
 };
 
 }  // namespace simulator::checkers

@@ -17,8 +17,8 @@
 #include "simulator/report/narrator.hpp"
 #include "simulator/report/recorder.hpp"
 #include "simulator/report/trace.hpp"
-#include "simulator/rules/cluster/ending.hpp"
 #include "simulator/rules/cluster/unplaced.hpp"
+#include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/run/scripts.hpp"
 #include "simulator/scenario/swarm.hpp"
 
@@ -107,8 +107,7 @@ class Run {
     director_.emplace(Stage{cluster_, operator_, story_, scenario_, happenings_, expectations_, watch_.health(),
                             faults_, choices_, options.only});
     if (!scenario_.workload) return;
-    promise_watch_.emplace(cluster_, scenario_, faults_);
-    generated_.emplace(cluster_, scenario_, operator_, story_, *promise_watch_, faults_, choices_, options.only);
+    generated_.emplace(cluster_, scenario_, operator_, story_, watch_.jobs(), faults_, choices_, options.only);
   }
 
   RunResult carry_out() {
@@ -162,7 +161,6 @@ class Run {
     }
     watch_.on_command = [this](const checkers::Commit& commit) { committed(commit); };
     world_.watch(&watch_);
-    if (promise_watch_) world_.watch(&*promise_watch_);
     world_.watch(&happenings_);
     world_.watch(&expectations_);
     if (options_.timeline != nullptr) world_.watch(&recorder_.emplace(cluster_));
@@ -173,7 +171,6 @@ class Run {
 
   void committed(const checkers::Commit& commit) {
     unplaced_.committed(commit);
-    if (promise_watch_) promise_watch_->committed(commit);
     if (!narrator_) return;
     const std::vector<report::ClusterEvent> events = cluster_events_->read(commit);
     narrator_->tell(commit.sight.at, events);
@@ -199,7 +196,7 @@ class Run {
         judged.placements.unplaced.push_back({key, fmt::format("the job in {} was never registered: {}", file, why)});
     }
     if (generated_ && scenario_.workload->steps.high > 0) {
-      if (promise_watch_->has_seen_a_placement())
+      if (watch_.jobs().has_seen_a_placement())
         judged.placements.placed.insert("workload");
       else
         judged.placements.unplaced.push_back({"workload",
@@ -225,11 +222,6 @@ class Run {
       }
       if (watch_.violation()) {
         result.violations.push_back(*watch_.violation());
-        return false;
-      }
-      if (promise_watch_ && promise_watch_->promises().broken()) {
-        const promises::Broken& broken = *promise_watch_->promises().broken();
-        result.violations.push_back({broken.invariant, world_.now(), broken.what});
         return false;
       }
       if (registers_ && registers_->fallen()) {
@@ -274,7 +266,6 @@ class Run {
     cluster_.start_all();
     director_->begin();
     if (registers_) registers_->begin();
-    if (promise_watch_) promise_watch_->begin();
     if (generated_) generated_->begin();
     const core::Duration until = std::min(scenario_.until, options_.stop_at.value_or(scenario_.until));
     if (!play_until(TrueTime{} + until, result)) return;
@@ -290,7 +281,7 @@ class Run {
     const TrueTime patience = rested + scenario_.settle;
     const TrueTime end = std::min(patience, TrueTime{} + options_.stop_at.value_or(patience - TrueTime{}));
     if (scenario_.workload && !play_until(std::min(rested, end), result)) return;
-    std::vector<checkers::Unwell> unwell = not_yet_well(written);
+    std::vector<checkers::Violation> unwell = not_yet_well(written);
     // Only in the first half of the time, so that what a late client gets has time to start.
     const auto awaits_clients = [&] {
       return world_.now() < patience - scenario_.settle / 2 && unplaced_.awaits_clients();
@@ -301,9 +292,9 @@ class Run {
     }
     stopped_ = end < rested || (end < patience && !unwell.empty());
     if (stopped_) return;
-    for (const checkers::Unwell& one : unwell) {
+    for (const checkers::Violation& one : unwell) {
       if (result.violations.size() == most_violations) break;
-      result.violations.push_back({one.invariant, world_.now(), one.what});
+      result.violations.push_back(one);
     }
     if (!unwell.empty()) return;
     if (narrator_) narrator_->finish(world_.now());
@@ -311,14 +302,14 @@ class Run {
     judge_placements(result);
   }
 
-  std::vector<checkers::Unwell> not_yet_well(const std::vector<bool>& written) {
-    std::vector<checkers::Unwell> out = checkers::not_yet_well(cluster_, scenario_, written);
+  std::vector<checkers::Violation> not_yet_well(const std::vector<bool>& written) {
+    std::vector<checkers::Violation> out = watch_.at_end(written);
     if (registers_ && scenario_.converges)
-      if (auto unread = registers_->unread()) out.push_back({"HEAL", std::move(*unread)});
-    if (promise_watch_ && scenario_.converges && !scenario_.liveness)
-      for (promises::Broken& debt : promise_watch_->promises().debts())
-        out.push_back({std::move(debt.invariant), std::move(debt.what)});
-    for (std::string& missing : expectations_.missing()) out.push_back({"EXPECT", std::move(missing)});
+      if (auto unread = registers_->unread()) out.push_back({"HEAL", world_.now(), std::move(*unread)});
+    if (generated_ && scenario_.converges && !scenario_.liveness)
+      for (promises::Broken& debt : watch_.jobs().promises().debts())
+        out.push_back({std::move(debt.invariant), world_.now(), std::move(debt.what)});
+    for (std::string& missing : expectations_.missing()) out.push_back({"EXPECT", world_.now(), std::move(missing)});
     return out;
   }
 
@@ -350,7 +341,6 @@ class Run {
   Scripts scripts_{cluster_, scenario_, choices_};
   std::optional<Director> director_;
   std::optional<Registers> registers_;
-  std::optional<checkers::PromiseWatch> promise_watch_;
   std::optional<GeneratedSteps> generated_;
   std::uint64_t steps_ = 0;
   TrueTime moment_;

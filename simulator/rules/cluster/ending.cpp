@@ -65,7 +65,7 @@ class Ending {
  public:
   Ending(const Cluster& cluster, const Scenario& scenario) : cluster_(cluster), scenario_(scenario) {}
 
-  std::vector<Unwell> look(const std::vector<bool>& written) {
+  std::vector<Violation> look(const std::vector<bool>& written) {
     const bool alone = cluster_.regions().size() == 1;
     std::vector<NodeId> leaders;
     for (std::size_t region = 0; region < cluster_.regions().size(); ++region) {
@@ -96,7 +96,9 @@ class Ending {
   }
 
  private:
-  void say(std::string invariant, std::string what) { unwell_.push_back({std::move(invariant), std::move(what)}); }
+  void say(std::string invariant, std::string what) {
+    unwell_.push_back({std::move(invariant), cluster_.world().now(), std::move(what)});
+  }
 
   core::WallTime wall() const { return {io_sim::world_began_unix_ns + cluster_.world().now().ns}; }
   bool counts(NodeId node) const { return cluster_.counts(node); }
@@ -364,13 +366,18 @@ class Ending {
   const Cluster& cluster_;
   const Scenario& scenario_;
   std::size_t region_ = 0;  // that is looked at
-  std::vector<Unwell> unwell_;
+  std::vector<Violation> unwell_;
 };
 
 }  // namespace
 
 std::vector<Unwell> not_yet_well(const Cluster& cluster, const Scenario& scenario, const std::vector<bool>& written) {
-  return Ending(cluster, scenario).look(written);
+  const std::vector<Violation> found = Ending(cluster, scenario).look(written);
+  return {found.begin(), found.end()};
+}
+
+void Recovered::at_end(const RunEnd& end, std::vector<Violation>& pending) {
+  for (Violation& one : Ending(end.cluster, scenario_).look(end.written)) pending.push_back(std::move(one));
 }
 
 }  // namespace simulator::checkers

@@ -11,9 +11,13 @@
 
 namespace simulator::checkers {
 
-struct Unwell {
-  std::string invariant;
-  std::string what;
+class Recovered final : public Rule {
+ public:
+  explicit Recovered(const Scenario& scenario) : scenario_(scenario) {}
+  void at_end(const RunEnd& end, std::vector<Violation>& pending) override;
+
+ private:
+  const Scenario& scenario_;
 };
 
 /// What is not (yet) as it should be; empty when all is well. `written`: by region, whether a write went through after

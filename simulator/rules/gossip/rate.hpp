@@ -14,6 +14,10 @@ class Rate final : public Checker {
   explicit Rate(std::size_t servers) : sent_(servers), telling_(servers) {}
   std::string_view invariant() const override { return "RATE"; }
   void sent(NodeId node, const core::world::Effects& effects);
+  std::optional<Violation> server_handled(const Handled& step) override {
+    sent(step.node, step.effects);
+    return std::nullopt;
+  }
   /// Once a virtual second.
   std::optional<std::string> at_intervals(const Round& round) override;
 

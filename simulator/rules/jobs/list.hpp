@@ -1,14 +1,12 @@
-// Declares the checkers' factory functions. Each checker has its own file, and promises.cpp gives it its invariant
-// name.
+// Declares the factories of the job rules. Each rule has its own file, and a row in list.cpp.
 #pragma once
 
 #include <memory>
 
 #include "simulator/rules/jobs/promise.hpp"
+#include "simulator/rules/table.hpp"
 
 namespace simulator::promises {
-
-using MakePromise = std::unique_ptr<Promise>(const Terms& terms, const Past& past);
 
 MakePromise make_placement, make_preemption, make_instances, make_stops, make_updates, make_deployments,
     make_rescheduling, make_drains, make_disconnects, make_once, make_system_jobs, make_launches, make_statuses,

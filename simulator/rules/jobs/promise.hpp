@@ -1,4 +1,4 @@
-// The interface of a checker for one promise (rule) of the manual (docs/jobs).
+// The views and the base class for rules that check a promise of the manual (docs/jobs).
 //
 // A checker sees only what an operator could see: the objects that the API returns, operator requests, and host
 // processes. It does not see commands, plans or the leader's memory, and never calls the scheduler.
@@ -13,6 +13,7 @@
 #include "core/base/function_ref.hpp"
 #include "simulator/rules/jobs/past.hpp"
 #include "simulator/rules/jobs/rows.hpp"
+#include "simulator/rules/rule.hpp"
 
 namespace simulator::promises {
 
@@ -83,6 +84,16 @@ class Hosts {
   virtual bool works(const model::Node& node) const = 0;
   /// Returns nullopt if processes are not simulated.
   virtual std::optional<std::vector<Process>> processes() const = 0;
+  /// Return parts of processes(). Large worlds override them to avoid visiting every host.
+  virtual std::vector<Process> processes_on(std::uint32_t host) const;
+  virtual std::vector<Process> processes_of(const std::string& alloc_id) const;
+
+  struct Leader {
+    std::uint64_t term = 0;
+    WallTime clock;  // the reading of its own wall clock
+  };
+  /// Returns nullopt if there is no leader, or if servers are not simulated.
+  virtual std::optional<Leader> leader() const { return std::nullopt; }
 };
 
 /// A view of the cluster at one point in time.
@@ -90,7 +101,7 @@ struct Moment {
   WallTime now;
   WallTime calm_since;
   const State& state;
-  // The next two fields match `state` only during owed().
+  // The next two fields match `state` only during owed() and restored().
   const std::vector<Group>& groups;
   const std::vector<Ref<model::Node>>& nodes;
   const Hosts& hosts;
@@ -101,19 +112,11 @@ using Wrong = std::optional<std::string>;
 /// Descriptions of work that the cluster still has to do. Each text must stay the same until that work is done.
 using Debts = std::vector<std::string>;
 
-class Promise {
+/// A rule with Scope::jobs.
+class Promise : public checkers::Rule {
  public:
   /// Both arguments must outlive this object. `past` does not yet include the change that is being checked.
   Promise(const Terms& terms, const Past& past) : terms_(terms), past_(past) {}
-  virtual ~Promise() = default;
-
-  // Safety checks: these report events that must never happen.
-  virtual Wrong changed(const Change&) { return std::nullopt; }
-  virtual Wrong starting(const Moment&, const Process&) { return std::nullopt; }
-  virtual Wrong signalled(const Moment&, const Process&, std::int32_t /*signal*/) { return std::nullopt; }
-  virtual void ended(const Moment&, const Process&, bool /*well*/) {}
-  // Liveness check: this reports work that must be done within Terms::patience.
-  virtual void owed(const Moment&, Debts&) const {}
 
  protected:
   /// Whether `wait` may have elapsed since an agent's timestamp, allowing for clock error.

@@ -1,7 +1,6 @@
 #include "simulator/rules/jobs/promises.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include <fmt/format.h>
@@ -14,42 +13,8 @@ namespace {
 
 namespace state = core::state;
 
-struct Listed {
-  std::string_view invariant;
-  MakePromise* make;
-  bool outlasts_restores = false;  // the checker keeps no history, so it stays valid after a restore
-};
-
-constexpr std::array listed{
-    Listed{"PLACE", make_placement},
-    Listed{"PREEMPT", make_preemption},
-    Listed{"UPDATE", make_updates},
-    Listed{"DEPLOYMENT", make_deployments},
-    Listed{"ONCE", make_once},
-    Listed{"RESCHEDULE", make_rescheduling},
-    Listed{"DRAIN", make_drains},
-    Listed{"DISCONNECT", make_disconnects},
-    Listed{"STOP", make_stops},
-    Listed{"INSTANCES", make_instances},
-    Listed{"SYSTEM", make_system_jobs},
-    Listed{"LAUNCHES", make_launches},
-    Listed{"STATUS", make_statuses},
-    Listed{"GARBAGE", make_garbage},
-    Listed{"LOCK", make_locks},
-    Listed{"HANDOVER", make_handover},
-    Listed{"RESTART", make_restarts},
-    Listed{"KILL", make_kills},
-    Listed{"VERDICT", make_health},
-    Listed{"LIFECYCLE", make_lifecycle},
-    Listed{"RANK", make_ranking},
-    Listed{"SCORES", make_scores},
-    Listed{"RESOURCES", make_resources},
-    Listed{"REASON", make_reasons},
-    Listed{"EVENTS", make_task_events},
-    Listed{"HELD", make_holds, true},
-    Listed{"INTERRUPTED", make_interruptions},
-    Listed{"CORES", make_cores},
-};
+using checkers::Hook;
+using checkers::Rule;
 
 constexpr std::size_t max_earlier_states = 2000;
 
@@ -89,24 +54,43 @@ bool Change::is_undisturbed_since(std::uint64_t index) const {
          before.table_index(state::Table::node_pools) <= index && before.scheduler_config().modify_index <= index;
 }
 
-std::vector<std::string_view> invariants() {
-  std::vector<std::string_view> out;
-  for (const Listed& one : listed) out.push_back(one.invariant);
+std::vector<Process> Hosts::processes_on(std::uint32_t host) const {
+  auto out = processes().value_or(std::vector<Process>{});
+  std::erase_if(out, [&](const Process& one) { return one.host != host; });
   return out;
 }
 
-Promises::Promises(const Terms& terms, const Hosts& hosts) : terms_(terms), hosts_(hosts) {
-  for (const Listed& one : listed) promises_.push_back(one.make(terms_, past_));
+std::vector<Process> Hosts::processes_of(const std::string& alloc_id) const {
+  auto out = processes().value_or(std::vector<Process>{});
+  std::erase_if(out, [&](const Process& one) { return one.alloc_id != alloc_id; });
+  return out;
+}
+
+std::vector<std::string_view> invariants() {
+  std::vector<std::string_view> out;
+  for (const checkers::RuleRow& row : checkers::job_rules()) out.push_back(row.name);
+  return out;
+}
+
+Promises::Promises(const Terms& terms, const Hosts& hosts, std::string_view only)
+    : terms_(terms), hosts_(hosts), only_(only) {
+  make_rules();
+}
+
+void Promises::make_rules() {
+  rules_ = {};
+  for (const checkers::RuleRow& row : checkers::job_rules())
+    if (only_.empty() || row.name == only_) rules_.add(row.name, row.make_promise(terms_, past_));
 }
 
 Promises::~Promises() = default;
 
 template <class Ask>
-void Promises::ask_all(const Ask& ask) {
-  for (std::size_t i = 0; i < promises_.size() && !broken_; ++i) {
-    if (is_restored_ && !listed[i].outlasts_restores) continue;
-    if (Wrong wrong = ask(*promises_[i])) broken_ = Broken{std::string(listed[i].invariant), std::move(*wrong)};
-  }
+void Promises::ask_all(Hook hook, const Ask& ask) {
+  rules_.visit(hook, [&](std::string_view name, Rule& rule) {
+    if (broken_ || (is_restored_ && name != "HELD")) return;
+    if (Wrong wrong = ask(rule)) broken_ = checkers::Violation{std::string(name), {}, std::move(*wrong)};
+  });
 }
 
 void Promises::committed(WallTime now, std::uint64_t log_index, const state::Command& command) {
@@ -122,7 +106,7 @@ void Promises::applied(WallTime now, const state::Command& command, const state:
     earlier_.pop_front();
   Change change{now, state_, state, earlier_, oldest_index_for(command)};
   for (const state::Touched& row : result.touched) note_edits(change, row);
-  ask_all([&](Promise& promise) { return promise.changed(change); });
+  ask_all(Hook::changed, [&](Rule& rule) { return rule.changed(change); });
   past_.take(change);
   earlier_.push_back({std::exchange(state_, std::move(state)), now});
 }
@@ -140,48 +124,55 @@ std::uint64_t Promises::oldest_index_for(const state::Command& command) {
 Moment Promises::moment(WallTime now) { return {now, calm_since_, state_, groups_, nodes_, hosts_}; }
 
 void Promises::starting(WallTime now, const Process& process) {
-  ask_all([&](Promise& promise) { return promise.starting(moment(now), process); });
+  ask_all(Hook::starting, [&](Rule& rule) { return rule.starting(moment(now), process); });
 }
 
 void Promises::signalled(WallTime now, const Process& process, std::int32_t signal) {
-  ask_all([&](Promise& promise) { return promise.signalled(moment(now), process, signal); });
+  ask_all(Hook::signalled, [&](Rule& rule) { return rule.signalled(moment(now), process, signal); });
 }
 
 void Promises::ended(WallTime now, const Process& process, bool well) {
-  for (const auto& promise : promises_) promise->ended(moment(now), process, well);
+  rules_.visit(Hook::ended, [&](std::string_view, Rule& rule) { rule.ended(moment(now), process, well); });
+}
+
+void Promises::list_rows() {
+  if (std::exchange(listed_at_, state_.index()) == state_.index()) return;
+  groups_ = groups_in(state_);
+  nodes_.clear();
+  state_.nodes("", [&](const Ref<model::Node>& node) {
+    nodes_.push_back(node);
+    return true;
+  });
 }
 
 void Promises::look(WallTime now, bool is_calm) {
   if (is_restored_) return owed_since_.clear();
   if (!is_calm) calm_since_ = now;
-  if (std::exchange(listed_at_, state_.index()) != state_.index()) {
-    groups_ = groups_in(state_);
-    nodes_.clear();
-    state_.nodes("", [&](const Ref<model::Node>& node) {
-      nodes_.push_back(node);
-      return true;
-    });
-  }
+  looked_at_ = now;
+  ask_all(Hook::looked, [&](Rule& rule) { return rule.looked(moment(now)); });
+  list_rows();
   const bool schedules = !state_.scheduler_config().pause_eval_broker;
   const auto before = std::exchange(owed_since_, {});
-  for (std::size_t i = 0; i < promises_.size(); ++i) {
+  rules_.visit(Hook::owed, [&](std::string_view name, const Rule& rule) {
     Debts debts;
-    promises_[i]->owed(moment(now), debts);
+    rule.owed(moment(now), debts);
     for (std::string& what : debts) {
-      std::pair key{i, std::move(what)};
+      std::pair key{name, std::move(what)};
       const auto known = before.find(key);
       const WallTime since = is_calm && schedules && known != before.end() ? known->second : now;
       if (now - since >= terms_.patience && !broken_)
-        broken_ = Broken{std::string(listed[i].invariant), fmt::format("{} (unresolved for {})", key.second,
-                                                                       core::describe::duration_text(terms_.patience))};
+        broken_ = checkers::Violation{
+            std::string(name),
+            {},
+            fmt::format("{} (unresolved for {})", key.second, core::describe::duration_text(terms_.patience))};
       owed_since_.emplace(std::move(key), since);
     }
-  }
+  });
 }
 
 std::vector<Broken> Promises::debts() const {
   std::vector<Broken> out;
-  for (const auto& [key, since] : owed_since_) out.push_back({std::string(listed[key.first].invariant), key.second});
+  for (const auto& [key, since] : owed_since_) out.push_back({std::string(key.first), key.second});
   return out;
 }
 

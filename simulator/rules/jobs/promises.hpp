@@ -17,21 +17,19 @@
 #include <vector>
 
 #include "simulator/rules/jobs/promise.hpp"
+#include "simulator/rules/rule_set.hpp"
 
 namespace simulator::promises {
 
-struct Broken {
-  std::string invariant;
-  std::string what;
-};
+using Broken = checkers::Unwell;
 
 /// The names of the invariants, in the order in which they are checked.
 std::vector<std::string_view> invariants();
 
 class Promises {
  public:
-  /// `hosts` must outlive this object.
-  Promises(const Terms& terms, const Hosts& hosts);
+  /// `hosts` must outlive this object. If `only` is not empty, only the rule of that name is checked.
+  Promises(const Terms& terms, const Hosts& hosts, std::string_view only = {});
   Promises(const Promises&) = delete;
   Promises& operator=(const Promises&) = delete;
   ~Promises();
@@ -47,9 +45,12 @@ class Promises {
   void ended(WallTime now, const Process& process, bool well);
   /// Runs the liveness checks. `is_calm` means that there was no fault and no leader change since the last call.
   void look(WallTime now, bool is_calm);
+  /// Like look(), but skips the visit to all rows during faults, and until `interval` after the last visit unless work
+  /// has been pending for that long.
+  void look_sparsely(WallTime now, bool is_calm, Duration interval);
 
   /// The first promise that was broken.
-  const std::optional<Broken>& broken() const { return broken_; }
+  const std::optional<checkers::Violation>& broken() const { return broken_; }
   /// Returns the work that was pending at the last call to look().
   std::vector<Broken> debts() const;
   const State& state() const { return state_; }
@@ -58,25 +59,30 @@ class Promises {
   Moment moment(WallTime now);
   std::uint64_t oldest_index_for(const core::state::Command& command);
   template <class Ask>
-  void ask_all(const Ask& ask);
+  void ask_all(checkers::Hook hook, const Ask& ask);
+  void make_rules();
+  void list_rows();
+  void restart(WallTime now, State restored);
 
   const Terms terms_;
   const Hosts& hosts_;
   Past past_;
-  std::vector<std::unique_ptr<Promise>> promises_;
+  const std::string only_;
+  checkers::RuleSet rules_;
   State state_;
   std::deque<EarlierState> earlier_;
   std::map<std::string, std::uint64_t> last_plans_;  // index of each job's last plan
-  bool is_restored_ = false;                         // a snapshot restore invalidated the history
+  bool is_restored_ = false;
 
   std::uint64_t listed_at_ = 0;  // index of the state that the cached groups and nodes come from
   std::vector<Group> groups_;
   std::vector<Ref<model::Node>> nodes_;
 
   WallTime calm_since_{0};
-  // since when each piece of work has been pending, keyed by checker index and description
-  std::map<std::pair<std::size_t, std::string>, WallTime> owed_since_;
-  std::optional<Broken> broken_;
+  WallTime looked_at_{0};
+  // since when each piece of work has been pending, keyed by rule and description
+  std::map<std::pair<std::string_view, std::string>, WallTime> owed_since_;
+  std::optional<checkers::Violation> broken_;
 };
 
 }  // namespace simulator::promises

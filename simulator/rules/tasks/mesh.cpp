@@ -173,4 +173,11 @@ std::optional<std::string> Mesh::at_intervals(const Round& round) {
   return std::nullopt;
 }
 
+std::optional<Violation> Mesh::task_launching(const TaskLaunch& start) {
+  if (start.alloc == nullptr) return std::nullopt;
+  const Wrong wrong = wrong_mesh_start(start.cluster, start.node, *start.alloc, start.launch, coverage_);
+  if (!wrong) return std::nullopt;
+  return Violation{"MESH", start.at, *wrong, start.node};
+}
+
 }  // namespace simulator::checkers

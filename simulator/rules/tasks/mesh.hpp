@@ -27,6 +27,7 @@ class Mesh final : public Checker {
   Mesh(std::size_t region, coverage::Coverage& coverage) : region_(region), coverage_(coverage) {}
   std::string_view invariant() const override { return "MESH"; }
   std::optional<std::string> at_intervals(const Round& round) override;
+  std::optional<Violation> task_launching(const TaskLaunch& start) override;
 
  private:
   std::optional<std::string> look_at_tokens(const Cluster& cluster, NodeId node);

@@ -12,10 +12,14 @@
 
 namespace simulator::checkers {
 
-class SingleWriter {
+class SingleWriter : public Rule {
  public:
   SingleWriter(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
   std::optional<Violation> launching(NodeId node, TrueTime at, const io_sim::Launch& launch);
+
+  std::optional<Violation> task_launching(const TaskLaunch& start) override {
+    return start.alloc == nullptr ? std::nullopt : launching(start.node, start.at, start.launch);
+  }
 
  private:
   struct Writer {

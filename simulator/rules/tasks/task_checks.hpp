@@ -13,7 +13,7 @@
 
 namespace simulator::checkers {
 
-class TaskChecks {
+class TaskChecks : public Rule {
  public:
   /// Set `on` if service checks can fail in this run or its clients use Consul.
   TaskChecks(Cluster& cluster, coverage::Coverage& coverage, bool on)
@@ -21,6 +21,12 @@ class TaskChecks {
 
   std::optional<Violation> look(NodeId node, TrueTime at);
   std::optional<Violation> signalled(NodeId node, TrueTime at, const core::world::TaskKey& key);
+
+  using Rule::signalled;
+  std::optional<Violation> client_handled(const Handled& step) override { return look(step.node, step.at); }
+  std::optional<Violation> task_signalled(const TaskSignal& signal) override {
+    return signalled(signal.node, signal.at, signal.key);
+  }
 
  private:
   struct OfAlloc {

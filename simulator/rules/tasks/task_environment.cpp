@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "simulator/worlds/cluster/cluster.hpp"
+
 namespace simulator::checkers {
 namespace {
 
@@ -330,6 +332,14 @@ std::optional<std::string> wrong_environment(const io_sim::Host& host, const cor
                            &StartedTask::wrong_names})
     if (const auto fault = (started.*judge)()) return fmt::format("task {} of {} {}", task->name, alloc.name, *fault);
   return std::nullopt;
+}
+
+std::optional<Violation> TaskEnvironment::task_launching(const TaskLaunch& start) {
+  if (start.alloc == nullptr) return std::nullopt;
+  const core::model::Node& node = start.cluster.agent(start.node)->client()->node();
+  const Wrong wrong = wrong_environment(start.cluster.world().host(start.node), node, *start.alloc, start.launch);
+  if (!wrong) return std::nullopt;
+  return Violation{"ENV", start.at, *wrong, start.node};
 }
 
 }  // namespace simulator::checkers

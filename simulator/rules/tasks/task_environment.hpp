@@ -14,11 +14,17 @@
 #include "core/model/allocation.hpp"
 #include "core/model/node.hpp"
 #include "io-sim/host.hpp"
+#include "simulator/rules/checker.hpp"
 
 namespace simulator::checkers {
 
 /// Returns a description of the violation, if any.
 std::optional<std::string> wrong_environment(const io_sim::Host& host, const core::model::Node& node,
                                              const core::model::Allocation& alloc, const io_sim::Launch& launch);
+
+class TaskEnvironment final : public Rule {
+ public:
+  std::optional<Violation> task_launching(const TaskLaunch& start) override;
+};
 
 }  // namespace simulator::checkers

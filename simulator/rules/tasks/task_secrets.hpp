@@ -18,7 +18,7 @@
 
 namespace simulator::checkers {
 
-class TaskSecrets {
+class TaskSecrets : public Rule {
  public:
   TaskSecrets(const Cluster& cluster, coverage::Coverage& coverage);
 
@@ -26,6 +26,14 @@ class TaskSecrets {
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Effects& effects);
   std::optional<Violation> launching(NodeId node, TrueTime at, const core::model::Allocation& alloc,
                                      const io_sim::Launch& launch);
+
+  using Rule::saw;
+  std::optional<Violation> client_handled(const Handled& step) override {
+    return saw(step.node, step.at, step.effects);
+  }
+  std::optional<Violation> task_launching(const TaskLaunch& start) override {
+    return start.alloc == nullptr ? std::nullopt : launching(start.node, start.at, *start.alloc, start.launch);
+  }
 
  private:
   Violation violation(NodeId node, TrueTime at, const std::string& what) const;

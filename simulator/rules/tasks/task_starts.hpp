@@ -18,7 +18,7 @@
 
 namespace simulator::checkers {
 
-class TaskStarts {
+class TaskStarts : public Rule {
  public:
   TaskStarts(const Cluster& cluster, coverage::Coverage& coverage)
       : cluster_(cluster), coverage_(coverage), nodes_(cluster.size()) {}
@@ -28,6 +28,17 @@ class TaskStarts {
   std::optional<Violation> launching(NodeId node, TrueTime at, const core::model::Allocation* alloc,
                                      const io_sim::Launch& launch);
   void ended(NodeId node, const io_sim::HostTask& task);
+
+  using Rule::ended;
+  using Rule::saw;
+  std::optional<Violation> client_handled(const Handled& step) override {
+    saw(step.node, step.event, step.effects);
+    return std::nullopt;
+  }
+  std::optional<Violation> task_launching(const TaskLaunch& start) override {
+    return launching(start.node, start.at, start.alloc, start.launch);
+  }
+  void task_ended(const TaskEnd& end) override { ended(end.node, end.task); }
 
  private:
   using Asked =

@@ -17,13 +17,23 @@
 
 namespace simulator::checkers {
 
-class TaskTemplates {
+class TaskTemplates : public Rule {
  public:
   TaskTemplates(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
 
   /// Call after each client event. A call with `has_faults` set restarts the time limits.
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Effects& effects, bool has_faults);
   void signalled(NodeId node, TrueTime at, const core::world::TaskKey& key);
+
+  using Rule::saw;
+  using Rule::signalled;
+  std::optional<Violation> client_handled(const Handled& step) override {
+    return saw(step.node, step.at, step.effects, step.has_faults);
+  }
+  std::optional<Violation> task_signalled(const TaskSignal& signal) override {
+    signalled(signal.node, signal.at, signal.key);
+    return std::nullopt;
+  }
 
  private:
   using Keys = std::map<std::string, std::string>;

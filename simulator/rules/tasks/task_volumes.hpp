@@ -13,13 +13,21 @@
 
 namespace simulator::checkers {
 
-class TaskVolumes {
+class TaskVolumes : public Rule {
  public:
   TaskVolumes(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
 
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Event& event,
                                const core::world::Effects& effects);
   std::optional<Violation> launching(NodeId node, TrueTime at, const io_sim::Launch& launch);
+
+  using Rule::saw;
+  std::optional<Violation> client_handled(const Handled& step) override {
+    return saw(step.node, step.at, step.event, step.effects);
+  }
+  std::optional<Violation> task_launching(const TaskLaunch& start) override {
+    return start.alloc == nullptr ? std::nullopt : launching(start.node, start.at, start.launch);
+  }
 
  private:
   /// For each allocation, whether its directories still hold its data. False once another allocation has taken the

@@ -18,13 +18,18 @@
 
 namespace simulator::checkers {
 
-class Undisturbed {
+class Undisturbed : public Rule {
  public:
   Undisturbed(const Cluster& cluster, coverage::Coverage& coverage) : cluster_(cluster), coverage_(coverage) {}
 
   /// Call after each client event.
   std::optional<Violation> saw(NodeId node, TrueTime at, const core::world::Event& event,
                                const core::world::Effects& effects);
+
+  using Rule::saw;
+  std::optional<Violation> client_handled(const Handled& step) override {
+    return saw(step.node, step.at, step.event, step.effects);
+  }
 
  private:
   struct Task {

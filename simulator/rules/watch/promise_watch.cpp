@@ -31,13 +31,13 @@ promises::Terms terms_of(const Scenario& scenario) {
 
 }  // namespace
 
-PromiseWatch::PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults)
-    : cluster_(cluster), faults_(faults), promises_(terms_of(scenario), *this) {}
+PromiseWatch::PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults, std::size_t region)
+    : cluster_(cluster), faults_(faults), region_(region), promises_(terms_of(scenario), *this) {}
 
 core::WallTime PromiseWatch::wall() const { return {io_sim::world_began_unix_ns + cluster_.world().now().ns}; }
 
 void PromiseWatch::committed(const Commit& commit) {
-  if (cluster_.region_of(commit.sight.node) == 0)
+  if (cluster_.region_of(commit.sight.node) == region_)
     promises_.committed(wall(), commit.entry.index.value, *commit.command);
 }
 
@@ -87,10 +87,14 @@ std::optional<std::vector<promises::Process>> PromiseWatch::processes() const {
 void PromiseWatch::look() {
   io_sim::World& world = cluster_.world();
   const auto before = std::exchange(leader_, std::nullopt);
-  if (const auto leader = cluster_.established_leader())
+  if (const auto leader = cluster_.established_leader(region_))
     leader_.emplace(*leader, cluster_.server(*leader)->raft()->term());
   promises_.look(wall(), leader_ && leader_ == before && !faults_.felt(world.now()));
-  world.at(world.now() + promise_interval, [this] { look(); });
+}
+
+void PromiseWatch::begin() {
+  look();
+  cluster_.world().at(cluster_.world().now() + promise_interval, [this] { begin(); });
 }
 
 }  // namespace simulator::checkers

@@ -1,4 +1,4 @@
-// Checks the rules of the manual (promises/) in a full simulation. Only the first region is checked.
+// Connects the job rules (rules/jobs) to one region of a simulated cluster.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +13,15 @@
 
 namespace simulator::checkers {
 
-/// Passes commits, requests and process events to the rule checkers in promises/, and runs their periodic checks every
-/// few seconds.
+/// Passes commits, requests and process events to the job rules. Watch owns one for each region.
 class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
  public:
-  PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults);
+  PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults, std::size_t region = 0);
 
-  void begin() { look(); }
+  /// Calls look() every few seconds from now on. Only for use without a Watch.
+  void begin();
+  /// Runs the periodic checks.
+  void look();
   /// Call for each committed command. `commit.command` must not be null.
   void committed(const Commit& commit);
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
@@ -35,10 +37,10 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   bool works(const core::model::Node& node) const override;
   std::optional<std::vector<promises::Process>> processes() const override;
   promises::Process process_of(NodeId node, const core::world::TaskKey& key) const;
-  void look();
 
   Cluster& cluster_;
   const FaultTimes& faults_;
+  const std::size_t region_;
   promises::Promises promises_;
   std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // the leader and its term at the last check
 };

@@ -1,40 +1,8 @@
 #include "simulator/rules/watch/watch.hpp"
 
-#include <algorithm>
-
-#include "simulator/rules/cluster/cap.hpp"
-#include "simulator/rules/cluster/collected.hpp"
-#include "simulator/rules/cluster/drained.hpp"
-#include "simulator/rules/cluster/enough_healthy.hpp"
-#include "simulator/rules/cluster/launched_once.hpp"
-#include "simulator/rules/cluster/node_facts.hpp"
-#include "simulator/rules/cluster/node_identities.hpp"
-#include "simulator/rules/cluster/node_state.hpp"
-#include "simulator/rules/cluster/overdue.hpp"
-#include "simulator/rules/cluster/readable.hpp"
-#include "simulator/rules/cluster/rollout.hpp"
-#include "simulator/rules/cluster/root_keys.hpp"
-#include "simulator/rules/cluster/shared.hpp"
-#include "simulator/rules/cluster/woken.hpp"
-#include "simulator/rules/gossip/no_false.hpp"
-#include "simulator/rules/raft/changes.hpp"
-#include "simulator/rules/raft/complete.hpp"
-#include "simulator/rules/raft/durable.hpp"
-#include "simulator/rules/raft/elect.hpp"
-#include "simulator/rules/raft/electable.hpp"
-#include "simulator/rules/raft/immutable.hpp"
-#include "simulator/rules/raft/level.hpp"
-#include "simulator/rules/raft/log_match.hpp"
-#include "simulator/rules/raft/mono.hpp"
-#include "simulator/rules/raft/prefix.hpp"
-#include "simulator/rules/raft/quorum.hpp"
-#include "simulator/rules/raft/reach.hpp"
-#include "simulator/rules/raft/state_hash.hpp"
-#include "simulator/rules/raft/steady.hpp"
-#include "simulator/rules/raft/trust.hpp"
-#include "simulator/rules/tasks/mesh.hpp"
-#include "simulator/rules/tasks/task_environment.hpp"
-#include "simulator/rules/tasks/task_sockets.hpp"
+#include "simulator/rules/table.hpp"
+#include "simulator/rules/watch/promise_watch.hpp"
+#include "simulator/rules/watch/rule_setup.hpp"
 
 namespace simulator::checkers {
 
@@ -42,21 +10,7 @@ namespace {
 
 constexpr core::Duration round_interval{1'000'000'000};
 
-core::server::HeartbeatConfig heartbeats_of(const Scenario& scenario) {
-  core::server::HeartbeatConfig out;
-  const auto config = effective_config(true, {&scenario.cluster.config});
-  out.min_ttl = config.server.min_heartbeat_ttl;
-  out.grace = config.server.heartbeat_grace;
-  out.failover_ttl = config.server.failover_heartbeat_ttl;
-  out.max_per_second = config.server.max_heartbeats_per_second;
-  return out;
-}
-
-bool may_turn_unhealthy(const Scenario& scenario) {
-  return std::ranges::any_of(scenario.tasks, [](const auto& task) {
-    return task.second.turns_unhealthy.high > 0 || task.second.never_healthy;
-  });
-}
+constexpr core::Duration job_rules_interval{3'000'000'000};
 
 }  // namespace
 
@@ -66,14 +20,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
     : cluster_(cluster),
       faults_(faults),
       health_(cluster.servers()),
-      task_starts_(cluster, coverage_),
-      task_templates_(cluster, coverage_),
-      task_secrets_(cluster, coverage_),
-      undisturbed_(cluster, coverage_),
-      task_volumes_(cluster, coverage_),
-      single_writer_(cluster, coverage_),
-      task_checks_(cluster, coverage_,
-                   may_turn_unhealthy(scenario) || scenario.cluster.consul || scenario.cluster.mesh),
+
       hand_overs_(cluster.servers()),
       disks_(cluster.servers()),
       briefs_(cluster.servers()),
@@ -83,60 +30,64 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
   for (NodeId node = 0; node < cluster.servers(); ++node)
     disk_logs_.push_back(std::make_unique<DurableLog>(cluster.world().disk(node)));
   known_.resize(cluster.regions().size());
-  for (std::size_t region = 0; region < cluster.regions().size(); ++region)
-    of_regions_.push_back(of_region(region, scenario));
-  const std::size_t servers = cluster.servers();
-  of_all_.push_back(std::make_unique<Reach>(servers));
-  of_all_.push_back(std::make_unique<NoFalse>(servers));
-  of_all_.push_back(std::make_unique<Left>(servers));
-  auto rate = std::make_unique<Rate>(servers);
-  rate_ = rate.get();
-  of_all_.push_back(std::move(rate));
-}
-
-Watch::Checkers Watch::of_region(std::size_t region, const Scenario& scenario) {
-  // Of all servers, so that a server's number is the same everywhere; those of other regions they never see.
-  const std::size_t servers = cluster_.servers();
-  Checkers out;
-  out.push_back(std::make_unique<Elect>(servers));
-  out.push_back(std::make_unique<LogMatch>(servers));
-  auto history = std::make_unique<History>(servers);
-  history->pure_results = cluster_.pure_results();
-  history->on_commit = [this](const Commit& commit) { committed(commit); };
-  const History& committed = *history;
-  out.push_back(std::move(history));
-  out.push_back(std::make_unique<Complete>(servers, committed));
-  out.push_back(std::make_unique<Immutable>(servers, committed));
-  out.push_back(std::make_unique<Durable>(disk_logs_));
-  out.push_back(std::make_unique<Prefix>());
-  out.push_back(std::make_unique<Mono>(servers));
-  out.push_back(std::make_unique<StateHash>());
-  out.push_back(std::make_unique<Level>(cluster_, region));
-  out.push_back(std::make_unique<Quorum>(disk_logs_));
-  out.push_back(std::make_unique<Cap>());
-  out.push_back(std::make_unique<Trust>());
-  out.push_back(std::make_unique<Rollout>());
-  out.push_back(std::make_unique<EnoughHealthy>());
-  out.push_back(std::make_unique<Collected>());
-  out.push_back(std::make_unique<Readable>(servers));
-  out.push_back(std::make_unique<LaunchedOnce>());
-  out.push_back(std::make_unique<Drained>());
-  out.push_back(std::make_unique<Changes>(servers));
-  out.push_back(std::make_unique<Steady>(servers, health_));
-  out.push_back(std::make_unique<Electable>(region, health_));
-  out.push_back(std::make_unique<Woken>(region));
-  out.push_back(std::make_unique<Shared>(cluster_, region));
-  out.push_back(std::make_unique<Overdue>(region));
-  out.push_back(std::make_unique<NodeIdentities>(cluster_, region, coverage_));
-  out.push_back(std::make_unique<TaskSockets>(cluster_, region));
-  out.push_back(std::make_unique<Mesh>(region, coverage_));
-  out.push_back(std::make_unique<NodeFacts>(cluster_, scenario));
-  out.push_back(std::make_unique<RootKeys>(region, scenario));
-  out.push_back(std::make_unique<NodeState>(cluster_, region, heartbeats_of(scenario)));
-  return out;
+  const auto make = [&](Scope scope, std::size_t region) {
+    RuleSetup setup{&cluster, &scenario,   region,     cluster.servers(),
+                    &health_, &disk_logs_, &coverage_, [this](const Commit& commit) { committed(commit); }};
+    RuleSet out;
+    for (const RuleRow& row : all_rules())
+      if (auto rule = row.scope == scope ? row.make(setup) : nullptr) out.add(row.name, std::move(rule));
+    return out;
+  };
+  for (std::size_t region = 0; region < cluster.regions().size(); ++region) {
+    of_regions_.push_back(make(Scope::region, region));
+    if (scenario.workload && region == 0)
+      jobs_.push_back(std::make_unique<PromiseWatch>(cluster, scenario, faults, region));
+  }
+  of_all_ = make(Scope::cluster, 0);
+  look_at_jobs();
 }
 
 Watch::~Watch() = default;
+
+template <class Result, class View>
+void Watch::ask(Hook hook, Result (Rule::*call)(const View&), const View& view, std::optional<NodeId> node) {
+  const auto ask_rule = [&](std::string_view name, Rule& rule) {
+    if (auto wrong = (rule.*call)(view)) note(name, node, std::move(*wrong));
+  };
+  if (node)
+    of_regions_[cluster_.region_of(*node)].visit(hook, ask_rule);
+  else
+    for (RuleSet& rules : of_regions_) rules.visit(hook, ask_rule);
+  of_all_.visit(hook, ask_rule);
+}
+
+void Watch::note(std::string_view name, std::optional<NodeId> node, std::string what) {
+  if (!violation_) violation_ = Violation{std::string(name), cluster_.world().now(), std::move(what), node};
+}
+
+void Watch::note(std::string_view, std::optional<NodeId>, Violation violation) {
+  if (!violation_) violation_ = std::move(violation);
+}
+
+void Watch::note_job_rules(std::optional<NodeId> node, std::size_t region) {
+  if (const auto& broken = jobs(region).promises().broken()) note(broken->invariant, node, broken->what);
+}
+
+void Watch::look_at_jobs() {
+  for (std::size_t region = 0; region < jobs_.size(); ++region) {
+    jobs(region).look();
+    note_job_rules(std::nullopt, region);
+  }
+  cluster_.world().at(cluster_.world().now() + job_rules_interval, [this] { look_at_jobs(); });
+}
+
+std::vector<Violation> Watch::at_end(const std::vector<bool>& written) {
+  std::vector<Violation> out;
+  const auto ask_rule = [&](std::string_view, Rule& rule) { rule.at_end({cluster_, written}, out); };
+  of_all_.visit(Hook::at_end, ask_rule);
+  for (RuleSet& rules : of_regions_) rules.visit(Hook::at_end, ask_rule);
+  return out;
+}
 
 Watch::Brief Watch::brief(NodeId node, const core::server::Server& server) const {
   const core::raft::Raft& raft = *server.raft();
@@ -161,21 +112,19 @@ Watch::Brief Watch::brief(NodeId node, const core::server::Server& server) const
 }
 
 void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) {
-  coverage_.set_under_faults(faults_.felt(at));
+  const Handled step{node, at, event, effects, faults_.felt(at)};
+  coverage_.set_under_faults(step.has_faults);
   event_points_.handled(node, cluster_.is_server(node), event, effects);
-  if (!cluster_.is_server(node)) {
-    task_starts_.saw(node, event, effects);
-    auto wrong = task_volumes_.saw(node, at, event, effects);
-    if (!wrong) wrong = task_secrets_.saw(node, at, effects);
-    if (!wrong) wrong = task_templates_.saw(node, at, effects, faults_.felt(at));
-    if (!wrong) wrong = undisturbed_.saw(node, at, event, effects);
-    if (!wrong) wrong = task_checks_.look(node, at);
-    if (wrong && !violation_) violation_ = std::move(wrong);
-    return;
-  }
-  rate_->sent(node, effects);
+  // Every region is told, because a request may be forwarded to any of them.
+  for (const auto& region : jobs_) region->handled(node, at, event, effects);
+  if (!cluster_.is_server(node)) return ask(Hook::client_handled, &Rule::client_handled, step, node);
   note_hand_over(node, at, effects);
   look_around(at);
+  look_at_server(node, at, event);
+  ask(Hook::server_handled, &Rule::server_handled, step, node);
+}
+
+void Watch::look_at_server(NodeId node, TrueTime at, const core::world::Event& event) {
   const core::server::Server* const server = cluster_.server(node);
   if (server == nullptr || server->raft() == nullptr) return;
   const core::raft::Raft& raft = *server->raft();
@@ -192,8 +141,7 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   const Sight sight{node,         node, cluster_.name(node), now.life,          disk_number, at,
                     server->id(), raft, server->state(),     hand_overs_[node], closed};
   server_points_.saw(sight);
-  ask(of_regions_[cluster_.region_of(node)], at, node, [&](Checker& checker) { return checker.saw(sight); });
-  ask(of_all_, at, node, [&](Checker& checker) { return checker.saw(sight); });
+  ask(Hook::saw, &Rule::saw, sight, node);
   state::State& known = known_[cluster_.region_of(node)];
   if (sight.state.index() > known.index()) known = sight.state;
 }
@@ -201,45 +149,38 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
 void Watch::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
   event_points_.launching(launch);
   const core::agent::Agent* const agent = cluster_.agent(node);
-  // An engine may start a container after the agent has ended: nobody then knows its allocation.
   const auto* const alloc = agent == nullptr ? nullptr : agent->client()->alloc(launch.key.alloc_id);
-  auto wrong = task_starts_.launching(node, at, alloc, launch);
-  if (!wrong && alloc != nullptr) wrong = task_volumes_.launching(node, at, launch);
-  if (!wrong && alloc != nullptr) wrong = task_secrets_.launching(node, at, *alloc, launch);
-  if (!wrong && alloc != nullptr) wrong = single_writer_.launching(node, at, launch);
-  if (wrong && !violation_) violation_ = std::move(wrong);
-  if (alloc == nullptr) return;
-  if (auto what = wrong_mesh_start(cluster_, node, *alloc, launch, coverage_)) fell("MESH", at, std::move(*what), node);
-  if (auto what = wrong_environment(cluster_.world().host(node), agent->client()->node(), *alloc, launch))
-    fell("ENV", at, std::move(*what), node);
+  ask(Hook::task_launching, &Rule::task_launching, TaskLaunch{node, at, cluster_, launch, alloc}, node);
+  const std::size_t region = cluster_.region_of(node);
+  if (region >= jobs_.size()) return;
+  jobs(region).launching(node, at, launch);
+  note_job_rules(node, region);
 }
 
 void Watch::signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) {
   const auto& tasks = cluster_.world().host(node).tasks();
   if (const auto task = tasks.find(key); task != tasks.end()) event_points_.signalled(task->second, signal);
-  task_templates_.signalled(node, at, key);
-  if (auto wrong = task_checks_.signalled(node, at, key); wrong && !violation_) violation_ = std::move(wrong);
+  ask(Hook::task_signalled, &Rule::task_signalled, TaskSignal{node, at, key}, node);
+  const std::size_t region = cluster_.region_of(node);
+  if (region >= jobs_.size()) return;
+  jobs(region).signalled(node, at, key, signal);
+  note_job_rules(node, region);
 }
 
-void Watch::task_ended(NodeId node, TrueTime, const io_sim::HostTask& task) {
+void Watch::task_ended(NodeId node, TrueTime at, const io_sim::HostTask& task) {
   event_points_.ended(task);
-  task_starts_.ended(node, task);
-}
-
-template <class Ask>
-void Watch::ask(const Checkers& checkers, TrueTime at, std::optional<NodeId> node, Ask ask) {
-  for (const auto& checker : checkers)
-    if (auto wrong = ask(*checker)) fell(checker->invariant(), at, std::move(*wrong), node);
+  const std::size_t region = cluster_.region_of(node);
+  for (RuleSet* rules : {&of_regions_[region], &of_all_})
+    rules->visit(Hook::task_ended, [&](std::string_view, Rule& rule) { rule.task_ended({node, task}); });
+  if (region >= jobs_.size()) return;
+  jobs(region).task_ended(node, at, task);
 }
 
 void Watch::look_around(TrueTime at) {
   health_.look(cluster_);
   if (at < next_round_) return;
   next_round_ = at + round_interval;
-  const Round round{at, cluster_, health_};
-  for (const Checkers& checkers : of_regions_)
-    ask(checkers, at, std::nullopt, [&](Checker& checker) { return checker.at_intervals(round); });
-  ask(of_all_, at, std::nullopt, [&](Checker& checker) { return checker.at_intervals(round); });
+  ask(Hook::at_intervals, &Rule::at_intervals, Round{at, cluster_, health_}, std::nullopt);
 }
 
 void Watch::note_hand_over(NodeId node, TrueTime at, const core::world::Effects& effects) {
@@ -252,18 +193,17 @@ void Watch::note_hand_over(NodeId node, TrueTime at, const core::world::Effects&
   }
 }
 
-void Watch::fell(std::string_view invariant, TrueTime at, std::string what, std::optional<NodeId> node) {
-  if (!violation_) violation_ = Violation{std::string(invariant), at, std::move(what), node};
-}
-
 void Watch::committed(const Commit& seen) {
   Commit commit = seen;
-  commit.before = &known_[cluster_.region_of(seen.sight.node)];
+  const std::size_t region = cluster_.region_of(seen.sight.node);
+  commit.before = &known_[region];
   command_points_.committed(commit);
-  ask(of_regions_[cluster_.region_of(commit.sight.node)], commit.sight.at, commit.sight.node,
-      [&](Checker& checker) { return checker.committed(commit); });
+  ask(Hook::committed, &Rule::committed, commit, seen.sight.node);
   if (commit.command == nullptr) return;
   if (on_command) on_command(commit);
+  if (region >= jobs_.size()) return;
+  jobs(region).committed(commit);
+  note_job_rules(seen.sight.node, region);
 }
 
 }  // namespace simulator::checkers

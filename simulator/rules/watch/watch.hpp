@@ -1,4 +1,4 @@
-// All checkers at work: looks at a server after each of its events, when something that a checker reads has changed.
+// Runs every rule of the table (simulator/rules/table.hpp) on a simulated cluster, and counts its coverage points.
 #pragma once
 
 #include <functional>
@@ -11,21 +11,15 @@
 #include "simulator/rules/coverage/command_points.hpp"
 #include "simulator/rules/coverage/event_points.hpp"
 #include "simulator/rules/coverage/server_points.hpp"
-#include "simulator/rules/gossip/rate.hpp"
 #include "simulator/rules/health.hpp"
 #include "simulator/rules/raft/durable_log.hpp"
-#include "simulator/rules/raft/history.hpp"
-#include "simulator/rules/tasks/single_writer.hpp"
-#include "simulator/rules/tasks/task_checks.hpp"
-#include "simulator/rules/tasks/task_secrets.hpp"
-#include "simulator/rules/tasks/task_starts.hpp"
-#include "simulator/rules/tasks/task_templates.hpp"
-#include "simulator/rules/tasks/task_volumes.hpp"
-#include "simulator/rules/tasks/undisturbed.hpp"
+#include "simulator/rules/rule_set.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 #include "simulator/worlds/cluster/fault_times.hpp"
 
 namespace simulator::checkers {
+
+class PromiseWatch;
 
 class Watch final : public io_sim::Watcher {
  public:
@@ -43,12 +37,15 @@ class Watch final : public io_sim::Watcher {
   const coverage::Coverage& coverage() const { return coverage_; }
   /// Of the servers.
   const Health& health() const { return health_; }
+  /// Returns what has not yet recovered from the faults. See RunEnd for `written`.
+  std::vector<Violation> at_end(const std::vector<bool>& written);
+  /// The job rules of a region.
+  PromiseWatch& jobs(std::size_t region = 0) const { return *jobs_[region]; }
 
   /// Told of each command that is seen committed for the first time, by whatever event is being handled.
   std::function<void(const Commit&)> on_command;
 
  private:
-  using Checkers = std::vector<std::unique_ptr<Checker>>;
   // What the checkers read, in brief: while it stays, nothing is to be checked.
   struct Brief {
     std::uint64_t life = 0;
@@ -72,26 +69,22 @@ class Watch final : public io_sim::Watcher {
   void look_around(TrueTime at);
   void note_hand_over(NodeId node, TrueTime at, const core::world::Effects& effects);
   void committed(const Commit& commit);
-  template <class Ask>
-  void ask(const Checkers& checkers, TrueTime at, std::optional<NodeId> node, Ask ask);
-  void fell(std::string_view invariant, TrueTime at, std::string what, std::optional<NodeId> node);
-
-  Checkers of_region(std::size_t region, const Scenario& scenario);
+  /// Calls a hook of the rules that see `node`, or of all rules if there is no node.
+  template <class Result, class View>
+  void ask(Hook hook, Result (Rule::*call)(const View&), const View& view, std::optional<NodeId> node);
+  void note(std::string_view name, std::optional<NodeId> node, std::string what);
+  void note(std::string_view name, std::optional<NodeId> node, Violation violation);
+  void look_at_server(NodeId node, TrueTime at, const core::world::Event& event);
+  void look_at_jobs();
+  void note_job_rules(std::optional<NodeId> node, std::size_t region);
 
   Cluster& cluster_;
   const FaultTimes& faults_;
   Health health_;
   DurableLogs disk_logs_;
-  TaskStarts task_starts_;
-  TaskTemplates task_templates_;
-  TaskSecrets task_secrets_;
-  Undisturbed undisturbed_;
-  TaskVolumes task_volumes_;
-  SingleWriter single_writer_;
-  TaskChecks task_checks_;
-  std::vector<Checkers> of_regions_;  // each is a peer set of its own
-  Checkers of_all_;                   // of who is together with whom, and of the one pool of gossip
-  Rate* rate_ = nullptr;              // one of those
+  std::vector<RuleSet> of_regions_;                  // Scope::region
+  RuleSet of_all_;                                   // Scope::cluster
+  std::vector<std::unique_ptr<PromiseWatch>> jobs_;  // Scope::jobs
   TrueTime next_round_;
   std::vector<HandOver> hand_overs_;  // by server: its last
   struct Disk {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "simulator/options.hpp"
+#include "simulator/rules/table.hpp"
 #include "simulator/search/build_id.hpp"
 #include "simulator/tools/commands/commands.hpp"
 #include "simulator/tools/commands/replay_input.hpp"
@@ -42,7 +43,8 @@ int judge(const std::string& path, const search::ReplayFile& file, const RunResu
   const int verdict = result.verdict == Verdict::fell ? exit_fell : not_failed;
   if (!file.tells_its_end()) return verdict;
   const bool same_build = file.build == search::build_id();
-  const bool same_fall = result.verdict == Verdict::fell && result.violations[0].invariant == file.violation.invariant;
+  const bool same_fall =
+      result.verdict == Verdict::fell && checkers::names_rule(file.violation.invariant, result.violations[0].invariant);
   const bool same_end = file.held ? result.verdict != Verdict::fell : same_fall;
   if (same_end && result.trace_hash == file.trace_hash) return verdict;
   if (same_build) {

@@ -10,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/server/server.hpp"
+#include "simulator/rules/table.hpp"
 #include "simulator/search/points.hpp"
 #include "simulator/tools/debug/node_state.hpp"
 
@@ -207,7 +208,8 @@ std::optional<std::string> Inspector::holds(const Breakpoint& breakpoint) {
   switch (breakpoint.kind) {
     case Breakpoint::Kind::invariant: {
       const auto& violation = inside_->watch.violation();
-      return when(violation && (breakpoint.what.empty() || violation->invariant == breakpoint.what));
+      return when(violation &&
+                  (breakpoint.what.empty() || checkers::names_rule(breakpoint.what, violation->invariant)));
     }
     case Breakpoint::Kind::coverage: {
       RunResult so_far;

@@ -19,6 +19,7 @@
 #include "core/base/check.hpp"
 #include "core/describe/text.hpp"
 #include "simulator/report/story.hpp"
+#include "simulator/rules/table.hpp"
 #include "simulator/scenario/problem.hpp"
 #include "simulator/search/points.hpp"
 #include "simulator/tools/debug/node_state.hpp"
@@ -60,15 +61,11 @@ Session::Outcome no_node(const std::string& name) {
 std::optional<Session::Outcome> check(const Breakpoint& breakpoint) {
   using Kind = Breakpoint::Kind;
   static const std::vector<std::string_view> fields{"role", "term", "vote", "leader", "commit", "last"};
-  static const std::vector<std::string_view> invariants{
-      "CAP",       "CATALOG", "CHECK",     "COMMAND",   "COMPLETE",  "COUNT",    "DURABLE", "ELECT",      "EVALEND",
-      "EXPECT",    "HEAL",    "IMMUTABLE", "LEFT",      "LIN",       "LOGMATCH", "MONO",    "NETWORK",    "NOFALSE",
-      "ORPHAN",    "ORDER",   "PORTS",     "PREFIX",    "QUORUM",    "RATE",     "SMSAFE",  "STEADY",     "STEPS",
-      "CHECKS",    "VIEW",    "LEVEL",     "NODESTATE", "STATEHASH", "COLLECT",  "DRAINED", "ROLLOUT",    "READABLE",
-      "TEMPLATES", "TRUST",   "HEALTHY",   "LISTED",    "ENV",       "SECRETS",  "MESH",    "UNDISTURBED"};
   const std::string& what = breakpoint.what;
   if (breakpoint.kind == Kind::invariant) {
-    if (what.empty() || std::ranges::find(invariants, what) != invariants.end()) return std::nullopt;
+    const std::vector<std::string_view> invariants = checkers::rule_names();
+    const auto is_named = [&](std::string_view rule) { return checkers::names_rule(what, rule); };
+    if (what.empty() || std::ranges::any_of(invariants, is_named)) return std::nullopt;
     return unknown("invariant", what, invariants);
   }
   if (what.empty()) return wrong("missing breakpoint condition; type `help` for the syntax");

@@ -1,0 +1,65 @@
+// The job rules' rows of the table (simulator/rules/table.hpp).
+#include "simulator/rules/jobs/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+constexpr checkers::RuleRow job_rule(std::string_view name, MakePromise* make, std::string_view sentence) {
+  return {name, sentence, checkers::Scope::jobs, nullptr, make};
+}
+
+constexpr checkers::RuleRow job_rows[] = {
+    job_rule("PLACE", make_placement,
+             "An allocation is placed only if its job needs it, on a ready, eligible node that meets its constraints "
+             "and has capacity."),
+    job_rule("PREEMPT", make_preemption,
+             "An allocation is evicted only if preemption is enabled and a job whose priority is at least 10 higher "
+             "needs its resources."),
+    job_rule("UPDATE", make_updates,
+             "Updates respect `max_parallel`, promotion, pause and failure, and reach every allocation."),
+    job_rule("DEPLOYMENT", make_deployments,
+             "Success, failure, promotion, rollback and cancellation happen exactly when due."),
+    job_rule("ONCE", make_once, "Completed batch work does not run again."),
+    job_rule("RESCHEDULE", make_rescheduling,
+             "A failed allocation is replaced exactly as often and as soon as its policy says."),
+    job_rule("DRAIN", make_drains,
+             "Drains respect `max_parallel`, let batch jobs finish, stop system jobs last, and complete."),
+    job_rule("DISCONNECT", make_disconnects,
+             "Allocations on an unresponsive node are not lost before `lost_after`, or replaced against `replace` or "
+             "`stop_on_client_after`."),
+    job_rule("STOP", make_stops, "Allocations stop only for a listed reason, and all that are no longer needed stop."),
+    job_rule("INSTANCES", make_instances,
+             "A group reaches `count` unique indexes, and never exceeds `count` plus `canary`."),
+    job_rule("SYSTEM", make_system_jobs,
+             "Exactly the feasible nodes run one allocation each, without placement loops."),
+    job_rule("LAUNCHES", make_launches,
+             "Each launch time or idempotency token creates one job, respecting `prohibit_overlap`."),
+    job_rule("STATUS", make_statuses, "Statuses and summaries are correct."),
+    job_rule("GARBAGE", make_garbage, "Objects are collected only when dead and old enough."),
+    job_rule("LOCK", make_locks, "An abandoned lock is freed after its TTL and delay, never earlier."),
+    job_rule("HANDOVER", make_handover, "Replacements wait for predecessors."),
+    job_rule("RESTART", make_restarts,
+             "A task restarts after its delay, at most `attempts` times per interval, and not after it has completed."),
+    job_rule("KILL", make_kills, "Tasks are killed only with cause, after `kill_timeout`."),
+    job_rule("VERDICT", make_health,
+             "Health respects `min_healthy_time`, and is decided correctly by `healthy_deadline`."),
+    job_rule("LIFECYCLE", make_lifecycle, "Every task eventually starts."),
+    job_rule("RANK", make_ranking, "The highest score wins, including affinities and failure penalties."),
+    job_rule("SCORES", make_scores,
+             "Enough nodes are compared, and their bin packing, anti-affinity and spread scores are correct."),
+    job_rule("RESOURCES", make_resources, "Allocations get the requested resources, with free cores and ports."),
+    job_rule("REASON", make_reasons, "Placements fail only without capacity, and report consistent numbers."),
+    job_rule("EVENTS", make_task_events, "Task events, states and exit codes match the processes."),
+    job_rule("HELD", make_holds, "Held jobs are not launched or placed."),
+    job_rule("INTERRUPTED", make_interruptions, "Host shutdowns neither complete nor fail tasks."),
+    job_rule("CORES", make_cores, "A task with `cores` runs only on those cores."),
+};
+
+}  // namespace
+}  // namespace simulator::promises
+
+namespace simulator::checkers {
+
+std::span<const RuleRow> job_rules() { return promises::job_rows; }
+
+}  // namespace simulator::checkers

@@ -1,0 +1,27 @@
+// The report of a failed rule.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/base/time.hpp"
+
+namespace simulator::checkers {
+
+/// A Violation without its time and node, as some released functions return it. Also spelt promises::Broken.
+struct Unwell {
+  std::string invariant;
+  std::string what;
+};
+
+struct Violation {
+  std::string invariant;  // the rule's name
+  core::Instant at;       // since the run began; zero if the reporter does not know the run's clock
+  std::string what;
+  std::optional<std::uint32_t> node{};  // the node whose event revealed it; empty for a check of the whole cluster
+
+  operator Unwell() const { return {invariant, what}; }
+};
+
+}  // namespace simulator::checkers

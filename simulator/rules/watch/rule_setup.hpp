@@ -1,0 +1,27 @@
+// What the rules of a simulated cluster are constructed from. Everything that it refers to outlives the rules.
+#pragma once
+
+#include <functional>
+
+#include "simulator/rules/checker.hpp"
+#include "simulator/rules/coverage/coverage.hpp"
+#include "simulator/rules/raft/durable_log.hpp"
+#include "simulator/scenario/scenario.hpp"
+
+namespace simulator::checkers {
+
+class History;
+
+struct RuleSetup {
+  Cluster* cluster;
+  const Scenario* scenario;
+  std::size_t region;
+  std::size_t servers;  // in all regions, so that a server has the same number in every rule
+  const Health* health;
+  const DurableLogs* disks;
+  simulator::coverage::Coverage* coverage;
+  std::function<void(const Commit&)> on_commit;
+  const History* history = nullptr;  // set by the row SMSAFE for the rows after it
+};
+
+}  // namespace simulator::checkers

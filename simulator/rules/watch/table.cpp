@@ -1,0 +1,210 @@
+#include "simulator/rules/table.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "simulator/rules/cluster/cap.hpp"
+#include "simulator/rules/cluster/collected.hpp"
+#include "simulator/rules/cluster/drained.hpp"
+#include "simulator/rules/cluster/ending.hpp"
+#include "simulator/rules/cluster/enough_healthy.hpp"
+#include "simulator/rules/cluster/launched_once.hpp"
+#include "simulator/rules/cluster/node_facts.hpp"
+#include "simulator/rules/cluster/node_identities.hpp"
+#include "simulator/rules/cluster/node_state.hpp"
+#include "simulator/rules/cluster/overdue.hpp"
+#include "simulator/rules/cluster/readable.hpp"
+#include "simulator/rules/cluster/rollout.hpp"
+#include "simulator/rules/cluster/root_keys.hpp"
+#include "simulator/rules/cluster/shared.hpp"
+#include "simulator/rules/cluster/woken.hpp"
+#include "simulator/rules/gossip/no_false.hpp"
+#include "simulator/rules/gossip/rate.hpp"
+#include "simulator/rules/raft/changes.hpp"
+#include "simulator/rules/raft/complete.hpp"
+#include "simulator/rules/raft/durable.hpp"
+#include "simulator/rules/raft/durable_log.hpp"
+#include "simulator/rules/raft/elect.hpp"
+#include "simulator/rules/raft/electable.hpp"
+#include "simulator/rules/raft/history.hpp"
+#include "simulator/rules/raft/immutable.hpp"
+#include "simulator/rules/raft/level.hpp"
+#include "simulator/rules/raft/log_match.hpp"
+#include "simulator/rules/raft/mono.hpp"
+#include "simulator/rules/raft/prefix.hpp"
+#include "simulator/rules/raft/quorum.hpp"
+#include "simulator/rules/raft/reach.hpp"
+#include "simulator/rules/raft/state_hash.hpp"
+#include "simulator/rules/raft/steady.hpp"
+#include "simulator/rules/raft/trust.hpp"
+#include "simulator/rules/tasks/mesh.hpp"
+#include "simulator/rules/tasks/single_writer.hpp"
+#include "simulator/rules/tasks/task_checks.hpp"
+#include "simulator/rules/tasks/task_environment.hpp"
+#include "simulator/rules/tasks/task_secrets.hpp"
+#include "simulator/rules/tasks/task_sockets.hpp"
+#include "simulator/rules/tasks/task_starts.hpp"
+#include "simulator/rules/tasks/task_templates.hpp"
+#include "simulator/rules/tasks/task_volumes.hpp"
+#include "simulator/rules/tasks/undisturbed.hpp"
+#include "simulator/rules/watch/rule_setup.hpp"
+
+namespace simulator::checkers {
+namespace {
+
+std::size_t setup_argument(std::size_t number) { return number; }
+template <class Part>
+Part& setup_argument(Part* part) {
+  return *part;
+}
+
+// Constructs a rule from the listed members of RuleSetup.
+template <class Class, auto... Members>
+std::unique_ptr<Rule> rule_from([[maybe_unused]] RuleSetup& setup) {
+  return std::make_unique<Class>(setup_argument(setup.*Members)...);
+}
+
+std::unique_ptr<Rule> make_history(RuleSetup& setup) {
+  auto history = std::make_unique<History>(setup.servers);
+  history->pure_results = setup.cluster->pure_results();
+  history->on_commit = setup.on_commit;
+  setup.history = history.get();
+  return history;
+}
+
+std::unique_ptr<Rule> make_node_state(RuleSetup& setup) {
+  const auto server = effective_config(true, {&setup.scenario->cluster.config}).server;
+  return std::make_unique<NodeState>(*setup.cluster, setup.region,
+                                     core::server::HeartbeatConfig{.min_ttl = server.min_heartbeat_ttl,
+                                                                   .grace = server.heartbeat_grace,
+                                                                   .failover_ttl = server.failover_heartbeat_ttl,
+                                                                   .max_per_second = server.max_heartbeats_per_second});
+}
+
+std::unique_ptr<Rule> make_task_checks(RuleSetup& setup) {
+  const Scenario& scenario = *setup.scenario;
+  const bool checks_can_fail = std::ranges::any_of(scenario.tasks, [](const auto& task) {
+    return task.second.turns_unhealthy.high > 0 || task.second.never_healthy;
+  });
+  if (!checks_can_fail && !scenario.cluster.consul && !scenario.cluster.mesh) return nullptr;
+  return std::make_unique<TaskChecks>(*setup.cluster, *setup.coverage, true);
+}
+
+constexpr RuleRow cluster_rows[] = {
+    // Raft
+    {"ELECT", "No term has two leaders.", Scope::region, rule_from<Elect, &RuleSetup::servers>},
+    {"LOGMATCH", "Logs that share an entry share all earlier entries.", Scope::region,
+     rule_from<LogMatch, &RuleSetup::servers>},
+    {"SMSAFE", "Servers commit the same entries.", Scope::region, make_history},
+    {"COMPLETE", "Leaders have all committed entries.", Scope::region,
+     rule_from<Complete, &RuleSetup::servers, &RuleSetup::history>},
+    {"IMMUTABLE", "Committed entries never change.", Scope::region,
+     rule_from<Immutable, &RuleSetup::servers, &RuleSetup::history>},
+    {"DURABLE", "Acknowledged writes survive power loss.", Scope::region, rule_from<Durable, &RuleSetup::disks>},
+    {"PREFIX", "Only logged entries are committed, then applied, then compacted.", Scope::region, rule_from<Prefix>},
+    {"MONO", "Terms, votes and indexes never go back.", Scope::region, rule_from<Mono, &RuleSetup::servers>},
+    {"STATEHASH", "Servers reach the same state.", Scope::region, rule_from<StateHash>},
+    {"LEVEL", "Every server's release understands every log entry.", Scope::region,
+     rule_from<Level, &RuleSetup::cluster, &RuleSetup::region>},
+    {"QUORUM", "Committed entries are on a majority of disks.", Scope::region, rule_from<Quorum, &RuleSetup::disks>},
+    {"TRUST", "With TLS, unauthorized messages change nothing.", Scope::region, rule_from<Trust>},
+    {"QUORUM", "Membership changes one step at a time.", Scope::region, rule_from<Changes, &RuleSetup::servers>},
+    {"STEADY", "A leader connected to a majority is not deposed.", Scope::region,
+     rule_from<Steady, &RuleSetup::servers, &RuleSetup::health>},
+    {"HEAL", "A connected majority elects a leader.", Scope::region,
+     rule_from<Electable, &RuleSetup::region, &RuleSetup::health>},
+    {"HEAL", "A leader without a majority steps down.", Scope::cluster, rule_from<Reach, &RuleSetup::servers>},
+    // Gossip
+    {"NOFALSE", "Gossip declares no healthy member dead.", Scope::cluster, rule_from<NoFalse, &RuleSetup::servers>},
+    {"LEFT", "Departed members stay `left`.", Scope::cluster, rule_from<Left, &RuleSetup::servers>},
+    {"RATE", "Message rates and memory are bounded.", Scope::cluster, rule_from<Rate, &RuleSetup::servers>},
+    // Servers and nodes
+    {"CAP", "No node is overcommitted.", Scope::region, rule_from<Cap>},
+    {"ROLLOUT", "Updates respect the `update` block's limits.", Scope::region, rule_from<Rollout>},
+    {"HEALTHY", "Updates stop no healthy allocation while `max_parallel` others are not healthy.", Scope::region,
+     rule_from<EnoughHealthy>},
+    {"COLLECT", "Only finished objects are garbage collected.", Scope::region, rule_from<Collected>},
+    {"LAUNCH", "A periodic job launches once per scheduled time.", Scope::region, rule_from<LaunchedOnce>},
+    {"DRAINED", "A drain completes when the node's tasks have ended.", Scope::region, rule_from<Drained>},
+    {"DEADLINE", "A stalled deployment fails at its deadline.", Scope::region, rule_from<Overdue, &RuleSetup::region>},
+    {"READABLE", "Each server can decrypt all its variables.", Scope::region, rule_from<Readable, &RuleSetup::servers>},
+    {"EVALEND", "No evaluation stays blocked when there is capacity, or is pending at the end.", Scope::region,
+     rule_from<Woken, &RuleSetup::region>},
+    {"SHARED", "Replicated objects eventually match the authoritative region.", Scope::region,
+     rule_from<Shared, &RuleSetup::cluster, &RuleSetup::region>},
+    {"IDENTITY", "A connected client has a valid identity.", Scope::region,
+     rule_from<NodeIdentities, &RuleSetup::cluster, &RuleSetup::region, &RuleSetup::coverage>},
+    {"FACTS", "A client registers its true fingerprint, and keeps its ID as long as it has its data directory.",
+     Scope::region, rule_from<NodeFacts, &RuleSetup::cluster, &RuleSetup::scenario>},
+    {"KEYS", "One root key is active.", Scope::region, rule_from<RootKeys, &RuleSetup::region, &RuleSetup::scenario>},
+    {"NODESTATE", "The leader detects down nodes in time.", Scope::region, make_node_state},
+    // Tasks
+    {"STEPS", "Tasks start with all their artifacts and templates.", Scope::region,
+     rule_from<TaskStarts, &RuleSetup::cluster, &RuleSetup::coverage>},
+    {"ORDER", "Tasks start in lifecycle order."},
+    {"PORTS", "Tasks start with their ports free."},
+    {"VOLUMES", "Tasks start with their volumes and sticky data.", Scope::region,
+     rule_from<TaskVolumes, &RuleSetup::cluster, &RuleSetup::coverage>},
+    {"SECRETS", "Secrets from the provider `sim` reach the task, but not the client's log or disk.", Scope::region,
+     rule_from<TaskSecrets, &RuleSetup::cluster, &RuleSetup::coverage>},
+    {"WRITER", "A single-writer volume never has two writers.", Scope::region,
+     rule_from<SingleWriter, &RuleSetup::cluster, &RuleSetup::coverage>},
+    {"TEMPLATES", "Templates match Consul's keys.", Scope::region,
+     rule_from<TaskTemplates, &RuleSetup::cluster, &RuleSetup::coverage>},
+    {"UNDISTURBED", "A running task's files change only with its job or inputs, not with agent restarts or new tokens.",
+     Scope::region, rule_from<Undisturbed, &RuleSetup::cluster, &RuleSetup::coverage>},
+    {"CHECKS", "`check_restart` respects `limit`, `grace` and `shutdown_delay`.", Scope::region, make_task_checks},
+    {"HEALTHY", "Allocation health follows the checks."},
+    {"LISTED", "Consul lists services, with their ports and tags, while they run."},
+    {"TASKAPI", "Exactly the running tasks have API sockets.", Scope::region,
+     rule_from<TaskSockets, &RuleSetup::cluster, &RuleSetup::region>},
+    {"MESH", "Tasks and proxies have their Consul tokens, sockets and bootstrap files.", Scope::region,
+     rule_from<Mesh, &RuleSetup::region, &RuleSetup::coverage>},
+    {"ENV", "Tasks get the specified variables, arguments, user, network, ports and names.", Scope::region,
+     rule_from<TaskEnvironment>},
+    // The end of a run
+    {"HEAL", "After the faults, there is a leader and writes succeed.", Scope::cluster,
+     rule_from<Recovered, &RuleSetup::scenario>},
+    {"VIEW", "At the end, all servers know which members are alive."},
+    {"COUNT", "At the end, counts are met."},
+    {"ORPHAN", "At the end, no task runs without its allocation."},
+    {"LEFTOVER", "Finished allocations leave no container, CSI mount, download, Consul token or socket."},
+    {"CATALOG", "At the end, both providers list exactly the running services."},
+    {"NETWORK", "Isolated networks are complete, and removed with their allocation."},
+    {"TOKEN", "At the end, running tasks have valid Vault tokens."},
+    // Reported by workloads and by the run
+    {"LIN", "Reads and writes are linearizable."},
+    {"COMMAND", "Operator commands succeed on a healthy cluster."},
+    {"EXPECT", "The scenario's `expect` entries hold."},
+    {"CHECK", "No internal assertion fails."},
+};
+
+// Names from earlier releases, each with a rule that now makes its checks.
+constexpr std::pair<std::string_view, std::string_view> retired_names[] = {
+    {"CAP", "PLACE"},     {"CAP", "RESOURCES"},  {"COLLECT", "GARBAGE"}, {"DEADLINE", "DEPLOYMENT"},
+    {"DRAINED", "DRAIN"}, {"HEALTHY", "UPDATE"}, {"LAUNCH", "LAUNCHES"}, {"ROLLOUT", "UPDATE"},
+};
+
+}  // namespace
+
+std::span<const RuleRow> all_rules() {
+  static const std::vector<RuleRow> rows = [] {
+    std::vector<RuleRow> out(std::begin(cluster_rows), std::end(cluster_rows));
+    for (const RuleRow& row : job_rules()) out.push_back(row);
+    return out;
+  }();
+  return rows;
+}
+
+std::vector<std::string_view> rule_names() {
+  std::set<std::string_view> names;
+  for (const RuleRow& row : all_rules()) names.insert(row.name);
+  return {names.begin(), names.end()};
+}
+
+bool names_rule(std::string_view written, std::string_view rule) {
+  return written == rule || std::ranges::count(retired_names, std::pair(written, rule)) > 0;
+}
+
+}  // namespace simulator::checkers
