@@ -296,19 +296,36 @@ class Run {
       if (result.violations.size() == most_violations) break;
       result.violations.push_back(one);
     }
-    if (!unwell.empty()) return;
+    if (!unwell.empty() || (!generated_ && !await_pending_work(result))) return;
     if (narrator_) narrator_->finish(world_.now());
     story_.tell(world_.now(), "the cluster has recovered");
     judge_placements(result);
+  }
+
+  std::vector<checkers::Violation> pending_work() {
+    std::vector<checkers::Violation> out;
+    if (!scenario_.converges || scenario_.liveness) return out;
+    for (std::size_t region = 0; region < cluster_.regions().size(); ++region)
+      std::ranges::move(watch_.jobs(region).pending(), std::back_inserter(out));
+    return out;
+  }
+
+  // Without a workload, `settle` may be shorter than the time that the job rules allow. So the run goes on until the
+  // pending work is done or a rule has had the time to fail. Returns false if the run is over.
+  bool await_pending_work(RunResult& result) {
+    const TrueTime limit = world_.now() + 2 * FaultTimes::aftermath + WorkloadPlan{}.within;
+    while (world_.now() < limit && !pending_work().empty()) {
+      stopped_ = options_.stop_at && world_.now() >= TrueTime{} + *options_.stop_at;
+      if (stopped_ || !play_until(world_.now() + ending_interval, result)) return false;
+    }
+    return true;
   }
 
   std::vector<checkers::Violation> not_yet_well(const std::vector<bool>& written) {
     std::vector<checkers::Violation> out = watch_.at_end(written);
     if (registers_ && scenario_.converges)
       if (auto unread = registers_->unread()) out.push_back({"HEAL", world_.now(), std::move(*unread)});
-    if (generated_ && scenario_.converges && !scenario_.liveness)
-      for (promises::Broken& debt : watch_.jobs().promises().debts())
-        out.push_back({std::move(debt.invariant), world_.now(), std::move(debt.what)});
+    if (generated_) std::ranges::move(pending_work(), std::back_inserter(out));
     for (std::string& missing : expectations_.missing()) out.push_back({"EXPECT", world_.now(), std::move(missing)});
     return out;
   }

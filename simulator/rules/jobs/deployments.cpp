@@ -19,6 +19,13 @@ class Deployments final : public Promise {
  public:
   using Promise::Promise;
 
+  void restored(const Moment& moment) override {
+    moment.state.deployments("", [&](const Ref<model::Deployment>& deployment) {
+      progress_at_[deployment->id] = moment.now;
+      return true;
+    });
+  }
+
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.deployments) {
       if (after == nullptr) {

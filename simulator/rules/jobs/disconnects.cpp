@@ -18,38 +18,47 @@ class Disconnects final : public Promise {
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.allocs) {
       if (after == nullptr) continue;
+      note_wait(*after);
       const Wrong wrong = before == nullptr ? judge_replacement(change, *after) : judge_stop(change, *before, *after);
       if (wrong) return fmt::format("{} {}", title_of(*after), *wrong);
     }
     return std::nullopt;
   }
 
+  void restored(const Moment& moment) override {
+    for (const Group& group : moment.groups)
+      for (const Alloc& alloc : group.allocs) note_wait(*alloc);
+  }
+
   void owed(const Moment& moment, Debts& debts) const override {
-    for (const Ref<model::Node>& node : moment.nodes) {
-      const bool is_ready = node->status == model::NodeStatus::ready;
-      if (is_ready ? !moment.hosts.works(*node) : node->status == model::NodeStatus::initializing) continue;
-      Duration longest{};
-      moment.state.allocs_of_node(node->id, [&](const Alloc& alloc) {
-        longest = std::max(longest, lost_after(spec_of(*alloc)).value_or(Duration{}));
-        if (is_ready && alloc->client_status == model::ClientStatus::unknown)
+    for (const Group& group : moment.groups)
+      for (const Alloc& alloc : group.allocs) {
+        const auto node = alloc->client_terminal() ? nullptr : moment.state.node(alloc->node_id);
+        if (node == nullptr || node->status == model::NodeStatus::initializing) continue;
+        const bool is_ready = node->status == model::NodeStatus::ready;
+        if (is_ready && alloc->client_status == model::ClientStatus::unknown && moment.hosts.works(*node))
           debts.push_back(fmt::format("{} is still unknown although {} has reconnected", title_of(*alloc), node->name));
         if (!is_ready && is_live(*alloc))
           debts.push_back(
               fmt::format("{} is reported as live although {} is unresponsive", title_of(*alloc), node->name));
-        return true;
-      });
-      // Use the longest `lost_after` ever seen for this node, because a job version registered during the disconnect
-      // may have a longer one.
-      Duration& wait = longest_waits_[node->id];
-      wait = std::max(wait, longest);
+      }
+    for (const Ref<model::Node>& node : moment.nodes) {
+      if (node->status != model::NodeStatus::disconnected) continue;
+      const Duration wait = longest_waits_.contains(node->id) ? longest_waits_.at(node->id) : Duration{};
       const auto since = past_.silent_since(node->id);
-      if (node->status == model::NodeStatus::disconnected && since &&
-          is_over(moment.now, *since, wait + terms_.silence))
+      if (since && is_over(moment.now, *since, wait + terms_.silence))
         debts.push_back(fmt::format("{} is still disconnected after every lost_after has expired", node->name));
     }
   }
 
  private:
+  // Keeps the longest `lost_after` ever seen on the node, because a job version registered during a disconnect may have
+  // a longer one.
+  void note_wait(const model::Allocation& alloc) {
+    if (const auto wait = lost_after(spec_of(alloc)))
+      longest_waits_[alloc.node_id] = std::max(longest_waits_[alloc.node_id], *wait);
+  }
+
   // Returns the allocation if its job is not stopped, it has the job's current version, and it is neither migrating nor
   // a canary. Otherwise returns null.
   static Alloc undisturbed(const State& state, const std::string& id) {
@@ -119,7 +128,7 @@ class Disconnects final : public Promise {
                                     : Wrong("is stopped although its group's reconcile strategy is " + choice);
   }
 
-  mutable std::map<std::string, Duration> longest_waits_;  // longest `lost_after` seen on each node, keyed by node ID
+  std::map<std::string, Duration> longest_waits_;  // longest `lost_after` seen on each node, keyed by node ID
 };
 
 }  // namespace

@@ -19,8 +19,10 @@ class Handover final : public Promise {
     const auto node = alloc == nullptr ? nullptr : moment.state.node(alloc->node_id);
     if (node == nullptr) return std::nullopt;
     std::int64_t memory = memory_of_task(*alloc, process.task);
-    const auto processes = moment.hosts.processes();
-    for (const Process& other : *processes) {
+    std::vector<Process> processes = moment.hosts.processes_on(process.host);
+    for (const Process& other : moment.hosts.processes_of(alloc->previous_allocation))
+      if (other.host != process.host) processes.push_back(other);
+    for (const Process& other : processes) {
       const Alloc owner = heard(moment.state, other.alloc_id);
       if (owner == nullptr || (other.alloc_id == process.alloc_id && other.task == process.task)) continue;
       const bool has_failed = owner->client_status == model::ClientStatus::failed;

@@ -14,6 +14,12 @@ class HealthVerdicts final : public Promise {
  public:
   using Promise::Promise;
 
+  void restored(const Moment& moment) override {
+    for (const Group& group : moment.groups)
+      for (const Alloc& alloc : group.allocs)
+        if (!alloc->deployment_id.empty()) joined_at_[alloc->id] = moment.now;
+  }
+
   Wrong starting(const Moment& moment, const Process& process) override {
     plays_processes_ = true;
     // End the previous run here, because no task exit is reported when a machine goes down.
@@ -33,7 +39,7 @@ class HealthVerdicts final : public Promise {
       if (after == nullptr || after->deployment_id.empty() || !spec_of(*after).update) continue;
       if (before == nullptr || before->deployment_id != after->deployment_id) joined_at_[after->id] = change.now;
       if (before == nullptr || health_of(*before) || !health_of(*after) || !plays_processes_) continue;
-      // After an in-place update, the health status may refer to the previous version.
+      // After an in-place update or a restore, the health status may refer to earlier runs.
       if (after->alloc_modify_index != after->create_index) continue;
       if (past_.was_asked("/v1/deployment/allocation-health/" + after->deployment_id)) continue;
       if (const Wrong wrong = judge(change.now, *after)) return fmt::format("{} is {}", title_of(*after), *wrong);

@@ -1,5 +1,5 @@
 // HELD: a job that is on hold launches no child jobs and gets no new allocations. Importing a snapshot puts jobs on
-// hold, so this rule is also checked after a restore.
+// hold.
 #include <fmt/format.h>
 
 #include "simulator/rules/jobs/list.hpp"

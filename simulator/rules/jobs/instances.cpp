@@ -18,9 +18,11 @@ class Instances final : public Promise {
   using Promise::Promise;
 
   Wrong changed(const Change& change) override {
+    std::set<std::pair<std::string_view, bool>> judged;  // a plan covers one job
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr || is_per_node(*after->job)) continue;
       const model::Allocation& placed = *after;
+      if (!judged.emplace(placed.task_group, is_canary(placed)).second) continue;
       if (!change.was_right([&](const State& state) { return is_within_count(change, state, placed); }))
         return fmt::format("{} is placed, and its group then has more live {}", title_of(placed),
                            is_canary(placed) ? "canaries than its update block allows" : "allocations than its count");

@@ -15,15 +15,23 @@ class Launches final : public Promise {
  public:
   using Promise::Promise;
 
+  void restored(const Moment& moment) override {
+    for (const Group& group : moment.groups) {
+      if (group.job == nullptr) continue;
+      if (group.job->is_periodic()) busy_at_[{group.job->namespace_, group.job->id}] = moment.now;
+      if (!group.job->parent_id.empty()) launched_.emplace(group.job->namespace_, group.job->id);
+    }
+  }
+
   Wrong changed(const Change& change) override {
     for (auto& [id, busy_at] : busy_at_)
       if (is_on_hold(change.before, id)) busy_at = change.now;
     for (const auto& [before, after] : change.jobs) {
       if (after == nullptr) continue;
       if (after->is_periodic() && (before == nullptr || before->version != after->version))
-        busy_at_[after->id] = change.now;
+        busy_at_[{after->namespace_, after->id}] = change.now;
       if (after->parent_id.empty()) continue;
-      busy_at_[after->parent_id] = change.now;
+      busy_at_[{after->namespace_, after->parent_id}] = change.now;
       if (before != nullptr) continue;
       if (const Wrong wrong = after->dispatched ? judge_dispatch(change, *after) : judge_launch(change, *after))
         return fmt::format("job {} is launched {}", after->id, *wrong);
@@ -36,9 +44,9 @@ class Launches final : public Promise {
       if (group.spec == nullptr || group.spec != &group.job->task_groups.front()) continue;
       const model::Job& job = *group.job;
       if (!job.is_periodic() || job.is_parameterized() || job.stop || !job.periodic->enabled) continue;
-      if (is_on_hold(moment.state, job.id)) continue;
+      if (is_on_hold(moment.state, {job.namespace_, job.id})) continue;
       const auto period = period_of(*job.periodic);
-      const auto busy = busy_at_.find(job.id);
+      const auto busy = busy_at_.find({job.namespace_, job.id});
       if (!period || busy == busy_at_.end() || !is_over(moment.now, busy->second, *period)) continue;
       if (!job.periodic->prohibit_overlap || !(has_open_child(moment.state, job) || has_stopping_child(moment, job)))
         debts.push_back(fmt::format("periodic job {} is not launched", job.id));
@@ -46,10 +54,10 @@ class Launches final : public Promise {
   }
 
  private:
-  // Looks only in the default namespace, because only generated jobs are put on hold and they are all in that
-  // namespace.
-  static bool is_on_hold(const State& state, const std::string& id) {
-    const auto summary = state.job_summary("default", id);
+  using JobName = std::pair<std::string, std::string>;  // namespace and ID
+
+  static bool is_on_hold(const State& state, const JobName& job) {
+    const auto summary = state.job_summary(job.first, job.second);
     return summary != nullptr && summary->held;
   }
 
@@ -79,7 +87,7 @@ class Launches final : public Promise {
 
   Wrong judge_launch(const Change& change, const model::Job& child) {
     if (past_.was_asked("/v1/job/" + child.parent_id + "/periodic/force")) return std::nullopt;
-    if (!launched_.insert(child.id).second) return "a second time";
+    if (!launched_.emplace(child.namespace_, child.id).second) return "a second time";
     Wrong wrong;
     const auto may_launch = [&](const State& state) {
       const auto parent = state.job(child.namespace_, child.parent_id);
@@ -105,9 +113,9 @@ class Launches final : public Promise {
     return wrong;
   }
 
-  std::set<std::string> launched_;
+  std::set<JobName> launched_;
   // when each parent job was last on hold, or it or one of its children last changed
-  std::map<std::string, WallTime> busy_at_;
+  std::map<JobName, WallTime> busy_at_;
 };
 
 }  // namespace

@@ -16,6 +16,10 @@ class Lifecycle final : public Promise {
  public:
   using Promise::Promise;
 
+  void restored(const Moment& moment) override {
+    for (const Process& process : moment.hosts.processes().value_or(std::vector<Process>{})) starting(moment, process);
+  }
+
   Wrong starting(const Moment&, const Process& process) override {
     Seen& seen = seen_.try_emplace(process.alloc_id, Seen{process.agent_life}).first->second;
     seen.started.insert(process.task);
@@ -36,9 +40,8 @@ class Lifecycle final : public Promise {
     if (is_delayed && !may_be_over(moment.now, *seen->second.stopped_at, delay))
       return fmt::format("{} is signalled before its shutdown_delay has elapsed", title_of(*alloc));
     const model::Task& task = *group.find_task(process.task);
-    const auto processes = moment.hosts.processes();
-    for (const Process& other : *processes)
-      if (other.alloc_id == alloc->id && stop_order_of(*group.find_task(other.task)) < stop_order_of(task))
+    for (const Process& other : moment.hosts.processes_of(alloc->id))
+      if (stop_order_of(*group.find_task(other.task)) < stop_order_of(task))
         return fmt::format("task {} of {} is signalled while {} still runs", task.name, title_of(*alloc), other.task);
     return std::nullopt;
   }
@@ -71,7 +74,7 @@ class Lifecycle final : public Promise {
                                     title_of(*alloc)));
       if (const auto seen = seen_.find(alloc->id); !task.lifecycle && seen != seen_.end() && !alloc->terminal())
         for (const model::Task& other : spec_of(*alloc).tasks)
-          if (has_hook(other, "poststart") && is_only_main(*alloc) && !seen->second.started.contains(other.name))
+          if (has_hook(other, "poststart") && is_only_main(*alloc) && !has_started(*alloc, seen->second, other))
             debts.push_back(fmt::format("task {} of {} does not start", other.name, title_of(*alloc)));
     }
   }
@@ -86,6 +89,12 @@ class Lifecycle final : public Promise {
 
   static bool has_hook(const model::Task& task, std::string_view hook) {
     return task.lifecycle && task.lifecycle->hook == hook;
+  }
+
+  bool has_started(const model::Allocation& alloc, const Seen& seen, const model::Task& task) const {
+    const auto state = alloc.task_states.find(task.name);
+    return seen.started.contains(task.name) ||
+           (past_.is_inherited(alloc) && state != alloc.task_states.end() && state->second.started_at.is_set());
   }
 
   static bool is_only_main(const model::Allocation& alloc) {
@@ -132,7 +141,7 @@ class Lifecycle final : public Promise {
       if (state == alloc.task_states.end() || state->second.state != model::TaskRunState::dead)
         return fmt::format("but its task {} is not dead", task.name);
       if (state->second.failed) return fmt::format("but its task {} has failed", task.name);
-      if (has_hook(task, "poststop") && has_begun && is_plain(alloc) && !seen.started.contains(task.name))
+      if (has_hook(task, "poststop") && has_begun && is_plain(alloc) && !has_started(alloc, seen, task))
         return fmt::format("but its poststop task {} has not run", task.name);
     }
     return std::nullopt;

@@ -14,6 +14,13 @@ class Locks final : public Promise {
  public:
   using Promise::Promise;
 
+  void restored(const Moment& moment) override {
+    moment.state.rows<core::state::Variables>("", [&](const Ref<model::Variable>& variable) {
+      if (!variable->lock.id.empty()) held_since_[key_of(*variable)] = variable->modify_time;
+      return true;
+    });
+  }
+
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.variables) {
       const std::string holder = before == nullptr ? "" : before->lock.id;
@@ -22,10 +29,10 @@ class Locks final : public Promise {
       if (!holder.empty() && !next.empty())
         return fmt::format("the lock on {} is given to a new holder while it is still held", before->path);
       if (holder.empty()) {
-        held_since_[after->path] = after->modify_time;
+        held_since_[key_of(*after)] = after->modify_time;
         continue;
       }
-      const WallTime since = held_since_.extract(before->path).mapped();
+      const WallTime since = held_since_.extract(key_of(*before)).mapped();
       const std::string path = "/v1/var/" + before->path;
       // Also accept a release request sent shortly before the lock was acquired, because requests can be applied late.
       const auto released = past_.last_asked(path + "?lock-release");
@@ -39,7 +46,7 @@ class Locks final : public Promise {
 
   void owed(const Moment& moment, Debts& debts) const override {
     moment.state.rows<core::state::Variables>("", [&](const Ref<model::Variable>& variable) {
-      const auto held = held_since_.find(variable->path);
+      const auto held = held_since_.find(key_of(*variable));
       if (variable->lock.id.empty() || held == held_since_.end()) return true;
       const auto renewed = past_.last_asked("/v1/var/" + variable->path);
       // A new leader resets the TTL.
@@ -51,7 +58,9 @@ class Locks final : public Promise {
   }
 
  private:
-  std::map<std::string, WallTime> held_since_;  // when each lock was acquired, keyed by variable path
+  static std::string key_of(const model::Variable& variable) { return variable.namespace_ + '/' + variable.path; }
+
+  std::map<std::string, WallTime> held_since_;  // when each lock was acquired
 };
 
 }  // namespace

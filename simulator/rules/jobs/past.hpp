@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,12 @@ class Past {
   /// Records that the node's agent was asked to leave.
   void leaving(const std::string& node_id) { asked_[leave_of(node_id)] = WallTime{0}; }
   void take(const Change& change);
+  /// Replaces the history with what `restored` tells of its own past. Requests are kept.
+  void restart(WallTime now, const State& replaced, const State& restored);
+  /// Whether the allocation came from a restored snapshot, so the rules have not seen all of its processes.
+  bool is_inherited(const model::Allocation& alloc) const { return alloc.create_index <= restored_at_; }
+  /// Whether a restore undid the allocation's stop or update. Its client may still act on what it was told before.
+  bool is_rewound(const std::string& alloc_id) const { return rewound_.contains(alloc_id); }
 
   /// Returns when the last request for `target` was sent. `target` is a path, with or without a query string.
   std::optional<WallTime> last_asked(const std::string& target) const;
@@ -65,6 +72,10 @@ class Past {
   static std::string leave_of(const std::string& node_id) { return "leave " + node_id; }
   void take_ending(const State& state, const Alloc& before, const model::Allocation& after);
 
+  void infer_endings(const State& state, const Group& group);
+
+  std::uint64_t restored_at_ = 0;  // index of the last restored state
+  std::set<std::string> rewound_;
   std::map<std::string, WallTime> asked_;
   std::map<std::string, WallTime> granted_;
   std::uint64_t disturbances_ = 0;

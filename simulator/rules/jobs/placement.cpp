@@ -26,7 +26,7 @@ class Placement final : public Promise {
  private:
   static Wrong judge(const Change& change, const model::Allocation& alloc) {
     const model::TaskGroup& group = spec_of(alloc);
-    if (!change.was_right([&](const State& state) { return group_in(state, alloc).is_wanted(); }))
+    if (!change.was_right([&](const State& state) { return bare_group_in(state, alloc).is_wanted(); }))
       return "but its job does not need it";
     const auto node_was = [&](const auto& is_fit) {
       return change.was_right([&](const State& state) {

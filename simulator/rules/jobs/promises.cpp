@@ -88,7 +88,7 @@ Promises::~Promises() = default;
 template <class Ask>
 void Promises::ask_all(Hook hook, const Ask& ask) {
   rules_.visit(hook, [&](std::string_view name, Rule& rule) {
-    if (broken_ || (is_restored_ && name != "HELD")) return;
+    if (broken_) return;
     if (Wrong wrong = ask(rule)) broken_ = checkers::Violation{std::string(name), {}, std::move(*wrong)};
   });
 }
@@ -100,7 +100,7 @@ void Promises::committed(WallTime now, std::uint64_t log_index, const state::Com
 }
 
 void Promises::applied(WallTime now, const state::Command& command, const state::Applied& result, State state) {
-  is_restored_ = is_restored_ || result.replaced;
+  if (result.replaced) return restart(now, std::move(state));
   while (!earlier_.empty() &&
          (earlier_.front().replaced_at + terms_.decision_age < now || earlier_.size() > max_earlier_states))
     earlier_.pop_front();
@@ -109,6 +109,18 @@ void Promises::applied(WallTime now, const state::Command& command, const state:
   ask_all(Hook::changed, [&](Rule& rule) { return rule.changed(change); });
   past_.take(change);
   earlier_.push_back({std::exchange(state_, std::move(state)), now});
+}
+
+void Promises::restart(WallTime now, State restored) {
+  past_.restart(now, state_, restored);
+  state_ = std::move(restored);
+  earlier_.clear();
+  last_plans_.clear();
+  owed_since_.clear();
+  calm_since_ = now;
+  make_rules();
+  list_rows();
+  rules_.visit(Hook::restored, [&](std::string_view, Rule& rule) { rule.restored(moment(now)); });
 }
 
 // Returns the oldest state index that the command can be based on, or 0 if unknown. The state that a plan was computed
@@ -128,6 +140,7 @@ void Promises::starting(WallTime now, const Process& process) {
 }
 
 void Promises::signalled(WallTime now, const Process& process, std::int32_t signal) {
+  if (past_.is_rewound(process.alloc_id)) return;
   ask_all(Hook::signalled, [&](Rule& rule) { return rule.signalled(moment(now), process, signal); });
 }
 
@@ -146,7 +159,6 @@ void Promises::list_rows() {
 }
 
 void Promises::look(WallTime now, bool is_calm) {
-  if (is_restored_) return owed_since_.clear();
   if (!is_calm) calm_since_ = now;
   looked_at_ = now;
   ask_all(Hook::looked, [&](Rule& rule) { return rule.looked(moment(now)); });
@@ -168,6 +180,16 @@ void Promises::look(WallTime now, bool is_calm) {
       owed_since_.emplace(std::move(key), since);
     }
   });
+}
+
+void Promises::look_sparsely(WallTime now, bool is_calm, Duration interval) {
+  const auto is_old = [&](const auto& debt) { return looked_at_ - debt.second >= interval; };
+  if (is_calm && (now - looked_at_ >= interval || std::ranges::any_of(owed_since_, is_old))) return look(now, true);
+  if (!is_calm) {
+    calm_since_ = now;
+    for (auto& [key, since] : owed_since_) since = now;
+  }
+  ask_all(Hook::looked, [&](Rule& rule) { return rule.looked(moment(now)); });
 }
 
 std::vector<Broken> Promises::debts() const {

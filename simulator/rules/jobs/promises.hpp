@@ -3,6 +3,8 @@
 // The owner reports each committed command, operator request and process event, and calls look() every few seconds.
 // Commands are applied to a private copy of the state, so the checkers see the rows before and after each command.
 //
+// After a snapshot restore, every rule starts again from the restored state.
+//
 // Liveness is checked only while the cluster is calm (no faults, one leader). Work that stays pending for
 // Terms::patience of continuous calm is a violation.
 #pragma once
@@ -72,7 +74,6 @@ class Promises {
   State state_;
   std::deque<EarlierState> earlier_;
   std::map<std::string, std::uint64_t> last_plans_;  // index of each job's last plan
-  bool is_restored_ = false;
 
   std::uint64_t listed_at_ = 0;  // index of the state that the cached groups and nodes come from
   std::vector<Group> groups_;

@@ -16,6 +16,11 @@ class Restarts final : public Promise {
  public:
   using Promise::Promise;
 
+  void restored(const Moment& moment) override {
+    for (const Group& group : moment.groups)
+      for (const Alloc& alloc : group.allocs) active_at_[alloc->id] = moment.now;
+  }
+
   Wrong starting(const Moment& moment, const Process& process) override {
     const Alloc alloc = moment.state.alloc(process.alloc_id);
     const model::Task* const task = alloc == nullptr ? nullptr : spec_of(*alloc).find_task(process.task);
@@ -24,6 +29,7 @@ class Restarts final : public Promise {
     const Runs fresh{moment.now, process.agent_life, alloc->job->version};
     const auto [place, is_first] = runs_.try_emplace({process.alloc_id, process.task}, fresh);
     Runs& runs = place->second;
+    if (is_first && past_.is_inherited(*alloc)) runs.is_plain = false;  // its restart interval began at an unknown time
     if (is_first) return std::nullopt;
     // Stop checking this task after an agent restart or a job update. The agent may not know how the task ended, and
     // the new version may have a different restart policy.
@@ -37,8 +43,9 @@ class Restarts final : public Promise {
 
   void ended(const Moment& moment, const Process& process, bool well) override {
     const auto runs = runs_.find({process.alloc_id, process.task});
+    active_at_[process.alloc_id] = moment.now;
     if (runs == runs_.end()) return;
-    runs->second.ended_at = active_at_[process.alloc_id] = moment.now;
+    runs->second.ended_at = moment.now;
     runs->second.ended_well = well;
     if (process.interrupted) runs->second.is_plain = false;  // the INTERRUPTED rule checks this case
   }
@@ -55,13 +62,11 @@ class Restarts final : public Promise {
   }
 
   void owed(const Moment& moment, Debts& debts) const override {
-    const auto processes = moment.hosts.processes();
-    if (!processes) return;
+    if (!moment.hosts.processes()) return;
     for (const Group& group : moment.groups)
       for (const Alloc& alloc : group.allocs)
         if (is_settled(moment.state, *alloc) && moment.hosts.works(*moment.state.node(alloc->node_id)) &&
-            std::ranges::find(*processes, alloc->id, &Process::alloc_id) == processes->end() &&
-            !may_wait(moment, *alloc))
+            moment.hosts.processes_of(alloc->id).empty() && !may_wait(moment, *alloc))
           debts.push_back(fmt::format("{} is live, but none of its tasks is running", title_of(*alloc)));
   }
 

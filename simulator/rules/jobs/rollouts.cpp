@@ -23,14 +23,15 @@ bool is_all_in_order(const State& state, const Group& group) {
     return std::ranges::count_if(group.allocs, is_well) == group.count() &&
            std::ranges::all_of(group.allocs, [&](const Alloc& alloc) { return alloc->terminal() || is_well(alloc); });
   }
+  std::set<std::string_view> served;
+  for (const Alloc& alloc : group.allocs)
+    if (is_in_order(state, group, *alloc)) served.insert(alloc->node_id);
   bool is_well = true;
   bool runs = false;
   state.nodes("", [&](const Ref<model::Node>& node) {
     if (!node->ready() || may_run_on(*group.job, *group.spec, *node) == false) return true;
     runs = true;
-    is_well = std::ranges::any_of(group.allocs, [&](const Alloc& alloc) {
-      return alloc->node_id == node->id && is_in_order(state, group, *alloc);
-    });
+    is_well = served.contains(node->id);
     return is_well;
   });
   return is_well && runs && std::ranges::all_of(group.allocs, [&](const Alloc& alloc) {

@@ -108,6 +108,12 @@ Group group_in(const State& state, const model::Job& job, const std::string& nam
   return group_named(state, job.namespace_, job.id, name);
 }
 
+Group bare_group_in(const State& state, const model::Allocation& alloc) {
+  Group out{.job = state.job(alloc.namespace_, alloc.job_id), .allocs = {}};
+  if (out.job != nullptr) out.spec = out.job->find_group(alloc.task_group);
+  return out;
+}
+
 bool is_per_node(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
 bool is_batch(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
 

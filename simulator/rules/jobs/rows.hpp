@@ -41,6 +41,9 @@ std::vector<Group> groups_in(const State& state);
 Group group_in(const State& state, const model::Allocation& alloc);
 Group group_in(const State& state, const model::Job& job, const std::string& name);
 
+/// Like group_in(), but without the allocations, so its cost does not grow with the group.
+Group bare_group_in(const State& state, const model::Allocation& alloc);
+
 /// Whether the job runs one allocation per node (system and sysbatch).
 bool is_per_node(const model::Job& job);
 /// Whether the job runs to completion (batch and sysbatch).

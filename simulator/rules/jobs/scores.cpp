@@ -125,7 +125,7 @@ class Choice {
       if (!has_room(outlook_, *alloc_.job, group_, *node)) return true;
       ++with_room;
       can_keep_disk = can_keep_disk || (is_sticky && previous != nullptr && previous->node_id == node->id);
-      return true;
+      return with_room < scores_shown || (is_sticky && previous != nullptr);
     });
     if (is_sticky && previous != nullptr && previous->node_id == alloc_.node_id) return std::nullopt;
     // If the previous allocation was already stopped, the new one may only be waiting for it to exit. It is then not a
@@ -135,7 +135,7 @@ class Choice {
     const std::size_t wanted = std::min({with_room, nodes_to_compare(), scores_shown});
     const std::size_t scored = alloc_.metrics->score_meta_data.size();
     if (scored >= wanted) return std::nullopt;
-    return fmt::format("only {} nodes were scored although {} have capacity", scored, with_room);
+    return fmt::format("only {} nodes were scored although at least {} have capacity", scored, with_room);
   }
 
   std::size_t nodes_to_compare() const {

@@ -57,7 +57,7 @@ class Stops final : public Promise {
 
   bool may_be_stopped(const State& state, const Alloc& alloc) const {
     if (alloc == nullptr) return false;
-    const Group group = group_in(state, *alloc);
+    const Group group = bare_group_in(state, *alloc);
     if (!group.is_wanted() || !is_settled(state, *alloc) || is_abandoned_canary(state, group, *alloc)) return true;
     const bool is_old = !has_version(*alloc, *group.job);
     if (is_old && update_between(*alloc->job, *group.job, alloc->task_group) != Update::in_place) return true;
@@ -65,7 +65,7 @@ class Stops final : public Promise {
     if (!is_per_node(*group.job) && !is_canary(*alloc) && alloc->index() >= group.count()) return true;
     if ((is_old || is_per_node(*group.job)) && may_run_on(*group.job, *group.spec, *state.node(alloc->node_id)) != true)
       return true;
-    return is_surplus(state, group, *alloc);
+    return is_surplus(state, group_in(state, *alloc), *alloc);
   }
 
   bool is_surplus(const State& state, const Group& group, const model::Allocation& alloc) const {

@@ -23,9 +23,10 @@ class SystemJobs final : public Promise {
       if (before != nullptr || !is_per_node(*after->job)) continue;
       const model::Allocation& placed = *after;
       const auto is_beside = [&](const Alloc& other) {
-        return other->id != placed.id && other->node_id == placed.node_id && !other->terminal();
+        return other->id != placed.id && other->namespace_ == placed.namespace_ && other->job_id == placed.job_id &&
+               other->task_group == placed.task_group && !other->terminal();
       };
-      if (std::ranges::any_of(group_in(change.after, placed).allocs, is_beside))
+      if (std::ranges::any_of(Outlook{change.after}.of_node(placed.node_id), is_beside))
         return fmt::format("{} is the second allocation of its group on {}", title_of(placed), placed.node_name);
       const Alloc previous = change.before.alloc(placed.previous_allocation);
       const bool has_run = previous != nullptr && health_of(*previous) == true;
@@ -43,18 +44,20 @@ class SystemJobs final : public Promise {
                            !past_.is_held(moment.state, group) && !is_batch(*group.job);
       const bool is_new = is_batch(*group.job) && group.count() > 0 && group.allocs.empty() &&
                           past_.endings(*group.job, group.spec->name).empty();
+      std::map<std::string_view, const model::Allocation*> by_node;
+      for (const Alloc& alloc : group.allocs)
+        if (!alloc->terminal()) by_node.emplace(alloc->node_id, alloc.get());
       for (const Ref<model::Node>& node : moment.nodes) {
-        const auto there = std::ranges::find_if(
-            group.allocs, [&](const Alloc& alloc) { return alloc->node_id == node->id && !alloc->terminal(); });
-        if (there == group.allocs.end()) {
+        const auto there = by_node.find(node->id);
+        if (there == by_node.end()) {
           const bool is_wanted = is_open || (is_new && node->modify_index < group.job->job_modify_index);
           if (is_wanted && !has_ended_on(group, *node) && has_room(moment.state, *group.job, *group.spec, *node))
             debts.push_back(fmt::format("{} does not run on {}, although that node has enough capacity", group.title(),
                                         node->name));
         } else if (node->ready() && !past_.is_held(moment.state, group) &&
                    (group.count() == 0 ||
-                    (!may_finish(group, **there) && may_run_on(*group.job, *group.spec, *node) == false))) {
-          debts.push_back(fmt::format("{} stays on {}, where it should not run", title_of(**there), node->name));
+                    (!may_finish(group, *there->second) && may_run_on(*group.job, *group.spec, *node) == false))) {
+          debts.push_back(fmt::format("{} stays on {}, where it should not run", title_of(*there->second), node->name));
         }
       }
     }

@@ -35,7 +35,7 @@ class TaskEvents final : public Promise {
       for (const auto& [name, state] : after->task_states) {
         Wrong wrong = judge_order(state);
         if (!wrong) wrong = judge_state(state);
-        if (!wrong) wrong = judge_processes(state, {after->id, name});
+        if (!wrong && !past_.is_inherited(*after)) wrong = judge_processes(state, {after->id, name});
         if (wrong) return fmt::format("task {} of {} {}", name, title_of(*after), *wrong);
       }
     }
@@ -43,14 +43,13 @@ class TaskEvents final : public Promise {
   }
 
   void owed(const Moment& moment, Debts& debts) const override {
-    const auto processes = moment.hosts.processes();
-    if (!processes) return;
+    if (!moment.hosts.processes()) return;
     for (const Group& group : moment.groups)
       for (const Alloc& alloc : group.allocs) {
         if (!is_settled(moment.state, *alloc) || !moment.hosts.works(*moment.state.node(alloc->node_id))) continue;
+        const std::vector<Process> processes = moment.hosts.processes_of(alloc->id);
         for (const model::Task& task : spec_of(*alloc).tasks) {
-          const auto is_own = [&](const Process& one) { return one.alloc_id == alloc->id && one.task == task.name; };
-          const bool runs = std::ranges::any_of(*processes, is_own);
+          const bool runs = std::ranges::count(processes, task.name, &Process::task) > 0;
           const auto state = alloc->task_states.find(task.name);
           const auto lives = lives_.find({alloc->id, task.name});
           if (runs != (state != alloc->task_states.end() && state->second.state == model::TaskRunState::running))

@@ -81,7 +81,7 @@ class Updates final : public Promise {
 
   Wrong judge_version(const Change& change, const model::Allocation& alloc) const {
     const auto is_allowed = [&](const State& state) {
-      const Group group = group_in(state, alloc);
+      const Group group = bare_group_in(state, alloc);
       if (group.spec == nullptr) return false;
       auto deployment = past_.deployment_of(state, *group.job);
       if (deployment == nullptr) deployment = past_.deployment_of(change.after, *group.job);

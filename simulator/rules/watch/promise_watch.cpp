@@ -1,26 +1,39 @@
 #include "simulator/rules/watch/promise_watch.hpp"
 
 #include <algorithm>
+#include <cstdlib>
+#include <iterator>
 
 namespace simulator::checkers {
 namespace {
 
 constexpr core::Duration promise_interval{3'000'000'000};
 
-promises::Terms terms_of(const Scenario& scenario) {
+promises::Terms terms_of(const Cluster& cluster, const Scenario& scenario, std::size_t region) {
   using namespace std::chrono_literals;
-  const auto server = effective_config(true, {&scenario.cluster.config}).server;
+  NodeId first = 0;
+  while (first + 1 < cluster.servers() && cluster.region_of(first) != region) ++first;
+  const auto& server = cluster.plan(first).config->server;
+  const auto ttl_by_rate = std::chrono::duration_cast<core::Duration>(
+      1s * (static_cast<double>(cluster.clients()) / server.max_heartbeats_per_second));
   const auto sets_clocks = [](const auto& entry) { return core::base::holds_alternative<ClockChange>(entry.action); };
   const bool clocks_jump =
       std::ranges::any_of(scenario.timeline, sets_clocks) || std::ranges::any_of(scenario.nemeses, sets_clocks);
   const auto upgrades = [](const auto& entry) { return core::base::holds_alternative<Upgrade>(entry.action); };
   const auto drifted =
       std::chrono::duration_cast<core::Duration>(scenario.clocks.drift.high * (scenario.until + scenario.settle));
+  // Work waits for a queue of computations. If one can outlast the broker's timeout, it is retried without a bound.
+  constexpr int queued_computations = 20;
+  const core::Duration computation = scenario.hosts.compute.quantile(0.99);
+  const core::Duration queue =
+      computation >= 1min ? scenario.until + scenario.settle
+                          : core::Duration(std::chrono::floor<std::chrono::seconds>(queued_computations * computation));
   return {.clock_error = clocks_jump ? core::Duration(1000h) : 1s + 2 * (scenario.clocks.offset + drifted),
           .decision_age = 70s,  // the broker times an evaluation out after a minute
-          .patience = scenario.workload->within,
-          .silence = std::max<core::Duration>(2 * server.min_heartbeat_ttl + server.heartbeat_grace,
-                                              server.failover_heartbeat_ttl),
+          .patience = scenario.workload.value_or(WorkloadPlan{}).within + queue,
+          .silence = std::max<core::Duration>(
+              2 * std::max<core::Duration>(server.min_heartbeat_ttl, ttl_by_rate) + server.heartbeat_grace,
+              server.failover_heartbeat_ttl),
           .collection_interval = server.job_gc_interval,
           .job_threshold = server.job_gc_threshold,
           .eval_threshold = std::min<core::Duration>(server.eval_gc_threshold, server.batch_eval_gc_threshold),
@@ -29,22 +42,51 @@ promises::Terms terms_of(const Scenario& scenario) {
                                std::ranges::any_of(scenario.nemeses, upgrades)};
 }
 
+std::string percent_decoded(std::string text) {
+  for (std::size_t at = text.find('%'); at != std::string::npos && at + 2 < text.size(); at = text.find('%', at + 1))
+    text.replace(at, 3, 1, static_cast<char>(std::strtol(text.substr(at + 1, 2).c_str(), nullptr, 16)));
+  return text;
+}
+
 }  // namespace
 
 PromiseWatch::PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults, std::size_t region)
-    : cluster_(cluster), faults_(faults), region_(region), promises_(terms_of(scenario), *this) {}
+    : cluster_(cluster), faults_(faults), region_(region), promises_(terms_of(cluster, scenario, region), *this) {}
 
-core::WallTime PromiseWatch::wall() const { return {io_sim::world_began_unix_ns + cluster_.world().now().ns}; }
+core::WallTime PromiseWatch::wall() const {
+  return {io_sim::world_began_unix_ns + cluster_.world().now().ns + wall_offset_.count()};
+}
 
 void PromiseWatch::committed(const Commit& commit) {
-  if (cluster_.region_of(commit.sight.node) == region_)
-    promises_.committed(wall(), commit.entry.index.value, *commit.command);
+  if (cluster_.region_of(commit.sight.node) != region_) return;
+  core::server::PureResults* const shared = cluster_.pure_results();
+  if (shared == nullptr) return promises_.committed(wall(), commit.entry.index.value, *commit.command);
+  // Apply the entry as a server does, so that the work and the rows are shared with the servers.
+  const auto decoded = shared->decode(commit.entry, 0);
+  core::state::State state = promises_.state();
+  if (decoded->level.level > 1) state.raise_level(decoded->level);
+  const core::state::Applied result = shared->apply(state, origin_, commit.entry.index.value, decoded->command);
+  promises_.applied(wall(), *commit.command, result, std::move(state));
+}
+
+// Rules look a request up by its path and at most one parameter, so each parameter is recorded separately.
+void PromiseWatch::asked(const std::string& target) {
+  std::size_t at = target.find('?');
+  const std::string path = percent_decoded(target.substr(0, at));
+  promises_.past().asked(wall(), path);
+  while (at != std::string::npos) {
+    const std::size_t from = at + 1;
+    at = target.find('&', from);
+    const std::string parameter = target.substr(from, at - from);
+    promises_.past().asked(wall(), path + '?' + parameter);
+    promises_.past().asked(wall(), path + '?' + parameter.substr(0, parameter.find('=')));
+  }
 }
 
 void PromiseWatch::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
   if (const auto* const request = core::base::get_if<core::world::ApiRequested>(&event);
       request && request->method != "GET")
-    promises_.past().asked(wall(), request->target);
+    asked(request->target);
   if (core::base::holds_alternative<core::world::Signalled>(event) && !cluster_.is_server(node))
     promises_.past().leaving(cluster_.agent(node)->client()->node().id);
 }
@@ -54,10 +96,17 @@ promises::Process PromiseWatch::process_of(NodeId node, const core::world::TaskK
 }
 
 void PromiseWatch::launching(NodeId node, TrueTime, const io_sim::Launch& launch) {
+  used_hosts_.insert(node);
+  alloc_hosts_.emplace(launch.key.alloc_id, node);
   promises_.starting(wall(), process_of(node, launch.key));
 }
 
 void PromiseWatch::signalled(NodeId node, TrueTime, const core::world::TaskKey& key, std::int32_t signal) {
+  // A client that finds its node ID in use by another machine takes a new ID, and stops that node's tasks.
+  const promises::Alloc stored = promises_.state().alloc(key.alloc_id);
+  if (stored != nullptr && cluster_.agent(node) != nullptr &&
+      cluster_.agent(node)->client()->node().id != stored->node_id)
+    return;
   promises_.signalled(wall(), process_of(node, key), signal);
 }
 
@@ -78,18 +127,53 @@ bool PromiseWatch::works(const core::model::Node& node) const {
 
 std::optional<std::vector<promises::Process>> PromiseWatch::processes() const {
   std::vector<promises::Process> out;
-  for (auto node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node)
-    for (const auto& [key, task] : cluster_.world().host(node).tasks())
-      if (!task.ended) out.emplace_back(process_of(node, key)).cores = task.cores;
+  for (const NodeId host : used_hosts_) std::ranges::move(processes_on(host), std::back_inserter(out));
   return out;
 }
 
-void PromiseWatch::look() {
-  io_sim::World& world = cluster_.world();
+std::vector<promises::Process> PromiseWatch::processes_on(std::uint32_t host) const {
+  std::vector<promises::Process> out;
+  for (const auto& [key, task] : cluster_.world().host(host).tasks())
+    if (!task.ended) out.emplace_back(process_of(host, key)).cores = task.cores;
+  return out;
+}
+
+std::vector<promises::Process> PromiseWatch::processes_of(const std::string& alloc_id) const {
+  std::vector<promises::Process> out;
+  for (auto one = alloc_hosts_.lower_bound({alloc_id, 0}); one != alloc_hosts_.end() && one->first == alloc_id; ++one) {
+    const auto& tasks = cluster_.world().host(one->second).tasks();
+    for (auto task = tasks.lower_bound({alloc_id, ""}); task != tasks.end() && task->first.alloc_id == alloc_id; ++task)
+      if (!task->second.ended) out.emplace_back(process_of(one->second, task->first)).cores = task->second.cores;
+  }
+  return out;
+}
+
+std::optional<promises::Hosts::Leader> PromiseWatch::leader() const {
+  if (!leader_ || cluster_.world().is_paused(leader_->first)) return std::nullopt;
+  return Leader{leader_->second.value, cluster_.world().clock_reading(leader_->first).wall};
+}
+
+// Whether there was no fault and no leader change since the last call.
+bool PromiseWatch::has_stayed_calm() {
   const auto before = std::exchange(leader_, std::nullopt);
-  if (const auto leader = cluster_.established_leader(region_))
-    leader_.emplace(*leader, cluster_.server(*leader)->raft()->term());
-  promises_.look(wall(), leader_ && leader_ == before && !faults_.felt(world.now()));
+  if (const auto node = cluster_.established_leader(region_))
+    leader_.emplace(*node, cluster_.server(*node)->raft()->term());
+  return leader_ && leader_ == before && !faults_.felt(cluster_.world().now());
+}
+
+// A visit to all rows costs more in a larger cluster, so it is made less often there.
+void PromiseWatch::look() {
+  constexpr std::size_t clients_per_interval = 20;
+  constexpr std::size_t max_intervals = 10;
+  const auto intervals = static_cast<std::int64_t>(std::min(cluster_.clients() / clients_per_interval, max_intervals));
+  promises_.look_sparsely(wall(), has_stayed_calm(), promise_interval * intervals);
+}
+
+std::vector<Violation> PromiseWatch::pending() {
+  promises_.look(wall(), has_stayed_calm());
+  std::vector<Violation> out;
+  for (const auto& [name, what] : promises_.debts()) out.push_back({name, cluster_.world().now(), what});
+  return out;
 }
 
 void PromiseWatch::begin() {

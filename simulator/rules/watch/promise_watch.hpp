@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -22,6 +24,10 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   void begin();
   /// Runs the periodic checks.
   void look();
+  /// Runs the liveness checks now, and returns the pending work.
+  std::vector<Violation> pending();
+  /// Call if the agents' wall clocks were set to another date.
+  void set_wall(core::WallTime now) { wall_offset_ += now - wall(); }
   /// Call for each committed command. `commit.command` must not be null.
   void committed(const Commit& commit);
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
@@ -36,12 +42,21 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
  private:
   bool works(const core::model::Node& node) const override;
   std::optional<std::vector<promises::Process>> processes() const override;
+  std::vector<promises::Process> processes_on(std::uint32_t host) const override;
+  std::vector<promises::Process> processes_of(const std::string& alloc_id) const override;
+  std::optional<Leader> leader() const override;
+  void asked(const std::string& target);
+  bool has_stayed_calm();
   promises::Process process_of(NodeId node, const core::world::TaskKey& key) const;
 
   Cluster& cluster_;
   const FaultTimes& faults_;
   const std::size_t region_;
   promises::Promises promises_;
+  core::Duration wall_offset_{};
+  core::server::Origin origin_ = core::server::empty_origin;   // of the state in `promises_`
+  std::set<NodeId> used_hosts_;                                // those that have started a task
+  std::set<std::pair<std::string, NodeId>> alloc_hosts_;       // the same, by allocation ID
   std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // the leader and its term at the last check
 };
 

@@ -40,8 +40,8 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
   };
   for (std::size_t region = 0; region < cluster.regions().size(); ++region) {
     of_regions_.push_back(make(Scope::region, region));
-    if (scenario.workload && region == 0)
-      jobs_.push_back(std::make_unique<PromiseWatch>(cluster, scenario, faults, region));
+
+    jobs_.push_back(std::make_unique<PromiseWatch>(cluster, scenario, faults, region));
   }
   of_all_ = make(Scope::cluster, 0);
   look_at_jobs();
@@ -152,7 +152,6 @@ void Watch::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
   const auto* const alloc = agent == nullptr ? nullptr : agent->client()->alloc(launch.key.alloc_id);
   ask(Hook::task_launching, &Rule::task_launching, TaskLaunch{node, at, cluster_, launch, alloc}, node);
   const std::size_t region = cluster_.region_of(node);
-  if (region >= jobs_.size()) return;
   jobs(region).launching(node, at, launch);
   note_job_rules(node, region);
 }
@@ -162,7 +161,6 @@ void Watch::signalled(NodeId node, TrueTime at, const core::world::TaskKey& key,
   if (const auto task = tasks.find(key); task != tasks.end()) event_points_.signalled(task->second, signal);
   ask(Hook::task_signalled, &Rule::task_signalled, TaskSignal{node, at, key}, node);
   const std::size_t region = cluster_.region_of(node);
-  if (region >= jobs_.size()) return;
   jobs(region).signalled(node, at, key, signal);
   note_job_rules(node, region);
 }
@@ -172,7 +170,6 @@ void Watch::task_ended(NodeId node, TrueTime at, const io_sim::HostTask& task) {
   const std::size_t region = cluster_.region_of(node);
   for (RuleSet* rules : {&of_regions_[region], &of_all_})
     rules->visit(Hook::task_ended, [&](std::string_view, Rule& rule) { rule.task_ended({node, task}); });
-  if (region >= jobs_.size()) return;
   jobs(region).task_ended(node, at, task);
 }
 
@@ -201,7 +198,6 @@ void Watch::committed(const Commit& seen) {
   ask(Hook::committed, &Rule::committed, commit, seen.sight.node);
   if (commit.command == nullptr) return;
   if (on_command) on_command(commit);
-  if (region >= jobs_.size()) return;
   jobs(region).committed(commit);
   note_job_rules(seen.sight.node, region);
 }

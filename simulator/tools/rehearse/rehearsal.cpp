@@ -13,6 +13,7 @@
 #include "core/state/restore.hpp"
 #include "simulator/drive/faults/director.hpp"
 #include "simulator/report/page.hpp"
+#include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/tools/commands/reporting.hpp"
 
 namespace simulator::rehearse {
@@ -150,6 +151,7 @@ std::string Rehearsal::start_agents() {
     ops.emplace_back(core::world::SyncDirectory{store.directory()});
     world_.disk(node).carry_out(ops);
   }
+  watch_.jobs().set_wall(replica_.taken);
   cluster_.start_all();
   const auto is_complete = [&] {
     const auto leader = cluster_.established_leader();

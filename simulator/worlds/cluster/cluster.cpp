@@ -70,7 +70,8 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
   }
   std::size_t fewest_servers = servers_;
   for (const std::vector<std::string>& founders : founders_) fewest_servers = std::min(fewest_servers, founders.size());
-  if (remembers) pure_results_ = std::make_unique<RememberedResults>(fewest_servers);
+  // The job rules apply each entry too.
+  if (remembers) pure_results_ = std::make_unique<RememberedResults>(fewest_servers + 1);
 }
 
 void Cluster::set_clock(NodeId node, io_sim::Stream chance) {

@@ -1,0 +1,66 @@
+// Rebuilds the history (past.hpp) from a restored state.
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "simulator/rules/jobs/promise.hpp"
+
+namespace simulator::promises {
+
+void Past::restart(WallTime now, const State& replaced, const State& restored) {
+  restored_at_ = restored.index();
+  ++disturbances_;
+  endings_.clear();
+  silent_since_.clear();
+  // A collected deployment still counts if it belongs to a restored job that has no other.
+  std::erase_if(collected_, [&](const Collected& gone) {
+    return restored.latest_deployment(gone.deployment->namespace_, gone.deployment->job_id) != nullptr;
+  });
+  restored.nodes("", [&](const Ref<model::Node>& node) {
+    if (node->status != model::NodeStatus::ready)
+      silent_since_[node->id] = WallTime{0} + std::chrono::seconds(node->status_updated_at);
+    if (node->scheduling_eligibility == model::Eligibility::ineligible)
+      asked(now, "/v1/node/" + node->id + "/eligibility");
+    return true;
+  });
+  for (const Group& group : groups_in(restored)) {
+    if (group.is_wanted()) infer_endings(restored, group);
+    for (const Alloc& alloc : group.allocs) {
+      const Alloc newer = replaced.alloc(alloc->id);
+      const bool is_undone = newer == nullptr ? replaced.table_index(core::state::Table::allocs) > 0
+                                              : newer->terminal() || !has_version(*newer, *alloc->job);
+      if (is_undone && !alloc->terminal()) rewound_.insert(alloc->id);
+    }
+  }
+}
+
+void Past::infer_endings(const State& state, const Group& group) {
+  const model::Job& job = *group.job;
+  std::map<std::string, Alloc> newest;  // keyed by place_of()
+  for (const Alloc& alloc : group.allocs)
+    if (Alloc& known = newest[place_of(*alloc)]; known == nullptr || known->create_index < alloc->create_index)
+      known = alloc;
+  const std::deque<EarlierState> none;
+  Change ends{{}, state, state, none};
+  for (const auto& [place, alloc] : newest) {
+    if (!alloc->terminal()) continue;
+    model::Allocation running = *alloc;
+    running.desired_status = model::DesiredStatus::run;
+    running.client_status = model::ClientStatus::running;
+    ends.allocs.push_back({std::make_shared<const model::Allocation>(std::move(running)), alloc});
+  }
+  take(ends);
+  // An instance without an allocation may have ended and been collected before the snapshot.
+  const auto note_if_empty = [&](const std::string& place) {
+    if (!newest.contains(place))
+      endings_[{job.create_index, group.spec->name}][place] = {Ending::How::interrupted, job.version, state.index()};
+    return true;
+  };
+  if (is_per_node(job))
+    state.nodes("", [&](const Ref<model::Node>& node) { return note_if_empty(node->id); });
+  else
+    for (std::int64_t index = 0; index < group.count(); ++index)
+      note_if_empty(fmt::format("{}.{}[{}]", job.id, group.spec->name, index));
+}
+
+}  // namespace simulator::promises
