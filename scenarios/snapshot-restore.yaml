@@ -3,7 +3,7 @@ name: snapshot-restore
 about: >
   hashicorp/raft's Restore replaces the leader's state and then sends followers a snapshot, so the leader may crash in
   between. Here the restored state goes through the log. All servers apply it at the same index or none does
-  (STATEHASH), and no decision based on the old state is applied to the new one (CAP, ORPHAN, COUNT).
+  (STATEHASH), and no decision based on the old state is applied to the new one (PLACE, ORPHAN, COUNT).
 cluster:
   servers: 3
   clients: 3

@@ -1,4 +1,4 @@
-// Whether allocations fit a node: the rule that the plan applier and the simulator's CAP checker share.
+// Whether allocations fit a node: the rule of the plan applier.
 //
 // An allocation that was told to stop is "stopping" until its client reports its end, or it is lost. It holds its
 // processor time, memory, disk, ports and cores until then. Only the plan that stops it may give them to another

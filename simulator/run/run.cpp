@@ -17,9 +17,9 @@
 #include "simulator/report/narrator.hpp"
 #include "simulator/report/recorder.hpp"
 #include "simulator/report/trace.hpp"
-#include "simulator/rules/cluster/unplaced.hpp"
 #include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/run/scripts.hpp"
+#include "simulator/run/unplaced.hpp"
 #include "simulator/scenario/swarm.hpp"
 
 namespace simulator {

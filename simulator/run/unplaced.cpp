@@ -1,4 +1,4 @@
-#include "simulator/rules/cluster/unplaced.hpp"
+#include "simulator/run/unplaced.hpp"
 
 #include <algorithm>
 #include <set>

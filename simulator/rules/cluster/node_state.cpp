@@ -7,8 +7,7 @@
 
 namespace simulator::checkers {
 
-NodeState::NodeState(const Cluster& cluster, std::size_t region, const core::server::HeartbeatConfig& heartbeats)
-    : region_(region) {
+NodeState::NodeState(const Cluster& cluster, std::size_t region, const Heartbeats& heartbeats) : region_(region) {
   for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node)
     if (cluster.region_of(node) == region) clients_.push_back({node, Client::Is::unknown, {}});
   const core::Duration by_rate{

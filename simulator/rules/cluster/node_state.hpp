@@ -4,7 +4,6 @@
 
 #include <vector>
 
-#include "core/server/leader/heartbeats.hpp"
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/health.hpp"
 
@@ -12,8 +11,21 @@ namespace simulator::checkers {
 
 class NodeState final : public Checker {
  public:
-  /// Of one region. `heartbeats`: as its servers are configured.
-  NodeState(const Cluster& cluster, std::size_t region, const core::server::HeartbeatConfig& heartbeats);
+  /// The servers' heartbeat settings.
+  struct Heartbeats {
+    core::Duration min_ttl = std::chrono::seconds(10);
+    core::Duration grace = std::chrono::seconds(10);
+    core::Duration failover_ttl = std::chrono::minutes(5);
+    double max_per_second = 50;
+  };
+
+  /// Checks one region.
+  NodeState(const Cluster& cluster, std::size_t region, const Heartbeats& heartbeats);
+  /// Accepts any struct with the same fields, such as the server's own.
+  template <class Settings>
+  NodeState(const Cluster& cluster, std::size_t region, const Settings& settings)
+      : NodeState(cluster, region,
+                  Heartbeats{settings.min_ttl, settings.grace, settings.failover_ttl, settings.max_per_second}) {}
   std::string_view invariant() const override { return "NODESTATE"; }
   std::optional<std::string> committed(const Commit& commit) override;
   std::optional<std::string> at_intervals(const Round& round) override;

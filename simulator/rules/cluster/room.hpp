@@ -1,4 +1,4 @@
-// Whether there is room for what waits for it: the scheduler is asked.
+// Decides whether a blocked evaluation has work to do, without the scheduler.
 #pragma once
 
 #include "core/base/time.hpp"
@@ -7,7 +7,7 @@
 
 namespace simulator::checkers {
 
-/// Would the scheduler place anything, if it looked at the evaluation now?
+/// Whether the evaluation's job certainly lacks an allocation that certainly fits on some node.
 bool would_be_placed(const core::state::State& state, const core::model::Evaluation& eval, core::WallTime now);
 
 }  // namespace simulator::checkers

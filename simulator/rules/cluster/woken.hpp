@@ -1,5 +1,5 @@
 // EVALEND, while the run goes on: an evaluation that waits for room is woken when there is some. Where a leader has
-// nothing left to do, and an evaluation is blocked that the scheduler would find room for, nobody will look at it again
+// nothing left to do, and an evaluation is blocked whose job has room, nobody will look at it again
 // before something else happens.
 #pragma once
 
@@ -22,7 +22,7 @@ class Woken final : public Checker {
   static constexpr core::Duration patience{1'500'000'000};
   /// The same for those whose plans were refused too often: they are looked at again once a minute.
   static constexpr core::Duration refused_patience{150'000'000'000};
-  static constexpr std::size_t max_looked_at = 16;  // each look asks the scheduler
+  static constexpr std::size_t max_looked_at = 16;  // each look may visit all nodes
 
  private:
   std::size_t region_;

@@ -4,6 +4,7 @@
 // either finishes or waits for an operator.
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -39,6 +40,23 @@ class Deployments final : public Promise {
     return std::nullopt;
   }
 
+  // A leader fails a stalled deployment by its own clock, whatever faults the other machines have.
+  Wrong looked(const Moment& moment) override {
+    constexpr Duration time_to_fail = 30s;
+    const auto leader = moment.hosts.leader();
+    auto before = std::exchange(late_since_, {});
+    if (!leader) return std::nullopt;
+    if (std::exchange(term_, leader->term) != leader->term) before.clear();
+    for (const auto& [id, progress_at] : progress_at_) {
+      const auto deployment = moment.state.deployment(id);
+      if (!is_late(moment.state, *deployment, leader->clock)) continue;
+      const WallTime since = late_since_[id] = before.try_emplace(id, moment.now).first->second;
+      if (moment.now - since >= time_to_fail)
+        return name_of(*deployment) + " has missed its progress deadline, but the leader does not fail it";
+    }
+    return std::nullopt;
+  }
+
   void owed(const Moment& moment, Debts& debts) const override {
     for (const auto& [id, progress_at] : progress_at_) {
       const auto deployment = moment.state.deployment(id);
@@ -51,6 +69,14 @@ class Deployments final : public Promise {
  private:
   static std::string name_of(const model::Deployment& deployment) {
     return fmt::format("the deployment of version {} of job {}", deployment.job_version, deployment.job_id);
+  }
+
+  static bool is_late(const State& state, const model::Deployment& deployment, WallTime now) {
+    if (!deployment.active() || deployment.status == Status::paused || is_superseded(state, deployment)) return false;
+    return std::ranges::any_of(deployment.task_groups, [&](const auto& entry) {
+      const model::DeploymentState& group = entry.second;
+      return !group.is_done() && group.require_progress_by.is_set() && group.require_progress_by <= now;
+    });
   }
 
   static bool has_progressed(const model::Deployment& before, const model::Deployment& after) {
@@ -173,6 +199,8 @@ class Deployments final : public Promise {
   }
 
   std::map<std::string, WallTime> progress_at_;  // time of each deployment's last progress, keyed by deployment ID
+  std::map<std::string, WallTime> late_since_;   // when each was first seen past its deadline in `term_`
+  std::uint64_t term_ = 0;
 };
 
 }  // namespace

@@ -1,10 +1,11 @@
 // DRAIN: before its deadline, a drain migrates `migrate.max_parallel` service allocations at a time, lets batch jobs
-// finish and stops system jobs last. It completes when the node is empty, and stops all remaining allocations at the
-// deadline. A node's eligibility matches what operators requested.
+// finish and stops system jobs last. It stops no service that has no replacement. It completes when the node is empty,
+// and stops all remaining allocations at the deadline. A node's eligibility matches what operators requested.
 #include <algorithm>
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -27,6 +28,10 @@ class Drains final : public Promise {
       };
       if (!change.was_right(may_move)) return fmt::format("{} is marked for migration {}", title_of(alloc), *wrong);
     }
+    for (const auto& [before, after] : change.allocs)
+      if (before != nullptr && after != nullptr && !before->terminal() && is_dropped(change, *after))
+        return fmt::format("the drain of {} stops {} before the deadline without a replacement", after->node_name,
+                           title_of(*after));
     for (const auto& [before, after] : change.nodes)
       if (before != nullptr && after != nullptr)
         if (const Wrong wrong = judge_node(change, *before, *after)) return fmt::format("{} {}", after->name, *wrong);
@@ -60,6 +65,35 @@ class Drains final : public Promise {
       return true;
     });
     return out;
+  }
+
+  // Whether a drain stops the allocation early although it could have waited for capacity on another node. Canaries are
+  // exempt, because they are not part of the group's count.
+  static bool is_dropped(const Change& change, const model::Allocation& alloc) {
+    if (alloc.desired_description != "alloc is being migrated" || is_canary(alloc) || is_per_node(*alloc.job))
+      return false;
+    const auto replaces = [&](const Edit<model::Allocation>& edit) {
+      return edit.before == nullptr &&
+             (edit.after->previous_allocation == alloc.id || edit.after->node_id == alloc.node_id);
+    };
+    return std::ranges::none_of(change.allocs, replaces) && !change.was_right([&](const State& state) {
+      const auto node = state.node(alloc.node_id);
+      return node == nullptr || !node->drain_strategy || node->drain_strategy->is_over(WallTime{alloc.modify_time}) ||
+             !has_other_node(state, alloc);
+    });
+  }
+
+  // Whether another node could run the allocation if it had the capacity.
+  static bool has_other_node(const State& state, const model::Allocation& alloc) {
+    const Group group = bare_group_in(state, alloc);
+    if (group.spec == nullptr || wants_distinct(*group.job, *group.spec)) return false;
+    bool found = false;
+    state.nodes("", [&](const Ref<model::Node>& other) {
+      found = other->ready() && may_run_on(*group.job, *group.spec, *other) != false &&
+              may_run_on(*alloc.job, spec_of(alloc), *other) != false;
+      return !found;
+    });
+    return found;
   }
 
   Wrong judge_move(const Change& change, const State& state, const model::Allocation& alloc) const {

@@ -16,12 +16,7 @@ class Garbage final : public Promise {
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.allocs) {
       if (after != nullptr) continue;
-      const std::string& id = before->id;
-      const auto has_ended = [&](const State& state) {
-        const Alloc then = state.alloc(id);
-        return then != nullptr && (then->client_terminal() || (then->terminal() && !is_on_ready_node(state, *then)));
-      };
-      if (!change.was_right(has_ended))
+      if (!before->client_terminal())
         return fmt::format("{} is garbage collected before it has ended", title_of(*before));
       if (is_early(change.now, end_of(*before), std::min(terms_.eval_threshold, terms_.job_threshold)))
         return fmt::format("{} is garbage collected before its GC threshold has elapsed", title_of(*before));
@@ -33,6 +28,11 @@ class Garbage final : public Promise {
       if (is_early(change.now, WallTime{before->submit_time}, terms_.job_threshold))
         return fmt::format("job {} is garbage collected before the job GC threshold has elapsed", before->id);
     }
+    // While the broker is paused, an operator may delete any evaluation.
+    for (const auto& [before, after] : change.evals)
+      if (after == nullptr && !before->terminal() && !change.before.scheduler_config().pause_eval_broker)
+        return fmt::format("evaluation {} of job {} is garbage collected before it has finished", before->id,
+                           before->job_id);
     for (const auto& [before, after] : change.deployments)
       if (after == nullptr && before->active() && change.after.job(before->namespace_, before->job_id) != nullptr)
         return fmt::format("a deployment of job {} is garbage collected while it is running", before->job_id);

@@ -86,8 +86,11 @@ class Launches final : public Promise {
   }
 
   Wrong judge_launch(const Change& change, const model::Job& child) {
-    if (past_.was_asked("/v1/job/" + child.parent_id + "/periodic/force")) return std::nullopt;
-    if (!launched_.emplace(child.namespace_, child.id).second) return "a second time";
+    const std::string force = "/v1/job/" + child.parent_id + "/periodic/force";
+    const auto forced = past_.last_asked(force);
+    const bool is_new = launched_.emplace(child.namespace_, child.id).second;
+    if (!is_new && (!forced || is_over(change.now, *forced, terms_.decision_age))) return "a second time";
+    if (past_.was_asked(force)) return std::nullopt;
     Wrong wrong;
     const auto may_launch = [&](const State& state) {
       const auto parent = state.job(child.namespace_, child.parent_id);

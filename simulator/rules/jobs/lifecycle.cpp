@@ -87,10 +87,6 @@ class Lifecycle final : public Promise {
     std::optional<WallTime> stopped_at{};  // when the servers marked the running allocation to stop
   };
 
-  static bool has_hook(const model::Task& task, std::string_view hook) {
-    return task.lifecycle && task.lifecycle->hook == hook;
-  }
-
   bool has_started(const model::Allocation& alloc, const Seen& seen, const model::Task& task) const {
     const auto state = alloc.task_states.find(task.name);
     return seen.started.contains(task.name) ||

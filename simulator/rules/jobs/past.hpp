@@ -37,6 +37,8 @@ class Past {
   void asked(WallTime now, std::string_view target);
   /// Records that the request sent at time `sent` succeeded with status 200.
   void granted(WallTime sent, std::string_view target);
+  /// Makes was_asked() true for every target, for an owner that cannot see requests.
+  void assume_all_requests() { assumes_requests_ = true; }
   /// Records that the node's agent was asked to leave.
   void leaving(const std::string& node_id) { asked_[leave_of(node_id)] = WallTime{0}; }
   void take(const Change& change);
@@ -49,7 +51,7 @@ class Past {
 
   /// Returns when the last request for `target` was sent. `target` is a path, with or without a query string.
   std::optional<WallTime> last_asked(const std::string& target) const;
-  bool was_asked(const std::string& target) const { return asked_.contains(target); }
+  bool was_asked(const std::string& target) const { return assumes_requests_ || asked_.contains(target); }
   bool has_left(const std::string& node_id) const { return asked_.contains(leave_of(node_id)); }
   /// When the last successful (200) request for this target was sent.
   std::optional<WallTime> last_granted(const std::string& target) const;
@@ -76,6 +78,7 @@ class Past {
 
   std::uint64_t restored_at_ = 0;  // index of the last restored state
   std::set<std::string> rewound_;
+  bool assumes_requests_ = false;
   std::map<std::string, WallTime> asked_;
   std::map<std::string, WallTime> granted_;
   std::uint64_t disturbances_ = 0;

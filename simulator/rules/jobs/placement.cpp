@@ -1,5 +1,6 @@
 // PLACE: an allocation is placed only if its job needs it, and only on a ready, eligible node that meets its
-// constraints and has enough capacity.
+// constraints and has enough capacity beside the allocations that are still stopping. A node never shrinks below what
+// its allocations need.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -20,6 +21,13 @@ class Placement final : public Promise {
       if (before == nullptr)
         if (const Wrong wrong = judge(change, *after))
           return fmt::format("{} is placed on {}, {}", title_of(*after), after->node_name, *wrong);
+    for (const auto& [before, after] : change.nodes) {
+      if (after == nullptr || (before != nullptr && capacity_of(*before).is_within(capacity_of(*after)))) continue;
+      Allocs live = Outlook{change.after}.of_node(after->id);
+      std::erase_if(live, [](const Alloc& alloc) { return alloc->terminal(); });
+      if (const Wrong wrong = overcommitment(*after, live))
+        return fmt::format("{} registers, and its {}", after->name, *wrong);
+    }
     return std::nullopt;
   }
 
@@ -39,7 +47,9 @@ class Placement final : public Promise {
       return "which does not meet its constraints";
     if (wants_distinct(*alloc.job, group) && !is_per_node(*alloc.job) && is_not_distinct(change.after, alloc))
       return "which violates distinct_hosts or distinct_property";
-    return overcommitment(change.after, alloc);
+    const auto node = change.after.node(alloc.node_id);
+    const Wrong excess = node == nullptr ? Wrong() : overcommitment(*node, holders_on(change, node->id));
+    return excess ? Wrong("where " + *excess) : Wrong();
   }
 
   static bool is_not_distinct(const State& state, const model::Allocation& alloc) {
@@ -51,20 +61,6 @@ class Placement final : public Promise {
       return other->create_index == alloc.create_index && !has_version(*other, *alloc.job);
     });
     return node != nullptr && breaks_distinct(state, *alloc.job, spec_of(alloc), *node, others);
-  }
-
-  static Wrong overcommitment(const State& state, const model::Allocation& alloc) {
-    const auto node = state.node(alloc.node_id);
-    if (node == nullptr) return std::nullopt;
-    Amount needed;
-    for (const Alloc& other : Outlook{state}.of_node(node->id))
-      if (!other->terminal()) needed += needs_of(spec_of(*other), *node);
-    const Amount maximum = capacity_of(*node);
-    if (needed.is_within(maximum)) return std::nullopt;
-    return fmt::format(
-        "where allocations now need {} MHz of CPU, {} MB of memory and {} MB of disk, but the capacity is {} MHz, {} "
-        "MB and {} MB",
-        needed.cpu_mhz, needed.memory_mb, needed.disk_mb, maximum.cpu_mhz, maximum.memory_mb, maximum.disk_mb);
   }
 };
 

@@ -40,6 +40,8 @@ class Promises {
   void committed(WallTime now, std::uint64_t log_index, const core::state::Command& command);
   /// Like committed(), for an owner that has already applied the command. `state` is the resulting state.
   void applied(WallTime now, const core::state::Command& command, const core::state::Applied& result, State state);
+  /// Starts every rule again from this state. applied() calls it after a snapshot restore.
+  void restart(WallTime now, State restored);
   /// Returns the history, in which the caller records operator requests.
   Past& past() { return past_; }
   void starting(WallTime now, const Process& process);
@@ -64,7 +66,6 @@ class Promises {
   void ask_all(checkers::Hook hook, const Ask& ask);
   void make_rules();
   void list_rows();
-  void restart(WallTime now, State restored);
 
   const Terms terms_;
   const Hosts& hosts_;

@@ -160,6 +160,27 @@ Allocs Outlook::of_job(const model::Job& job) const {
   return out;
 }
 
+Allocs holders_on(const Change& change, const std::string& node_id) {
+  Allocs out = Outlook{change.after}.of_node(node_id);
+  std::erase_if(out, [&](const Alloc& alloc) {
+    return alloc->server_terminal() &&
+           (alloc->modify_index > change.before.index() ||
+            std::ranges::count(alloc->alloc_states, "lost", &model::AllocStateChange::value) > 0);
+  });
+  return out;
+}
+
+Wrong overcommitment(const model::Node& node, const Allocs& allocs) {
+  Amount needed;
+  for (const Alloc& alloc : allocs) needed += needs_of(spec_of(*alloc), node);
+  const Amount maximum = capacity_of(node);
+  if (needed.is_within(maximum)) return std::nullopt;
+  return fmt::format(
+      "allocations now need {} MHz of CPU, {} MB of memory and {} MB of disk, but the capacity is {} MHz, {} "
+      "MB and {} MB",
+      needed.cpu_mhz, needed.memory_mb, needed.disk_mb, maximum.cpu_mhz, maximum.memory_mb, maximum.disk_mb);
+}
+
 bool has_room(const Outlook& outlook, const model::Job& job, const model::TaskGroup& group, const model::Node& node) {
   if (!node.ready() || !has_plain_needs(group) || may_run_on(job, group, node) != true) return false;
   const Allocs others = outlook.of_node(node.id);

@@ -45,6 +45,12 @@ struct Outlook {
   Allocs of_job(const model::Job& job) const;
 };
 
+/// Returns the allocations whose resources the change must not give away: those that should run, and those that an
+/// earlier change stopped and whose tasks have not ended. An allocation that was lost holds nothing.
+Allocs holders_on(const Change& change, const std::string& node_id);
+/// Describes how the allocations exceed the node's CPU, memory or disk. Returns nullopt if they fit.
+Wrong overcommitment(const model::Node& node, const Allocs& allocs);
+
 /// Whether another allocation of the group certainly fits on the node, even if stopping allocations keep their
 /// resources.
 bool has_room(const Outlook& outlook, const model::Job& job, const model::TaskGroup& group, const model::Node& node);

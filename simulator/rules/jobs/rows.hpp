@@ -49,6 +49,10 @@ bool is_per_node(const model::Job& job);
 /// Whether the job runs to completion (batch and sysbatch).
 bool is_batch(const model::Job& job);
 
+inline bool has_hook(const model::Task& task, std::string_view hook) {
+  return task.lifecycle && task.lifecycle->hook == hook;
+}
+
 /// The group as it was when the allocation was placed or last updated.
 const model::TaskGroup& spec_of(const model::Allocation& alloc);
 /// Whether the allocation should be running, is not terminal and is not disconnected.

@@ -1,8 +1,10 @@
 // UPDATE: a new version replaces at most `max_parallel` allocations at a time, none before its canaries are promoted,
 // and none while its deployment is paused or failed. Until promotion, replacements for failures use the old version. An
-// update that is not blocked reaches every allocation.
+// update that is not blocked reaches every allocation. It stops no healthy allocation while `max_parallel` others are
+// not healthy.
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -38,7 +40,7 @@ class Updates final : public Promise {
       if (!change.was_right(is_allowed))
         return fmt::format("{} replaces an allocation of an older version {}", title_of(*entry.second.front()), *wrong);
     }
-    return std::nullopt;
+    return judge_stops(change);
   }
 
   void owed(const Moment& moment, Debts& debts) const override {
@@ -58,6 +60,52 @@ class Updates final : public Promise {
   }
 
  private:
+  static bool is_stopped_for_update(const model::Allocation& alloc) {
+    return alloc.desired_description == "alloc is being updated due to job update";
+  }
+
+  static Wrong judge_stops(const Change& change) {
+    std::set<std::string_view> judged;
+    for (const Edit<model::Allocation>& edit : change.allocs) {
+      if (edit.before == nullptr || edit.after == nullptr || edit.before->server_terminal() ||
+          !is_stopped_for_update(*edit.after) || !judged.insert(edit.after->task_group).second)
+        continue;
+      const auto judge = [&](const State& state) {
+        return judge_availability(change, state, group_in(state, *edit.after));
+      };
+      if (!change.was_right([&](const State& state) { return !judge(state); })) return judge(change.before);
+    }
+    return std::nullopt;
+  }
+
+  // Counts the stops, whether or not their replacements were placed.
+  static Wrong judge_availability(const Change& change, const State& state, const Group& group) {
+    if (group.spec == nullptr || !rolls(*group.job, *group.spec)) return std::nullopt;
+    std::int32_t stopped = 0, healthy_stopped = 0, not_healthy = 0;
+    for (const Alloc& alloc : group.allocs) {
+      const Alloc later = change.after.alloc(alloc->id);
+      if (later == nullptr || alloc->terminal() || is_canary(*alloc) || is_migrating(*alloc) ||
+          !alloc->next_allocation.empty())
+        continue;
+      const bool is_stopped = is_stopped_for_update(*later);
+      if (later->server_terminal() && !is_stopped) continue;
+      // A system job does not wait for a node that is not ready or cannot take the new version.
+      if (is_per_node(*group.job) &&
+          (!is_on_ready_node(state, *alloc) || (!is_stopped && !has_version(*alloc, *group.job))))
+        continue;
+      const bool is_healthy = alloc->client_status == model::ClientStatus::running &&
+                              health_of(*alloc).value_or(alloc->deployment_id.empty());
+      stopped += is_stopped ? 1 : 0;
+      healthy_stopped += is_stopped && is_healthy ? 1 : 0;
+      not_healthy += is_healthy ? 0 : 1;
+    }
+    const std::int32_t limit = group.spec->update->max_parallel;
+    if (stopped <= limit && (healthy_stopped == 0 || healthy_stopped + not_healthy <= limit)) return std::nullopt;
+    return fmt::format(
+        "an update stops {} allocations of {}, {} of them healthy, while {} are not healthy; max_parallel is {}",
+        stopped, group.title(), healthy_stopped, not_healthy, limit);
+  }
+
   bool is_first_without_deployment(const Change& change, const model::Allocation& alloc) const {
     const model::Job& job = *alloc.job;
     // Servers of the project's first release do not create deployments.

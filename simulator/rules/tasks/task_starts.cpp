@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "core/client/alloc/lifecycle.hpp"
+#include "simulator/rules/jobs/rows.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
@@ -41,16 +41,17 @@ std::set<std::pair<std::string, std::int32_t>> ports_of(const model::Allocation&
 std::optional<std::string> TaskStarts::out_of_order(const Node& node, const Tasks& tasks,
                                                     const model::Allocation& alloc, const model::TaskGroup& group,
                                                     const model::Task& task) {
-  using namespace core::client;
+  using promises::has_hook;
   for (const model::Task& other : group.tasks) {
     const world::TaskKey key{alloc.id, other.name};
-    if (is_poststop(task) && !is_poststop(other) && runs(tasks, key))
+    if (has_hook(task, "poststop") && !has_hook(other, "poststop") && runs(tasks, key))
       return fmt::format("{} starts while {} still runs", task.name, other.name);
     if (has_hook(task, "poststart") && !other.lifecycle && !node.started.contains(key))
       return fmt::format("{} starts before {} has started", task.name, other.name);
     if (task.lifecycle || !has_hook(other, "prestart")) continue;
-    if (!(is_sidecar(other) ? node.started : node.ended_well).contains(key))
-      return fmt::format("{} starts before {} has {}", task.name, other.name, is_sidecar(other) ? "started" : "ended");
+    if (!(other.lifecycle->sidecar ? node.started : node.ended_well).contains(key))
+      return fmt::format("{} starts before {} has {}", task.name, other.name,
+                         other.lifecycle->sidecar ? "started" : "ended");
   }
   return std::nullopt;
 }
@@ -107,9 +108,9 @@ void TaskStarts::ended(NodeId id, const io_sim::HostTask& task) {
 }
 
 void TaskStarts::note_order(const model::TaskGroup& group, const model::Task& task) {
-  const auto has_prestart = [](const model::Task& other) { return core::client::has_hook(other, "prestart"); };
-  if (core::client::has_hook(task, "poststart")) coverage_.reached("a poststart task started");
-  if (core::client::is_poststop(task)) coverage_.reached("a poststop task started after all others");
+  const auto has_prestart = [](const model::Task& other) { return promises::has_hook(other, "prestart"); };
+  if (promises::has_hook(task, "poststart")) coverage_.reached("a poststart task started");
+  if (promises::has_hook(task, "poststop")) coverage_.reached("a poststop task started after all others");
   if (!task.lifecycle && std::ranges::any_of(group.tasks, has_prestart))
     coverage_.reached("a task started after its prestart tasks");
 }

@@ -4,18 +4,11 @@
 #include <set>
 #include <utility>
 
-#include "simulator/rules/cluster/cap.hpp"
-#include "simulator/rules/cluster/collected.hpp"
-#include "simulator/rules/cluster/drained.hpp"
 #include "simulator/rules/cluster/ending.hpp"
-#include "simulator/rules/cluster/enough_healthy.hpp"
-#include "simulator/rules/cluster/launched_once.hpp"
 #include "simulator/rules/cluster/node_facts.hpp"
 #include "simulator/rules/cluster/node_identities.hpp"
 #include "simulator/rules/cluster/node_state.hpp"
-#include "simulator/rules/cluster/overdue.hpp"
 #include "simulator/rules/cluster/readable.hpp"
-#include "simulator/rules/cluster/rollout.hpp"
 #include "simulator/rules/cluster/root_keys.hpp"
 #include "simulator/rules/cluster/shared.hpp"
 #include "simulator/rules/cluster/woken.hpp"
@@ -76,10 +69,10 @@ std::unique_ptr<Rule> make_history(RuleSetup& setup) {
 std::unique_ptr<Rule> make_node_state(RuleSetup& setup) {
   const auto server = effective_config(true, {&setup.scenario->cluster.config}).server;
   return std::make_unique<NodeState>(*setup.cluster, setup.region,
-                                     core::server::HeartbeatConfig{.min_ttl = server.min_heartbeat_ttl,
-                                                                   .grace = server.heartbeat_grace,
-                                                                   .failover_ttl = server.failover_heartbeat_ttl,
-                                                                   .max_per_second = server.max_heartbeats_per_second});
+                                     NodeState::Heartbeats{.min_ttl = server.min_heartbeat_ttl,
+                                                           .grace = server.heartbeat_grace,
+                                                           .failover_ttl = server.failover_heartbeat_ttl,
+                                                           .max_per_second = server.max_heartbeats_per_second});
 }
 
 std::unique_ptr<Rule> make_task_checks(RuleSetup& setup) {
@@ -120,14 +113,6 @@ constexpr RuleRow cluster_rows[] = {
     {"LEFT", "Departed members stay `left`.", Scope::cluster, rule_from<Left, &RuleSetup::servers>},
     {"RATE", "Message rates and memory are bounded.", Scope::cluster, rule_from<Rate, &RuleSetup::servers>},
     // Servers and nodes
-    {"CAP", "No node is overcommitted.", Scope::region, rule_from<Cap>},
-    {"ROLLOUT", "Updates respect the `update` block's limits.", Scope::region, rule_from<Rollout>},
-    {"HEALTHY", "Updates stop no healthy allocation while `max_parallel` others are not healthy.", Scope::region,
-     rule_from<EnoughHealthy>},
-    {"COLLECT", "Only finished objects are garbage collected.", Scope::region, rule_from<Collected>},
-    {"LAUNCH", "A periodic job launches once per scheduled time.", Scope::region, rule_from<LaunchedOnce>},
-    {"DRAINED", "A drain completes when the node's tasks have ended.", Scope::region, rule_from<Drained>},
-    {"DEADLINE", "A stalled deployment fails at its deadline.", Scope::region, rule_from<Overdue, &RuleSetup::region>},
     {"READABLE", "Each server can decrypt all its variables.", Scope::region, rule_from<Readable, &RuleSetup::servers>},
     {"EVALEND", "No evaluation stays blocked when there is capacity, or is pending at the end.", Scope::region,
      rule_from<Woken, &RuleSetup::region>},

@@ -2,8 +2,8 @@
 // their recorded lives again, one after the other.
 //
 // Nothing is aligned by clocks, which differ from machine to machine: ELECT, LOGMATCH, SMSAFE and STATEHASH compare by
-// term and index, whatever the order, and MONO follows one server through its lives. QUORUM and CAP look at one moment
-// of the whole cluster, which recordings do not have.
+// term and index, whatever the order, and MONO follows one server through its lives. QUORUM and PLACE look at one
+// moment of the whole cluster, which recordings do not have.
 //
 // Where a life's beginning is gone, its state is followed entry by entry, and what was observed of it is compared:
 // leaders by term, terms by committed index, states by applied index. Whole lives give theirs to compare with.
