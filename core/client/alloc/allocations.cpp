@@ -28,9 +28,17 @@ bool share_a_core(const model::Allocation& one, const model::Allocation& other) 
   return false;
 }
 
-bool has_a_running_task(const model::Allocation& alloc) {
-  return std::ranges::any_of(alloc.task_states,
-                             [](const auto& task) { return task.second.state == model::TaskRunState::running; });
+// Whether the servers' copy of an allocation lacks something that the client reports.
+bool lacks_a_report(const model::Allocation& stored, const model::Allocation& own) {
+  const auto has_health = [](const model::Allocation& one) {
+    return one.deployment_status && one.deployment_status->healthy.has_value();
+  };
+  const auto is_same_run = [](const auto& one, const auto& other) {
+    return one.second.state == other.second.state && one.second.restarts == other.second.restarts;
+  };
+  return stored.client_status != own.client_status ||
+         (stored.deployment_id == own.deployment_id && has_health(own) && !has_health(stored)) ||
+         !std::ranges::equal(stored.task_states, own.task_states, is_same_run);
 }
 
 }  // namespace
@@ -103,8 +111,7 @@ void Allocations::put(Turn& turn, const model::Allocation& alloc) {
     if (alloc.alloc_modify_index == held->alloc().alloc_modify_index) return;
     // Report the status again if the servers have a different one. They may have lost earlier reports by being restored
     // from an older snapshot.
-    if (alloc.client_status != held->alloc().client_status || (held->ended() && has_a_running_task(alloc)))
-      turn.tell(AllocReportLost{alloc.id});
+    if (lacks_a_report(alloc, held->alloc())) turn.tell(AllocReportLost{alloc.id});
     held->update(turn, alloc);
   } else if (!is_closed_) {
     runners_.emplace(alloc.id, std::make_unique<AllocRunner>(turn, facilities_, alloc, nullptr));

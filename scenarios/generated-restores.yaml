@@ -1,0 +1,10 @@
+# An operator restores a snapshot in the middle of a generated workload. Every rule must hold from the restored state on.
+name: generated-restores
+about: >
+  A restore takes the servers back in time, but not the clients. Deployments, drains and launches must continue from
+  the restored state, and clients must report again what the servers have forgotten.
+include: parts/generated.yaml
+timeline:
+  - {at: 40s..80s, operator: operator snapshot save a.snap}
+  - {at: 82s..130s, operator: operator snapshot restore a.snap}
+require: [a saved state was restored]
