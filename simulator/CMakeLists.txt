@@ -21,6 +21,9 @@ target_link_libraries(simulator_generated PUBLIC core_state Boost::json)
 simulator_library(simulator_promises rules/jobs)
 target_link_libraries(simulator_promises PUBLIC core_state PRIVATE PkgConfig::re2)
 
+simulator_library(simulator_raft_rules rules/raft/safety)
+target_link_libraries(simulator_raft_rules PUBLIC core_describe core_raft)
+
 simulator_library(simulator_quick worlds/leader)
 target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server io_sim)
 

@@ -7,7 +7,7 @@ target_sources(simulator_property
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     draws.hpp gossip_history.hpp gossip_invariants.hpp gossip_mix.hpp gossip_operations.hpp gossip_pool.hpp raft_cluster.hpp raft_disk.hpp
     raft_invariants.hpp raft_operations.hpp)
-target_link_libraries(simulator_property PUBLIC core_gossip core_raft PRIVATE fmt::fmt)
+target_link_libraries(simulator_property PUBLIC core_gossip core_raft simulator_raft_rules PRIVATE fmt::fmt)
 # Raft's events and gossip's have the same names: in a unity build each of the two is a unit.
 set_target_properties(simulator_property PROPERTIES UNITY_BUILD_MODE GROUP)
 set_source_files_properties(gossip_history.cpp gossip_invariants.cpp gossip_operations.cpp gossip_pool.cpp PROPERTIES UNITY_GROUP gossip)

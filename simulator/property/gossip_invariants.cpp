@@ -1,6 +1,6 @@
 #include "simulator/property/gossip_invariants.hpp"
 
-#include <fmt/format.h>
+#include "simulator/rules/gossip/verdicts.hpp"
 
 namespace simulator::property {
 
@@ -40,9 +40,10 @@ void GossipInvariants::observe(const std::string& observer, core::Instant now, c
     if (known == left_.end()) return;
     // One that began anew may come at any incarnation: memberlist soon forgets the dead, and with them the old one. And
     // one that was forced out while it was up, beyond a partition perhaps, may be heard of again.
-    if (gone_.contains(joined->member.name()) && joined->member.incarnation <= known->second)
-      fell("LEFT", fmt::format("{} sees {} as alive at incarnation {}, at which it had already left", observer,
-                               joined->member.name(), joined->member.incarnation.value));
+    const bool was_seen = gone_.contains(joined->member.name()) && joined->member.incarnation <= known->second;
+    if (const auto wrong = gossip_rules::check_departure({observer, joined->member.name(), MemberStatus::alive},
+                                                         {.was_seen = was_seen}))
+      fell("LEFT", *wrong);
     left_.erase(known);
   } else if (const auto* reaped = std::get_if<MemberReaped>(&effect)) {
     left_.erase({observer, reaped->member.name()});
@@ -50,9 +51,10 @@ void GossipInvariants::observe(const std::string& observer, core::Instant now, c
     const std::string& member = failed->member.name();
     const bool calm =
         !lossy_ && quiet(disturbed_, member, now) && quiet(stalled_, member, now) && quiet(disturbed_, observer, now);
-    if (calm)
-      fell("NOFALSE", fmt::format("{} marks {} as failed, although it has been up and reachable for {} s", observer,
-                                  member, grace_.count() / 1'000'000'000));
+    const bool was_deaf = !quiet(stalled_, observer, now);
+    if (const auto wrong = gossip_rules::check_failure({observer, member, MemberStatus::failed},
+                                                       {calm && !was_deaf, calm && was_deaf}))
+      fell("NOFALSE", *wrong);
   }
 }
 

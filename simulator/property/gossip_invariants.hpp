@@ -1,5 +1,5 @@
-// The laws of a gossip pool, seen from outside: LEFT and NOFALSE all the time; VIEW and RATE are asked for by the pool,
-// once it has had its quiet (GossipPool::settle).
+// Tracks what really happened to the members of a small pool, and applies LEFT and NOFALSE (rules/gossip/verdicts.hpp).
+// GossipPool::settle checks VIEW and RATE.
 #pragma once
 
 #include <map>

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "simulator/rules/gossip/verdicts.hpp"
+
 namespace simulator::property {
 
 using namespace core;
@@ -70,8 +72,7 @@ void GossipPool::tell(std::size_t i, const Event& event) {
   std::vector<Effect> effects;
   members_.at(i)->handle(now, event, effects);
   carry(i, effects);
-  if (const std::size_t intents = members_.at(i)->intents_told(); intents > most_intents)
-    invariants_.fell("RATE", name(i) + " has " + std::to_string(intents) + " intents queued for broadcast");
+  if (const auto wrong = gossip_rules::check_intents(name(i), *members_.at(i))) invariants_.fell("RATE", *wrong);
 }
 
 void GossipPool::join(std::size_t i, std::size_t to) { tell(i, JoinRequested{RequestId{++order_}, {address(to)}}); }
@@ -338,9 +339,10 @@ void GossipPool::check_departures() {
   for (const std::size_t left : left_in_order_)
     for (const auto& [i, member] : members_) {
       const core::gossip::Member* found = member->members().find(name(left));
-      if (found == nullptr || found->status == MemberStatus::left) continue;
-      return invariants_.fell(
-          "LEFT", name(left) + " left gracefully but is seen as " + to_string(found->status) + " by " + name(i));
+      if (found == nullptr) continue;
+      if (const auto wrong =
+              gossip_rules::check_departure({name(i), name(left), found->status}, {.was_graceful = true}))
+        return invariants_.fell("LEFT", *wrong);
     }
 }
 

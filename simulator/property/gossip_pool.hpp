@@ -107,8 +107,6 @@ class GossipPool {
 
   /// Longer than any suspicion lasts in Profile::lan() with as many members as tests have.
   static constexpr core::Duration grace = std::chrono::minutes(3);
-  /// Joins and leaves that a member tells of at a time: some for each, and never many.
-  static constexpr std::size_t most_intents = 120;
 
   Draws draws_;
   core::gossip::Profile profile_;

@@ -187,7 +187,7 @@ void RaftCluster::handle(std::size_t server, const Event& event) {
   } catch (const core::base::CheckFailed& broken) {
     return invariants_.fell("CHECK", node.id + ": " + broken.what());
   }
-  invariants_.observe(server, *node.raft, effects, disks_);
+  invariants_.observe(server, *node.raft, effects, disks_, std::holds_alternative<PeerUnreachable>(event));
   for (const Effect& effect : effects) carry_out(server, effect);
   const std::uint64_t every = options_.snapshot_every;
   if (node.raft && every > 0 && node.raft->commit_index().value >= node.disk.snapshot_index().value + every)
@@ -203,7 +203,7 @@ void RaftCluster::carry_out(std::size_t server, const Effect& effect) {
     const Duration delay = draws_.between(options_.fastest_disk, options_.slowest_disk);
     const Instant after = node.writes.empty() ? now_ : node.writes.back().due;
     node.writes.push_back({std::max(now_ + delay, after), *persist});
-    if (options_.disk_answers_early) handle(server, Persisted{persist->sequence});
+    if (options_.disk_answers_early && now_ > Instant{}) handle(server, Persisted{persist->sequence});
   } else if (const auto* change = std::get_if<LeadershipChanged>(&effect)) {
     if (change->role != Role::leader) return;
     ++elections;

@@ -40,7 +40,7 @@ struct RaftOptions {
   bool membership_changes = false;
   std::size_t max_append_entries = 64;
   std::size_t max_inflight = 8;
-  /// A planted bug of the driver, not of Raft: Persist is answered at once, before the disk has it.
+  /// A planted bug of the driver, not of Raft: after the start, Persist is answered at once, before the disk has it.
   bool disk_answers_early = false;
 
   static RaftOptions drawn(std::uint64_t seed, std::size_t servers);

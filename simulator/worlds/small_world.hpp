@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "io-sim/choices.hpp"
-#include "simulator/rules/checker.hpp"
+#include "simulator/rules/violation.hpp"
 
 namespace simulator::worlds {
 

@@ -2,15 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "made_up_server.hpp"
-#include "simulator/rules/raft/complete.hpp"
-#include "simulator/rules/raft/durable.hpp"
-#include "simulator/rules/raft/elect.hpp"
+#include "simulator/rules/raft/checkers.hpp"
 #include "simulator/rules/raft/history.hpp"
-#include "simulator/rules/raft/immutable.hpp"
-#include "simulator/rules/raft/log_match.hpp"
-#include "simulator/rules/raft/mono.hpp"
-#include "simulator/rules/raft/prefix.hpp"
-#include "simulator/rules/raft/quorum.hpp"
 #include "simulator/rules/raft/state_hash.hpp"
 #include "tests/simulator/kept_disk.hpp"
 

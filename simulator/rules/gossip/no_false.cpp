@@ -5,7 +5,7 @@
 #include <functional>
 #include <utility>
 
-#include <fmt/format.h>
+#include "simulator/rules/gossip/verdicts.hpp"
 
 namespace simulator::checkers {
 namespace {
@@ -39,14 +39,11 @@ std::optional<std::string> NoFalse::at_intervals(const Round& round) {
     const bool was = failed_[observer * servers + subject];
     failed_[observer * servers + subject] = failed;
     if (!failed || was || round.cluster.has_left(subject)) return;
-    if (calm_now)
-      wrong = fmt::format("{} marked {} as failed, although all servers have been connected for {} s",
-                          round.cluster.name(observer), round.cluster.name(subject), calm.count() / 1'000'000'000);
     const Deaf& deaf = deaf_[observer];
-    if (deaf.all_was_well && round.at - deaf.since < patience && round.cluster.world().is_up(subject))
-      wrong = fmt::format("{} has received nothing for {} s but marked {} as failed without waiting for confirmation",
-                          round.cluster.name(observer), (round.at - deaf.since).count() / 1'000'000'000,
-                          round.cluster.name(subject));
+    const bool was_deaf = deaf.all_was_well && round.at - deaf.since < patience && round.cluster.world().is_up(subject);
+    if (!wrong)
+      wrong = gossip_rules::check_failure({round.cluster.name(observer), round.cluster.name(subject), status},
+                                          {calm_now, was_deaf});
   });
   return wrong;
 }
@@ -83,9 +80,9 @@ std::optional<std::string> Left::at_intervals(const Round& round) {
     }
     // A process that ends is another life; only a start is a reason to come back.
     const bool no_start_since = !world.is_up(subject) && world.life(subject) <= seen.life + 1;
-    if (seen.life != 0 && status == MemberStatus::alive && no_start_since)
-      wrong = fmt::format("{} changed the status of {} from left to alive, although that server has not restarted",
-                          round.cluster.name(observer), round.cluster.name(subject));
+    if (!wrong)
+      wrong = gossip_rules::check_departure({round.cluster.name(observer), round.cluster.name(subject), status},
+                                            {.was_seen = seen.life != 0 && no_start_since});
     seen.life = 0;
   });
   return wrong;
@@ -116,11 +113,10 @@ std::optional<std::string> Left::not_held_for_left(const Round& round) {
   std::optional<std::string> wrong;
   each_view(round.cluster, [&](NodeId observer, NodeId subject, MemberStatus status) {
     const Leave& leave = leaves_[subject];
-    if (!leave.in_good_order || round.at - leave.at < time_to_agree || status == MemberStatus::left) return;
-    if (!round.cluster.has_left(observer) && !world.is_up(subject))
-      wrong = fmt::format("{} left gracefully {} s ago, but {} sees it as {}", round.cluster.name(subject),
-                          (round.at - leave.at).count() / 1'000'000'000, round.cluster.name(observer),
-                          core::gossip::to_string(status));
+    if (wrong || round.cluster.has_left(observer) || world.is_up(subject)) return;
+    wrong =
+        gossip_rules::check_departure({round.cluster.name(observer), round.cluster.name(subject), status},
+                                      {.was_graceful = leave.in_good_order && round.at - leave.at >= time_to_agree});
   });
   return wrong;
 }

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "simulator/rules/gossip/verdicts.hpp"
+
 namespace simulator::checkers {
 
 void Rate::sent(NodeId node, const core::world::Effects& effects) {
@@ -21,6 +23,7 @@ std::optional<std::string> Rate::still_telling(const Round& round) {
       telling = {};
       continue;
     }
+    if (!wrong) wrong = gossip_rules::check_intents(round.cluster.name(node), *server->gossip());
     std::uint64_t view = 0;
     std::size_t alive = 0;
     for (const core::gossip::Member& member : server->gossip()->members()) {

@@ -5,10 +5,8 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
-#include "simulator/rules/raft/elect.hpp"
+#include "simulator/rules/raft/checkers.hpp"
 #include "simulator/rules/raft/history.hpp"
-#include "simulator/rules/raft/log_match.hpp"
-#include "simulator/rules/raft/mono.hpp"
 #include "simulator/rules/raft/state_hash.hpp"
 
 namespace simulator::records {

@@ -5,15 +5,17 @@
 
 #include <vector>
 
-#include "simulator/rules/checker.hpp"
+#include "simulator/rules/raft/safety/commits.hpp"
 
-namespace simulator::checkers {
+namespace simulator::raft_rules {
 
-class Changes final : public Checker {
+class Changes {
  public:
   explicit Changes(std::size_t servers) : seen_(servers) {}
-  std::string_view invariant() const override { return "QUORUM"; }
-  std::optional<std::string> saw(const Sight& sight) override;
+  static constexpr const char* rule = "QUORUM";
+  Wrong check(const View& view);
+  /// A snapshot of committed entries carries the configuration of its own index.
+  static Wrong check_snapshot(const std::string& name, const core::raft::SnapshotMeta& meta, const Commits& commits);
 
  private:
   struct Seen {
@@ -23,4 +25,4 @@ class Changes final : public Checker {
   std::vector<Seen> seen_;
 };
 
-}  // namespace simulator::checkers
+}  // namespace simulator::raft_rules

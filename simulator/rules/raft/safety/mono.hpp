@@ -6,21 +6,25 @@
 #include <map>
 #include <vector>
 
-#include "simulator/rules/checker.hpp"
+#include "simulator/rules/raft/safety/view.hpp"
 
-namespace simulator::checkers {
+namespace simulator::raft_rules {
 
-class Mono final : public Checker {
+class Mono {
  public:
   explicit Mono(std::size_t servers) : seen_(servers) {}
-  std::string_view invariant() const override { return "MONO"; }
-  std::optional<std::string> saw(const Sight& sight) override;
+  static constexpr const char* rule = "MONO";
+  Wrong check(const View& view);
+  /// For worlds that see messages: a vote that was sent binds across restarts, even if it never reached the disk.
+  Wrong check_sent(const std::string& name, const core::raft::Send& send);
+  std::uint64_t memory() const { return memory_; }
 
  private:
   struct Seen {
     std::uint64_t life = 0;
     std::uint64_t disk = 0;
     core::raft::Term term;
+    std::optional<core::raft::ServerId> vote;
     core::raft::Index commit;
     std::uint64_t applied = 0;
     core::raft::HardState durable;
@@ -31,11 +35,13 @@ class Mono final : public Checker {
     };
     std::map<core::raft::ServerId, Follower> followers;
   };
-  static std::optional<std::string> within_a_life(const Seen& seen, const Sight& sight);
-  static std::optional<std::string> over_lives(const Seen& seen, const Sight& sight);
-  static std::optional<std::string> of_followers(Seen& seen, const Sight& sight);
+  static Wrong within_a_life(const Seen& seen, const View& view);
+  static Wrong over_lives(const Seen& seen, const View& view);
+  static Wrong of_followers(Seen& seen, const View& view);
 
   std::vector<Seen> seen_;
+  std::map<std::pair<std::string, core::raft::Term>, core::raft::ServerId> sent_votes_;  // by voter and term
+  std::uint64_t memory_ = 0;
 };
 
-}  // namespace simulator::checkers
+}  // namespace simulator::raft_rules

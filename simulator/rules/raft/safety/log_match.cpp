@@ -1,4 +1,4 @@
-#include "simulator/rules/raft/log_match.hpp"
+#include "simulator/rules/raft/safety/log_match.hpp"
 
 #include <algorithm>
 
@@ -6,7 +6,7 @@
 
 #include "core/describe/hash.hpp"
 
-namespace simulator::checkers {
+namespace simulator::raft_rules {
 
 const LogMatch::Known* LogMatch::find(std::uint64_t index, core::raft::Term term) const {
   if (index == 0 || index > known_.size()) return nullptr;
@@ -29,12 +29,12 @@ bool LogMatch::move_base(Server& mine, const core::raft::Log& log) const {
   return base == 0 || known != nullptr;
 }
 
-std::optional<std::string> LogMatch::saw(const Sight& sight) {
-  Server& mine = logs_[sight.server];
-  const core::raft::Log& log = sight.raft.log();
-  if (mine.life != sight.life) mine = {sight.life, 0, 0, {}, sight.name};
+Wrong LogMatch::check(const View& view) {
+  Server& mine = logs_[view.server];
+  const core::raft::Log& log = view.raft.log();
+  if (mine.life != view.life) mine = {view.life, 0, 0, {}, view.name};
   if (!move_base(mine, log))
-    return fmt::format("the log of {} begins after an entry of term {} at index {}, which no log ever had", sight.name,
+    return fmt::format("the log of {} begins after an entry of term {} at index {}, which no log ever had", view.name,
                        log.term_at({mine.base}).value_or(core::raft::Term{}).value, mine.base);
   const std::uint64_t length = log.last_index().value - mine.base;
   // Most often nothing has changed, or entries were added.
@@ -57,13 +57,14 @@ std::optional<std::string> LogMatch::saw(const Sight& sight) {
     mine.entries.push_back({entry.term, entry.payload, hasher.value()});
     if (known_.size() < index) known_.resize(index);
     const Known* const found = find(index, entry.term);
+    if (found == nullptr) memory_ += hasher.value();
     if (found == nullptr)
-      known_[index - 1].push_back({entry.term, hasher.value(), sight.server});
+      known_[index - 1].push_back({entry.term, hasher.value(), view.server});
     else if (found->chain != hasher.value())
       return fmt::format("the logs of {} and {} both have an entry of term {} at index {}, but differ at or before it",
-                         sight.name, logs_[found->server].name, entry.term.value, index);
+                         view.name, logs_[found->server].name, entry.term.value, index);
   }
   return std::nullopt;
 }
 
-}  // namespace simulator::checkers
+}  // namespace simulator::raft_rules

@@ -4,15 +4,16 @@
 
 #include <vector>
 
-#include "simulator/rules/checker.hpp"
+#include "simulator/rules/raft/safety/view.hpp"
 
-namespace simulator::checkers {
+namespace simulator::raft_rules {
 
-class LogMatch final : public Checker {
+class LogMatch {
  public:
   explicit LogMatch(std::size_t servers) : logs_(servers) {}
-  std::string_view invariant() const override { return "LOGMATCH"; }
-  std::optional<std::string> saw(const Sight& sight) override;
+  static constexpr const char* rule = "LOGMATCH";
+  Wrong check(const View& view);
+  std::uint64_t memory() const { return memory_; }
 
  private:
   struct Mine {
@@ -38,6 +39,7 @@ class LogMatch final : public Checker {
 
   std::vector<Server> logs_;
   std::vector<std::vector<Known>> known_;  // by index - 1: one for each term seen there
+  std::uint64_t memory_ = 0;
 };
 
-}  // namespace simulator::checkers
+}  // namespace simulator::raft_rules
