@@ -78,6 +78,8 @@ void Raft::on(Step& step, const ConfigurationProposed& event) {
   append(step, entry);
   refresh_peers(step);
   replicate(step);
+  // The new quorum may have confirmed waiting reads already, and a sole voter gets no reply that would answer them.
+  if (!leader->reads.empty()) answer_reads(step);
 }
 
 // Whether an answering voter goes, and those of the rest that answer are no quorum without it: the change would never

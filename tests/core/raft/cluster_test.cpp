@@ -158,6 +158,20 @@ TEST(Cluster, LetsALeaderRemoveItself) {
   EXPECT_EQ(cluster.violation(), "");
 }
 
+// No heartbeat reply will come that could confirm the read, and later reads would queue behind it.
+TEST(Cluster, AnswersReadsAfterRemovingTheOnlyOtherVoter) {
+  Cluster cluster(calm(2));
+  cluster.run_for(5s);
+  const std::size_t leader = *cluster.leader();
+  cluster.crash(1 - leader);
+  cluster.read(leader);
+  cluster.handle(leader, ConfigurationProposed{ProposalId{1}, RemoveServer{leader == 0 ? "n2" : "n1"}});
+  cluster.run_for(60s);
+  cluster.read(leader);
+  EXPECT_EQ(cluster.reads_answered, 2u);
+  EXPECT_EQ(cluster.violation(), "");
+}
+
 // A server that is removed learns of it, so that a graceful leave sees its own end.
 TEST(Cluster, TellsARemovedServer) {
   Cluster cluster(calm(3));
