@@ -112,7 +112,7 @@ std::optional<std::size_t> RaftCluster::leader() const {
 void RaftCluster::restart(std::size_t server) {
   Node& node = nodes_[server];
   node.starts.reset();
-  Raft::Config config;
+  Raft::Config config = options_.limits;
   config.self = node.id;
   config.address = node.id + ":4647";
   config.heartbeat_timeout = config.election_timeout = options_.timeout;
@@ -151,7 +151,14 @@ void RaftCluster::crash(std::size_t server, std::optional<bool> told) {
     }
 }
 
+void RaftCluster::release() {
+  end_holds();
+  for (Delivery& delivery : std::exchange(held_, {})) network_[{now_, ++sent_}] = std::move(delivery);
+}
+
 void RaftCluster::heal() {
+  release();
+  options_.snapshot_failures = 0;
   cuts_.clear();
   options_.loss = 0;
   options_.duplicates = 0;
@@ -188,6 +195,9 @@ void RaftCluster::handle(std::size_t server, const Event& event) {
     return invariants_.fell("CHECK", node.id + ": " + broken.what());
   }
   invariants_.observe(server, *node.raft, effects, disks_, std::holds_alternative<PeerUnreachable>(event));
+  if (options_.on_step && !invariants_.broken()) options_.on_step(*this, server, event, effects);
+  const bool is_busy = options_.slowest_wake > 0ns && node.raft->has_more_to_commit();
+  node.busy_until = is_busy ? now_ + draws_.between(0ns, options_.slowest_wake) : Instant{};
   for (const Effect& effect : effects) carry_out(server, effect);
   const std::uint64_t every = options_.snapshot_every;
   if (node.raft && every > 0 && node.raft->commit_index().value >= node.disk.snapshot_index().value + every)
@@ -202,7 +212,7 @@ void RaftCluster::carry_out(std::size_t server, const Effect& effect) {
     if (persist->truncate_from) ++truncations;
     const Duration delay = draws_.between(options_.fastest_disk, options_.slowest_disk);
     const Instant after = node.writes.empty() ? now_ : node.writes.back().due;
-    node.writes.push_back({std::max(now_ + delay, after), *persist});
+    node.writes.push_back({std::max({now_ + delay, after, node.stalled_until}), *persist});
     if (options_.disk_answers_early && now_ > Instant{}) handle(server, Persisted{persist->sequence});
   } else if (const auto* change = std::get_if<LeadershipChanged>(&effect)) {
     if (change->role != Role::leader) return;
@@ -219,12 +229,17 @@ void RaftCluster::carry_out(std::size_t server, const Effect& effect) {
 
 void RaftCluster::carry_out_snapshots(std::size_t server, const Effect& effect) {
   Node& node = nodes_[server];
+  const auto fails = [&] { return options_.snapshot_failures > 0 && draws_.chance(options_.snapshot_failures); };
   if (std::holds_alternative<SnapshotWanted>(effect)) {
     const Duration delay = draws_.between(options_.fastest_disk, options_.slowest_disk);
-    network_[{now_ + delay, ++sent_}] = {server, server, SnapshotBuilt{make_snapshot(node.raft->snapshot_meta())}};
+    network_[{now_ + delay, ++sent_}] = {server, server,
+                                         SnapshotBuilt{fails() ? nullptr : make_snapshot(node.raft->snapshot_meta())}};
   } else if (const auto* whole = std::get_if<SnapshotReceived>(&effect)) {
     const Duration delay = draws_.between(options_.fastest_disk, options_.slowest_disk);
-    node.snapshot_write = {now_ + delay, whole->snapshot->meta, true};
+    if (fails())
+      network_[{now_ + delay, ++sent_}] = {server, server, SnapshotStored{whole->snapshot->meta, "disk full"}};
+    else
+      node.snapshot_write = {now_ + delay, whole->snapshot->meta, true};
   } else if (std::holds_alternative<SnapshotInstalled>(effect)) {
     ++snapshots_installed;
   } else if (std::holds_alternative<ReadReady>(effect)) {
@@ -255,6 +270,7 @@ void RaftCluster::written(std::size_t server) {
   node.writes.erase(node.writes.begin());
   node.disk.write(done.persist);
   invariants_.check_disk(server, node.disk);
+  if (options_.groups_syncs && !node.writes.empty() && node.writes.front().due <= now_) return written(server);
   handle(server, Persisted{done.persist.sequence});
 }
 
@@ -273,8 +289,14 @@ void RaftCluster::send(std::size_t from, const Send& send) {
   for (int copy = 0; copy < copies; ++copy) {
     const bool lost = draws_.chance(options_.loss);
     const Duration delay = draws_.between(options_.fastest_message, options_.slowest_message);
-    if (!lost && !cuts_.contains({from, to}))
-      network_[{now_ + delay, ++sent_}] = {from, to, MessageReceived{nodes_[from].id, send.message}};
+    if (lost || cuts_.contains({from, to})) continue;
+    Instant due = now_ + delay;
+    if (options_.in_order) {
+      Instant& last = last_arrival_[{from, to}];
+      due = last = std::max(last, due);
+    }
+    Delivery& delivery = holds_.contains({from, to}) ? held_.emplace_back() : network_[{due, ++sent_}];
+    delivery = {from, to, MessageReceived{nodes_[from].id, send.message}};
   }
 }
 
@@ -293,7 +315,7 @@ void RaftCluster::step(Instant end) {
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     if (!nodes_[i].writes.empty()) sooner(nodes_[i].writes.front().due, Next::disk, i);
     if (nodes_[i].snapshot_write) sooner(nodes_[i].snapshot_write->due, Next::snapshot, i);
-    if (nodes_[i].raft) sooner(nodes_[i].raft->deadline(), Next::timer, i);
+    if (nodes_[i].raft) sooner(std::max(nodes_[i].raft->deadline(), nodes_[i].busy_until), Next::timer, i);
     if (nodes_[i].starts) sooner(*nodes_[i].starts, Next::start, i);
   }
   sooner(next_proposal_, Next::proposal, 0);
@@ -373,8 +395,11 @@ ConfigurationProposed RaftCluster::change_of(std::size_t server, ChangeMember::C
 }
 
 void RaftCluster::run_for(Duration duration) {
-  const Instant end = now_ + duration;
-  while (now_ < end && !invariants_.broken()) step(end);
+  run_until(now_ + duration, [] { return false; });
+}
+
+void RaftCluster::run_until(Instant end, const std::function<bool()>& done) {
+  while (now_ < end && !invariants_.broken() && !done()) step(end);
 }
 
 // Until there is a leader whose proposals commit on every member.
@@ -394,8 +419,7 @@ std::string RaftCluster::run() {
 std::string RaftCluster::heal_and_settle() {
   heal();
   run_for(4s);
-  next_proposal_ = Instant::never();
-  next_read_ = Instant::never();
+  stop_requests();
   Index last;
   for (int second = 0; second < 60 && !healed(last) && !invariants_.broken(); ++second) {
     const auto leads = leader();
@@ -411,58 +435,6 @@ std::string RaftCluster::heal_and_settle() {
         fmt::format("not all servers have committed index {} a minute after the faults ended", last.value) + report());
   return violation();
 }
-
-void RaftCluster::apply(const RaftOperation& operation) {
-  std::visit([this](const auto& what) { act(what); }, operation);
-}
-
-void RaftCluster::apply(const RaftOperations& operations) {
-  for (const RaftOperation& operation : operations) apply(operation);
-}
-
-void RaftCluster::act(const Pass& pass) { run_for(pass.time); }
-
-void RaftCluster::act(const Propose& given) {
-  if (given.together) {
-    if (const auto leads = leader()) propose_together(*leads, given.count);
-    return;
-  }
-  for (std::size_t i = 0; i < given.count; ++i)
-    if (const auto leads = leader()) propose(*leads, fmt::format("v{}", proposals_));
-}
-
-void RaftCluster::act(const LosePower& lose) {
-  const std::size_t server = lose.server % nodes_.size();
-  if (nodes_[server].raft) crash(server);
-}
-
-void RaftCluster::act(const property::Restart& start) {
-  const std::size_t server = start.server % nodes_.size();
-  if (!nodes_[server].raft) restart(server);
-}
-
-void RaftCluster::act(const Cut& wanted) { cut(wanted.from % nodes_.size(), wanted.to % nodes_.size()); }
-
-void RaftCluster::act(const Isolate& isolate) {
-  const std::size_t server = isolate.server % nodes_.size();
-  for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    if (i == server) continue;
-    cut(server, i);
-    cut(i, server);
-  }
-}
-
-void RaftCluster::act(const HealNetwork&) { cuts_.clear(); }
-
-void RaftCluster::act(const Transfer& transfer) { handle(transfer.server % nodes_.size(), TransferRequested{}); }
-
-void RaftCluster::act(const ChangeMember& change) {
-  if (const auto leads = leader()) handle(*leads, change_of(change.server % nodes_.size(), change.change));
-}
-
-void RaftCluster::act(const TakeSnapshot& take) { take_snapshot(take.server % nodes_.size()); }
-
-void RaftCluster::act(const Read& wanted) { read(wanted.server % nodes_.size()); }
 
 std::string RaftCluster::report() const {
   std::string out;

@@ -3,6 +3,7 @@
 // by faults of its own (`run`).
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,6 +18,8 @@
 #include "simulator/property/raft_operations.hpp"
 
 namespace simulator::property {
+
+class RaftCluster;
 
 /// What the world of one run is like. `drawn(seed, ...)` makes a different one for every seed.
 struct RaftOptions {
@@ -42,6 +45,13 @@ struct RaftOptions {
   std::size_t max_inflight = 8;
   /// A planted bug of the driver, not of Raft: after the start, Persist is answered at once, before the disk has it.
   bool disk_answers_early = false;
+  bool in_order = false;              // a message does not overtake an earlier one on its link
+  bool groups_syncs = false;          // writes that complete together get one answer
+  core::Duration slowest_wake{};      // of a server that has entries to hand out; other events may come first
+  double snapshot_failures = 0;       // the share of snapshots for followers that cannot be built or stored
+  core::raft::Raft::Config limits{};  // the settings that the fields above do not replace
+  /// Called after each step in which the invariants held, before its effects are carried out.
+  std::function<void(RaftCluster&, std::size_t server, const core::raft::Event&, const core::raft::Effects&)> on_step{};
 
   static RaftOptions drawn(std::uint64_t seed, std::size_t servers);
   /// No faults and no proposals but those of the operations.
@@ -67,6 +77,8 @@ class RaftCluster {
   std::string heal_and_settle();
   /// Lets time pass; stops early when an invariant falls.
   void run_for(core::Duration duration);
+  /// Also stops after the first event after which `done` returns true.
+  void run_until(core::Instant end, const std::function<bool()>& done);
 
   /// Empty, or the first invariant that fell and how.
   std::string violation() const;
@@ -91,7 +103,18 @@ class RaftCluster {
   /// Nothing passes from `from` to `to` until healed.
   void cut(std::size_t from, std::size_t to) { cuts_.insert({from, to}); }
   void end_cuts() { cuts_.clear(); }
+  /// Sets the messages from `from` to `to` aside, until end_holds() or release().
+  void hold(std::size_t from, std::size_t to) { holds_.insert({from, to}); }
+  void end_holds() { holds_.clear(); }
+  /// Ends the holds and delivers all messages that were set aside.
+  void release();
+  /// No new write of the server's log completes for this long.
+  void stall_disk(std::size_t server, core::Duration time) { nodes_[server].stalled_until = now_ + time; }
   void heal();
+  /// Ends the cluster's own proposals and reads.
+  void stop_requests() { next_proposal_ = next_read_ = core::Instant::never(); }
+  RaftInvariants& invariants() { return invariants_; }
+  RaftDisks disks() const { return RaftDisks(disks_); }
 
   // What happened, so that a run that proves nothing shows.
   std::size_t elections = 0;
@@ -120,6 +143,8 @@ class RaftCluster {
     std::vector<Write> writes;
     std::optional<SnapshotWrite> snapshot_write{};
     std::optional<core::Instant> starts;  // when down
+    core::Instant stalled_until{};
+    core::Instant busy_until{};  // it is not woken before this
   };
   struct Delivery {
     std::size_t from;
@@ -164,6 +189,9 @@ class RaftCluster {
   std::map<std::pair<core::Instant, std::uint64_t>, Delivery> network_;
   std::uint64_t sent_ = 0;
   std::set<std::pair<std::size_t, std::size_t>> cuts_;
+  std::set<std::pair<std::size_t, std::size_t>> holds_;
+  std::vector<Delivery> held_;
+  std::map<std::pair<std::size_t, std::size_t>, core::Instant> last_arrival_;  // by link, with `in_order`
   core::Instant next_fault_ = core::Instant::never();
   core::Instant next_proposal_ = core::Instant::never();
   core::Instant next_read_ = core::Instant::never();

@@ -61,6 +61,7 @@ class RaftInvariants {
   void fell(std::string invariant, std::string how);
   /// How many entries have been committed anywhere.
   std::size_t committed() const { return safety_.commits.length(); }
+  const raft_rules::Commits& commits() const { return safety_.commits; }
   /// All that is remembered beyond what the servers are now, as bytes: equal bytes, equal verdicts on equal futures.
   void append_memory(std::string& out) const;
 

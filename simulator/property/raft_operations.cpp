@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "simulator/property/raft_cluster.hpp"
+
 namespace simulator::property {
 namespace {
 
@@ -38,5 +40,59 @@ struct RaftText {
 std::string text(const RaftOperation& operation, std::size_t servers) {
   return std::visit(RaftText{servers}, operation);
 }
+
+void RaftCluster::apply(const RaftOperation& operation) {
+  std::visit([this](const auto& what) { act(what); }, operation);
+}
+
+void RaftCluster::apply(const RaftOperations& operations) {
+  for (const RaftOperation& operation : operations) apply(operation);
+}
+
+void RaftCluster::act(const Pass& pass) { run_for(pass.time); }
+
+void RaftCluster::act(const Propose& given) {
+  if (given.together) {
+    if (const auto leads = leader()) propose_together(*leads, given.count);
+    return;
+  }
+  for (std::size_t i = 0; i < given.count; ++i)
+    if (const auto leads = leader()) propose(*leads, fmt::format("v{}", proposals_));
+}
+
+void RaftCluster::act(const LosePower& lose) {
+  const std::size_t server = lose.server % nodes_.size();
+  if (nodes_[server].raft) crash(server);
+}
+
+void RaftCluster::act(const property::Restart& start) {
+  const std::size_t server = start.server % nodes_.size();
+  if (!nodes_[server].raft) restart(server);
+}
+
+void RaftCluster::act(const Cut& wanted) { cut(wanted.from % nodes_.size(), wanted.to % nodes_.size()); }
+
+void RaftCluster::act(const Isolate& isolate) {
+  const std::size_t server = isolate.server % nodes_.size();
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    if (i == server) continue;
+    cut(server, i);
+    cut(i, server);
+  }
+}
+
+void RaftCluster::act(const HealNetwork&) { cuts_.clear(); }
+
+void RaftCluster::act(const Transfer& transfer) {
+  handle(transfer.server % nodes_.size(), core::raft::TransferRequested{});
+}
+
+void RaftCluster::act(const ChangeMember& change) {
+  if (const auto leads = leader()) handle(*leads, change_of(change.server % nodes_.size(), change.change));
+}
+
+void RaftCluster::act(const TakeSnapshot& take) { take_snapshot(take.server % nodes_.size()); }
+
+void RaftCluster::act(const Read& wanted) { read(wanted.server % nodes_.size()); }
 
 }  // namespace simulator::property

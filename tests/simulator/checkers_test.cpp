@@ -326,6 +326,17 @@ TEST(Quorum, ACommitThatIsOnOneDiskOfThreeFalls) {
 }
 
 // The follower's Raft may say what it likes.
+TEST(Matches, AMatchIndexNeedsTheLeadersEntryOnTheFollowersDisk) {
+  for (const std::uint64_t last_term : {2, 3}) {
+    ThreeDisks three;
+    three.follower.start(3, {1, 2, last_term});
+    three.disks.write(1, three.follower.raft());
+    Matches checker(three.disks.logs);
+    EXPECT_EQ(fallen(checker, three.follower), "");
+    EXPECT_EQ(fallen(checker, three.leader).empty(), last_term == 3);
+  }
+}
+
 TEST(Quorum, ACommitThatAFollowerOnlySaysItHasFalls) {
   ThreeDisks three;
   three.follower.start(3, {1, 2, 3});

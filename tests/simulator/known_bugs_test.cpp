@@ -85,11 +85,11 @@ INSTANTIATE_TEST_SUITE_P(Simulator, KnownBugOfSmallWorld, testing::ValuesIn(muta
                          name_of_hunt);
 
 TEST(KnownBugs, APrintedGossipHistoryFailsInTheSameWay) {
-  const Output hunt = run_with_known_bugs("gossip --seeds 1000 --mutant K42");
+  const Output hunt = run_with_known_bugs("gossip --seeds 1000 --mutant K41");
   ASSERT_EQ(hunt.code, 1) << hunt.text;
-  const std::string file = testing::TempDir() + "gossip-K42.history";
+  const std::string file = testing::TempDir() + "gossip-K41.history";
   std::ofstream(file) << hunt.text.substr(hunt.text.rfind("\nseed ") + 1);
-  const Output again = run_with_known_bugs("gossip --mutant K42 --history " + file);
+  const Output again = run_with_known_bugs("gossip --mutant K41 --history " + file);
   EXPECT_EQ(again.code, 1) << again.text;
   EXPECT_EQ(again.text.substr(0, again.text.find('\n')), hunt.text.substr(0, hunt.text.find('\n')));
 }

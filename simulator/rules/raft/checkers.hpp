@@ -42,7 +42,7 @@ class OfRaftDisks : public Checker, private raft_rules::Disks {
  private:
   Summary summary(std::size_t server) const override {
     const DurableLog& disk = *disks_[server];
-    return {disk.hard_state(), disk.base(), disk.last_index(), disk.snapshot(), disk.replacements() > 0};
+    return {disk.hard_state(), disk.base(), disk.last_index(), disk.snapshot(), disk.replacements()};
   }
   core::raft::Term term_at(std::size_t server, core::raft::Index index) const override {
     return disks_[server]->term_at(index);
@@ -63,6 +63,7 @@ using Prefix = OfRaft<raft_rules::Prefix>;
 using Complete = OfRaftHistory<raft_rules::Complete>;
 using Immutable = OfRaftHistory<raft_rules::Immutable>;
 using Durable = OfRaftDisks<raft_rules::Durable>;
+using Matches = OfRaftDisks<raft_rules::Matches>;
 using Quorum = OfRaftDisks<raft_rules::Quorum>;
 
 }  // namespace simulator::checkers

@@ -100,6 +100,18 @@ constexpr RuleRow cluster_rows[] = {
     {"HEAL", "A connected majority elects a leader.", Scope::region,
      rule_from<Electable, &RuleSetup::region, &RuleSetup::health>},
     {"HEAL", "A leader without a majority steps down.", Scope::cluster, rule_from<Reach, &RuleSetup::servers>},
+    {"ACK", "Acknowledged entries are the leader's, and are on the follower's disk.", Scope::region,
+     rule_from<Matches, &RuleSetup::disks>},
+    // Only in `nomad-sim raft`, which sees Raft's messages
+    {"VOTE", "Servers vote, campaign and change terms exactly when they should."},
+    {"READINDEX", "A read is confirmed by a quorum's replies to later heartbeats."},
+    {"REPLICATE", "A leader sends and commits entries promptly, and within its limits."},
+    {"LEASE", "A leader keeps its lease and its role only while a quorum answers."},
+    {"TRANSFER", "Leadership goes to an up-to-date voter, or the transfer ends in time."},
+    {"PROPOSE", "A proposal is appended unchanged, or refused for a true reason."},
+    {"CONFIG", "A server uses and announces the last configuration of its log."},
+    {"COMPACT", "Snapshots replace only the entries that they should."},
+    {"INPUT", "Invalid Raft messages change nothing."},
     // Gossip
     {"NOFALSE", "Gossip declares no healthy member dead.", Scope::cluster, rule_from<NoFalse, &RuleSetup::servers>},
     {"LEFT", "Departed members stay `left`.", Scope::cluster, rule_from<Left, &RuleSetup::servers>},

@@ -118,9 +118,9 @@ TEST_P(ExploreBench, IsFound) {
 constexpr Budget crashes{.kills = 1, .power_losses = 1, .delays = 1};
 INSTANTIATE_TEST_SUITE_P(Explore, ExploreBench,
                          testing::Values(Known{"K03", 3, 2, crashes, "MONO"}, Known{"K04", 3, 4, crashes, "COMPLETE"},
-                                         Known{"K06", 2, 1, crashes, "QUORUM"},
+                                         Known{"K06", 2, 1, crashes, "ELECT"},
                                          Known{"K16", 3, 7, {.kills = 1, .proposals = 2, .delays = 1}, "SMSAFE"},
-                                         Known{"K22", 3, 3, crashes, "QUORUM"}));
+                                         Known{"K22", 3, 3, crashes, "ACK"}));
 #endif
 
 }  // namespace

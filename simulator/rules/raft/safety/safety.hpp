@@ -6,6 +6,7 @@
 #include "simulator/rules/raft/safety/durable.hpp"
 #include "simulator/rules/raft/safety/elect.hpp"
 #include "simulator/rules/raft/safety/log_match.hpp"
+#include "simulator/rules/raft/safety/matches.hpp"
 #include "simulator/rules/raft/safety/mono.hpp"
 #include "simulator/rules/raft/safety/quorum.hpp"
 #include "simulator/rules/violation.hpp"
@@ -24,6 +25,7 @@ struct Safety {
   Durable durable{servers};
   Quorum quorum{servers};
   Changes changes{servers};
+  Matches matches{servers};
 
   /// Returns the first rule that fails. The violation has no time.
   std::optional<checkers::Violation> check(const View& view, const Disks& disks) {
@@ -41,6 +43,7 @@ struct Safety {
     ask(durable, disks);
     ask(quorum, disks);
     ask(changes);
+    ask(matches, disks);
     return out;
   }
 

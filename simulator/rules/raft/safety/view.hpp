@@ -29,7 +29,7 @@ class Disks {
     core::raft::Index base;  // the log starts after this index
     core::raft::Index last;
     core::raft::Index snapshot;
-    bool was_replaced = false;  // by an empty disk or an older copy
+    std::uint64_t replacements = 0;  // by an empty disk or an older copy
   };
   virtual ~Disks() = default;
   virtual Summary summary(std::size_t server) const = 0;
