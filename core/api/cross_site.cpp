@@ -13,10 +13,12 @@ std::string_view header_of(const Request& request, const char* name) {
   return found == request.headers.end() ? std::string_view{} : std::string_view(found->second);
 }
 
-char lower(char letter) { return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter; }
+char lower_letter(char letter) {
+  return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
+}
 
 bool is_same_host(std::string_view a, std::string_view b) {
-  return !a.empty() && std::ranges::equal(a, b, {}, lower, lower);
+  return !a.empty() && std::ranges::equal(a, b, {}, lower_letter, lower_letter);
 }
 
 /// Returns "ui.example:8080" for "https://ui.example:8080". The opaque origin "null" has no host.

@@ -34,7 +34,8 @@ Outcome client_change_metadata(Call& call) {
     out.values[std::string(key)] =
         value.is_null() ? std::nullopt : std::optional<std::string>(std::string(value.as_string()));
   }
-  if (auto there = other_node(call, stored_id(*node))) return std::move(*there);
+  const std::string in_query = call.query.get("node_id");
+  if (auto there = other_node(call, in_query.empty() ? *node : in_query)) return std::move(*there);
   const bool pretty = call.query.pretty();
   out.answer = [pretty](const boost::json::value& metadata) { return json_answer(metadata, pretty); };
   return out;

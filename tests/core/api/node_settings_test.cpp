@@ -63,6 +63,8 @@ TEST_F(NodeSettings, MetadataChangesOnTheNodeThatIsMeant) {
   EXPECT_EQ(answer_of(ask("PUT", "/v1/client/metadata", R"({"Meta":{"":"a"}})"), "no key").status, 400);
   view.own_node->id = "4d5caf4b-0000-0000-0000-000000000000";  // a different node handles the request
   EXPECT_TRUE(core::base::holds_alternative<ToNode>(ask("GET", "/v1/client/metadata?node_id=" + own)));
+  EXPECT_TRUE(
+      core::base::holds_alternative<ToNode>(ask("PUT", "/v1/client/metadata?node_id=" + own, R"({"Meta":{"a":"b"}})")));
   EXPECT_EQ(get("/v1/client/metadata?node_id=00000000-0000-0000-0000-000000000000").status, 404);
 }
 
