@@ -190,7 +190,10 @@ void Containers::on_found_ended(Turn& turn, Life& life, world::TaskExited exit) 
   if (life.killed || is_network(life)) return end(turn, life, std::move(exit));
   exit.interrupted = life.epoch.is_over(epoch());
   if (exit.interrupted) return end(turn, life, std::move(exit));
-  if (!life.epoch.engine.empty() && !watch_.is_current()) return again(turn, life, wait_pause, &Containers::look);
+  // Podman recovers containers before it has the host's facts, so the current boot may be unknown too.
+  const bool lacks_boot = !life.epoch.boot.empty() && host_.boot_id.empty();
+  if ((lacks_boot || !life.epoch.engine.empty()) && !watch_.is_current())
+    return again(turn, life, wait_pause, &Containers::look);
   if (!api_.is_podman() || !host_.has_systemd) return end(turn, life, std::move(exit));
   // Ask systemd whether the machine is shutting down. Each Podman container is a systemd unit, which a shutdown may
   // stop before it stops the agent.
