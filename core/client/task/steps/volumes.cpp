@@ -12,6 +12,14 @@
 namespace core::client {
 namespace {
 
+// Whether a poststop task waits for a claim that it can never get. The servers grant none to an allocation that has
+// ended.
+bool is_refused_for_good(const TaskPlace& place, const std::string& problem) {
+  return place.task.lifecycle && place.task.lifecycle->hook == "poststop" &&
+         (problem.contains("the allocation has been stopped") ||
+          (place.alloc.terminal() && problem.contains("volume not found")));
+}
+
 class VolumesStep final : public Step {
  public:
   void begin(StepTurn& turn) override {
@@ -45,7 +53,8 @@ class VolumesStep final : public Step {
     // Claim volumes one at a time in ID order, so that two allocations cannot deadlock.
     for (const auto& [id, request] : model::volume_uses(place.group, place.alloc.name, "csi")) {
       const CsiMounts::Status status = turn.volumes.mounts().want(place.alloc, id, *request);
-      if (status.failed) return std::unexpected(fmt::format("could not mount CSI volume {}: {}", id, status.problem));
+      if (status.failed || is_refused_for_good(place, status.problem))
+        return std::unexpected(fmt::format("could not mount CSI volume {}: {}", id, status.problem));
       csi_paths_[id] = status.path;
       if (!status.path.empty()) continue;
       if (!status.problem.empty() && std::exchange(told_, status.problem) != status.problem)
