@@ -16,7 +16,9 @@ bool was_interrupted(const model::Allocation& alloc) {
   if (group == nullptr) return false;
   const bool told_to_stop = alloc.server_terminal() || alloc.desired_transition.migrate.value_or(false);
   const bool stopped_by_client = client_stop_time(*group) && away_since(alloc);
-  return (told_to_stop || stopped_by_client) && was_killed(alloc, *group);
+  // A kill needs no recorded cause, because a restore can erase the stop that led to it.
+  const bool ran_too_long = group->max_run_duration && alloc.client_description.contains("max_run_duration");
+  return (told_to_stop || stopped_by_client || !ran_too_long) && was_killed(alloc, *group);
 }
 
 }  // namespace

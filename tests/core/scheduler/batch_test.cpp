@@ -85,6 +85,12 @@ TEST_F(BatchWork, RunsAgainAfterAPreemptionOnlyIfItWasKilled) {
   EXPECT_EQ(live(), "0:a");
 }
 
+TEST_F(BatchWork, RunsAgainIfItWasKilledByAStopThatARestoreHasUndone) {
+  report_killed(first->id);
+  evaluate();
+  EXPECT_EQ(live(), "0:a");
+}
+
 TEST_F(BatchWork, IsDoneWhenTheOriginalEndedWellOnALostNode) {
   set_node(first->node_id, model::NodeStatus::down);
   world.report(first->id, ClientStatus::complete);

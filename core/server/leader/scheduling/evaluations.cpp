@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/describe/compare.hpp"
+#include "core/scheduler/batch_work.hpp"
 #include "core/scheduler/late_update.hpp"
 #include "core/scheduler/reschedule.hpp"
 
@@ -15,6 +16,14 @@ namespace {
 bool is_on_all_nodes(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
 
 bool has_verdict(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->healthy; }
+
+/// Whether a client reports that it killed batch work which the state still wants, as happens after a restore.
+bool is_killed_work(const model::Allocation& stored, const model::Allocation& update) {
+  if (stored.terminal() || update.client_status != model::ClientStatus::complete || stored.job->type != "batch")
+    return false;
+  const model::TaskGroup* const group = stored.job->find_group(stored.task_group);
+  return group != nullptr && scheduler::was_killed(update, *group);
+}
 
 /// Why a client's report calls for an evaluation of the job, which is null when it has been purged.
 std::optional<model::EvalTrigger> trigger_of(const state::State& state, const model::Allocation& stored,
@@ -33,6 +42,7 @@ std::optional<model::EvalTrigger> trigger_of(const state::State& state, const mo
     return model::EvalTrigger::alloc_failure;
   if (stored.client_status == model::ClientStatus::unknown && update.client_status != model::ClientStatus::unknown)
     return model::EvalTrigger::reconnect;
+  if (is_killed_work(stored, update)) return model::EvalTrigger::alloc_failure;
   if (!has_verdict(stored) && (has_verdict(update) || failed) && scheduler::is_late_update(state, stored))
     return model::EvalTrigger::rolling_update;
   return std::nullopt;
