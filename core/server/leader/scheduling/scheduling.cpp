@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/volume_use.hpp"
 #include "core/scheduler/applier.hpp"
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
@@ -138,9 +139,10 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
             if (stored == nullptr || !stored->client_terminal()) continue;
             capacity_changed(now, stored->node_id);
             // Its node may take nothing. But another version of the job may now fill the instance, and the allocation
-            // no longer counts for distinct_property.
+            // no longer counts for distinct_property or occupies a sticky volume.
             const auto node = leader_.state().node(stored->node_id);
-            if (stored->desired_transition.migrate == true || node == nullptr || !node->ready())
+            if (stored->desired_transition.migrate == true || node == nullptr || !node->ready() ||
+                !model::volume_uses(*stored, "host").empty())
               look_again_at_job(now, stored->namespace_, stored->job_id);
           }
         }
