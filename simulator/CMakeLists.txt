@@ -19,7 +19,7 @@ simulator_library(simulator_generated drive/generated)
 target_link_libraries(simulator_generated PUBLIC core_state Boost::json)
 
 simulator_library(simulator_promises rules/jobs)
-target_link_libraries(simulator_promises PUBLIC core_state PRIVATE PkgConfig::re2)
+target_link_libraries(simulator_promises PUBLIC core_state PRIVATE core_world PkgConfig::re2)
 
 simulator_library(simulator_raft_rules rules/raft/safety rules/raft/steps)
 target_link_libraries(simulator_raft_rules PUBLIC core_describe core_raft)

@@ -7,6 +7,7 @@
 
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -87,10 +88,14 @@ class Drains final : public Promise {
   static bool has_other_node(const State& state, const model::Allocation& alloc) {
     const Group group = bare_group_in(state, alloc);
     if (group.spec == nullptr || wants_distinct(*group.job, *group.spec)) return false;
+    // A node does not count if its driver is unhealthy, or if the volume is taken or is tied to another node.
+    const auto may_take = [&](const model::Job& job, const model::TaskGroup& spec, const model::Node& node) {
+      return may_run_on(job, without_free_volumes(state, job, spec, node), node) == true;
+    };
     bool found = false;
     state.nodes("", [&](const Ref<model::Node>& other) {
-      found = other->ready() && may_run_on(*group.job, *group.spec, *other) != false &&
-              may_run_on(*alloc.job, spec_of(alloc), *other) != false;
+      found =
+          other->ready() && may_take(*group.job, *group.spec, *other) && may_take(*alloc.job, spec_of(alloc), *other);
       return !found;
     });
     return found;

@@ -1,6 +1,6 @@
 // INSTANCES: a group of a service or batch job never has more live allocations than its count plus its canaries. It
 // eventually reaches its count, with a unique index for each allocation. Lost, disconnected and migrating allocations
-// are replaced regardless of any deployment.
+// are replaced regardless of any deployment. Batch work that was killed is run again, unless a drain ended it.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -114,22 +114,38 @@ class Instances final : public Promise {
     }
   }
 
+  // Whether an operator has stopped this batch instance, and its reschedule policy now calls for another attempt.
+  bool is_rerun_due(const Moment& moment, const Group& group, const std::string& name, const Ending& ending) const {
+    if (ending.how != Ending::How::interrupted || !may_be_rescheduled(*group.spec)) return false;
+    const model::ReschedulePolicy& policy = *group.spec->reschedule_policy;
+    return std::ranges::any_of(group.allocs, [&](const Alloc& alloc) {
+      if (alloc->name != name || alloc->alloc_modify_index < ending.index || !alloc->next_allocation.empty() ||
+          !has_version(*alloc, *group.job))
+        return false;
+      const std::int64_t used = alloc->reschedule_tracker ? std::ssize(alloc->reschedule_tracker->events) : 0;
+      return (policy.unlimited || used < policy.attempts) &&
+             is_over(moment.now, WallTime{alloc->modify_time},
+                     used == 0 ? policy.delay : std::max(policy.delay, policy.max_delay));
+    });
+  }
+
   // Counts the allocation names that need no placement: names that are in use, and names whose last allocation has
   // ended and does not have to be replaced.
   std::int64_t places_taken(const Moment& moment, const Group& group) const {
     std::set<std::string_view> names;
     const bool ends = is_batch(*group.job);
     for (const Alloc& alloc : group.allocs) {
-      const bool is_done = ends && alloc->client_status == model::ClientStatus::complete;
+      const bool is_done = ends && alloc->client_status == model::ClientStatus::complete && !was_cut_short(*alloc);
       const bool is_replaced = alloc->terminal() && !alloc->next_allocation.empty();
-      if (is_on_trial(moment.state, *alloc) || (is_replaced && !(is_done && ended_by_itself(*alloc)))) continue;
+      if (is_on_trial(moment.state, *alloc) || (is_replaced && !is_done)) continue;
       const bool is_lost = alloc->client_status == model::ClientStatus::lost || !alloc->alloc_states.empty();
       if (!alloc->terminal() || (is_done && has_version(*alloc, *group.job)) ||
           (is_lost && is_left_alone(moment, group, *alloc)))
         names.insert(alloc->name);
     }
     for (const auto& [name, ending] : past_.endings(*group.job, group.spec->name))
-      if (!ends || ending.version == group.job->version) names.insert(name);
+      if (!ends || (ending.version == group.job->version && !is_rerun_due(moment, group, name, ending)))
+        names.insert(name);
     return std::ssize(names);
   }
 };

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/kill_causes.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -42,7 +43,7 @@ class Interruptions final : public Promise {
     if (last != state.events.rend() && last->type == "Not Restarting") ++last;
     // Exit code -1 means that the client does not know how the task ended.
     return last != state.events.rend() && last->type == "Terminated" && last->exit_code != -1 &&
-           std::ranges::count(state.events, "Restart Signaled", &model::TaskEvent::type) == 0;
+           std::ranges::count(events_of_last_run(state), "Restart Signaled", &model::TaskEvent::type) == 0;
   }
 
   // (allocation, task) pairs whose last run was interrupted

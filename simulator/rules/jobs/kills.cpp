@@ -1,12 +1,14 @@
-// KILL: a client stops a task only if its allocation is stopped or another of its tasks has ended, and allows it
-// `kill_timeout` to exit. A stopped allocation eventually becomes terminal.
+// KILL: a client signals a task only if its allocation has to stop, or for a cause in kill_causes.hpp. It sends the
+// kill signal first, and allows the task `kill_timeout` to exit. A stopped allocation eventually becomes terminal.
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/kill_causes.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -16,30 +18,35 @@ class Kills final : public Promise {
   using Promise::Promise;
 
   Wrong starting(const Moment&, const Process& process) override {
-    asked_.erase({process.alloc_id, process.task});
+    asked_[{process.alloc_id, process.task}].reset();
     return std::nullopt;
   }
 
   Wrong signalled(const Moment& moment, const Process& process, std::int32_t signal) override {
-    const Alloc alloc = moment.state.alloc(process.alloc_id);
-    const model::Task* const task = alloc == nullptr ? nullptr : spec_of(*alloc).find_task(process.task);
-    if (task == nullptr || has_other_reasons(*alloc, *task)) return std::nullopt;
-    const auto [asked, is_first] =
-        asked_.try_emplace({process.alloc_id, process.task}, Asked{moment.now, process.agent_life});
-    if (!alloc->terminal() && spec_of(*alloc).tasks.size() == 1 && signal != sigkill)
-      return fmt::format("task {} of {} gets its kill signal although the allocation is not stopped", task->name,
-                         title_of(*alloc));
-    constexpr Duration max_kill_timeout = 30s;
-    const Duration timeout = std::min<Duration>(task->kill_timeout.value_or(5s), max_kill_timeout);
-    if (signal == sigkill && !is_first && asked->second.agent_life == process.agent_life &&
-        !may_be_over(moment.now, asked->second.at, timeout))
-      return fmt::format("task {} of {} is killed before its kill_timeout has elapsed", task->name, title_of(*alloc));
-    return std::nullopt;
-  }
+    const model::Allocation* const alloc = process.on_client;
+    if (alloc == nullptr || !alloc->task_states.contains(process.task)) return std::nullopt;
+    const model::Task& task = *spec_of(*alloc).find_task(process.task);
+    const auto wrong = [&](std::string_view what) {
+      return fmt::format("task {} of {} {}", task.name, title_of(*alloc), what);
+    };
+    if (has_to_stop(moment, *alloc)) stopping_.insert(alloc->id);
+    const bool may_end = stopping_.contains(alloc->id) || has_own_cause(past_, *alloc, task);
+    const bool may_be_notice = is_notified(past_, *alloc, task, signal);
+    // There is no entry if the task started before this rule did.
+    const auto run = asked_.find({process.alloc_id, process.task});
+    if (!may_end && !may_be_notice && (signal != sigkill || (run != asked_.end() && !run->second)))
+      return wrong(fmt::format("gets signal {} without a cause, although the allocation is not stopped", signal));
+    if (!may_end || run == asked_.end()) return std::nullopt;
 
-  Wrong changed(const Change& change) override {
-    for (const auto& [before, after] : change.allocs)
-      if (before != nullptr && after != nullptr && !has_version(*before, *after->job)) updated_.insert(after->id);
+    constexpr Duration max_kill_timeout = 30s;
+    std::optional<Asked>& asked = run->second;
+    if (signal != sigkill && !asked)
+      asked = Asked{moment.now, std::min<Duration>(task.kill_timeout.value_or(5s), max_kill_timeout)};
+    if (signal != sigkill || may_be_notice || task.kill_signal.ends_with("KILL")) return std::nullopt;
+    if (asked && !may_be_over(moment.now, asked->at, asked->timeout))
+      return wrong("is killed before its kill_timeout has elapsed");
+    // A container engine can lose the request for the kill signal.
+    if (!asked && task.driver != "docker" && task.driver != "podman") return wrong("is killed without its kill signal");
     return std::nullopt;
   }
 
@@ -50,8 +57,8 @@ class Kills final : public Promise {
         const auto node = moment.state.node(alloc->node_id);
         const bool can_tell = node != nullptr && node->status == model::NodeStatus::ready && moment.hosts.works(*node);
         const bool is_given_up = node == nullptr || node->status == model::NodeStatus::down;
-        if ((can_tell && is_over(moment.now, WallTime{alloc->modify_time}, time_to_stop(spec_of(*alloc)))) ||
-            is_given_up)
+        if (is_given_up || (can_tell && !is_plugin_in_use(moment.state, *alloc) &&
+                            is_over(moment.now, WallTime{alloc->modify_time}, time_to_stop(*alloc))))
           debts.push_back(fmt::format("{} is stopped but is not reported as ended or lost", title_of(*alloc)));
       }
   }
@@ -60,31 +67,45 @@ class Kills final : public Promise {
   static constexpr std::int32_t sigkill = 9;
   struct Asked {
     WallTime at;
-    std::uint64_t agent_life = 0;
+    Duration timeout;
   };
 
-  bool has_other_reasons(const model::Allocation& alloc, const model::Task& task) const {
-    const model::TaskGroup& group = spec_of(alloc);
-    const std::string path = "/v1/client/allocation/" + alloc.id;
-    return !task.templates.empty() || task.vault || !group.services.empty() || !task.services.empty() ||
-           group.max_run_duration || stop_on_client_after(group) || updated_.contains(alloc.id) ||
-           past_.has_left(alloc.node_id) || past_.was_asked(path + "/restart") || past_.was_asked(path + "/signal");
+  bool has_to_stop(const Moment& moment, const model::Allocation& on_client) const {
+    const Alloc stored = moment.state.alloc(on_client.id);
+    // After a restore, only the client may know that the servers had stopped the allocation.
+    if (stored == nullptr || stored->terminal() || on_client.server_terminal()) return true;
+    const auto node = moment.state.node(stored->node_id);
+    if (node == nullptr || is_ended_by_sibling(on_client)) return true;
+    const model::TaskGroup& group = spec_of(on_client);
+    if (group.max_run_duration && may_be_over(moment.now, WallTime{stored->create_time}, *group.max_run_duration))
+      return true;
+    return stop_on_client_after(group) && may_have_lost_contact(moment, *node);
   }
 
-  static Duration time_to_stop(const model::TaskGroup& group) {
+  bool may_have_lost_contact(const Moment& moment, const model::Node& node) const {
+    const WallTime ready_since = WallTime{0} + std::chrono::seconds(node.status_updated_at);
+    return node.status != model::NodeStatus::ready || !moment.hosts.works(node) ||
+           !is_over(moment.now, std::max(ready_since, moment.calm_since), terms_.silence);
+  }
+
+  static Duration time_to_stop(const model::Allocation& alloc) {
+    const model::TaskGroup& group = spec_of(alloc);
     Duration total = group.shutdown_delay.value_or(Duration{});
     for (const model::Task& task : group.tasks) {
       total += task.shutdown_delay + task.kill_timeout.value_or(5s);
-      // A failing poststop task is restarted according to its restart policy, indefinitely in mode "delay".
-      if (task.lifecycle && task.lifecycle->hook == "poststop" && task.restart_policy)
-        total += task.restart_policy->mode == "delay" ? 1000h
-                                                      : 2 * task.restart_policy->attempts * task.restart_policy->delay;
+      // A failing poststop task waits for its next attempt, each of which modifies the allocation.
+      const auto state = alloc.task_states.find(task.name);
+      if (task.lifecycle && task.lifecycle->hook == "poststop" && task.restart_policy &&
+          state != alloc.task_states.end() && state->second.restarts > 0)
+        total += 2 * task.restart_policy->delay +
+                 (task.restart_policy->mode == "delay" ? task.restart_policy->interval : Duration{});
     }
     return total;
   }
 
-  std::map<std::pair<std::string, std::string>, Asked> asked_;  // first signal per allocation and task
-  std::set<std::string> updated_;  // allocations updated in place; the client may use either version
+  // the first kill signal of each task's current run, keyed by allocation and task
+  std::map<std::pair<std::string, std::string>, std::optional<Asked>> asked_;
+  std::set<std::string> stopping_;  // allocations that have had a reason to stop
 };
 
 }  // namespace

@@ -53,6 +53,10 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("HELD", make_holds, "Held jobs are not launched or placed."),
     job_rule("INTERRUPTED", make_interruptions, "Host shutdowns neither complete nor fail tasks."),
     job_rule("CORES", make_cores, "A task with `cores` runs only on those cores."),
+    job_rule("CLAIMS", make_csi_claims,
+             "CSI volumes are used only where their plugin is, within their access mode, and are released afterwards."),
+    job_rule("STICKY", make_sticky_volumes, "A group returns to its sticky host volume."),
+    job_rule("REGION", make_regions, "A job is stored and placed only in its own region."),
 };
 
 }  // namespace

@@ -32,10 +32,10 @@ class Once final : public Promise {
 
  private:
   // If the earlier ending forbids placing `alloc`, returns words that describe that ending. Otherwise returns null.
-  const char* forbids(const Ending& ending, const model::Allocation& alloc) const {
+  static const char* forbids(const Ending& ending, const model::Allocation& alloc) {
     if (ending.how == Ending::How::completed) return "completed";
     if (ending.how == Ending::How::drained) return "been drained";
-    if (ending.how != Ending::How::failed || past_.was_asked("/v1/job/" + alloc.job_id + "/evaluate")) return nullptr;
+    if (ending.how != Ending::How::failed) return nullptr;
     return is_per_node(*alloc.job) || alloc.previous_allocation.empty() ? "failed" : nullptr;
   }
 
@@ -44,9 +44,9 @@ class Once final : public Promise {
     if (past_.was_asked("/v1/allocation/" + alloc.previous_allocation + "/stop")) return false;
     return !change.was_right([&](const State& state) {
       const Alloc previous = state.alloc(alloc.previous_allocation);
-      return previous == nullptr || !is_migrating(*previous) || !has_version(*previous, *alloc.job) ||
+      return previous == nullptr || !has_version(*previous, *alloc.job) ||
              previous->client_status != model::ClientStatus::running || !is_on_ready_node(state, *previous) ||
-             !is_on_draining_node(state, *previous) || past_.has_left(previous->node_id);
+             !is_drained_for_good(state, previous->id, WallTime{alloc.create_time});
     });
   }
 };

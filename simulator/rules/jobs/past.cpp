@@ -16,7 +16,51 @@ std::optional<WallTime> time_in(const std::map<std::string, WallTime>& times, co
 // jobs, whose canary replaces the allocation on its node.
 bool runs_beside(const model::Allocation& alloc) { return is_canary(alloc) && !is_per_node(*alloc.job); }
 
+bool has_killing_event(const model::Allocation& alloc, const model::Task& task) {
+  const auto state = alloc.task_states.find(task.name);
+  return state != alloc.task_states.end() &&
+         std::ranges::count(state->second.events, "Killing", &model::TaskEvent::type) > 0;
+}
+
+// Whether the leader task exited on its own. For a service or system job, this counts as a failure.
+bool lost_its_leader(const model::Allocation& alloc) {
+  return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
+    const auto state = alloc.task_states.find(task.name);
+    return task.leader && state != alloc.task_states.end() && state->second.started_at.is_set() &&
+           !has_killing_event(alloc, task);
+  });
+}
+
+// Whether the change stops the allocation as drained. The drain may have ended while the plan was in flight. A state
+// that already has the stop comes from a snapshot, which may no longer show the drain.
+bool stops_as_drained(const Change& change, const model::Allocation& alloc) {
+  return alloc.desired_description == "alloc not needed as node is tainted" &&
+         change.was_right([&](const State& state) {
+           return state.index() >= alloc.modify_index ||
+                  is_drained_for_good(state, alloc.id, WallTime{alloc.modify_time});
+         });
+}
+
 }  // namespace
+
+bool was_cut_short(const model::Allocation& alloc) {
+  const model::TaskGroup& group = spec_of(alloc);
+  if (group.max_run_duration && alloc.client_description.contains("max_run_duration")) return false;
+  const bool has_leader = std::ranges::any_of(group.tasks, &model::Task::leader);
+  return std::ranges::any_of(group.tasks, [&](const model::Task& task) {
+    return (has_leader ? task.leader : !task.lifecycle) && has_killing_event(alloc, task);
+  });
+}
+
+bool is_drained_for_good(const State& state, const std::string& alloc_id, WallTime now) {
+  const Alloc alloc = state.alloc(alloc_id);
+  if (alloc == nullptr || !is_migrating(*alloc) || !is_on_draining_node(state, *alloc)) return false;
+  const auto node = state.node(alloc->node_id);
+  const bool is_leaving = node->last_drain && node->last_drain->meta.contains("message") &&
+                          node->last_drain->meta.at("message") == "shutting down";
+  const model::DrainStrategy& drain = *node->drain_strategy;
+  return !is_leaving && (drain.deadline < Duration{} || (drain.force_deadline.is_set() && drain.force_deadline <= now));
+}
 
 void Past::asked(WallTime now, std::string_view target) {
   ++disturbances_;
@@ -44,26 +88,13 @@ void Past::take(const Change& change) {
       silent_since_.try_emplace(after->id, WallTime{0} + std::chrono::seconds(after->status_updated_at));
   }
   for (const auto& [before, after] : change.allocs)
-    if (before != nullptr && after != nullptr) take_ending(change.before, before, *after);
+    if (before != nullptr && after != nullptr) take_ending(change, before, *after);
   for (const auto& [before, after] : change.allocs)
     if (before == nullptr && !runs_beside(*after))
       endings_[{after->job->create_index, after->task_group}].erase(place_of(*after));
 }
 
-namespace {
-
-// Whether the leader task exited on its own. For a service or system job, this counts as a failure.
-bool lost_its_leader(const model::Allocation& alloc) {
-  return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
-    const auto state = alloc.task_states.find(task.name);
-    return task.leader && state != alloc.task_states.end() && state->second.started_at.is_set() &&
-           std::ranges::find(state->second.events, "Killing", &model::TaskEvent::type) == state->second.events.end();
-  });
-}
-
-}  // namespace
-
-void Past::take_ending(const State& state, const Alloc& before, const model::Allocation& after) {
+void Past::take_ending(const Change& change, const Alloc& before, const model::Allocation& after) {
   using How = Ending::How;
   // If an allocation that has just ended is updated in place, move its recorded ending to the new job version.
   if (before->client_terminal() && !has_version(*before, *after.job))
@@ -75,21 +106,23 @@ void Past::take_ending(const State& state, const Alloc& before, const model::All
   disturbances_ += is_evicted ? 1 : 0;
   // Discard the recorded failure if the allocation failed while a plan to preempt or migrate it was in flight.
   const bool is_moved = !before->server_terminal() && after.desired_description == "alloc is being migrated";
-  if ((is_evicted || is_moved) && before->client_status == model::ClientStatus::failed && after.job->type != "sysbatch")
+  const bool follows_policy = is_moved && after.job->type == "batch" && after.desired_transition.reschedule == true;
+  if ((is_evicted || is_moved) && !follows_policy && before->client_status == model::ClientStatus::failed &&
+      after.job->type != "sysbatch")
     endings_[{after.job->create_index, after.task_group}].erase(place_of(after));
   if (before->terminal() || !after.terminal() || runs_beside(after) || !after.next_allocation.empty()) return;
   Ending ending{.version = after.job->version, .index = after.modify_index};
   if (after.server_terminal()) {
-    const bool by_operator = was_asked("/v1/allocation/" + after.id + "/stop");
-    if (after.job->type != "batch" || !is_migrating(after)) return;
-    const bool is_drained = !by_operator && !has_left(after.node_id) && is_on_draining_node(state, after) &&
-                            after.client_status == model::ClientStatus::running;
+    if (after.job->type != "batch") return;
+    const bool is_drained = stops_as_drained(change, after);
+    if (!is_drained && !follows_policy) return;
     ending.how = is_drained ? How::drained : How::interrupted;
   } else if (after.client_status == model::ClientStatus::failed || (!is_batch(*after.job) && lost_its_leader(after))) {
     ending.how = How::failed;
   } else if (!is_batch(*after.job)) {
     return;
-  } else if (!ended_by_itself(after)) {
+  } else if (was_cut_short(after)) {
+    if (!is_per_node(*after.job)) return;
     ending.how = How::interrupted;
   }
   endings_[{after.job->create_index, after.task_group}][place_of(after)] = ending;

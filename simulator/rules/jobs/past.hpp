@@ -23,13 +23,20 @@ struct Ending {
     completed,
     failed,
     drained,      // a batch allocation that a drain stopped
-    interrupted,  // stopped by its client or an operator; it may or may not run again
+    interrupted,  // an operator stopped a batch allocation, or a client killed a sysbatch allocation
   };
   How how = How::completed;
   std::uint64_t version = 0;
   std::uint64_t index = 0;  // index of the first state that showed the ending
 };
 using Endings = std::map<std::string, Ending>;
+
+/// Whether the client killed the allocation's work, which is its leader task or else any main task. Such an allocation
+/// is reported as complete. Reaching `max_run_duration` counts as finishing the work.
+bool was_cut_short(const model::Allocation& alloc);
+/// Whether the allocation is marked for migration by an operator's drain whose deadline is not after `now`. A batch
+/// allocation that such a drain stops is not replaced.
+bool is_drained_for_good(const State& state, const std::string& alloc_id, WallTime now);
 
 class Past {
  public:
@@ -72,7 +79,7 @@ class Past {
 
  private:
   static std::string leave_of(const std::string& node_id) { return "leave " + node_id; }
-  void take_ending(const State& state, const Alloc& before, const model::Allocation& after);
+  void take_ending(const Change& change, const Alloc& before, const model::Allocation& after);
 
   void infer_endings(const State& state, const Group& group);
 

@@ -74,6 +74,9 @@ struct Process {
   std::int32_t signal = 0;
   bool interrupted = false;  // stopped by a machine or engine shutdown
   std::string cores{};       // allowed cores, such as "0-2,5"; empty means all
+  /// For a signal: the client's copy of the allocation, whose task events the servers may not have yet. It is null if
+  /// the agent is down or does not have the allocation, and is valid only during the call.
+  const model::Allocation* on_client = nullptr;
 };
 
 /// The actual state of the machines, which the servers may not know yet.
@@ -82,6 +85,8 @@ class Hosts {
   virtual ~Hosts() = default;
   /// Returns whether the node's client is running and can reach the servers.
   virtual bool works(const model::Node& node) const = 0;
+  /// Returns whether the node's machine is configured for another region than the one that is checked.
+  virtual bool is_foreign(const model::Node&) const { return false; }
   /// Returns nullopt if processes are not simulated.
   virtual std::optional<std::vector<Process>> processes() const = 0;
   /// Return parts of processes(). Large worlds override them to avoid visiting every host.

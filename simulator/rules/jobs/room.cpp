@@ -8,6 +8,7 @@
 #include <re2/re2.h>
 
 #include "simulator/rules/jobs/fit.hpp"
+#include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -226,7 +227,9 @@ void owe_placement(const Moment& moment, const Group& group, const model::Job* o
   if (has_lost) return;
   const auto takes = [&](const model::Job& job) {
     return std::ranges::find_if(moment.nodes, [&](const Ref<model::Node>& node) {
-      return has_room(moment.state, job, *job.find_group(group.spec->name), *node);
+      const model::TaskGroup& spec = *job.find_group(group.spec->name);
+      if (spec.volumes.empty()) return has_room(moment.state, job, spec, *node);
+      return has_room(moment.state, job, without_free_volumes(moment.state, job, spec, *node), *node);
     });
   };
   const auto node = takes(*group.job);

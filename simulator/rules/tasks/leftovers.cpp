@@ -44,12 +44,14 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
 
   for (const std::string& what : mesh_leftovers(cluster, node, state)) say(what);
 
+  // Only a node plugin can unmount a volume.
+  const bool has_plugin = !cluster.agent(node)->client()->node().csi_node_plugins.empty();
   bool is_any_published = false;
   for (const std::string& path : host.volume_mounts()) {
     const std::size_t at = path.find(of_allocation);
     if (at == std::string::npos) continue;
     is_any_published = true;
-    if (has_ended(path.substr(at + of_allocation.size(), id_length)))
+    if (has_plugin && has_ended(path.substr(at + of_allocation.size(), id_length)))
       say(fmt::format("a volume at {}, although its allocation has ended", path));
   }
   if (host.volume_mounts().empty() && host.staged_artifacts() == 0) return out;
@@ -61,7 +63,7 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
   });
   if (is_any_starting) return out;
   if (host.staged_artifacts() > 0) say("a downloaded artifact that no task is waiting for");
-  if (!is_any_published && !host.volume_mounts().empty())
+  if (has_plugin && !is_any_published && !host.volume_mounts().empty())
     say(fmt::format("a volume staged at {}, which no allocation uses", *host.volume_mounts().begin()));
   return out;
 }

@@ -107,7 +107,10 @@ void PromiseWatch::signalled(NodeId node, TrueTime, const core::world::TaskKey& 
   if (stored != nullptr && cluster_.agent(node) != nullptr &&
       cluster_.agent(node)->client()->node().id != stored->node_id)
     return;
-  promises_.signalled(wall(), process_of(node, key), signal);
+  promises::Process process = process_of(node, key);
+  if (const core::agent::Agent* const agent = cluster_.agent(node))
+    process.on_client = agent->client()->alloc(key.alloc_id);
+  promises_.signalled(wall(), process, signal);
 }
 
 void PromiseWatch::task_ended(NodeId node, TrueTime, const io_sim::HostTask& task) {
@@ -117,6 +120,12 @@ void PromiseWatch::task_ended(NodeId node, TrueTime, const io_sim::HostTask& tas
   process.signal = task.ended->signal;
   process.interrupted = task.ended->interrupted;
   promises_.ended(wall(), process, process.exit_code == 0 && process.signal == 0 && !process.interrupted);
+}
+
+bool PromiseWatch::is_foreign(const core::model::Node& node) const {
+  const auto client = cluster_.find(node.name);
+  const auto name_of = [&](std::size_t region) { return cluster_.region_name(cluster_.regions()[region]); };
+  return client && name_of(cluster_.region_of(*client)) != name_of(region_);
 }
 
 bool PromiseWatch::works(const core::model::Node& node) const {

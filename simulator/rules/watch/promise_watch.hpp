@@ -40,6 +40,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   bool has_seen_a_placement() const { return promises_.state().table_index(core::state::Table::allocs) > 0; }
 
  private:
+  bool is_foreign(const core::model::Node& node) const override;
   bool works(const core::model::Node& node) const override;
   std::optional<std::vector<promises::Process>> processes() const override;
   std::vector<promises::Process> processes_on(std::uint32_t host) const override;

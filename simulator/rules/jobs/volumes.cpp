@@ -1,0 +1,107 @@
+#include "simulator/rules/jobs/volumes.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "simulator/rules/jobs/room.hpp"
+
+namespace simulator::promises {
+namespace {
+
+using core::state::pair_key;
+
+std::string source_for(const model::VolumeRequest& request, std::int64_t index) {
+  return request.per_alloc ? fmt::format("{}[{}]", request.source, index) : request.source;
+}
+
+bool has_capability(const std::vector<model::VolumeCapability>& capabilities, const model::VolumeRequest& request) {
+  return std::ranges::any_of(capabilities, [&](const model::VolumeCapability& one) {
+    return one.access_mode == request.access_mode && one.attachment_mode == request.attachment_mode;
+  });
+}
+
+bool is_csi_volume_free(const State& state, const model::Job& job, const model::TaskGroup& group,
+                        const model::VolumeRequest& request, const model::Node& node) {
+  std::int64_t attached = std::ssize(group.volumes);
+  for (const Alloc& other : Outlook{state}.of_node(node.id)) attached += std::ssize(spec_of(*other).volumes);
+  for (std::int64_t index = 0; index < (request.per_alloc ? group.count.value_or(1) : 1); ++index) {
+    const auto volume = state.row<core::state::CsiVolumes>(pair_key(job.namespace_, source_for(request, index)));
+    if (volume == nullptr || !volume->topologies.empty() || !has_capability(volume->requested_capabilities, request) ||
+        !has_healthy_plugin(node.csi_node_plugins, *volume) ||
+        !has_healthy_plugin(node.csi_controller_plugins, *volume))
+      return false;
+    const auto& limits = node.csi_node_plugins.at(volume->plugin_id).node_info;
+    const auto is_own = [&](const auto& claim) {
+      const Alloc holder = state.alloc(claim.first);
+      return holder != nullptr && holder->job_id == job.id;
+    };
+    if (!limits || attached > limits->max_volumes || !std::ranges::all_of(volume->claims, is_own)) return false;
+  }
+  return true;
+}
+
+bool is_host_volume_free(const State& state, const model::Job& job, const model::TaskGroup& group,
+                         const model::VolumeRequest& request, const model::Node& node) {
+  const auto volume = request.per_alloc ? nullptr : state.host_volume_on(node.id, request.source);
+  if (volume == nullptr || volume->namespace_ != job.namespace_ || volume->state != model::HostVolumeState::ready ||
+      !has_capability(volume->requested_capabilities, request))
+    return false;
+  const auto claimed = sticky_volumes(state, job, group.name, request.source);
+  if (request.sticky && !claimed.empty() && std::ranges::count(claimed, volume) == 0) return false;
+  return std::ranges::all_of(Outlook{state}.of_node(node.id), [&](const Alloc& other) {
+    return spec_of(*other).volumes.empty() && other->job_id != job.id;
+  });
+}
+
+}  // namespace
+
+std::map<std::string, Ref<model::CsiVolume>> csi_volumes_of(const State& state, const model::Allocation& alloc) {
+  std::map<std::string, Ref<model::CsiVolume>> out;
+  for (const auto& [alias, request] : spec_of(alloc).volumes) {
+    if (request.type != "csi") continue;
+    const std::string id = source_for(request, alloc.index());
+    out[id] = state.row<core::state::CsiVolumes>(pair_key(alloc.namespace_, id));
+  }
+  return out;
+}
+
+bool has_healthy_plugin(const std::map<std::string, model::CsiInfo>& plugins, const model::CsiVolume& volume) {
+  const auto plugin = plugins.find(volume.plugin_id);
+  return plugin != plugins.end() && plugin->second.healthy;
+}
+
+bool is_plugin_in_use(const State& state, const model::Allocation& alloc) {
+  const auto is_plugin = [](const model::Task& task) { return task.csi_plugin_config.has_value(); };
+  const auto is_user = [&](const Alloc& other) {
+    return other->id != alloc.id && !csi_volumes_of(state, *other).empty();
+  };
+  return std::ranges::any_of(spec_of(alloc).tasks, is_plugin) &&
+         std::ranges::any_of(Outlook{state}.of_node(alloc.node_id), is_user);
+}
+
+std::vector<Ref<model::DynamicHostVolume>> sticky_volumes(const State& state, const model::Job& job,
+                                                          const std::string& group, const std::string& name) {
+  std::vector<Ref<model::DynamicHostVolume>> out;
+  const std::string prefix = pair_key(core::state::job_key(job.namespace_, job.id), pair_key(group, ""));
+  state.rows<core::state::HostVolumeClaims>(prefix, [&](const Ref<model::HostVolumeClaim>& claim) {
+    const auto volume = state.row<core::state::HostVolumes>(pair_key(job.namespace_, claim->volume_id));
+    if (volume != nullptr && volume->name == name) out.push_back(volume);
+    return true;
+  });
+  return out;
+}
+
+model::TaskGroup without_free_volumes(const State& state, const model::Job& job, model::TaskGroup group,
+                                      const model::Node& node) {
+  auto left = group.volumes;
+  std::erase_if(left, [&](const auto& entry) {
+    const model::VolumeRequest& request = entry.second;
+    return request.type == "csi" ? is_csi_volume_free(state, job, group, request, node)
+                                 : is_host_volume_free(state, job, group, request, node);
+  });
+  group.volumes = std::move(left);
+  return group;
+}
+
+}  // namespace simulator::promises
