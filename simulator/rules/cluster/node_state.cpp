@@ -63,8 +63,8 @@ std::optional<std::string> NodeState::at_intervals(const Round& round) {
     // One that is leaving says itself that it is down.
     const bool reachable =
         !has_cuts && !world.is_paused(node) && world.lag(node) == core::Duration{} && !cluster.has_left(node);
-    // It may have been up between two looks.
-    if (std::exchange(client.life, world.life(node)) != world.life(node) && !world.is_up(node)) client.since = round.at;
+    // Between two looks it may have been up, or have left and returned.
+    if (std::exchange(client.life, world.life(node)) != world.life(node)) client.since = round.at;
     note(client, !world.is_up(node) ? Client::Is::gone : reachable ? Client::Is::well : Client::Is::unknown, round.at);
     if (leader && !wrong) wrong = judge(round, client, *state);
   }
