@@ -41,6 +41,10 @@ TEST(Histories, KeepEveryPromiseInASeededCampaign) {
   EXPECT_GT(sum.placed, sum.requests);
 }
 
+TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
+  EXPECT_EQ(failure_of(draw_history(91000192, max_steps)), "");
+}
+
 TEST(Histories, ASeedIsOneRun) {
   const Played first = play(draw_history(7, max_steps), {}, Telling::everything);
   EXPECT_EQ(first.story, play(draw_history(7, max_steps), {}, Telling::everything).story);
