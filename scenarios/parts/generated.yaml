@@ -19,7 +19,7 @@ cluster:
   machine: {cpu_mhz: 4000, cores: 4, memory_mb: 1000, disk_mb: 10000, files: {/var/lib/nomad/common_plugins/secrets/sim: 1.0.0}}
   config: {min_heartbeat_ttl: 5s, heartbeat_grace: 3s, failover_heartbeat_ttl: 15s, num_schedulers: 2}
 network: {latency: 200us..5ms}
-workload: {jobs: 1..3, steps: 6..20, from: 25s, pause: 1s..16s, drivers: [raw_exec, raw_exec, exec, docker]}
+workload: {jobs: 1..3, steps: 6..20, from: 25s, pause: 1s..16s, drivers: [raw_exec, raw_exec, exec, docker], with: [corrections]}
 swarm:
   draw:
     hosts.compute: [100us..5ms, 5ms..400ms]

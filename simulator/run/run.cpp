@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <deque>
 #include <map>
 #include <set>
 
@@ -107,7 +108,10 @@ class Run {
     director_.emplace(Stage{cluster_, operator_, story_, scenario_, happenings_, expectations_, watch_.health(),
                             faults_, choices_, options.only});
     if (!scenario_.workload) return;
-    generated_.emplace(cluster_, scenario_, operator_, story_, watch_.jobs(), faults_, choices_, options.only);
+    const bool in_all_regions = std::ranges::count(scenario_.workload->with, "regions") > 0;
+    for (std::size_t region = 0; region < (in_all_regions ? cluster_.regions().size() : 1); ++region)
+      generated_.emplace_back(cluster_, scenario_, operator_, story_, watch_.jobs(region), faults_, choices_,
+                              options.only, region);
   }
 
   RunResult carry_out() {
@@ -142,7 +146,8 @@ class Run {
     result.coverage = coverage_so_far();
     result.coverage_until = coverage_until_.value_or(result.coverage);
     result.operations = director_->carried_out();
-    if (generated_) std::ranges::copy(generated_->carried_out(), std::back_inserter(result.operations));
+    for (const GeneratedSteps& steps : generated_)
+      std::ranges::copy(steps.carried_out(), std::back_inserter(result.operations));
     result.unasked = choices_.unasked();
     if (options_.record) {
       result.choices = choices_.recorded();
@@ -195,7 +200,7 @@ class Run {
       else
         judged.placements.unplaced.push_back({key, fmt::format("the job in {} was never registered: {}", file, why)});
     }
-    if (generated_ && scenario_.workload->steps.high > 0) {
+    if (scenario_.workload && scenario_.workload->steps.high > 0) {
       if (watch_.jobs().has_seen_a_placement())
         judged.placements.placed.insert("workload");
       else
@@ -266,13 +271,13 @@ class Run {
     cluster_.start_all();
     director_->begin();
     if (registers_) registers_->begin();
-    if (generated_) generated_->begin();
+    for (GeneratedSteps& steps : generated_) steps.begin();
     const core::Duration until = std::min(scenario_.until, options_.stop_at.value_or(scenario_.until));
     if (!play_until(TrueTime{} + until, result)) return;
     stopped_ = until < scenario_.until;
     if (stopped_) return;
     coverage_until_ = coverage_so_far();
-    if (generated_) generated_->end();
+    for (GeneratedSteps& steps : generated_) steps.end();
     director_->end_faults();
     if (registers_) registers_->end();
     std::vector<bool> written(cluster_.regions().size());
@@ -296,7 +301,7 @@ class Run {
       if (result.violations.size() == most_violations) break;
       result.violations.push_back(one);
     }
-    if (!unwell.empty() || (!generated_ && !await_pending_work(result))) return;
+    if (!unwell.empty() || (generated_.empty() && !await_pending_work(result))) return;
     if (narrator_) narrator_->finish(world_.now());
     story_.tell(world_.now(), "the cluster has recovered");
     judge_placements(result);
@@ -325,7 +330,7 @@ class Run {
     std::vector<checkers::Violation> out = watch_.at_end(written);
     if (registers_ && scenario_.converges)
       if (auto unread = registers_->unread()) out.push_back({"HEAL", world_.now(), std::move(*unread)});
-    if (generated_) std::ranges::move(pending_work(), std::back_inserter(out));
+    if (!generated_.empty()) std::ranges::move(pending_work(), std::back_inserter(out));
     for (std::string& missing : expectations_.missing()) out.push_back({"EXPECT", world_.now(), std::move(missing)});
     return out;
   }
@@ -358,7 +363,7 @@ class Run {
   Scripts scripts_{cluster_, scenario_, choices_};
   std::optional<Director> director_;
   std::optional<Registers> registers_;
-  std::optional<GeneratedSteps> generated_;
+  std::deque<GeneratedSteps> generated_;  // by region
   std::uint64_t steps_ = 0;
   TrueTime moment_;
   std::uint64_t steps_at_moment_ = 0;

@@ -252,6 +252,8 @@ void describe(Keys<WorkloadPlan>& keys) {
       .key("drivers", &WorkloadPlan::drivers,
            "task drivers to use: raw_exec, exec, docker or podman (default: raw_exec)")
       .key("without", &WorkloadPlan::without, "kinds of steps to exclude, such as drain or power_loss")
+      .key("with", &WorkloadPlan::with,
+           "optional features to generate: corrections, templates, csi, sticky_volumes or regions")
       .check(check_workload);
 }
 

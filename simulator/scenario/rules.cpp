@@ -161,6 +161,7 @@ void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& r
   };
   check_names("types", workload.types, generated::job_types);
   check_names("drivers", workload.drivers, generated::task_drivers);
+  check_names("with", workload.with, generated::features);
   // Without changes there would be no job.
   check_names("without", workload.without, std::span(generated::step_kinds).subspan(1));
 }

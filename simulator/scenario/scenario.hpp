@@ -253,6 +253,7 @@ struct WorkloadPlan {
   std::vector<std::string> types;
   std::vector<std::string> drivers;
   std::vector<std::string> without;
+  std::vector<std::string> with{};
 };
 
 /// Liveness of a core: at the end a drawn majority of the servers is healed, and so many of the clients; what is wrong

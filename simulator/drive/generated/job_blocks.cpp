@@ -7,6 +7,7 @@
 
 #include "simulator/drive/generated/behaviour.hpp"
 #include "simulator/drive/generated/placement_blocks.hpp"
+#include "simulator/drive/generated/storage.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -81,6 +82,19 @@ void add_templates(const Drawing& drawing, json::object& task) {
   add("secrets/db", R"({{ with secret "database/creds/app" }}{{ .Data.password }}{{ end }})", "noop");
 }
 
+// Adds a template that reads the variable which the step `set_variable` writes.
+void add_changing_template(Dice& dice, json::object& task) {
+  json::object block{
+      {"DestPath", "local/setting"},
+      {"EmbeddedTmpl",
+       R"({{ if nomadVarExists "nomad/jobs" }}{{ with nomadVar "nomad/jobs" }}{{ .setting }}{{ end }}{{ end }})"},
+      {"ChangeMode", dice.one_of({"signal", "signal", "restart", "noop"})},
+      {"Splay", seconds(dice.one_of({0, 3}))}};
+  if (block.at("ChangeMode") == "signal") block["ChangeSignal"] = dice.one_of({"SIGHUP", "SIGUSR1"});
+  if (!task.contains("Templates")) task["Templates"].emplace_array();
+  task.at("Templates").as_array().push_back(std::move(block));
+}
+
 json::value draw_tasks(const Drawing& drawing) {
   Dice& dice = drawing.dice;
   constexpr std::int64_t min_memory = 10;
@@ -91,6 +105,7 @@ json::value draw_tasks(const Drawing& drawing) {
   json::object main = task_of(drawing, "main", memory, std::move(env));
   add_secret(drawing, main);
   add_templates(drawing, main);
+  if (drawing.mix.has("templates") && dice.chance(70)) add_changing_template(dice, main);
   draw_task_placement(drawing, main);
   if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
   json::array tasks{std::move(main)};
@@ -194,6 +209,8 @@ constexpr std::array blocks{
     Block{job, "Datacenters", "", 8, 4, draw_datacenters},
     Block{job, "AllAtOnce", "service batch ", 4, 0, draw_all_at_once},
     Block{job, "Meta", "", 0, 2, draw_meta},
+    Block{group, "Volumes", "", 70, 8, draw_csi_request, "csi"},
+    Block{group, "Volumes", "service batch ", 50, 4, draw_sticky_request, "sticky_volumes"},
 };
 
 }  // namespace

@@ -26,6 +26,7 @@ struct Block {
   std::size_t percent = 0;  // percentage of new jobs or groups that get the block
   std::size_t weight = 0;   // relative chance that a job change picks this block
   boost::json::value (*draw)(const Drawing&) = nullptr;
+  std::string_view feature{};  // the feature that the block needs, if any
 
   bool is_for(std::string_view type) const;
 };

@@ -8,6 +8,7 @@
 
 #include "simulator/drive/generated/job_blocks.hpp"
 #include "simulator/drive/generated/job_text.hpp"
+#include "simulator/drive/generated/storage.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -47,6 +48,7 @@ void make_consistent(json::object& job) {
   const json::value* promotes_itself = nullptr;
   for (json::value& value : job.at("TaskGroups").as_array()) {
     json::object& group = value.as_object();
+    fit_to_volumes(group);
     group.erase("Services");
     if (group.contains("Networks")) {
       const json::object check{
@@ -67,9 +69,13 @@ void make_consistent(json::object& job) {
   }
 }
 
+bool allows_block(const Drawing& drawing, const Block& block) {
+  return block.is_for(drawing.type) && drawing.mix.has(block.feature);
+}
+
 void draw_blocks(const Drawing& drawing, Block::Of of, json::object& into) {
   for (const Block& block : job_blocks())
-    if (block.of == of && block.is_for(drawing.type) && drawing.dice.chance(block.percent))
+    if (block.of == of && allows_block(drawing, block) && drawing.dice.chance(block.percent))
       into[block.key] = block.draw(drawing);
 }
 
@@ -115,7 +121,7 @@ std::string change_once(const Drawing& drawing, json::object& job) {
     return fmt::format("{}.main.{}", group.at("Name").as_string().c_str(),
                        change_setting(dice, group.at("Tasks").as_array().front().as_object()));
   }
-  const Block& block = dice.by_weight(job_blocks(), [&](const Block& one) { return one.is_for(drawing.type); });
+  const Block& block = dice.by_weight(job_blocks(), [&](const Block& one) { return allows_block(drawing, one); });
   json::object& owner = block.of == Block::Of::job ? job : groups[dice.below(groups.size())].as_object();
   const std::string where = block.of == Block::Of::job ? "" : fmt::format("{}.", owner.at("Name").as_string().c_str());
   constexpr std::size_t always = 100;
@@ -154,6 +160,22 @@ std::string change_job(Dice& dice, const Mix& mix, const Nodes& nodes, json::obj
   if (dice.chance(25)) what += "; " + change_once(drawing, job);
   make_consistent(job);
   return what;
+}
+
+bool relax_job(json::object& job) {
+  const json::object before = job;
+  for (const char* const key : {"Constraints", "Datacenters", "NodePool", "AllAtOnce"}) job.erase(key);
+  for (json::value& value : job.at("TaskGroups").as_array()) {
+    json::object& group = value.as_object();
+    for (const char* const key : {"Constraints", "Volumes", "Networks"}) group.erase(key);
+    if (group.contains("Count") && group.at("Count") == 0) group["Count"] = 1;
+    json::object& main = group.at("Tasks").as_array().front().as_object();
+    main.erase("Constraints");
+    main.at("Resources").as_object().erase("Cores");
+    main.at("Resources").as_object()["CPU"] = 20;
+  }
+  make_consistent(job);
+  return job != before;
 }
 
 }  // namespace simulator::generated

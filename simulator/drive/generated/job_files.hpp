@@ -20,5 +20,7 @@ using Nodes = std::vector<core::state::Ref<core::model::Node>>;
 boost::json::object draw_job(Dice& dice, const Mix& mix, const Nodes& nodes, const std::string& id);
 /// Makes one or two changes to the job and returns a description of them.
 std::string change_job(Dice& dice, const Mix& mix, const Nodes& nodes, boost::json::object& job);
+/// Removes everything that may prevent the job's placement. Returns false if there was nothing to remove.
+bool relax_job(boost::json::object& job);
 
 }  // namespace simulator::generated

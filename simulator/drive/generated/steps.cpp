@@ -7,12 +7,12 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <boost/json/serialize.hpp>
 
 #include "core/state/holds.hpp"
 #include "simulator/drive/generated/job_files.hpp"
 #include "simulator/drive/generated/job_text.hpp"
 #include "simulator/drive/generated/placement_blocks.hpp"
+#include "simulator/drive/generated/storage.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -20,22 +20,6 @@ namespace {
 namespace json = boost::json;
 namespace model = core::model;
 using core::state::Ref;
-
-struct Scene {
-  Dice& dice;
-  const Mix& mix;
-  const core::state::State& state;
-  Desk& desk;
-  const Nodes& nodes;   // sorted by name
-  std::string id;       // ID of the step's job
-  Ref<model::Job> job;  // null if the job is not registered
-};
-/// A generated step, or nullopt if the cluster has nothing that this kind of step could act on.
-using Drawn = std::optional<Step>;
-
-Step put(std::string text, std::string target, const json::object& body = {}) {
-  return {std::move(text), Requests{{"PUT", std::move(target), json::serialize(body)}}};
-}
 
 // --- jobs ---
 
@@ -58,7 +42,7 @@ Drawn change(Scene& scene) {
   json::object& job = scene.desk.files[scene.id];
   if (is_new) job = draw_job(scene.dice, mix, scene.nodes, scene.id);
   const std::string what = is_new ? text_of(job) : change_job(scene.dice, scene.mix, scene.nodes, job);
-  return put(fmt::format("{} {}: {}", is_new ? "run" : "change", scene.id, what), "/v1/jobs", {{"Job", job}});
+  return submit(scene, fmt::format("{} {}: {}", is_new ? "run" : "change", scene.id, what), job);
 }
 
 Ref<model::Deployment> active_deployment(const Scene& scene) {
@@ -89,7 +73,7 @@ Drawn stop(Scene& scene) {
 Drawn start(Scene& scene) {
   const auto file = scene.desk.files.find(scene.id);
   if (scene.job == nullptr || !scene.job->stop || file == scene.desk.files.end()) return std::nullopt;
-  return put("start " + scene.id, "/v1/jobs", {{"Job", file->second}});
+  return submit(scene, "start " + scene.id, file->second);
 }
 
 Drawn purge(Scene& scene) {
@@ -291,10 +275,37 @@ Drawn lock(Scene& scene) {
              {{"Lock", json::object{{"ID", holder}}}});
 }
 
+Drawn set_variable(Scene& scene) {
+  const std::size_t value = scene.dice.below(8);
+  if (value == 7) return Step{"delete the variable that templates read", Requests{{"DELETE", "/v1/var/nomad/jobs"}}};
+  return put(fmt::format("set the variable that templates read to {}", value), "/v1/var/nomad/jobs",
+             {{"Items", json::object{{"setting", std::to_string(value)}}}});
+}
+
+// A run in which nothing is placed proves nothing. After two steps without a placement, the operator removes one
+// obstacle with each step.
+Drawn correct(Scene& scene) {
+  scene.state.allocs("", [&](const Ref<model::Allocation>& alloc) {
+    scene.desk.has_placed = scene.desk.has_placed || scene.desk.files.contains(alloc->job_id) ||
+                            scene.desk.files.contains(alloc->job->parent_id);
+    return !scene.desk.has_placed;
+  });
+  if (scene.desk.has_placed || ++scene.desk.fruitless_steps <= 2 || scene.desk.files.empty()) return std::nullopt;
+  if (std::ranges::none_of(scene.nodes, &model::Node::ready))
+    return scene.desk.away.empty() ? undrain(scene) : come_back(scene);
+  auto& [id, file] = *scene.desk.files.begin();
+  const auto job = scene.state.job("default", id);
+  const bool is_registered = !relax_job(file) && job != nullptr && !job->stop;
+  if (is_registered && job->is_parameterized()) return put("dispatch " + id, "/v1/job/" + id + "/dispatch");
+  if (is_registered && job->is_periodic()) return put("force a launch of " + id, "/v1/job/" + id + "/periodic/force");
+  return submit(scene, fmt::format("correct {}: {}", id, text_of(file)), file);
+}
+
 struct StepKind {
   std::string_view name;
   std::size_t weight;
   Drawn (*draw)(Scene&);
+  std::string_view feature{};  // the feature that the step needs, if any
 };
 // Steps whose preconditions are rarely met have a higher weight, so that they still occur often enough.
 constexpr std::array kinds_of_steps{
@@ -324,6 +335,10 @@ constexpr std::array kinds_of_steps{
     StepKind{"preemption", 5, preemption},
     StepKind{"new_leader", 3, new_leader},
     StepKind{"relabel", 4, relabel},
+    StepKind{"set_variable", 30, set_variable, "templates"},
+    StepKind{"csi_plugin", 4, run_csi_plugin, "csi"},
+    StepKind{"csi_volume", 7, change_csi_volume, "csi"},
+    StepKind{"host_volume", 7, change_host_volume, "sticky_volumes"},
 };
 static_assert(std::ranges::equal(kinds_of_steps, step_kinds, {}, &StepKind::name));
 
@@ -339,8 +354,10 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   std::ranges::sort(nodes, {}, [](const auto& node) { return std::tie(node->name, node->create_index); });
   const std::string id = fmt::format("{}{}", job_prefix, 1 + dice.below(mix.jobs));
   Scene scene{dice, mix, state, desk, nodes, id, state.job("default", id)};
+  if (Drawn step = set_up_storage(scene)) return std::move(*step);
+  if (Drawn step = mix.has("corrections") ? correct(scene) : std::nullopt) return std::move(*step);
   const auto is_allowed = [&](const StepKind& kind) {
-    return kind.name == "change" || std::ranges::find(mix.without, kind.name) == mix.without.end();
+    return kind.name == "change" || (mix.has(kind.feature) && std::ranges::count(mix.without, kind.name) == 0);
   };
   constexpr int max_tries = 6;
   for (int tries = 0; tries < max_tries && (scene.job != nullptr || dice.chance(25)); ++tries)

@@ -1,8 +1,8 @@
 // Generates operator actions and node events, one step at a time. Each step is based on the current cluster state, so
 // most steps have an effect. For example, only running deployments are promoted, and only absent nodes return.
 //
-// Steps are plain data. They are executed by the full simulator (workload/generated.hpp) or the server-only model
-// (quick/).
+// Steps are plain data. They are executed by the full simulator (../workload/generated.hpp) or the server-only model
+// (worlds/leader).
 #pragma once
 
 #include <cstddef>
@@ -67,6 +67,8 @@ struct Desk {
   std::set<std::string> away;                        // names of nodes that are down or partitioned
   std::uint64_t locks_taken = 0;
   std::uint64_t power_offs = 0;
+  std::uint64_t fruitless_steps = 0;  // steps before the first placement of a generated job
+  bool has_placed = false;
 };
 
 /// Generates the next step. The step has no action if the cluster has no nodes yet.

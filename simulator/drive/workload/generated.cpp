@@ -6,7 +6,7 @@ namespace simulator {
 
 GeneratedSteps::GeneratedSteps(Cluster& cluster, const Scenario& scenario, Operator& api, Story& story,
                                checkers::PromiseWatch& watch, FaultTimes& faults, io_sim::Choices& choices,
-                               const Operations* only)
+                               const Operations* only, std::size_t region)
     : cluster_(cluster),
       scenario_(scenario),
       api_(api),
@@ -15,16 +15,22 @@ GeneratedSteps::GeneratedSteps(Cluster& cluster, const Scenario& scenario, Opera
       faults_(faults),
       choices_(choices),
       only_(only),
-      mix_{1, scenario.workload->types, scenario.workload->drivers, scenario.workload->without} {}
+      region_(region),
+      mix_{1, scenario.workload->types, scenario.workload->drivers, scenario.workload->without,
+           scenario.workload->with} {
+  if (mix_.has("regions")) mix_.region = cluster.region_name(cluster.regions()[region]);
+}
 
 void GeneratedSteps::begin() {
   const WorkloadPlan& plan = *scenario_.workload;
-  io_sim::Stream chance = choices_.stream("workload");
+  io_sim::Stream chance = region_ == 0 ? choices_.stream("workload") : choices_.stream("workload in", mix_.region);
   mix_.jobs = draw(chance, plan.jobs);
   const std::uint64_t steps = draw(chance, plan.steps);
   const auto entry = static_cast<std::uint32_t>(scenario_.timeline.size() + scenario_.nemeses.size());
+  constexpr std::uint32_t numbers_per_region = 1'000'000;
+  const auto first = static_cast<std::uint32_t>(region_) * numbers_per_region;
   TrueTime at = TrueTime{} + plan.from;
-  for (std::uint32_t number = 0; number < steps && at <= TrueTime{} + scenario_.until; ++number) {
+  for (std::uint32_t number = first; number < first + steps && at <= TrueTime{} + scenario_.until; ++number) {
     cluster_.world().at(at, [this, entry, number] { take_step({entry, number}); });
     // Some steps immediately follow the previous step, while the cluster is still handling it.
     constexpr double hurried = 0.2;
@@ -45,14 +51,21 @@ void GeneratedSteps::take_step(Operation operation) {
   const auto below = [&](std::uint64_t bound) { return chance.below(bound); };
   generated::Dice dice(below);
   const generated::Step step = generated::draw_step(dice, mix_, watch_.promises().state(), desk_);
-  if (!step.text.empty()) story_.tell(cluster_.world().now(), step.text);
+  if (!step.text.empty())
+    story_.tell(cluster_.world().now(), (mix_.region.empty() ? "" : "in " + mix_.region + ": ") + step.text);
   core::base::visit([this](const auto& action) { carry_out(action); }, step.action);
+}
+
+// A job file names its region itself.
+std::string GeneratedSteps::target_of(const generated::Request& request) const {
+  if (region_ == 0 || request.target == "/v1/jobs") return request.target;
+  return request.target + (request.target.contains('?') ? "&region=" : "?region=") + mix_.region;
 }
 
 // Sends each request only once, because a retried request could arrive after any later step.
 void GeneratedSteps::carry_out(const generated::Requests& requests) {
   for (const generated::Request& request : requests)
-    api_.request_once(request.method, request.target, request.body,
+    api_.request_once(request.method, target_of(request), request.body,
                       [this, target = request.target, sent = watch_.wall()](const Operator::Answer& answer) {
                         if (answer.status == 200) return watch_.promises().past().granted(sent, target);
                         const std::string why = answer.status == 0 ? "no answer" : answer.body;
@@ -110,7 +123,7 @@ void GeneratedSteps::carry_out(const generated::Relabel& relabel) {
 }
 
 void GeneratedSteps::carry_out(generated::NewLeader) {
-  const auto leader = cluster_.leader();
+  const auto leader = cluster_.leader(region_);
   if (!leader) return;
   faults_.begin();
   cluster_.world().kill(*leader);

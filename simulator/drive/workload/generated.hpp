@@ -1,5 +1,5 @@
-// Implements the scenario key `workload`: runs generated steps (generated/steps.hpp) against real agents in the first
-// region.
+// Implements the scenario key `workload`: runs generated steps (generated/steps.hpp) against real agents of one
+// region. All requests go to servers of the first region, which forward those for other regions.
 //
 // Each step is an operation with its own random stream, so the minimiser can remove or simplify steps. Steps that
 // disrupt clients do not count as faults: the rest of the cluster must still make progress.
@@ -21,9 +21,9 @@ namespace simulator {
 
 class GeneratedSteps {
  public:
-  /// `only` lists the operations to run. If it is null, all are run.
+  /// `only` lists the operations to run. If it is null, all are run. `watch` must be that of `region`.
   GeneratedSteps(Cluster& cluster, const Scenario& scenario, Operator& api, Story& story, checkers::PromiseWatch& watch,
-                 FaultTimes& faults, io_sim::Choices& choices, const Operations* only);
+                 FaultTimes& faults, io_sim::Choices& choices, const Operations* only, std::size_t region = 0);
 
   /// Schedules the steps in the simulation's event queue.
   void begin();
@@ -39,6 +39,7 @@ class GeneratedSteps {
   void carry_out(const generated::EndTask& end);
   void carry_out(const generated::Relabel& relabel);
   void carry_out(generated::NewLeader);
+  std::string target_of(const generated::Request& request) const;
   void bring_back(NodeId node);
 
   Cluster& cluster_;
@@ -49,6 +50,7 @@ class GeneratedSteps {
   FaultTimes& faults_;
   io_sim::Choices& choices_;
   const Operations* only_;
+  std::size_t region_;
   generated::Mix mix_;
   generated::Desk desk_;
   std::map<NodeId, std::array<io_sim::CutId, 2>> cuts_;  // network cuts of each isolated node, one per direction
