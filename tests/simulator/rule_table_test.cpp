@@ -79,6 +79,22 @@ until: 8m
   EXPECT_EQ(result.verdict, Verdict::held) << why(result);
 }
 
+// The snapshot has a lost allocation with a running task, which its client has since removed.
+TEST(JobRules, AForgottenTaskEndsWithAnEventAfterARestore) {
+  const RunResult result = result_of_text(R"(
+cluster: {servers: 1, clients: 1, config: {min_heartbeat_ttl: 2s, heartbeat_grace: 2s}}
+timeline:
+  - {at: 20s, run: jobs/fleet.nomad, count: 1}
+  - {at: 35s, power_loss: client-1, for: 25s}
+  - {at: 45s, stop: fleet}
+  - {at: 50s, operator: operator snapshot save lost.snap}
+  - {at: 55s, operator: system gc}
+  - {at: 90s, operator: operator snapshot restore lost.snap}
+until: 2m
+)");
+  EXPECT_EQ(result.verdict, Verdict::held) << why(result);
+}
+
 // Tells the rules of the second region that a task gets a kill signal for no reason.
 TEST(JobRules, JudgeASecondRegionWithoutAWorkload) {
   struct FalseSignal : Visitor {

@@ -37,6 +37,18 @@ void keep_health(const model::Allocation& mine, model::Allocation& newer) {
   newer.deployment_status->timestamp = mine.deployment_status->timestamp;
 }
 
+// Ends the tasks that the servers list as alive, but that this client has no record of.
+void end_unknown_tasks(model::Allocation& alloc, WallTime now) {
+  for (auto& [name, task] : alloc.task_states) {
+    if (task.state == model::TaskRunState::dead) continue;
+    model::TaskEvent event = task_event::of_source("Failed Restoring Task", "The client has no record of the task");
+    event.time = now.unix_ns;
+    task_event::append(task, event);
+    task.state = model::TaskRunState::dead;
+    task.finished_at = now;
+  }
+}
+
 }  // namespace
 
 AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Allocation alloc, const StoredTasks* stored)
@@ -58,8 +70,7 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
     record_.alloc_changed();
   }
   // Mark the tasks dead, because a replacement may be waiting for them to end.
-  if (is<Refused>())
-    for (auto& [name, task] : own.task_states) task.state = model::TaskRunState::dead;
+  if (is<Refused>()) end_unknown_tasks(own, turn.now.wall);
   advance(turn);
 }
 

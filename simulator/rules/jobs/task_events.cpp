@@ -2,6 +2,7 @@
 // count, and match the processes that actually ran, including their exit codes.
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -16,7 +17,16 @@ class TaskEvents final : public Promise {
  public:
   using Promise::Promise;
 
+  void restored(const Moment& moment) override {
+    plays_processes_ = moment.hosts.processes().has_value();
+    for (const Group& group : moment.groups)
+      for (const Alloc& alloc : group.allocs)
+        for (const auto& [name, state] : alloc->task_states)
+          if (state.events.empty()) without_history_.insert(alloc->id);
+  }
+
   Wrong starting(const Moment&, const Process& process) override {
+    plays_processes_ = true;
     Lives& lives = lives_.try_emplace({process.alloc_id, process.task}, Lives{process.agent_life}).first->second;
     ++lives.starts;
     lives.is_watched = lives.is_watched && lives.agent_life == process.agent_life;
@@ -29,9 +39,9 @@ class TaskEvents final : public Promise {
   }
 
   Wrong changed(const Change& change) override {
-    if (lives_.empty()) return std::nullopt;  // model clients have no processes
+    if (!plays_processes_) return std::nullopt;  // model clients have no processes
     for (const auto& [before, after] : change.allocs) {
-      if (after == nullptr) continue;
+      if (after == nullptr || without_history_.contains(after->id)) continue;
       for (const auto& [name, state] : after->task_states) {
         Wrong wrong = judge_order(state);
         if (!wrong) wrong = judge_state(state);
@@ -133,6 +143,8 @@ class TaskEvents final : public Promise {
     return std::nullopt;
   }
 
+  bool plays_processes_ = false;
+  std::set<std::string> without_history_;  // allocations restored without their events, as in a rehearsal
   std::map<Key, Lives> lives_;
 };
 
