@@ -17,6 +17,8 @@ boost::json::object variable_stub(const model::Variable& variable);
 boost::json::object with_items(boost::json::object stub, const keyring::Items& items);
 /// Returns the stored variable with its items decrypted.
 std::expected<boost::json::object, Answer> opened_variable(const state::State& state, const model::Variable& variable);
+/// Removes the lock unless the caller has a management token. Whoever knows a lock's ID can act as its holder.
+boost::json::object for_caller(const Call& call, boost::json::object variable);
 /// Returns the placeholder for a missing variable, with only its namespace and path set.
 boost::json::object no_variable(const std::string& namespace_, const std::string& path);
 

@@ -57,6 +57,11 @@ std::expected<json::object, Answer> opened_variable(const state::State& state, c
   return with_items(variable_stub(variable), *items);
 }
 
+json::object for_caller(const Call& call, json::object variable) {
+  if (!call.identity.rights->is_management()) variable.erase("Lock");
+  return variable;
+}
+
 json::object no_variable(const std::string& namespace_, const std::string& path) {
   model::Variable none;
   none.namespace_ = namespace_;
@@ -98,7 +103,7 @@ Outcome variables_list(Call& call) {
         [&](const auto& variable) {
           if (!variable->path.starts_with(prefix)) return true;
           return page->add(*variable, {variable->namespace_, variable->path}, variable->create_index,
-                           [variable] { return json::value(variable_stub(*variable)); });
+                           [&call, variable] { return json::value(for_caller(call, variable_stub(*variable))); });
         },
         page->first_key());
     return page->answer(call);
@@ -113,8 +118,8 @@ Outcome variable_read(Call& call) {
   const std::uint64_t index = variable != nullptr ? variable->modify_index : call.state().table_index(Table::variables);
   return read(call, index, {state::watch::row<Variables>(key)}, [&] {
     if (variable == nullptr) return failure(404, "variable not found");
-    const auto body = opened_variable(call.state(), *variable);
-    return body ? json_answer(call, *body) : body.error();
+    auto body = opened_variable(call.state(), *variable);
+    return body ? json_answer(call, for_caller(call, std::move(*body))) : body.error();
   });
 }
 

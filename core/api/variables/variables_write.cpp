@@ -110,7 +110,7 @@ model::Variable variable_of(const WantedVariable& wanted) {
 }
 
 Answer conflict(const Call& call, const json::object& with, std::uint64_t index) {
-  Answer out = json_answer(call, with, 409);
+  Answer out = json_answer(call, for_caller(call, with), 409);
   out.headers["X-Nomad-Index"] = std::to_string(index);
   return out;
 }
@@ -144,7 +144,8 @@ Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange 
   keyring::Items items = wanted.items;
   const bool has_items = !items.empty();
   if (has_items && !keyring::seal_items(call.state(), items, call.rng, next)) return first_root_key(call);
-  if (!has_items && change == VariableChange::acquire_lock && before != nullptr)
+  if (!has_items && change == VariableChange::acquire_lock && before != nullptr &&
+      may_use_variable(call, "read", wanted.namespace_, wanted.path))
     items = keyring::open_items(call.state(), *before).value_or(keyring::Items{});
   if (change == VariableChange::release_lock) items.clear();
   const auto answer = [next, items, before, pretty = call.query.pretty(), time = call.now.wall](
