@@ -112,9 +112,11 @@ std::optional<Outcome> elsewhere(const Call& call, By by) {
   }
   if (by == By::server) return std::nullopt;
   if (by == By::follower && call.query.flag("stale")) return std::nullopt;
-  // A leader that was cut off does not know yet that another was elected: by its lease alone it answers by itself.
-  if (call.view.is_leader() && by == By::follower && !call.request.verified && !call.view.holds_lease())
-    return VerifyLeader{};
+  // A leader that was cut off does not know yet that another was elected, so it asks a quorum before it reads.
+  // A deletion reads too, because it may succeed without a write if it finds nothing to delete.
+  const bool reads =
+      by == By::follower || (call.request.method == "DELETE" && call.query.path().starts_with("/v1/job/"));
+  if (call.view.is_leader() && reads && !call.request.verified && !call.view.holds_lease()) return VerifyLeader{};
   if (call.view.is_leader()) return std::nullopt;
   return ToLeader{};
 }

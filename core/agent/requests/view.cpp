@@ -137,7 +137,11 @@ class Views::View final : public api::View {
     return raft != nullptr && raft->configuration().voters() == 2 && !raft->configuration().is_voter(server_->id());
   }
   bool knows_deployments() const override { return server_ != nullptr && server_->knows_deployments(); }
-  bool holds_lease() const override { return server_ != nullptr && server_->holds_lease(now_); }
+  // Other voters may elect a successor before the lease ends, if their connections to this server close.
+  bool holds_lease() const override {
+    if (server_ == nullptr || !server_->holds_lease(now_)) return false;
+    return server_->raft()->configuration().voters() == 1;
+  }
   std::string leader_address() const override {
     const auto leader = server_ != nullptr ? server_->leader_address() : std::nullopt;
     return leader ? leader->text() : "";

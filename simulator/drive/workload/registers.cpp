@@ -143,7 +143,8 @@ void Registers::next(std::size_t number) {
     request.body = job_text(asked.key, asked.value, asked.held);
   } else {
     request.method = "GET";
-    request.target = fmt::format("/v1/job/{}?{}", asked.key, asked.wish == Wish::read_stale ? "stale" : "consistent");
+    const char* const linearizable = turn % 2 == 0 ? "?consistent" : "";
+    request.target = fmt::format("/v1/job/{}{}", asked.key, asked.wish == Wish::read_stale ? "?stale" : linearizable);
   }
   world.ask(*server, std::move(request),
             [this, number, turn, which, asked](std::optional<core::world::ApiAnswered> answer) {
