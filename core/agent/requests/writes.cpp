@@ -1,5 +1,7 @@
 #include "core/agent/requests/writes.hpp"
 
+#include "core/state/rows.hpp"
+
 #include <memory>
 #include <utility>
 
@@ -8,9 +10,25 @@ namespace {
 
 constexpr std::uint32_t max_writes = 32;    // attempts per request when writes conflict
 constexpr Duration transfer_pause = 100ms;  // retry delay during a leadership transfer
+constexpr std::size_t max_waiting_for_row = 256;
 // This timeout matters when the leader's own disk hangs. If the leader loses quorum, Raft rejects the read much
 // earlier.
 constexpr Duration read_timeout = 1min;
+
+// The state stores these rows without checking them, so a handler must have seen every earlier write of its row.
+// Otherwise an update could bring back a token that was just deleted. Roles and root keys are reserved as a whole
+// table, because names must be unique and only one key may be active.
+std::optional<std::pair<state::Table, std::string>> row_to_reserve(const state::Command& command) {
+  const auto* const put = base::get_if<state::PutRows>(&command);
+  const auto* const deleted = base::get_if<state::DeleteRows>(&command);
+  const auto* const rows = put != nullptr ? &put->rows : deleted != nullptr ? &deleted->rows : nullptr;
+  if (rows == nullptr || rows->empty()) return std::nullopt;
+  auto row = state::row_of(rows->front().record);
+  using enum state::Table;
+  if (row.first == acl_roles || row.first == root_keys) return std::pair(row.first, std::string());
+  if (row.first == acl_tokens || row.first == auth_methods || row.first == binding_rules) return row;
+  return std::nullopt;
+}
 
 }  // namespace
 
@@ -19,15 +37,26 @@ void Writes::on(Turn& turn, const Routed<api::Write>& routed) {
     ApiRequest request;
     api::Write write;  // its command has been moved into `question`
   };
+  const auto row = row_to_reserve(routed.what.command);
+  if (row && !reserved_.try_emplace(*row).second) {
+    std::vector<ApiRequest>& waiting = reserved_.at(*row);
+    if (waiting.size() < max_waiting_for_row) return waiting.push_back(std::move(routed.request));
+    return replies_.fail(turn, routed.request.caller, 429, "too many concurrent writes of this object");
+  }
   server::WriteRequested question{{}, std::make_shared<const state::Command>(std::move(routed.what.command))};
   ++open_writes_;
   server_.ask<server::Committed>(
       turn, calls_, parts::Wait::without_limit("a Raft commit"), std::move(question),
-      [this, open = std::make_shared<Open>(Open{std::move(routed.request), std::move(routed.what)})](
+      [this, row, open = std::make_shared<Open>(Open{std::move(routed.request), std::move(routed.what)})](
           Turn& later, OrRefused<server::Committed>& done) {
         --open_writes_;
-        if (done) return committed(later, open->request, open->write, *done);
-        refused(later, open->request, done.error());
+        std::vector<ApiRequest> waiting;
+        if (row) waiting = std::move(reserved_.extract(*row).mapped());
+        if (done)
+          committed(later, open->request, open->write, *done);
+        else
+          refused(later, open->request, done.error());
+        for (ApiRequest& request : waiting) later.route(std::move(request));
       });
 }
 

@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <string>
+#include <vector>
 
 #include "core/agent/requests/held.hpp"
 
@@ -36,6 +38,8 @@ class Writes {
   Replies& replies_;
   Held& held_;
   std::size_t open_writes_ = 0;
+  /// The rows that an open write has to itself, each with the requests to route again after that write.
+  std::map<std::pair<state::Table, std::string>, std::vector<ApiRequest>> reserved_;
   std::map<std::uint64_t, Read> reads_;
   std::uint64_t last_read_ = 0;
 };

@@ -151,7 +151,6 @@ Outcome acl_auth_method_write(Call& call) {
                std::move(answer)};
 }
 
-// Also deletes the method's binding rules.
 Outcome acl_auth_method_delete(Call& call) {
   if (call.state().row<state::AuthMethods>(call.id) == nullptr)
     return failure(404, fmt::format("ACL auth method {} does not exist", call.id));

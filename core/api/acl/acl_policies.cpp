@@ -151,7 +151,7 @@ Outcome acl_role_write(Call& call) {
   if (role->policies.empty()) errors.emplace_back("at least one policy should be specified");
   if (!errors.empty()) return failure(400, fmt::format("role 0 invalid: {}", errors_text(errors)));
   const auto same_name = role_named(call.state(), role->name);
-  if (role->id.empty() && same_name != nullptr)
+  if (same_name != nullptr && same_name->id != role->id)
     return failure(400, fmt::format("role with name {} already exists", role->name));
   if (!role->id.empty() && call.state().row<state::AclRoles>(role->id) == nullptr)
     return failure(400, fmt::format("cannot find role {}", role->id));

@@ -1,5 +1,7 @@
 #include "core/api/acl/acl_shapes.hpp"
 
+#include <set>
+
 #include <array>
 #include <string_view>
 #include <utility>
@@ -124,12 +126,11 @@ std::expected<model::AclPolicy, std::string> policy_of_json(const json::object& 
 std::expected<model::AclRole, std::string> role_of_json(const json::object& given) {
   json::object object = given;
   json::array names;
+  std::set<std::string> seen;
   if (const json::value* const policies = member(given, "Policies"); policies != nullptr && policies->is_array())
     for (const json::value& link : policies->get_array()) {
-      json::string name(link_member(link, "Name"));
-      bool is_known = false;
-      for (const json::value& other : names) is_known = is_known || other == name;
-      if (!is_known) names.emplace_back(std::move(name));
+      const std::string name = link_member(link, "Name");
+      if (seen.insert(name).second) names.emplace_back(name);
     }
   object["Policies"] = std::move(names);
   return read<model::AclRole>(object);
