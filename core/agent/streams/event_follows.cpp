@@ -10,6 +10,7 @@ namespace core::agent {
 namespace {
 
 constexpr Duration event_heartbeat = 30s;
+constexpr std::size_t max_buffered = 100;
 // Nomad's message, sent after the last event.
 constexpr const char* closed_by_server = "subscription closed by server, client should resubscribe\n";
 
@@ -28,8 +29,22 @@ void EventFollows::on(Turn& turn, const Routed<api::FollowEvents>& routed) {
   const Caller& caller = routed.request.caller;
   replies_.answer(turn, caller, {200, {{"Content-Type", "application/json"}, {"Cache-Control", "no-cache"}}, ""}, true);
   Follow& follow = follows_.emplace(caller, Follow{std::move(routed.what), turn.now.instant}).first->second;
+  follow.what.index = std::max(follow.what.index, complete_from_);
   refresh_rights(turn.now, follow);  // sets the token's expiry time
   send_events(turn);
+}
+
+// A snapshot changes the state without events, and a large batch of commands can push events out of the buffer before
+// they are sent. Both close the streams, because a reader could not notice the gap otherwise.
+void EventFollows::on(Turn& turn, const RowsChanged& changed) {
+  const auto& log = server_->event_log().changes();
+  const bool is_replaced = std::ranges::count(changed.rows, state::watch::any_row(state::Table::nodes)) > 0;
+  const bool has_overflowed = log.size() == max_buffered && log.front().index > last_buffered_;
+  if (!log.empty()) last_buffered_ = log.back().index;
+  if (!is_replaced && !has_overflowed) return send_events(turn);
+  if (is_replaced) complete_from_ = last_buffered_ + 1;
+  for (const auto& [caller, follow] : std::exchange(follows_, {}))
+    replies_.stream(turn, caller, closed_by_server, false);
 }
 
 bool EventFollows::refresh_rights(Now now, Follow& follow) {

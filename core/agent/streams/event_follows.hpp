@@ -18,7 +18,7 @@ class EventFollows {
       : config_(config), server_(server), replies_(replies), identities_(identities) {}
 
   void on(Turn& turn, const Routed<api::FollowEvents>& routed);
-  void on(Turn& turn, const RowsChanged&) { send_events(turn); }
+  void on(Turn& turn, const RowsChanged& changed);
   void on(Turn& turn, const CallersLeft& left);
   void on(Turn& turn, const Exiting& event);
   void wake(Turn& turn);
@@ -42,6 +42,8 @@ class EventFollows {
   Identities& identities_;
   std::map<Caller, Follow> follows_;
   std::uint64_t rights_checked_at_ = 0;  // index of the last command checked
+  std::uint64_t last_buffered_ = 0;      // index of the newest event at the last change
+  std::uint64_t complete_from_ = 0;      // buffered events before this index are followed by a gap
 };
 
 }  // namespace core::agent
