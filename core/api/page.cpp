@@ -14,13 +14,9 @@ namespace {
 constexpr std::uint64_t offered_row_steps = 8;
 constexpr base::Cost kept_row_cost{40, 192};
 
-// Compares keys as "namespace.id" strings. Namespaces contain no dots.
-int compare_as_text(const Page::Key& a, const Page::Key& b) {
-  if (a.namespace_ == b.namespace_) return a.id.compare(b.id);
-  const auto [in_a, in_b] = std::ranges::mismatch(a.namespace_, b.namespace_);
-  const auto byte_of_a = static_cast<unsigned char>(in_a == a.namespace_.end() ? '.' : *in_a);
-  const auto byte_of_b = static_cast<unsigned char>(in_b == b.namespace_.end() ? '.' : *in_b);
-  return byte_of_a == byte_of_b ? a.namespace_.compare(b.namespace_) : byte_of_a - byte_of_b;
+// Orders keys as the state does: "prod" comes before "prod-eu", although "prod-eu.id" sorts before "prod.id".
+int compare_keys(const Page::Key& a, const Page::Key& b) {
+  return a.namespace_ == b.namespace_ ? a.id.compare(b.id) : a.namespace_.compare(b.namespace_);
 }
 
 }  // namespace
@@ -98,7 +94,7 @@ bool Page::is_visible_in(const std::string& namespace_) {
 
 bool Page::comes_before(const Place& a, const Place& b) const {
   if (order_ != Order::by_key && a.index != b.index) return (a.index < b.index) != reverse_;
-  const int order = compare_as_text(a.key, b.key);
+  const int order = compare_keys(a.key, b.key);
   return reverse_ ? order > 0 : order < 0;
 }
 
@@ -108,9 +104,6 @@ bool Page::is_before_token(const Place& place) const {
     const std::size_t dot = std::min(token.id.find('.'), token.id.size());
     token = {token.id.substr(0, dot), token.id.substr(std::min(dot + 1, token.id.size()))};
   }
-  // Compare namespaces separately, because the state orders "prod" before "prod-eu", while the token "prod-eu.id" sorts
-  // before "prod.id".
-  if (is_in_given_order() && place.key.namespace_ != token.namespace_) return place.key.namespace_ < token.namespace_;
   return comes_before(place, {token, token_index_});
 }
 

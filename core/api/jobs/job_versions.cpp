@@ -80,7 +80,9 @@ Outcome job_versions(Call& call) {
     newest_change = std::max(newest_change, job->modify_index);
     return true;
   });
-  const std::uint64_t index = !versions.empty() ? newest_change : call.state().table_index(Table::job_versions);
+  // Removing a tag can drop a version without changing any of the others, so then only the table's index shows it.
+  const bool has_all = !versions.empty() && versions.size() == versions.front()->version + 1;
+  const std::uint64_t index = has_all ? newest_change : call.state().table_index(Table::job_versions);
   return read(call, index, {watch::job_versions(call.namespace_(), call.id)}, [&] {
     if (versions.empty()) return failure(404, "job versions not found");
     json::value diffs = nullptr;

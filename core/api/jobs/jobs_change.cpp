@@ -63,7 +63,8 @@ Outcome job_deregister(Call& call) {
                                  {"VolumeEvalID", ""},
                                  {"VolumeEvalIndex", 0}},
                                 index, pretty);
-               }};
+               },
+               /*again_when_refused=*/true};
 }
 
 bool allows_rescheduling(const model::TaskGroup* group) {
@@ -154,7 +155,7 @@ Outcome job_revert(Call& call) {
                                   call.now.wall,
                                   {},
                                   source_of(call.state(), **wanted, (*wanted)->version)},
-               std::move(answer)};
+               std::move(answer), /*again_when_refused=*/true};
 }
 
 Outcome job_stable(Call& call) {

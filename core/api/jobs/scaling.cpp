@@ -208,7 +208,7 @@ Outcome job_scale(Call& call) {
   auto source = order->event.count ? source_of(call.state(), *stored, stored->version) : nullptr;
   return Write{state::RegisterJob{std::move(job), stored->job_modify_index, eval, call.now.wall,
                                   std::move(order->event), std::move(source), dropped},
-               std::move(answer)};
+               std::move(answer), /*again_when_refused=*/true};
 }
 
 Outcome job_scale_status(Call& call) {
