@@ -27,6 +27,9 @@ target_link_libraries(simulator_raft_rules PUBLIC core_describe core_raft)
 simulator_library(simulator_quick worlds/leader)
 target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server io_sim)
 
+simulator_library(simulator_api drive/api rules/api)
+target_link_libraries(simulator_api PUBLIC io_sim simulator_generated Boost::json)
+
 simulator_library(simulator_explore search/explore)
 target_link_libraries(simulator_explore PUBLIC simulator_property core_raft PRIVATE core_describe)
 
@@ -39,15 +42,15 @@ target_link_libraries(simulator_shards PUBLIC agent_cli simulator)
 simulator_library(simulator_rehearse tools/rehearse)
 target_link_libraries(simulator_rehearse PUBLIC agent_cli simulator PRIVATE core_client core_jobspec core_server)
 
-simulator_library(simulator worlds worlds/cluster worlds/gossip worlds/raft package/released
+simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft package/released
   drive/expect drive/faults drive/workload
-  rules rules/api rules/cluster rules/coverage rules/gossip rules/raft rules/tasks rules/watch
+  rules rules/cluster rules/coverage rules/gossip rules/raft rules/tasks rules/watch
   report run search tools/commands tools/debug tools/records)
 target_sources(simulator PRIVATE mutants/bench.cpp options.cpp ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   PUBLIC FILE_SET HEADERS FILES mutants/bench.hpp options.hpp)
 target_link_libraries(simulator
   PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state core_wire_protobuf
-    simulator_generated simulator_mutants simulator_promises simulator_property
+    simulator_api simulator_generated simulator_mutants simulator_promises simulator_property
   PRIVATE agent_cli core_client core_gossip core_server core_wire_rpc core_wire_serf
     simulator_explore simulator_load simulator_page simulator_quick simulator_rehearse simulator_shards
     Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)

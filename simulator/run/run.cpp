@@ -12,6 +12,7 @@
 #include "core/describe/text.hpp"
 #include "simulator/drive/expect/expectations.hpp"
 #include "simulator/drive/faults/director.hpp"
+#include "simulator/drive/workload/api_users.hpp"
 #include "simulator/drive/workload/generated.hpp"
 #include "simulator/drive/workload/own_jobs.hpp"
 #include "simulator/drive/workload/registers.hpp"
@@ -105,6 +106,7 @@ class Run {
     const io_sim::DiskFaults faults = faults_of(scenario_.disks, choices_.stream("world", "disk faults"));
     for (NodeId node = 0; node < cluster_.size(); ++node) world_.disk(node).faults() = faults;
     if (scenario_.registers) registers_.emplace(cluster_, *scenario_.registers, choices_);
+    if (scenario_.api) api_users_.emplace(cluster_, *scenario_.api, faults_, story_, choices_);
     director_.emplace(Stage{cluster_, operator_, story_, scenario_, happenings_, expectations_, watch_.health(),
                             faults_, choices_, options.only});
     if (!scenario_.workload) return;
@@ -118,6 +120,10 @@ class Run {
     RunResult result;
     const auto began = std::chrono::steady_clock::now();
     watch_world(result);
+    if (api_users_ && !api_users_->has_acls())
+      result.error =
+          scenario_.file +
+          ": `api` needs the agent settings acl.enabled, acl.replication_token and acl.token_min_expiration_ttl = 5s";
     if (result.error.empty()) {
       try {
         play(result);
@@ -184,6 +190,7 @@ class Run {
 
   coverage::Coverage coverage_so_far() const {
     coverage::Coverage out = watch_.coverage();
+    if (api_users_) out.add(api_users_->coverage());
     if (registers_) out.add(registers_->coverage());
     return out;
   }
@@ -208,6 +215,10 @@ class Run {
                                               "the workload placed no allocations; it needs a ready client and at "
                                               "least one step between `from` and `until`"});
     }
+    if (api_users_ && api_users_->is_judged_completely())
+      judged.placements.placed.insert("api users");
+    else if (api_users_)
+      judged.placements.unplaced.push_back({"api users", "too many API writes had unknown outcomes to judge the run"});
     if (result.violations.empty()) result.placements = std::move(judged.placements);
   }
 
@@ -279,6 +290,7 @@ class Run {
     coverage_until_ = coverage_so_far();
     for (GeneratedSteps& steps : generated_) steps.end();
     director_->end_faults();
+    if (api_users_) api_users_->end();
     if (registers_) registers_->end();
     std::vector<bool> written(cluster_.regions().size());
     for (std::size_t region = 0; region < written.size(); ++region) write_something(region, written);
@@ -304,6 +316,8 @@ class Run {
     if (!unwell.empty() || (generated_.empty() && !await_pending_work(result))) return;
     if (narrator_) narrator_->finish(world_.now());
     story_.tell(world_.now(), "the cluster has recovered");
+    if (api_users_)
+      if (auto violation = api_users_->judge()) result.violations.push_back(std::move(*violation));
     judge_placements(result);
   }
 
@@ -328,6 +342,8 @@ class Run {
 
   std::vector<checkers::Violation> not_yet_well(const std::vector<bool>& written) {
     std::vector<checkers::Violation> out = watch_.at_end(written);
+    if (api_users_ && !api_users_->is_finished())
+      out.push_back({"HEAL", world_.now(), "the final reads of the API users have not been answered"});
     if (registers_ && scenario_.converges)
       if (auto unread = registers_->unread()) out.push_back({"HEAL", world_.now(), std::move(*unread)});
     if (!generated_.empty()) std::ranges::move(pending_work(), std::back_inserter(out));
@@ -362,6 +378,7 @@ class Run {
   Expectations expectations_;
   Scripts scripts_{cluster_, scenario_, choices_};
   std::optional<Director> director_;
+  std::optional<ApiWorkload> api_users_;
   std::optional<Registers> registers_;
   std::deque<GeneratedSteps> generated_;  // by region
   std::uint64_t steps_ = 0;

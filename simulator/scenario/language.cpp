@@ -236,6 +236,16 @@ void describe(Keys<RegisterPlan>& keys) {
       .check(check_registers);
 }
 
+void describe(Keys<ApiPlan>& keys) {
+  keys.named("the API users")
+      .key("users", &ApiPlan::users, "number of users who send requests at the same time")
+      .key("steps", &ApiPlan::steps, "maximum number of steps of all users together")
+      .key("pause", &ApiPlan::pause, "maximum time between a user's steps; most steps follow at once")
+      .key("from", &ApiPlan::from, "when the users start")
+      .key("features", &ApiPlan::features, "the parts of the API to use; by default, each run draws some")
+      .check(check_api_users);
+}
+
 void describe(Keys<WorkloadPlan>& keys) {
   keys.named("the workload")
       .key("jobs", &WorkloadPlan::jobs, "number of jobs to generate, named gen-1 and so on")
@@ -364,6 +374,7 @@ void describe(Keys<Scenario>& keys) {
       .key("timeline", &Scenario::timeline, "scheduled actions and faults")
       .key("nemeses", &Scenario::nemeses, "randomly injected faults")
       .key("registers", &Scenario::registers, "clients whose writes and reads must be linearizable (LIN)")
+      .key("api", &Scenario::api, "generated API users, whose responses must match a reference model")
       .key("workload", &Scenario::workload,
            "generated jobs and operator actions; also checks that all jobs behave as the manual describes")
       .key("swarm", &Scenario::swarm, "settings that vary with the seed")

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/drive/api/features.hpp"
 #include "simulator/drive/generated/mix.hpp"
 #include "simulator/scenario/cli_words.hpp"
 #include "simulator/scenario/language.hpp"
@@ -164,6 +165,14 @@ void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& r
   check_names("with", workload.with, generated::features);
   // Without changes there would be no job.
   check_names("without", workload.without, std::span(generated::step_kinds).subspan(1));
+}
+
+void check_api_users(ApiPlan& plan, const yaml::Value& value, Reading& reading) {
+  if (plan.users.low < 1) reading.fail(place_of(value, "users"), "0 users", "1 or more");
+  const std::span known(api_users::cluster_features);
+  for (const std::string& name : plan.features)
+    if (std::ranges::count(known, name) == 0)
+      reading.fail(place_of(value, "features"), fmt::format("\"{}\"", name), one_of({known.begin(), known.end()}));
 }
 
 void check_registers(RegisterPlan& registers, const yaml::Value& value, Reading& reading) {

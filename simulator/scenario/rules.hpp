@@ -17,6 +17,7 @@ void check_links_between(GroupLinkPlan& links, const yaml::Value& value, Reading
 void check_network(NetworkPlan& network, const yaml::Value& value, Reading& reading);
 void check_disks(DiskPlan& disks, const yaml::Value& value, Reading& reading);
 void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& reading);
+void check_api_users(ApiPlan& plan, const yaml::Value& value, Reading& reading);
 void check_registers(RegisterPlan& registers, const yaml::Value& value, Reading& reading);
 void check_run(RunJob& run, const yaml::Value& value, Reading& reading);
 void check_upgrade(Upgrade& upgrade, const yaml::Value& value, Reading& reading);

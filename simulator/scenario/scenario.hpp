@@ -242,6 +242,15 @@ struct RegisterPlan {
   Duration from{3'000'000'000};
 };
 
+/// Generated users of the HTTP API (drive/api).
+struct ApiPlan {
+  Count users{2, 6};
+  Count steps{300, 300};
+  Duration pause{3'000'000'000};
+  Duration from{3'000'000'000};
+  std::vector<std::string> features;  // empty: drawn
+};
+
 /// Generated jobs and operators (generated/steps.hpp). With it the promises of the manual are checked.
 struct WorkloadPlan {
   Count jobs{1, 3};
@@ -355,6 +364,7 @@ struct Scenario {
   std::vector<Requirement> require;
   Files::Texts files;                // all it is made of: this file and those it names
   std::vector<std::string> sources;  // this file and those it includes, by Place::file
+  std::optional<ApiPlan> api;
 
   /// "scenarios/a.yaml:3".
   std::string line_of(const Place& place) const;

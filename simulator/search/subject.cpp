@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdio>
 
+#include "simulator/worlds/api/history.hpp"
 #include "simulator/worlds/gossip/history.hpp"
 #include "simulator/worlds/leader/history.hpp"
 #include "simulator/worlds/raft/history.hpp"
@@ -10,7 +11,8 @@
 namespace simulator::search {
 
 const worlds::SmallWorld* find_small_world(std::string_view name) {
-  static constexpr std::array table{&worlds::gossip_world, &worlds::jobs_world, &worlds::raft_world};
+  static constexpr std::array table{&worlds::api_world, &worlds::gossip_world, &worlds::jobs_world,
+                                    &worlds::raft_world};
   for (const worlds::SmallWorld* world : table)
     if (world->name == name) return world;
   return nullptr;

@@ -3,6 +3,7 @@
 
 #include <string_view>
 
+#include "simulator/drive/api/features.hpp"
 #include "simulator/drive/generated/mix.hpp"
 #include "simulator/scenario/scenario.hpp"
 
@@ -15,6 +16,7 @@ inline constexpr std::string_view register_prefix = "register-";
 
 /// Such a job may be one that cannot run: the promises judge it, and not the rules for a scenario's own jobs.
 inline bool is_generated(const Scenario& scenario, std::string_view job_id) {
+  if (scenario.api && job_id.starts_with(api_users::job_prefix)) return true;
   return scenario.workload && job_id.starts_with(generated::job_prefix);
 }
 

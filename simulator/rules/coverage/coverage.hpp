@@ -145,6 +145,17 @@ inline constexpr std::string_view points[] = {
     "a register was set on its version",
     "a register was not set, because its version was another",
     "a register's client was left without an answer",
+    // API users
+    "an API write had an unknown outcome",
+    "a check-and-set succeeded",
+    "a check-and-set met a conflict",
+    "a lock was renewed",
+    "an expired token was refused",
+    "a further page was read",
+    "a blocking query was woken",
+    "a blocking query lost its permission",
+    "an event stream delivered events",
+    "a server closed an event stream",
 };
 inline constexpr std::size_t point_count = std::size(points);
 
@@ -202,6 +213,8 @@ class Coverage {
   void reached(Point point, std::uint64_t times = 1) {
     if (under_faults_ || !is_of_faults[point.place()]) counts_[point.place()] += times;
   }
+  /// By place in the table.
+  void reached_at(std::size_t place, std::uint64_t times) { counts_[place] += times; }
   /// Whether what is reached from now on happens under faults.
   void set_under_faults(bool are_there) { under_faults_ = are_there; }
   std::uint64_t count(Point point) const { return counts_[point.place()]; }

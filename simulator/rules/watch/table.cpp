@@ -164,6 +164,11 @@ constexpr RuleRow cluster_rows[] = {
     {"TOKEN", "At the end, running tasks have valid Vault tokens."},
     // Reported by workloads and by the run
     {"LIN", "Reads and writes are linearizable."},
+    {"READS", "Default API reads are linearizable, and return what was written."},
+    {"WRITES", "API writes take effect once and stay. Invalid and conflicting writes change nothing."},
+    {"WATCH", "A blocking query returns when its result changes or its wait is over."},
+    {"STREAM", "An event stream has no gap and no repeat."},
+    {"ACCESS", "A caller sees and does exactly what its token allows at that moment."},
     {"COMMAND", "Operator commands succeed on a healthy cluster."},
     {"EXPECT", "The scenario's `expect` entries hold."},
     {"CHECK", "No internal assertion fails."},

@@ -67,6 +67,8 @@ const std::vector<Command>& all() {
       {"explore", "check every event order of a few Raft servers, up to a given depth", explore},
       {"gossip", "run property tests on small gossip pools", gossip},
       {"jobs", "run property tests on the servers with random jobs and operator commands", jobs},
+      {"api", "run property tests on the HTTP API with random users",
+       [](const Invocation& call) { return run_histories(call, "api"); }},
       {"raft", "run property tests on small Raft clusters",
        [](const Invocation& call) { return run_histories(call, "raft"); }},
       {"load", "run simulated clients against real servers and measure heartbeat latency", generate_load},
