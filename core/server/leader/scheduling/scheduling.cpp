@@ -96,7 +96,7 @@ void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
   times_.add_metrics(out);
 }
 
-void Scheduling::applied(Now now, const state::Command& command, const state::Applied&, Effects& effects) {
+void Scheduling::applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
   if (may_free_volumes(leader_.state(), command)) look_again_at_blocked(now);
   base::visit(
       [&]<class T>(const T& what) {
@@ -119,7 +119,8 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
           take(now, what.evals, effects);
           capacity_changed(now, what.node_id);
         } else if constexpr (std::same_as<T, state::RegisterJob> || std::same_as<T, state::DeregisterJob>) {
-          if (!what.eval) return;
+          // A refused command stores no evaluation that could take the place of the blocked one.
+          if (!what.eval || !result.error.empty()) return;
           if (auto waiting = blocked_.untrack(what.eval->namespace_, what.eval->job_id))
             cancel(now, {*waiting}, "canceled because the job was changed", effects);
           take(now, {*what.eval}, effects);
