@@ -162,7 +162,8 @@ constexpr Template template_table[] = {
      invalid},
 
     {"tokens", 8, "PUT /v1/acl/token< {|/$token {'AccessorID':'$token',>@token_fields}"},
-    {"tokens", 2, "DELETE /v1/acl/token/$token"},
+    {"tokens", 3, "PUT /v1/acl/token/$token {'AccessorID':'$token','Name':'$unique','Global':false,@client}"},
+    {"tokens", 3, "DELETE /v1/acl/token/$token"},
     {"tokens", 6, "GET /v1/acl/token</self|/$token|s?<|&global=true>@pages>"},
     {"tokens", 3, "PUT /v1/acl/token/onetime<|/exchange {'OneTimeSecretID':'$one_time'}>"},
     {"tokens", 1,
