@@ -123,7 +123,7 @@ class View {
   virtual bool is_awaited_as_third_voter() const { return false; }
   /// All servers of the region know deployments.
   virtual bool knows_deployments() const { return true; }
-  /// A quorum has said so lately that it leads (Raft::lease_valid): another is elected after that, but for rare cases.
+  /// Whether this server is certain to lead, so that it may read without asking a quorum.
   virtual bool holds_lease() const = 0;
   /// "ip:port" of the leader's RPC address, or empty.
   virtual std::string leader_address() const = 0;

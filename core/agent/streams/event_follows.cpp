@@ -5,12 +5,12 @@
 #include <variant>
 
 #include "core/api/agent/events.hpp"
+#include "core/state/watch.hpp"
 
 namespace core::agent {
 namespace {
 
 constexpr Duration event_heartbeat = 30s;
-constexpr std::size_t max_buffered = 100;
 // Nomad's message, sent after the last event.
 constexpr const char* closed_by_server = "subscription closed by server, client should resubscribe\n";
 
@@ -39,7 +39,7 @@ void EventFollows::on(Turn& turn, const Routed<api::FollowEvents>& routed) {
 void EventFollows::on(Turn& turn, const RowsChanged& changed) {
   const auto& log = server_->event_log().changes();
   const bool is_replaced = std::ranges::count(changed.rows, state::watch::any_row(state::Table::nodes)) > 0;
-  const bool has_overflowed = log.size() == max_buffered && log.front().index > last_buffered_;
+  const bool has_overflowed = log.size() == server::EventLog::max_kept && log.front().index > last_buffered_;
   if (!log.empty()) last_buffered_ = log.back().index;
   if (!is_replaced && !has_overflowed) return send_events(turn);
   if (is_replaced) complete_from_ = last_buffered_ + 1;

@@ -13,8 +13,6 @@
 namespace core::server {
 namespace {
 
-constexpr std::size_t max_kept = 100;  // number of commands buffered, like Nomad's event_buffer_size
-
 struct TypeOf {
   std::string_view operator()(const state::RegisterNode&) const { return "NodeRegistration"; }
   std::string_view operator()(const state::DeregisterNodes&) const { return "NodeDeregistration"; }
@@ -69,7 +67,7 @@ void add_volume(std::vector<Change>& to, const state::State& state, const state:
 void keep(std::deque<Changes>& log, Changes changes) {
   if (changes.rows.empty()) return;
   log.push_back(std::move(changes));
-  if (log.size() > max_kept) log.pop_front();
+  if (log.size() > EventLog::max_kept) log.pop_front();
 }
 
 void add_garbage(std::vector<Change>& to, const state::DeleteEvals& garbage, const state::State& state) {

@@ -52,6 +52,8 @@ struct Changes {
 
 class EventLog {
  public:
+  static constexpr std::size_t max_kept = 100;  // number of commands buffered, like Nomad's event_buffer_size
+
   /// Call before applying a command, to capture the rows that it will delete.
   void before(const state::Command& command, const state::State& state);
   void applied(std::uint64_t index, const state::Command& command, const state::Applied& result,
