@@ -15,6 +15,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/check.hpp"
+#include "core/crypto/seal.hpp"
 #include "core/server/archive/tar.hpp"
 #include "core/storage/snapshots.hpp"
 
@@ -196,13 +197,7 @@ std::expected<ArchiveMeta, std::string> read_meta(std::string_view text) {
 
 }  // namespace
 
-std::string sha256(std::string_view bytes) {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-  unsigned int length = 0;
-  check(EVP_Digest(bytes.data(), bytes.size(), digest.data(), &length, EVP_sha256(), nullptr) == 1,
-        "SHA-256 is available");
-  return {reinterpret_cast<const char*>(digest.data()), length};
-}
+std::string sha256(std::string_view bytes) { return crypto::sha256(bytes); }
 
 std::expected<std::string, std::string> pack_files(std::uint64_t index, std::uint64_t term, std::string state,
                                                    const json::object& more, WallTime made, std::size_t most) {

@@ -15,9 +15,7 @@ void Restoring::begin(Now now, Effects& effects) {
 }
 
 void Restoring::wake(Now now, Effects& effects) {
-  if (look_again_at_ > now.instant) return;
-  look_again_at_ = now.instant + look_again_interval;
-  drop_parts(now, effects);
+  if (look_again_at_ <= now.instant) begin(now, effects);
 }
 
 void Restoring::end(const wire::rpc::Failure& why, Effects& effects) {

@@ -6,25 +6,12 @@
 #include <fmt/format.h>
 
 #include "core/server/server.hpp"
+#include "core/server/world_effects.hpp"
 #include "core/state/limits.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 
 namespace core::server {
 namespace {
-
-world::LogLevel level_of(raft::NoteLevel level) {
-  switch (level) {
-    case raft::NoteLevel::debug:
-      return world::LogLevel::debug;
-    case raft::NoteLevel::info:
-      return world::LogLevel::info;
-    case raft::NoteLevel::warn:
-      return world::LogLevel::warn;
-    case raft::NoteLevel::error:
-      return world::LogLevel::error;
-  }
-  return world::LogLevel::info;
-}
 
 std::string words_for(raft::Refusal why) {
   switch (why) {
@@ -113,14 +100,11 @@ void Consensus::recover(Now now, const world::DirectoryRead& log, const world::D
         config_.directory, recovered->state.base.index.value, config_.snapshots.directory, held.value,
         folder_of(config_.directory))});
   for (const auto* notes : {&snapshot->notes, &recovered->notes})
-    for (const std::string& note : *notes)
-      effects.push_back(world::Logged{world::LogLevel::warn, "nomad.raft.storage", note, {}});
+    for (const std::string& note : *notes) server::log(effects, world::LogLevel::warn, "nomad.raft.storage", note);
   if (snapshot->meta)
-    effects.push_back(world::Logged{world::LogLevel::info,
-                                    "nomad.raft",
-                                    "restored from snapshot",
-                                    {{"last-index", std::to_string(snapshot->meta->index.value)},
-                                     {"last-term", std::to_string(snapshot->meta->term.value)}}});
+    server::log(effects, world::LogLevel::info, "nomad.raft", "restored from snapshot",
+                {{"last-index", std::to_string(snapshot->meta->index.value)},
+                 {"last-term", std::to_string(snapshot->meta->term.value)}});
   if (forced) apply_recovery(*forced, recovered->state.entries, snapshot->meta);
   state_ = std::move(snapshot->state);
   if (snapshot->meta) origin_ = unknown_origin;
@@ -142,10 +126,8 @@ void Consensus::disk_done(Now now, const world::DiskBatchDone& done, std::vector
                           world::Effects& effects) {
   if (aside_.erase(done.token) > 0) {
     if (!done.error.empty())
-      effects.push_back(world::Logged{world::LogLevel::warn,
-                                      "nomad.raft.storage",
-                                      "failed to write an auxiliary file of the Raft log",
-                                      {{"error", done.error}}});
+      log(effects, world::LogLevel::warn, "nomad.raft.storage", "failed to write an auxiliary file of the Raft log",
+          {{"error", done.error}});
     return;
   }
   if (snapshots_.awaits(done.token)) {
@@ -154,11 +136,7 @@ void Consensus::disk_done(Now now, const world::DiskBatchDone& done, std::vector
     return digest(now, std::move(said), out, effects);
   }
   const storage::Wal::Outcome outcome = wal_.on(done);
-  if (const auto* failed = base::get_if<storage::Wal::Failed>(&outcome)) {
-    broken_ = true;
-    out.push_back(Broken{failed->reason});
-    return;
-  }
+  if (const auto* failed = base::get_if<storage::Wal::Failed>(&outcome)) return stop(failed->reason, out);
   run(now, raft::Persisted{base::get<storage::Wal::Durable>(outcome).sequence}, out, effects);
 }
 
@@ -175,24 +153,17 @@ void Consensus::digest(Now now, std::vector<Snapshotting::Output> said, std::vec
     base::visit(
         [&]<class T>(T& what) {
           if constexpr (std::same_as<T, Snapshotting::Taken>) {
-            effects.push_back(world::Logged{world::LogLevel::info,
-                                            "nomad.raft",
-                                            "snapshot complete up to",
-                                            {{"index", std::to_string(what.meta.index.value)}}});
+            log(effects, world::LogLevel::info, "nomad.raft", "snapshot complete up to",
+                {{"index", std::to_string(what.meta.index.value)}});
             run(now, raft::SnapshotTaken{std::move(what.meta)}, out, effects);
           } else if constexpr (std::same_as<T, Snapshotting::Built>) {
             run(now, raft::SnapshotBuilt{std::move(what.snapshot)}, out, effects);
           } else if constexpr (std::same_as<T, Snapshotting::Received>) {
-            if (what.newer) {
-              broken_ = true;
-              out.push_back(Broken{"the snapshot that the leader sent cannot be read: " + what.error});
-              return;
-            }
+            if (what.newer) return stop("the snapshot that the leader sent cannot be read: " + what.error, out);
             run(now, raft::SnapshotStored{std::move(what.meta), std::move(what.error)}, out, effects);
             snapshots_.received_done();
           } else if constexpr (std::same_as<T, Snapshotting::Failed>) {
-            effects.push_back(world::Logged{
-                world::LogLevel::error, "nomad.raft", "failed to take snapshot", {{"error", what.error}}});
+            log(effects, world::LogLevel::error, "nomad.raft", "failed to take snapshot", {{"error", what.error}});
           }
         },
         one);
@@ -227,50 +198,49 @@ void Consensus::peer_holds(const raft::ServerId& from, CommitMark mark) {
 
 bool Consensus::may_deliver(const raft::ServerId& from, const raft::Message& message, std::vector<Output>& out,
                             world::Effects& effects) {
-  const auto stop = [&](std::string reason) {
-    broken_ = true;
-    out.push_back(Broken{std::move(reason)});
+  const auto stop_as_older_copy = [&](const std::string& reason) {
+    write_aside(witness_.mark_as_older_copy(reason), effects);
+    stop(reason, out);
     return false;
   };
   const std::string own_folder = folder_of(folder_of(config_.directory));
-  if (CommitWitness::proves_own_rollback(*raft_, message)) {
-    const std::string reason = fmt::format(
+  if (CommitWitness::proves_own_rollback(*raft_, message))
+    return stop_as_older_copy(fmt::format(
         "this server's data is an older copy: it had acknowledged entry {} to the leader, but its log ends at {}. "
         "Letting it vote could lose writes. Move the directory {} away and restart the server to join as a new one",
-        base::get<raft::Heartbeat>(message).commit.value, raft_->last_index().value, own_folder);
-    write_aside(witness_.mark_as_older_copy(reason), effects);
-    return stop(reason);
-  }
+        base::get<raft::Heartbeat>(message).commit.value, raft_->last_index().value, own_folder));
   if (auto loss = witness_.take_loss(*raft_, from, message)) {
     lost_entries_ += loss->last.value - loss->first.value + 1;
     write_aside(std::move(loss->keep_aside), effects);
-    effects.push_back(world::Logged{
-        world::LogLevel::error,
-        "nomad.raft",
+    log(effects, world::LogLevel::error, "nomad.raft",
         "DATA LOSS: the leader lacks committed entries that this server holds. Another server was started from an "
         "older copy of its data. The lost writes are kept in a file: repeat those that you need",
-        {{"from", std::to_string(loss->first.value)}, {"to", std::to_string(loss->last.value)}, {"file", loss->file}}});
-    if (loss->is_same_term) {
-      const std::string reason = fmt::format(
+        {{"from", std::to_string(loss->first.value)}, {"to", std::to_string(loss->last.value)}, {"file", loss->file}});
+    if (loss->is_same_term)
+      return stop_as_older_copy(fmt::format(
           "this server's log differs from the leader's, because a server voted twice from an older copy of its data. "
           "Save {}, move the directory {} away and restart this server to join as a new one",
-          loss->file, own_folder);
-      write_aside(witness_.mark_as_older_copy(reason), effects);
-      return stop(reason);
-    }
-    if (loss->is_applied)
-      return stop(
+          loss->file, own_folder));
+    if (loss->is_applied) {
+      stop(
           fmt::format("this server's state has writes that the leader has lost. Restart the server to drop them. If it "
                       "stops again, move the directory {} away first",
-                      own_folder));
+                      own_folder),
+          out);
+      return false;
+    }
   }
   if (!witness_.helps_a_short_log(*raft_, message)) return true;
   if (std::exchange(told_floor_, witness_.floor()) != witness_.floor())
-    effects.push_back(world::Logged{world::LogLevel::info,
-                                    "nomad.raft",
-                                    "withholding votes: a peer holds committed entries that the candidate lacks",
-                                    {{"index", std::to_string(witness_.floor().index.value)}}});
+    log(effects, world::LogLevel::info, "nomad.raft",
+        "withholding votes: a peer holds committed entries that the candidate lacks",
+        {{"index", std::to_string(witness_.floor().index.value)}});
   return false;
+}
+
+void Consensus::stop(std::string reason, std::vector<Output>& out) {
+  broken_ = true;
+  out.push_back(Broken{std::move(reason)});
 }
 
 void Consensus::write_log(world::Effects& effects) {
@@ -332,21 +302,17 @@ void Consensus::know(RegionLevel region, world::Effects& effects) {
   region_ = std::move(region);
   if (level() <= before || waiting_.empty()) return;
   waiting_.clear();
-  effects.push_back(world::Logged{world::LogLevel::info,
-                                  "nomad",
-                                  "enabling features that were waiting for older servers to be upgraded",
-                                  {{"level", std::to_string(level())}}});
+  log(effects, world::LogLevel::info, "nomad", "enabling features that were waiting for older servers to be upgraded",
+      {{"level", std::to_string(level())}});
 }
 
 // Once for each thing.
 void Consensus::tell_waiting(const std::string& what, bool left_out, world::Effects& effects) {
   if (waiting_.size() >= max_told_waiting || !waiting_.insert(without_places(what)).second) return;
-  effects.push_back(world::Logged{world::LogLevel::warn,
-                                  "nomad",
-                                  left_out
-                                      ? "omitting a field that some servers do not support until they are upgraded"
-                                      : "rejecting a write that some servers do not support until they are upgraded",
-                                  {{"what", without_places(what)}, {"servers", region_.older}}});
+  log(effects, world::LogLevel::warn, "nomad",
+      left_out ? "omitting a field that some servers do not support until they are upgraded"
+               : "rejecting a write that some servers do not support until they are upgraded",
+      {{"what", without_places(what)}, {"servers", region_.older}});
 }
 
 raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector<Output>& out, world::Effects& effects,
@@ -490,7 +456,7 @@ void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Eff
         } else if constexpr (std::same_as<T, raft::ConfigurationChanged>) {
           out.push_back(ConfigurationChanged{});
         } else if constexpr (std::same_as<T, raft::Note>) {
-          world::Logged line{level_of(what.level), "nomad.raft", std::move(what.text), {}};
+          world::Logged line{log_level(what.level), "nomad.raft", std::move(what.text), {}};
           for (raft::NoteField& field : what.fields)
             line.fields.push_back({std::move(field.key), std::move(field.value)});
           effects.push_back(std::move(line));
@@ -515,19 +481,13 @@ void Consensus::apply(const raft::Entry& entry, std::vector<Output>& out, world:
   } else if (is_command(entry)) {
     PureResults* const known = config_.pure_results;
     auto read = known != nullptr ? known->decode(entry, config_.level) : decode_command(entry, config_.level);
-    if (!read && read.error().newer) {
-      // To skip it would make this server's state another than the others' for ever.
-      broken_ = true;
-      out.push_back(
-          Broken{fmt::format("entry {} of the log cannot be applied: {}", entry.index.value, read.error().error)});
-      return;
-    }
+    // To skip it would make this server's state another than the others' for ever.
+    if (!read && read.error().newer)
+      return stop(fmt::format("entry {} of the log cannot be applied: {}", entry.index.value, read.error().error), out);
     if (!read) {
       // The same on every server: an entry nobody can read changes nothing, and ends nobody.
-      effects.push_back(world::Logged{world::LogLevel::error,
-                                      "nomad.fsm",
-                                      "log entry could not be decoded and was skipped",
-                                      {{"index", std::to_string(entry.index.value)}, {"error", read.error().error}}});
+      log(effects, world::LogLevel::error, "nomad.fsm", "log entry could not be decoded and was skipped",
+          {{"index", std::to_string(entry.index.value)}, {"error", read.error().error}});
       if (proposal) out.push_back(ProposalFailed{*proposal, "log entry could not be decoded"});
       return;
     }

@@ -157,6 +157,7 @@ class Consensus {
 
  private:
   void run(Now now, const raft::Event& event, std::vector<Output>& out, world::Effects& effects);
+  void stop(std::string reason, std::vector<Output>& out);
   void carry(raft::Effect& effect, std::vector<Output>& out, world::Effects& effects);
   void tell_waiting(const std::string& what, bool left_out, world::Effects& effects);
   void apply(const raft::Entry& entry, std::vector<Output>& out, world::Effects& effects);

@@ -13,9 +13,9 @@
 #include "core/base/time.hpp"
 #include "core/server/leader/node_credentials.hpp"
 #include "core/server/server.hpp"
+#include "core/server/world_effects.hpp"
 #include "core/state/state.hpp"
 #include "core/wire/rpc/messages.hpp"
-#include "core/world/world.hpp"
 
 namespace core::server {
 
@@ -107,7 +107,7 @@ class Duty {
 
 inline void log(Effects& effects, world::LogLevel level, std::string module, std::string message,
                 std::vector<world::LogField> fields = {}) {
-  effects.world.push_back(world::Logged{level, std::move(module), std::move(message), std::move(fields)});
+  log(effects.world, level, std::move(module), std::move(message), std::move(fields));
 }
 
 inline void reply(const Caller& caller, wire::rpc::Body body, Effects& effects) {

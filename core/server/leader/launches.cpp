@@ -78,7 +78,7 @@ void Launches::take(Now now, const model::Job& job) {
   if (next && !proposing_.contains(key) && !state::is_held(leader_.state(), job))
     due_.insert_or_assign(key, *next);
   else
-    forget(key);
+    due_.erase(key);
 }
 
 void Launches::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
@@ -119,7 +119,7 @@ void Launches::wake(Now now, Effects& effects) {
 }
 
 void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects) {
-  forget(key);  // the job is tracked again when this proposal completes
+  due_.erase(key);  // the job is tracked again when this proposal completes
   const auto job = leader_.state().job(key.first, key.second);
   if (job == nullptr) return;
   // Find the last missed launch by binary search, because there may be millions.

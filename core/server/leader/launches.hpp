@@ -32,7 +32,6 @@ class Launches : public Duty {
  private:
   using JobKey = std::pair<std::string, std::string>;  // namespace and id
   void take(Now now, const model::Job& job);
-  void forget(const JobKey& key) { due_.erase(key); }
   void plan_next_look(Now now);
   void launch(Now now, const JobKey& key, WallTime due, Effects& effects);
   bool runs_still(const model::Job& job) const;

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "core/describe/compare.hpp"
 #include "core/keyring/identities.hpp"
 #include "core/keyring/node_identities.hpp"
 #include "core/model/node_pool.hpp"

@@ -11,7 +11,6 @@
 
 #include "core/describe/compare.hpp"
 #include "core/model/namespace.hpp"
-#include "core/server/consensus/entries.hpp"
 #include "core/storage/little_endian.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 

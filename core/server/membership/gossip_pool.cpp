@@ -58,13 +58,11 @@ void GossipPool::on(Turn& turn, const world::StreamClosed& closed) {
 }
 
 void GossipPool::on(Turn& turn, const JoinRequested& join) {
-  requests_.emplace(++last_request_, join.tag);
-  run(turn, gossip::JoinRequested{last_request_, join.addresses});
+  run(turn, gossip::JoinRequested{{join.tag.value}, join.addresses});
 }
 
 void GossipPool::on(Turn& turn, const KeysRequested& keys) {
-  requests_.emplace(++last_request_, keys.tag);
-  run(turn, gossip::KeysRequested{last_request_, keys.operation, keys.key, keys.relay_factor});
+  run(turn, gossip::KeysRequested{{keys.tag.value}, keys.operation, keys.key, keys.relay_factor});
 }
 
 void GossipPool::on(Turn& turn, const ForceLeaveRequested& leave) {
@@ -93,12 +91,10 @@ void GossipPool::take_news(Turn& turn, Membership::News& news) {
   for (const gossip::JoinFinished& join : news.joins) {
     std::string error;
     for (const std::string& one : join.errors) error += (error.empty() ? "" : "; ") + one;
-    if (const auto request = requests_.extract(join.request))
-      turn.output(Joined{request.mapped(), static_cast<int>(join.joined), error});
+    turn.output(Joined{{join.request.value}, static_cast<int>(join.joined), error});
   }
   for (gossip::KeysFinished& keys : news.keys)
-    if (const auto request = requests_.extract(keys.request))
-      turn.output(KeysDone{request.mapped(), std::move(keys.tally), std::move(keys.error)});
+    turn.output(KeysDone{{keys.request.value}, std::move(keys.tally), std::move(keys.error)});
   for (Write& write : news.writes) write_file(turn, std::move(write));
   for (const std::string& id : news.reaped_ids)
     if (replica_.peers().contains(id)) reaped_.insert(id);

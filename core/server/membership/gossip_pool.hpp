@@ -1,7 +1,6 @@
 // This server as a gossip member. It owns Membership, and connects it to the network, the disk and operators' requests.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -55,8 +54,6 @@ class GossipPool {
   Calls::Owner calls_;
   const Replica& replica_;
   std::optional<Membership> membership_;
-  std::map<gossip::RequestId, Tag> requests_;  // pending joins and key operations
-  gossip::RequestId last_request_;
   std::set<std::string> reaped_;  // IDs of peers that gossip has forgotten
 };
 

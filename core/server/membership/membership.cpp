@@ -7,8 +7,8 @@
 
 #include "core/describe/json.hpp"
 #include "core/server/consensus/entries.hpp"
+#include "core/server/world_effects.hpp"
 #include "core/wire/serf/keyring.hpp"
-#include "core/world/world.hpp"
 
 namespace core::server {
 namespace {
@@ -58,20 +58,6 @@ gossip::Config gossip_config(const Config& config, std::map<std::string, std::st
   return out;
 }
 
-world::LogLevel level_of(gossip::Level level) {
-  switch (level) {
-    case gossip::Level::debug:
-      return world::LogLevel::debug;
-    case gossip::Level::info:
-      return world::LogLevel::info;
-    case gossip::Level::warn:
-      return world::LogLevel::warn;
-    case gossip::Level::error:
-      return world::LogLevel::error;
-  }
-  return world::LogLevel::info;
-}
-
 }  // namespace
 
 std::optional<ServerMember> server_of(const gossip::Member& member) {
@@ -102,7 +88,6 @@ std::expected<std::vector<std::string>, std::string> Membership::read_keyring(co
   boost::system::error_code error;
   const boost::json::value parsed = boost::json::parse(text, error);
   if (error || !parsed.is_array()) return std::unexpected(std::string("expected a JSON list of keys"));
-  std::vector<std::string> keys;
   wire::serf::Keyring ring;
   for (const boost::json::value& entry : parsed.get_array()) {
     const auto key = entry.is_string() ? describe::from_base64(entry.get_string()) : std::nullopt;
@@ -122,10 +107,9 @@ std::string Membership::keyring_text(const std::vector<std::string>& keys) {
 }
 
 Membership::News::Write Membership::keyring_write(News::Write::Of of, const std::vector<std::string>& keys) const {
-  const std::string path = directory_ + "/" + keyring_file;
-  return {of,
-          {world::Remove{path + ".new"}, world::WriteAt{path + ".new", 0, keyring_text(keys)},
-           world::Sync{path + ".new"}, world::Rename{path + ".new", path}, world::SyncDirectory{directory_}}};
+  News::Write write{of, {}};
+  replace_file(write.ops, directory_, keyring_file, keyring_text(keys));
+  return write;
 }
 
 std::optional<Membership::News::Write> Membership::first_write() const {
@@ -144,15 +128,9 @@ Membership::News::Write Membership::snapshot_write(gossip::SnapshotAppended& app
 }
 
 Membership::News::Write Membership::snapshot_write(gossip::SnapshotReplaced& replaced) {
-  const std::string path = snapshot_directory_ + "/" + snapshot_file;
   snapshot_bytes_ = replaced.bytes.size();
-  News::Write write;
-  write.ops = {world::MakeDirectory{snapshot_directory_},
-               world::Remove{path + ".compact"},
-               world::WriteAt{path + ".compact", 0, std::move(replaced.bytes)},
-               world::Sync{path + ".compact"},
-               world::Rename{path + ".compact", path},
-               world::SyncDirectory{snapshot_directory_}};
+  News::Write write{.ops = {world::MakeDirectory{snapshot_directory_}}};
+  replace_file(write.ops, snapshot_directory_, snapshot_file, std::move(replaced.bytes), ".compact");
   return write;
 }
 
@@ -183,13 +161,12 @@ void Membership::update(const gossip::Member& member, world::Effects& effects) {
   if (known != nullptr && known->name != server->name && known->alive()) {
     if (!server->alive()) return;  // the end of another one by that id
     ++duplicate_ids_;
-    effects.push_back(world::Logged{world::LogLevel::error,
-                                    "nomad",
-                                    "two servers have the same node ID because a data directory was copied. Keeping "
-                                    "the server that joined first; restart the other with an empty data directory",
-                                    {{"id", server->id},
-                                     {"stays", fmt::format("{} at {}", known->name, known->rpc.text())},
-                                     {"ignored", fmt::format("{} at {}", server->name, server->rpc.text())}}});
+    log(effects, world::LogLevel::error, "nomad",
+        "two servers have the same node ID because a data directory was copied. Keeping "
+        "the server that joined first; restart the other with an empty data directory",
+        {{"id", server->id},
+         {"stays", fmt::format("{} at {}", known->name, known->rpc.text())},
+         {"ignored", fmt::format("{} at {}", server->name, server->rpc.text())}});
     return;
   }
   region_.insert_or_assign(server->id, *server);
@@ -261,7 +238,7 @@ void Membership::handle(Now now, const gossip::Event& event, world::Effects& eff
           } else if constexpr (std::same_as<T, gossip::Left>) {
             news.left = true;
           } else if constexpr (std::same_as<T, gossip::Note>) {
-            effects.push_back(world::Logged{level_of(what.level), "nomad", std::move(what.text), {}});
+            log(effects, log_level(what.level), "nomad", std::move(what.text));
           } else {
             update(what.member, effects);
             news.members_changed = true;

@@ -76,16 +76,13 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
     const ServerMember* member = pool_->find(id);
     return member == nullptr || !member->alive();
   });
-  std::optional<raft::ConfigurationChange> change;
   // Name the cluster before any peer change. If the name is not committed, the next leader then names a cluster with
   // the same servers.
-  if (peers.cluster.empty() && leader_.knows(level_of_names)) change = raft::NameCluster{leader_.rng().uuid()};
+  if (peers.cluster.empty() && leader_.knows(level_of_names)) return raft::NameCluster{leader_.rng().uuid()};
   std::optional<raft::ConfigurationChange> swapped;  // if two live servers swapped addresses, remove one first
   for (const auto& [id, member] : pool_->region_servers()) {
-    if (change) break;
-    const auto peer =
-        std::find_if(peers.servers.begin(), peers.servers.end(), [&](const auto& p) { return p.id == id; });
-    const bool present = peer != peers.servers.end();
+    const raft::Server* const peer = peers.find(id);
+    const bool present = peer != nullptr;
     // This server's own address is checked too, because a lone server whose address changed has no peer to correct it.
     const bool stranger = leader_.cluster().is_stranger(member);
     const bool wrong = present ? peer->address != member.rpc.text() : id != replica_.id();
@@ -101,22 +98,15 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
           swapped = raft::RemoveServer{stale->id};
         continue;
       }
+      if (stale != peers.servers.end()) return raft::RemoveServer{stale->id};
+      if (peers.is_voter(id)) return raft::AddVoter{id, member.rpc.text()};
       // A new server is a non-voter until autopilot has seen it healthy for long enough.
-      if (stale != peers.servers.end())
-        change = raft::RemoveServer{stale->id};
-      else if (present && peer->suffrage == raft::Suffrage::voter)
-        change = raft::AddVoter{id, member.rpc.text()};
-      else
-        change = raft::AddNonvoter{id, member.rpc.text()};
-      break;
+      return raft::AddNonvoter{id, member.rpc.text()};
     }
     // A force-left server that does not respond is dead, so remove it without waiting.
-    if ((member.gone() || stranger || (leaving && !replica_.hears(now, id))) && present && id != replica_.id()) {
-      change = raft::RemoveServer{id};
-      break;
-    }
+    if ((member.gone() || stranger || (leaving && !replica_.hears(now, id))) && present && id != replica_.id())
+      return raft::RemoveServer{id};
   }
-  if (change) return change;
   if (const auto reaped = pool_.next_reaped()) return raft::RemoveServer{*reaped};
   return swapped;
 }

@@ -42,28 +42,22 @@ std::expected<raft::Server, std::string> server_of(const json::value& value, std
   if (!value.is_object())
     return std::unexpected(
         fmt::format("entry {}: found {}, expected an object with id, address and non_voter", number, shown(&value)));
-  raft::Server server;
-  const json::value *id = nullptr, *address = nullptr, *non_voter = nullptr;
-  for (const auto& [key, member] : value.get_object()) {
-    if (key == "id")
-      id = &member;
-    else if (key == "address")
-      address = &member;
-    else if (key == "non_voter")
-      non_voter = &member;
-    else
+  const json::object& object = value.get_object();
+  for (const auto& [key, member] : object)
+    if (key != "id" && key != "address" && key != "non_voter")
       return std::unexpected(fmt::format("entry {}: unknown key \"{}\", expected id, address and non_voter", number,
                                          std::string_view(key.data(), key.size())));
-  }
+  const json::value* const id = object.if_contains("id");
+  const json::value* const address = object.if_contains("address");
+  const json::value* const non_voter = object.if_contains("non_voter");
   if (id == nullptr || !id->is_string() || id->get_string().empty())
     return wrong("id", id, "a server ID, as stored in server/node-id");
   if (address == nullptr || !address->is_string() || !Address::parse(std::string(address->get_string())))
     return wrong("address", address, "the server's RPC address as IP:PORT");
   if (non_voter != nullptr && !non_voter->is_bool()) return wrong("non_voter", non_voter, "true or false");
-  server.id = id->get_string();
-  server.address = address->get_string();
-  if (non_voter != nullptr && non_voter->get_bool()) server.suffrage = raft::Suffrage::nonvoter;
-  return server;
+  const bool votes = non_voter == nullptr || !non_voter->get_bool();
+  return raft::Server{std::string(id->get_string()), std::string(address->get_string()),
+                      votes ? raft::Suffrage::voter : raft::Suffrage::nonvoter};
 }
 
 std::expected<raft::Configuration, std::string> configuration_of(const json::value& value) {

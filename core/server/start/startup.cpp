@@ -61,46 +61,37 @@ std::string snapshot_directory(const Config& config) { return config.directory +
 }  // namespace
 
 void Startup::begin(Turn& turn) {
-  const auto read = [&](Folder folder, std::string path) {
-    const auto then = [this, folder](Turn& later, world::DirectoryRead& done) { directory_read(later, folder, done); };
-    turn.out.emplace_back(world::ReadDirectory{{open_call<world::DirectoryRead>(calls_, then)}, std::move(path)});
+  using Read = world::DirectoryRead;
+  const auto read = [&](std::string path, auto take) {
+    const auto then = [this, take](Turn& later, Read& done) {
+      // A failed read is not an empty directory: without its log, the server would start a new cluster.
+      if (!done.error.empty()) return cannot_start(later, done.error);
+      take(later, done);
+      if (!has_failed_ && !calls_.has_open()) check_what_was_read(later);
+    };
+    turn.out.emplace_back(world::ReadDirectory{{open_call<Read>(calls_, then)}, std::move(path)});
   };
-  read(Folder::identity, config_.directory);
-  read(Folder::gossip, Membership::snapshot_directory(config_));
-  read(Folder::raft, raft_directory(config_));
-  read(Folder::log, log_directory(config_));
-  read(Folder::snapshots, snapshot_directory(config_));
+  read(config_.directory, [this](Turn& later, const Read& done) { take_identity(later, done); });
+  read(Membership::snapshot_directory(config_), [this](Turn&, const Read& done) {
+    for (const world::FileContents& file : done.files)
+      if (file.name == Membership::snapshot_file) found_.gossip.snapshot = file.bytes;
+  });
+  read(raft_directory(config_), [this](Turn&, const Read& done) { take_raft_files(done); });
+  read(log_directory(config_), [this](Turn&, Read& done) { found_.log = std::move(done); });
+  read(snapshot_directory(config_), [this](Turn&, Read& done) { found_.snapshots = std::move(done); });
 }
 
-// A failed read is not an empty directory: without its log, the server would start a new cluster.
-void Startup::directory_read(Turn& turn, Folder folder, world::DirectoryRead& read) {
-  if (!read.error.empty()) return cannot_start(turn, read.error);
-  switch (folder) {
-    case Folder::identity:
-      if (std::string wrong = take_identity(turn, read); !wrong.empty()) return cannot_start(turn, std::move(wrong));
-      break;
-    case Folder::gossip:
-      for (const world::FileContents& file : read.files)
-        if (file.name == Membership::snapshot_file) found_.gossip.snapshot = file.bytes;
-      break;
-    case Folder::raft:
-      for (const world::FileContents& file : read.files) {
-        if (file.name == peers_file) found_.peers = file.bytes;
-        if (file.name == recovery_file) found_.recovery = file.bytes;
-        if (file.name == "raft.db") found_.has_foreign_log = true;
-        if (file.name == CommitWitness::mark_file) found_.commit_mark = file.bytes;
-        if (file.name == CommitWitness::older_copy_file)
-          found_.older_copy = file.bytes.substr(0, file.bytes.find('\n'));
-      }
-      break;
-    case Folder::log:
-      found_.log = std::move(read);
-      break;
-    case Folder::snapshots:
-      found_.snapshots = std::move(read);
-      break;
+void Startup::take_raft_files(const world::DirectoryRead& read) {
+  for (const world::FileContents& file : read.files) {
+    if (file.name == peers_file) found_.peers = file.bytes;
+    if (file.name == recovery_file) found_.recovery = file.bytes;
+    if (file.name == "raft.db") found_.has_foreign_log = true;
+    if (file.name == CommitWitness::mark_file) found_.commit_mark = file.bytes;
+    if (file.name == CommitWitness::older_copy_file) found_.older_copy = file.bytes.substr(0, file.bytes.find('\n'));
   }
-  if (calls_.has_open()) return;
+}
+
+void Startup::check_what_was_read(Turn& turn) {
   // With peers.json, an operator accepts the older copy.
   if (!found_.older_copy.empty() && !found_.peers && !found_.recovery) return cannot_start(turn, found_.older_copy);
   if (found_.has_foreign_log && !storage::Wal::holds_a_log(found_.log))
@@ -117,34 +108,27 @@ void Startup::cannot_start(Turn& turn, std::string reason) {
 }
 
 // An error is fatal, because with another ID or other keys this would be a different server.
-std::string Startup::take_identity(Turn& turn, const world::DirectoryRead& read) {
+void Startup::take_identity(Turn& turn, const world::DirectoryRead& read) {
   for (const world::FileContents& file : read.files) {
     if (file.name == identity_file) id_ = identity_of(file.bytes);
     if (file.name == log_marker) found_.had_log = true;
     if (file.name == Membership::keyring_file) found_.gossip.keyring = file.bytes;
   }
   if (!id_.empty() && !is_uuid(id_))
-    return fmt::format(
-        "{}/{}: found {}, expected a UUID such as 9a1b6b4e-6a37-4f3e-9d0c-0d6b8c6f1a2e: restore this server's ID from "
-        "the Raft configuration (`nomad operator raft list-peers`), or move {} away and let it join again as a new "
-        "server",
-        config_.directory, identity_file, boost::json::serialize(boost::json::string(id_.substr(0, 80))),
-        config_.directory);
-  if (!found_.gossip.keyring) return "";
+    return cannot_start(
+        turn,
+        fmt::format(
+            "{}/{}: found {}, expected a UUID such as 9a1b6b4e-6a37-4f3e-9d0c-0d6b8c6f1a2e: restore this server's ID "
+            "from "
+            "the Raft configuration (`nomad operator raft list-peers`), or move {} away and let it join again as a new "
+            "server",
+            config_.directory, identity_file, boost::json::serialize(boost::json::string(id_.substr(0, 80))),
+            config_.directory));
+  if (!found_.gossip.keyring) return;
   if (const auto keys = Membership::read_keyring(*found_.gossip.keyring); !keys)
-    return "failed to read the gossip keyring: " + keys.error();
+    return cannot_start(turn, "failed to read the gossip keyring: " + keys.error());
   if (!config_.gossip_key.empty())
     turn.log(world::LogLevel::warn, "nomad", "keyring exists but -encrypt given, using keyring");
-  return "";
-}
-
-std::vector<world::DiskOp> Startup::identity_ops() const {
-  const std::string path = config_.directory + "/" + identity_file;
-  std::vector<world::DiskOp> ops{world::MakeDirectory{config_.directory}, world::Remove{path + ".new"},
-                                 world::WriteAt{path + ".new", 0, id_},   world::Sync{path + ".new"},
-                                 world::Rename{path + ".new", path},      world::SyncDirectory{config_.directory}};
-  ops.emplace_back(world::SyncDirectory{""});  // which names the folder
-  return ops;
 }
 
 // A server that has forgotten its votes and acknowledgements could help to elect two leaders in one term, or a leader
@@ -182,17 +166,13 @@ std::expected<std::vector<world::DiskOp>, std::string> Startup::take_peers(Turn&
       turn.log(
           world::LogLevel::warn, "nomad.raft",
           "ignoring peers.json because this server was never part of a cluster: it will get its peers from the leader");
+      ops.emplace_back(world::SyncDirectory{folder});
     } else {
       turn.log(world::LogLevel::warn, "nomad.raft", "overriding the Raft configuration with peers.json",
                {{"servers", forced.configuration.text()}});
-      const std::string fresh = at(recovery_file) + ".new";
-      ops.emplace_back(world::Remove{fresh});
-      ops.emplace_back(world::WriteAt{fresh, 0, write_recovery(forced)});
-      ops.emplace_back(world::Sync{fresh});
-      ops.emplace_back(world::Rename{fresh, at(recovery_file)});
+      replace_file(ops, folder, recovery_file, write_recovery(forced));
       recovery_ = std::move(forced);
     }
-    ops.emplace_back(world::SyncDirectory{folder});
     ops.emplace_back(world::Rename{at(peers_file), at(used_peers_file)});
     ops.emplace_back(world::SyncDirectory{folder});
   } else if (!concerns(*recovery_, wal->state.entries, meta)) {
@@ -234,7 +214,9 @@ std::vector<world::DiskOp> Startup::settle_identity(Turn& turn) {
   const bool lost = has_lost_its_log();
   if (lost || old.empty()) {
     id_ = rng_.uuid();
-    ops = identity_ops();
+    ops.emplace_back(world::MakeDirectory{config_.directory});
+    replace_file(ops, config_.directory, identity_file, id_);
+    ops.emplace_back(world::SyncDirectory{""});  // which names the folder
   }
   if (lost && !old.empty())
     turn.log(world::LogLevel::warn, "nomad.raft",

@@ -24,7 +24,6 @@ class Startup {
   const std::string& id() const { return id_; }
 
  private:
-  enum class Folder { identity, gossip, raft, log, snapshots };
   // What was found on disk. It is freed once the server runs.
   struct Found {
     bool had_log = false;          // the log's marker file exists
@@ -36,10 +35,10 @@ class Startup {
     std::string older_copy;  // why CommitWitness stopped this server the last time
   };
 
-  void directory_read(Turn& turn, Folder folder, world::DirectoryRead& read);
+  void take_raft_files(const world::DirectoryRead& read);
+  void check_what_was_read(Turn& turn);
   void cannot_start(Turn& turn, std::string reason);
-  std::string take_identity(Turn& turn, const world::DirectoryRead& read);
-  std::vector<world::DiskOp> identity_ops() const;
+  void take_identity(Turn& turn, const world::DirectoryRead& read);
   bool has_lost_its_log() const;
   std::expected<std::vector<world::DiskOp>, std::string> take_peers(Turn& turn);
   void sync_what_was_read(Turn& turn);

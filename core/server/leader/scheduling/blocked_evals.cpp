@@ -59,11 +59,8 @@ std::vector<BlockedEvals::Eval> BlockedEvals::unblock_failed() {
 }
 
 BlockedEvals::Eval BlockedEvals::untrack(const std::string& namespace_, const std::string& job_id) {
-  const auto found = by_job_.find({namespace_, job_id});
-  if (found == by_job_.end()) return nullptr;
-  Eval eval = std::move(found->second);
-  by_job_.erase(found);
-  return eval;
+  const auto found = by_job_.extract({namespace_, job_id});
+  return found ? found.mapped() : nullptr;
 }
 
 void BlockedEvals::flush() {

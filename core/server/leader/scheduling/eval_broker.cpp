@@ -160,14 +160,9 @@ Instant EvalBroker::deadline(Now now) const {
 }
 
 void EvalBroker::flush() {
-  known_.clear();
-  ready_.clear();
-  in_turn_.clear();
-  waiting_.clear();
-  by_wall_.clear();
-  by_latest_.clear();
-  delayed_.clear();
-  outstanding_.clear();
+  EvalBroker empty(config_);
+  empty.last_token_ = last_token_;  // a late answer must not match a later delivery
+  *this = std::move(empty);
 }
 
 EvalBroker::Stats EvalBroker::stats() const {

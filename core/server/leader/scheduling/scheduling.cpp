@@ -370,20 +370,18 @@ void Scheduling::plan_done(Now now, std::uint64_t run, const model::PlanResult& 
 }
 
 void Scheduling::finished(Now now, std::uint64_t run, Effects& effects) {
-  const auto found = runs_.find(run);
-  if (found == runs_.end()) return;
-  const EvalBroker::Delivery delivery = std::move(found->second.delivery);
-  runs_.erase(found);
+  const auto ended = runs_.extract(run);
+  if (!ended) return;
+  const EvalBroker::Delivery& delivery = ended.mapped().delivery;
   times_.acknowledged(now.instant, delivery);
   cancel(now, broker_.ack(now, delivery.eval.id, delivery.token), superseded, effects);
   schedule(now, effects);
 }
 
 void Scheduling::abandon(Now now, std::uint64_t run, Effects& effects) {
-  const auto found = runs_.find(run);
-  if (found == runs_.end()) return;
-  const EvalBroker::Delivery delivery = std::move(found->second.delivery);
-  runs_.erase(found);
+  const auto ended = runs_.extract(run);
+  if (!ended) return;
+  const EvalBroker::Delivery& delivery = ended.mapped().delivery;
   if (broker_.nack(now, delivery.eval.id, delivery.token)) failed(now, {delivery.eval}, effects);
 }
 
