@@ -88,18 +88,15 @@ struct PartList : parts::Parts<
   using Parts::Parts;
 };
 // clang-format on
-static_assert(PartList::has_valid_hooks<Turn>());
 
-// These hooks are found by name alone, so a private or wrongly typed one fails to compile where it is called.
-struct HookNames {
-  int work, settle, add_metrics;
-};
-template <class Part>
-concept HasWork = !requires { &parts::Probe<Part, HookNames>::work; };
-template <class Part>
-concept HasSettle = !requires { &parts::Probe<Part, HookNames>::settle; };
-template <class Part>
-concept HasMetrics = !requires { &parts::Probe<Part, HookNames>::add_metrics; };
+template <class Hook>
+struct IsCalled : std::bool_constant<parts::OneOf<Hook, parts::Timer, parts::Work, parts::Settle, parts::Metrics> ||
+                                     base::AlternativeOf<Hook, NoticeKinds>> {};
+template <base::AlternativeOf<world::EventKinds> Hook>
+struct IsCalled<Hook> : std::bool_constant<!parts::HasToken<Hook> && !std::same_as<Hook, world::Woken>> {};
+template <base::AlternativeOf<api::OutcomeKinds> Outcome>
+struct IsCalled<Routed<Outcome>> : std::true_type {};
+static_assert(PartList::has_valid_hooks<Turn, IsCalled>());
 
 class Agent::Assembly final : public Dispatcher {
  public:
@@ -150,7 +147,7 @@ class Agent::Assembly final : public Dispatcher {
   std::vector<base::Metric> metrics(Now now) override {
     std::vector<base::Metric> out;
     parts_.each([&]<class Part>(const Part& part) {
-      if constexpr (HasMetrics<Part>) part.add_metrics(now, out);
+      if constexpr (parts::Lists<Part, parts::Metrics>) part.add_metrics(now, out);
     });
     return out;
   }
@@ -178,14 +175,14 @@ class Agent::Assembly final : public Dispatcher {
   void finish(Turn& turn) {
     drain(turn);
     parts_.each([&]<class Part>(Part& part) {
-      if constexpr (HasSettle<Part>)
+      if constexpr (parts::Lists<Part, parts::Settle>)
         if (part.settle(turn) || !turn.notices.empty()) drain(turn);
     });
   }
 
   void drain(Turn& turn) {
     const auto works = [&]<class Part>(Part& part) {
-      if constexpr (HasWork<Part>)
+      if constexpr (parts::Lists<Part, parts::Work>)
         return part.work(turn);
       else
         return false;

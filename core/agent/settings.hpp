@@ -19,6 +19,7 @@ class Settings {
   /// Returns the current configuration, as shown by /v1/agent/self.
   const boost::json::value& shown() const { return shown_ ? *shown_ : config_.shown; }
 
+  using Hooks = parts::Hooks<Routed<api::ReloadAgent>, world::Reloaded>;
   void on(Turn& turn, const Routed<api::ReloadAgent>& routed);
   void on(Turn& turn, const world::Reloaded& event);
 

@@ -14,6 +14,7 @@
 #include "core/agent/requests/request.hpp"
 #include "core/base/variant.hpp"
 #include "core/parts/calls.hpp"
+#include "core/parts/hooks.hpp"
 
 namespace core::agent {
 

@@ -109,7 +109,6 @@ using ClientParts = parts::Parts<
     Wired<SecretProviders, Config, Calls, LocalNode, Startup>,
     Wired<Shutdown, Config, Calls, ServerLink, Registration, Heartbeat, Allocations, AllocReports, ConsulLink>>;
 // clang-format on
-static_assert(ClientParts::has_valid_hooks<Turn>());
 
 // What one part does may give work to one before it. Work that is left after so many rounds waits for the next event.
 constexpr int max_rounds = 16;
@@ -117,6 +116,15 @@ constexpr int max_rounds = 16;
 // A HostToken is the caller's, except in the two answers that dispatch() names.
 template <class Event>
 concept HasTicket = requires(Event event) { event.token; } && !std::same_as<decltype(Event::token), world::HostToken>;
+
+template <class Hook>
+struct IsCalled : std::is_same<Hook, parts::Timer> {};
+template <class Hook>
+  requires base::AlternativeOf<Hook, EventKinds> || base::AlternativeOf<Hook, NoticeKinds>
+struct IsCalled<Hook>
+    : std::bool_constant<!HasTicket<Hook> && !parts::OneOf<Hook, world::HostFingerprinted, world::HostMeasured, Replied,
+                                                           world::EngineAnswered, world::Woken>> {};
+static_assert(ClientParts::has_valid_hooks<Turn, IsCalled>());
 
 }  // namespace
 

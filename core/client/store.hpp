@@ -43,6 +43,8 @@ struct StoreChange {
 
 class Store {
  public:
+  using Hooks = parts::Hooks<>;
+
   /// An empty `state_dir` keeps nothing.
   explicit Store(const Config& config) : directory_(config.state_dir) {}
   bool keeps() const { return !directory_.empty(); }

@@ -9,6 +9,7 @@
 #include "core/base/rng.hpp"
 #include "core/client/client.hpp"
 #include "core/client/notices.hpp"
+#include "core/parts/hooks.hpp"
 
 namespace core::client {
 

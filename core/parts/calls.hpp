@@ -21,6 +21,10 @@
 
 namespace core::parts {
 
+/// An effect that starts a call, or an event that answers one.
+template <class T>
+concept HasToken = requires(T one) { one.token; };
+
 /// Defines how a call with this answer type times out and is cancelled. The default works for world events that have a
 /// `token` and an `error`, and a Turn whose `out` accepts world effects. Other answer types specialise it.
 template <class Answer>

@@ -1,5 +1,5 @@
 // A list of parts. A part is a class with its own state, a constructor that takes the shared context, and any of these
-// methods:
+// methods, which it lists in `Hooks` (hooks.hpp):
 //
 //   void on(Turn&, const SomeEvent&);   handles an event; answers to calls go to their owner (calls.hpp)
 //   void wake(Turn&);                   called when the deadline of any part has passed
@@ -67,10 +67,11 @@ class Parts : Slot<Each>... {
     return (visit(get<Each>()) || ...);
   }
 
-  /// For a static_assert next to the list. The compiler's error names the invalid part.
-  template <class Turn>
+  /// For a static_assert next to the list. `IsCalled<Hook>::value` says whether the list's owner ever calls a hook. The
+  /// compiler's error names the invalid part and hook.
+  template <class Turn, template <class> class IsCalled>
   static consteval bool has_valid_hooks() {
-    return (check_hooks<Each, Turn>() && ...);
+    return (check_part<Each, Turn, IsCalled>(typename Each::Hooks{}) && ...);
   }
 
   /// Whether any part has an on() for the event.
@@ -101,10 +102,16 @@ class Parts : Slot<Each>... {
   }
 
  private:
-  template <class Part, class Turn>
-  static consteval bool check_hooks() {
-    static_assert(ValidTimerHooks<Part, Turn>,
-                  "a part has both void wake(Turn&) and Instant deadline() const as public members, or neither");
+  template <class Part, class Turn, template <class> class IsCalled, class... Listed>
+  static consteval bool check_part(Hooks<Listed...>) {
+    return check_hook<Part, Turn, Timer, IsCalled>() && check_hook<Part, Turn, Work, IsCalled>() &&
+           check_hook<Part, Turn, Settle, IsCalled>() && check_hook<Part, Turn, Metrics, IsCalled>() &&
+           (check_hook<Part, Turn, Listed, IsCalled>() && ...);
+  }
+  template <class Part, class Turn, class Hook, template <class> class IsCalled>
+  static consteval bool check_hook() {
+    static_assert(FitsOwner<Part, Turn, Hook, IsCalled>,
+                  "the hook is misspelt, private, wrongly typed, missing from Hooks, or never called");
     return true;
   }
   template <class Part, class... Uses>
@@ -113,7 +120,8 @@ class Parts : Slot<Each>... {
   }
   template <class Part, class Turn, class Event>
   static void tell_one(Part& part, Turn& turn, const Event& event) {
-    static_assert(ValidEventHook<Part, Turn, Event>, "the hook must be on(Turn&, const Event&)");
+    if constexpr (requires { typename Part::Hooks; })
+      static_assert(ValidHook<Part, Turn, Event>, "the hook must be on(Turn&, const Event&), and listed in Hooks");
     if constexpr (Takes<Part, Turn, Event>) part.on(turn, event);
   }
   template <class Part, class Turn>

@@ -8,6 +8,8 @@
 #include <iterator>
 #include <utility>
 
+#include <boost/mp11/algorithm.hpp>
+
 #include "core/crypto/seal.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/parts/parts.hpp"
@@ -42,7 +44,15 @@ using ServerParts = parts::Parts<
     Wired<Saving,          Calls, Replica>,
     Wired<Leave,           Replica, GossipPool, LeaderRole>>;
 // clang-format on
-static_assert(ServerParts::has_valid_hooks<Turn>());
+
+template <class Hook>
+struct IsCalled
+    : std::bool_constant<std::same_as<Hook, parts::Timer> || boost::mp11::mp_contains<Notice, Hook>::value> {};
+template <base::AlternativeOf<EventKinds> Hook>
+struct IsCalled<Hook> : std::bool_constant<!parts::HasToken<Hook> && !parts::OneOf<Hook, Answered, world::Woken>> {};
+template <base::AlternativeOf<Consensus::OutputKinds> Hook>
+struct IsCalled<Hook> : std::bool_constant<!parts::OneOf<Hook, Consensus::Send, Consensus::Broken>> {};
+static_assert(ServerParts::has_valid_hooks<Turn, IsCalled>());
 
 class Server::Machine {
  public:
@@ -86,7 +96,7 @@ class Server::Machine {
   // An answer goes to the owner of its call, and any other event to the parts.
   template <class T>
   void dispatch(Turn& turn, const T& event) {
-    if constexpr (requires { event.token; })
+    if constexpr (parts::HasToken<T>)
       calls_.deliver(turn, {event.token.value}, event);
     else if (phase_ == Phase::running)
       parts_.tell(turn, event);

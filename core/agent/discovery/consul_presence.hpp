@@ -26,6 +26,7 @@ class ConsulPresence {
   /// deregistration is complete or Consul is unreachable.
   bool continue_deregistering(Turn& turn, const world::Event& event);
 
+  using Hooks = parts::Hooks<parts::Timer, Started>;
   void on(Turn& turn, const Started& event);
   void wake(Turn& turn);
   Instant deadline() const { return consul_ ? consul_->deadline() : Instant::never(); }

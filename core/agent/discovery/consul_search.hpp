@@ -12,6 +12,7 @@ class ConsulSearch {
  public:
   ConsulSearch(const Config& config, Calls& calls, const ServerHalf& server, Joiner& joiner, ConsulPresence& consul);
 
+  using Hooks = parts::Hooks<parts::Timer, Started, NoServerAnswers>;
   void on(Turn& turn, const Started& event);
   void on(Turn& turn, const NoServerAnswers& event);
   void wake(Turn& turn);

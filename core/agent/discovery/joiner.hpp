@@ -37,6 +37,8 @@ class Joiner {
   /// Whether `start_join` is in progress.
   bool is_starting() const { return is_starting_; }
 
+  using Hooks =
+      parts::Hooks<parts::Timer, Started, Stopping, NoServerAnswers, Routed<api::JoinServers>, Routed<api::UseServers>>;
   void on(Turn& turn, const Started& event);
   void on(Turn&, const Stopping&) { is_stopping_ = true; }
   void on(Turn& turn, const NoServerAnswers&) { find_servers_again(turn.now); }

@@ -24,6 +24,8 @@ std::optional<HostPort> host_port(const std::string& text, std::uint16_t default
 
 class Names {
  public:
+  using Hooks = parts::Hooks<>;
+
   struct Found {
     std::vector<Address> addresses;
     std::string error;  // errors of the unresolved entries, joined with "; "

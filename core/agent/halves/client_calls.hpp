@@ -14,6 +14,7 @@ class ClientCalls {
   ClientCalls(Calls& calls, ServerHalf& server, ClientHalf& client, Rpc& rpc)
       : calls_(calls), server_(server), client_(client), rpc_(rpc) {}
 
+  using Hooks = parts::Hooks<parts::Work>;
   bool work(Turn& turn);
 
  private:

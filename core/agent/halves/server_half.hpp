@@ -71,6 +71,8 @@ class ServerHalf {
   bool has_touched() const { return !touched_.empty(); }
   std::vector<state::Touched> take_touched() { return std::exchange(touched_, {}); }
 
+  using Hooks = parts::Hooks<parts::Timer, world::DatagramReceived, world::StreamAccepted, world::StreamConnected,
+                             world::StreamReceived, world::StreamClosed>;
   // Handles gossip packets and streams. Rpc handles all other streams.
   void on(Turn& turn, const world::DatagramReceived& event);
   void on(Turn& turn, const world::StreamAccepted& event);

@@ -16,6 +16,7 @@ class ServerOutputs {
   ServerOutputs(Calls& calls, ServerHalf& server, ClientHalf& client, Rpc& rpc)
       : table_(calls), calls_(calls), server_(server), client_(client), rpc_(rpc) {}
 
+  using Hooks = parts::Hooks<parts::Work>;
   bool work(Turn& turn);
 
  private:
@@ -39,6 +40,7 @@ class ServerOutputs {
 class ChangedRows {
  public:
   explicit ChangedRows(ServerHalf& server) : server_(server) {}
+  using Hooks = parts::Hooks<parts::Work>;
   bool work(Turn& turn);
 
  private:
@@ -49,6 +51,7 @@ class ChangedRows {
 class LeaderWatch {
  public:
   explicit LeaderWatch(const ServerHalf& server) : server_(server) {}
+  using Hooks = parts::Hooks<parts::Settle>;
   bool settle(Turn& turn);
 
  private:

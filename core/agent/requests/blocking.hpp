@@ -56,6 +56,7 @@ class BlockingQueries {
  public:
   explicit BlockingQueries(Replies& replies) : replies_(replies) {}
 
+  using Hooks = parts::Hooks<parts::Timer, Routed<api::Wait>, RowsChanged, CallersLeft>;
   void on(Turn& turn, const Routed<api::Wait>& routed);
   void on(Turn& turn, const RowsChanged& changed);
   void on(Turn&, const CallersLeft& left) { waiting_.cancel(left); }

@@ -20,6 +20,8 @@ class ClientRequests {
   /// signature.
   void serve_volume_call(Turn& turn, ApiRequest& request);
 
+  using Hooks = parts::Hooks<Routed<api::ReadFile>, Routed<api::ListFiles>, Routed<api::TellTasks>,
+                             Routed<api::CollectAllocs>, Routed<api::RenewNodeIdentity>, Routed<api::ChangeMetadata>>;
   void on(Turn& turn, const Routed<api::ReadFile>& routed);
   void on(Turn& turn, const Routed<api::ListFiles>& routed);
   void on(Turn& turn, const Routed<api::TellTasks>& routed);

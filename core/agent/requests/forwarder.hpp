@@ -40,6 +40,7 @@ class Forwarder {
   /// Replies with an error and returns false if the request does not fit in one frame.
   bool forward(Turn& turn, ApiRequest request, const Target& target, Failed failed);
 
+  using Hooks = parts::Hooks<parts::Timer, CallerSent, CallersLeft, LeaderChanged>;
   void on(Turn& turn, const CallerSent& sent);
   void on(Turn& turn, const CallersLeft& left);
   void on(Turn& turn, const LeaderChanged& event);

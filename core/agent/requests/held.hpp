@@ -33,6 +33,7 @@ class Held {
   /// server is not ready.
   void until_caught_up(Turn& turn, ApiRequest request);
 
+  using Hooks = parts::Hooks<parts::Timer, parts::Settle, CallersLeft>;
   void on(Turn& turn, const CallersLeft& left);
   void wake(Turn& turn) { settle(turn); }
   bool settle(Turn& turn);

@@ -10,6 +10,7 @@ class HttpRequests {
  public:
   HttpRequests(RequestLog& log, const Monitors& monitors) : log_(log), monitors_(monitors) {}
 
+  using Hooks = parts::Hooks<world::ApiRequested, world::ApiReceived, world::ApiCancelled>;
   void on(Turn& turn, const world::ApiRequested& event);
   static void on(Turn& turn, const world::ApiReceived& event);
   void on(Turn& turn, const world::ApiCancelled& event);

@@ -32,6 +32,7 @@ class Identities {
   /// Serves another agent's token lookup.
   void serve(Turn& turn, const Caller& caller, const wire::rpc::TokenWanted& wanted);
 
+  using Hooks = parts::Hooks<Routed<api::AskIdentity>>;
   void on(Turn& turn, const Routed<api::AskIdentity>& routed);
 
  private:

@@ -26,6 +26,7 @@ class NextHop {
   /// Forwards the request, trying `server` first.
   void to_server(Turn& turn, ApiRequest request, const Address& server);
 
+  using Hooks = parts::Hooks<Routed<api::ToLeader>, Routed<api::ToNode>, Routed<api::ToServer>>;
   void on(Turn& turn, const Routed<api::ToLeader>& routed);
   void on(Turn& turn, const Routed<api::ToNode>& routed);
   void on(Turn& turn, const Routed<api::ToServer>& routed);

@@ -41,6 +41,7 @@ class Replies {
   /// disconnects.
   Calls::Owner& calls_for(const Caller& caller);
 
+  using Hooks = parts::Hooks<Routed<api::Answer>, CallersLeft>;
   void on(Turn& turn, const Routed<api::Answer>& routed);
   void on(Turn& turn, const CallersLeft& left);
 

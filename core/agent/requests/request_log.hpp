@@ -10,6 +10,8 @@ namespace core::agent {
 
 class RequestLog {
  public:
+  using Hooks = parts::Hooks<>;
+
   void asked(Now now, const world::ApiRequested& request);
   /// Logs the request if it was tracked.
   void ended(Turn& turn, world::RequestId request);

@@ -31,6 +31,7 @@ class Router {
   /// `timed_out` is true for a blocking query whose wait has expired.
   void route(Turn& turn, ApiRequest request, bool timed_out);
 
+  using Hooks = parts::Hooks<parts::Timer, parts::Work, parts::Metrics, RowsChanged, CallersLeft>;
   void on(Turn& turn, const RowsChanged& changed);
   void on(Turn& turn, const CallersLeft& left);
   /// Starts the next queued computation if a slot is free. Returns false if none can start.

@@ -16,6 +16,9 @@ class ServerRequests {
   ServerRequests(Calls& calls, ServerHalf& server, Replies& replies)
       : calls_(calls), server_(server), replies_(replies) {}
 
+  using Hooks = parts::Hooks<Routed<api::ForceLeave>, Routed<api::SetSchedulers>, Routed<api::GossipKeys>,
+                             Routed<api::RemovePeer>, Routed<api::TransferLeadership>, Routed<api::SaveSnapshot>,
+                             Routed<api::RestoreArchive>>;
   void on(Turn& turn, const Routed<api::ForceLeave>& routed);
   void on(Turn& turn, const Routed<api::SetSchedulers>& routed);
   void on(Turn& turn, const Routed<api::GossipKeys>& routed);

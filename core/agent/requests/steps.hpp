@@ -16,6 +16,8 @@ class Steps {
  public:
   Steps(Calls& calls, Replies& replies) : calls_(calls), replies_(replies) {}
 
+  using Hooks = parts::Hooks<Routed<api::CallNode>, Routed<api::ReadInRegion>, Routed<api::FetchDocument>,
+                             Routed<api::ReadResetIndex>>;
   void on(Turn& turn, const Routed<api::CallNode>& routed);
   void on(Turn& turn, const Routed<api::ReadInRegion>& routed);
   void on(Turn& turn, const Routed<api::FetchDocument>& routed);

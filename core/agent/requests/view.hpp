@@ -11,6 +11,8 @@ namespace core::agent {
 
 class Views {
  public:
+  using Hooks = parts::Hooks<>;
+
   Views(const Config& config, const Calls& calls, const ServerHalf& server, const ClientHalf& client,
         const Settings& settings, Identities& identities, const Publishing& publishing)
       : config_(config),

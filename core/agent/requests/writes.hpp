@@ -19,6 +19,7 @@ class Writes {
   Writes(Calls& calls, ServerHalf& server, Replies& replies, Held& held)
       : table_(calls), calls_(calls), server_(server), replies_(replies), held_(held) {}
 
+  using Hooks = parts::Hooks<Routed<api::Write>, Routed<api::VerifyLeader>, CallersLeft>;
   void on(Turn& turn, const Routed<api::Write>& routed);
   void on(Turn& turn, const Routed<api::VerifyLeader>& routed);
   void on(Turn& turn, const CallersLeft& left);

@@ -35,6 +35,7 @@ class Certificate {
  public:
   explicit Certificate(const Config& config) : end_(config.certificate_ends) {}
 
+  using Hooks = parts::Hooks<parts::Timer, parts::Metrics, world::Reloaded>;
   void on(Turn&, const world::Reloaded& event) { end_.change(event.certificate_ends); }
   void wake(Turn& turn) {
     if (auto line = end_.wake(turn.now)) turn.out.emplace_back(std::move(*line));

@@ -17,6 +17,7 @@ class Inbox {
   Inbox(const Config& config, ServerHalf& server, Rpc& rpc, NodePaths& node_paths, Identities& identities)
       : config_(config), server_(server), rpc_(rpc), node_paths_(node_paths), identities_(identities) {}
 
+  using Hooks = parts::Hooks<parts::Work, parts::Metrics>;
   bool work(Turn& turn);
   void add_metrics(Now now, std::vector<base::Metric>& out) const;
 

@@ -11,6 +11,8 @@ namespace core::agent {
 
 class KnownServers {
  public:
+  using Hooks = parts::Hooks<>;
+
   KnownServers(const Config& config, const ServerHalf& server, const ClientHalf& client)
       : config_(config), server_(server), client_(client) {}
 

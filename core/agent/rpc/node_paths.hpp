@@ -13,6 +13,8 @@ namespace core::agent {
 
 class NodePaths {
  public:
+  using Hooks = parts::Hooks<>;
+
   explicit NodePaths(ServerHalf& server) : server_(server) {}
 
   void claimed(ConnectionId connection, const wire::rpc::Hello& hello);

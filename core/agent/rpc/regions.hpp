@@ -42,6 +42,7 @@ class Regions {
         forwarder_(forwarder),
         next_hop_(next_hop) {}
 
+  using Hooks = parts::Hooks<parts::Metrics, Routed<api::ToRegion>>;
   void on(Turn& turn, const Routed<api::ToRegion>& routed);
   void add_metrics(Now now, std::vector<base::Metric>& out) const;
 

@@ -58,6 +58,9 @@ class Rpc {
   /// Passes a dequeued reply to its call's continuation.
   void deliver(Turn& turn, RpcAnswer&& answer);
 
+  using Hooks =
+      parts::Hooks<parts::Timer, parts::Metrics, world::StreamAccepted, world::StreamConnected, world::StreamSecured,
+                   world::StreamReceived, world::StreamClosed, world::Reloaded, NodeIdChanged>;
   // These handlers ignore gossip streams.
   void on(Turn& turn, const world::StreamAccepted& event);
   void on(Turn& turn, const world::StreamConnected& event);

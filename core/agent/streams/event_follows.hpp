@@ -17,6 +17,7 @@ class EventFollows {
   EventFollows(const Config& config, const ServerHalf& server, Replies& replies, Identities& identities)
       : config_(config), server_(server), replies_(replies), identities_(identities) {}
 
+  using Hooks = parts::Hooks<parts::Timer, Routed<api::FollowEvents>, RowsChanged, CallersLeft, Exiting>;
   void on(Turn& turn, const Routed<api::FollowEvents>& routed);
   void on(Turn& turn, const RowsChanged& changed);
   void on(Turn& turn, const CallersLeft& left);

@@ -20,6 +20,8 @@ class ExecSessions {
   ExecSessions(const Config& config, ClientHalf& client, Replies& replies)
       : config_(config), client_(client), replies_(replies) {}
 
+  using Hooks =
+      parts::Hooks<Routed<api::TalkToTask>, CallerSent, CallersLeft, world::SessionOutput, world::SessionEnded>;
   void on(Turn& turn, const Routed<api::TalkToTask>& routed);
   void on(Turn& turn, const CallerSent& sent);
   void on(Turn& turn, const CallersLeft& left);

@@ -17,6 +17,7 @@ class Inspections {
  public:
   Inspections(Calls& calls, Replies& replies) : calls_(calls), replies_(replies) {}
 
+  using Hooks = parts::Hooks<Routed<api::Inspect>, Routed<api::ExportLogs>, CallerSent, CallersLeft>;
   void on(Turn& turn, const Routed<api::Inspect>& routed);
   void on(Turn& turn, const Routed<api::ExportLogs>& routed);
   void on(Turn& turn, const CallerSent& sent);

@@ -19,6 +19,7 @@ class LogFollows {
   LogFollows(Calls& calls, const ClientHalf& client, Replies& replies)
       : table_(calls), client_(client), replies_(replies) {}
 
+  using Hooks = parts::Hooks<parts::Timer, Routed<api::FollowLog>, CallerSent, CallersLeft>;
   void on(Turn& turn, const Routed<api::FollowLog>& routed);
   void on(Turn& turn, const CallerSent& sent);
   void on(Turn& turn, const CallersLeft& left);

@@ -17,6 +17,7 @@ class Monitors {
   /// Sends the log effects starting at `from` to the monitors, and removes lines below the configured level.
   void filter_lines(Turn& turn, std::size_t from);
 
+  using Hooks = parts::Hooks<Routed<api::MonitorLogs>, world::Reloaded, CallersLeft, Exiting>;
   void on(Turn& turn, const Routed<api::MonitorLogs>& routed);
   void on(Turn&, const world::Reloaded& event) { level_ = event.log_level; }
   void on(Turn& turn, const CallersLeft& left);

@@ -11,6 +11,7 @@ namespace core::agent {
 
 class Incidents {
  public:
+  using Hooks = parts::Hooks<parts::Metrics, world::ConnectionRefused, world::LoopWasSlow, CallTimedOut>;
   void on(Turn& turn, const world::ConnectionRefused& event);
   void on(Turn& turn, const world::LoopWasSlow& event);
   void on(Turn& turn, const CallTimedOut& event);

@@ -20,6 +20,7 @@ class Publishing {
   /// Returns the last completed in-memory interval, or null if intervals are disabled or none has completed yet.
   const telemetry::Summary* last_interval() const;
 
+  using Hooks = parts::Hooks<parts::Timer, Started, world::MetricsDumpRequested>;
   void on(Turn& turn, const Started& event);
   void on(Turn& turn, const world::MetricsDumpRequested& event);
   void wake(Turn& turn);

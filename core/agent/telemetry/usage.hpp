@@ -26,6 +26,7 @@ class Usage {
   /// empty Caller.
   void measure(Turn& turn, const Caller& caller, const api::Measure& what, Then then);
 
+  using Hooks = parts::Hooks<parts::Timer, Routed<api::Measure>, CallersLeft>;
   void on(Turn& turn, const Routed<api::Measure>& routed);
   void on(Turn& turn, const CallersLeft& left);
   void wake(Turn& turn);

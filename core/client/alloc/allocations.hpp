@@ -41,6 +41,11 @@ class Allocations {
   /// Kills all tasks for an agent shutdown and stops accepting allocations.
   void close(Turn& turn);
 
+  using Hooks = parts::Hooks<parts::Timer, HostKnown, ClientStarted, NodeIdsInUse, AllocsListed, AllocsPulled,
+                             DriverDetected, CniPluginsDetected, VolumesChanged, AllocProgressed, AllocChanged,
+                             TaskDataChanged, TasksTold, world::AllocDirMade, world::TaskStarted,
+                             world::TaskStartFailed, world::TaskExited, world::TaskAdjusted, world::TaskLost,
+                             world::TaskSocketFailed, drivers::Said, drivers::NotStarted, drivers::NetworkHeld>;
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const NodeIdsInUse&);

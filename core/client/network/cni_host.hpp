@@ -20,6 +20,7 @@ class CniHost {
 
   /// The CNI configuration directories that the first fingerprint must read.
   std::vector<std::string> folders() const;
+  using Hooks = parts::Hooks<HostKnown, ClientStarted, LookAtHostAgain>;
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted&);
   /// Detects plugins and networks again. The agent sends this event on each reload.

@@ -16,6 +16,7 @@ class StrayNetworks {
  public:
   StrayNetworks(Calls& calls, CniHost& cni) : calls_(calls), cni_(cni), listing_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted, CniPluginsDetected>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const CniPluginsDetected&);
   void wake(Turn& turn);

@@ -11,6 +11,7 @@ class CopiedNode {
  public:
   CopiedNode(Calls& calls, const Store& store, LocalNode& node) : store_(store), node_(node), calls_(calls) {}
 
+  using Hooks = parts::Hooks<NodeIdsInUse>;
   /// Emits NodeIdsReplaced once the new IDs are persisted.
   void on(Turn& turn, const NodeIdsInUse&);
 

@@ -19,6 +19,7 @@ class Drivers {
  public:
   Drivers(const Config& config, Calls& calls, LocalNode& node);
 
+  using Hooks = parts::Hooks<parts::Timer, HostKnown, ClientStarted, drivers::Found>;
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted&);
   void on(Turn& turn, const drivers::Found& found);

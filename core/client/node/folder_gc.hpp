@@ -17,6 +17,7 @@ class FolderGc {
   FolderGc(const Config& config, Calls& calls, Allocations& allocs, const AllocReports& reports)
       : config_(config), calls_(calls), allocs_(allocs), reports_(reports) {}
 
+  using Hooks = parts::Hooks<parts::Timer, AllocChanged, CollectionRequested>;
   void on(Turn& turn, const AllocChanged&);
   void on(Turn& turn, const CollectionRequested& request);
   void wake(Turn& turn);

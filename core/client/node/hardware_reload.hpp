@@ -10,6 +10,7 @@ class HardwareReload {
  public:
   HardwareReload(const Config& config, Calls& calls, LocalNode& node) : config_(config), node_(node), calls_(calls) {}
 
+  using Hooks = parts::Hooks<LookAtHostAgain>;
   /// Fingerprints the hardware again. The agent sends this event on each configuration reload.
   void on(Turn& turn, const LookAtHostAgain&);
 

@@ -10,6 +10,8 @@ namespace core::client {
 
 class LocalNode {
  public:
+  using Hooks = parts::Hooks<>;
+
   /// Returns the node. Its ID is empty until HostKnown is emitted.
   const model::Node& get() const { return node_; }
   void set(model::Node node) { node_ = std::move(node); }

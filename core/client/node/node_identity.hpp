@@ -13,6 +13,7 @@ class NodeIdentity {
  public:
   NodeIdentity(Calls& calls, const Store& store, const LocalNode& node) : store_(store), node_(node), calls_(calls) {}
 
+  using Hooks = parts::Hooks<ClientStarted, IdentityRenewalWanted, NodeIdsInUse>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const IdentityRenewalWanted&);
   void on(Turn& turn, const NodeIdsInUse&) { take(turn.now, "", {}); }

@@ -15,6 +15,7 @@ class NodeMetadata {
   NodeMetadata(const Config& config, Calls& calls, const Store& store, LocalNode& node)
       : config_(config), store_(store), node_(node), calls_(calls) {}
 
+  using Hooks = parts::Hooks<ClientStarted, MetadataChanged>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const MetadataChanged& change);
   /// Call when the metadata in the configuration has changed.

@@ -18,6 +18,7 @@ class SecretProviders {
   SecretProviders(const Config& config, Calls& calls, LocalNode& node, Startup& startup)
       : folder_(config.templates.secret_provider_dir), node_(node), startup_(startup), calls_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, HostKnown, LookAtHostAgain>;
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const LookAtHostAgain&);
   void wake(Turn& turn);

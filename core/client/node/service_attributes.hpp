@@ -20,6 +20,7 @@ class ServiceAttributes {
   ServiceAttributes(const Config& config, Calls& calls, const Store& store, LocalNode& node)
       : config_(config), store_(store), node_(node), calls_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, HostKnown, ClientStarted, NodeChanged>;
   void on(Turn&, const HostKnown& known) { boot_id_ = known.host->boot_id; }
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const NodeChanged&);

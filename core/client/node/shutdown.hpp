@@ -28,6 +28,7 @@ class Shutdown {
         consul_(consul),
         call_(calls, link) {}
 
+  using Hooks = parts::Hooks<parts::Timer, LeaveRequested, ShutdownRequested>;
   void on(Turn& turn, const LeaveRequested&);
   void on(Turn& turn, const ShutdownRequested&);
   void wake(Turn& turn);

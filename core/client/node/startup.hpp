@@ -26,6 +26,7 @@ class Startup {
   void hold() { ++holds_; }
   void release();
   bool is_done() const { return base::holds_alternative<Done>(state_); }
+  using Hooks = parts::Hooks<parts::Timer>;
   void wake(Turn& turn);
   Instant deadline() const;
 

@@ -20,6 +20,7 @@ class UnrecordedTasks {
  public:
   UnrecordedTasks(Calls& calls, Startup& startup) : calls_(calls), startup_(startup) {}
 
+  using Hooks = parts::Hooks<HostKnown>;
   void on(Turn& turn, const HostKnown& known);
 
  private:

@@ -20,6 +20,8 @@ class AllocReports {
                const Allocations& allocs)
       : link_(link), registration_(registration), watch_(watch), allocs_(allocs), call_(calls, link) {}
 
+  using Hooks = parts::Hooks<parts::Timer, AllocChanged, AllocReportLost, AllocRemoved, Registered, HeartbeatAnswered,
+                             NodeIdsInUse>;
   void on(Turn& turn, const AllocChanged& changed);
   void on(Turn&, const AllocReportLost& lost) { acknowledged_.erase(lost.alloc_id); }
   void on(Turn& turn, const AllocRemoved& removed);

@@ -21,6 +21,7 @@ class AllocWatch {
   AllocWatch(Calls& calls, ServerLink& link, Registration& registration, Allocations& allocs)
       : link_(link), registration_(registration), allocs_(allocs), list_call_(calls, link), pull_call_(calls, link) {}
 
+  using Hooks = parts::Hooks<parts::Timer, Registered, HeartbeatAnswered, NodeIdsInUse>;
   void on(Turn& turn, const Registered& registered);
   void on(Turn& turn, const HeartbeatAnswered& answered);
   void on(Turn& turn, const NodeIdsInUse&);

@@ -17,6 +17,7 @@ class Disconnect {
   Disconnect(Calls& calls, const Store& store, Allocations& allocs, const Heartbeat& heartbeat)
       : store_(store), allocs_(allocs), heartbeat_(heartbeat), calls_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted, Registered, HeartbeatAnswered>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const Registered& registered);
   void on(Turn& turn, const HeartbeatAnswered&) { heard(turn); }

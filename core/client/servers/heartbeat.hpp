@@ -19,6 +19,7 @@ class Heartbeat {
   /// seconds.
   static constexpr Duration timeout = 3s;
 
+  using Hooks = parts::Hooks<parts::Timer, Registered, IdentityRenewalWanted, NodeIdsInUse>;
   void on(Turn& turn, const Registered& registered);
   void on(Turn& turn, const IdentityRenewalWanted&);
   void on(Turn& turn, const NodeIdsInUse&);

@@ -13,6 +13,7 @@ class Queries {
   }
 
   Catalogue& catalogue() { return catalogue_; }
+  using Hooks = parts::Hooks<parts::Timer>;
   void wake(Turn& turn);
   Instant deadline() const { return link_.can_call() ? catalogue_.deadline() : Instant::never(); }
 

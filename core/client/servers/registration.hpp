@@ -29,6 +29,8 @@ class Registration {
   /// The backoff after a failed registration.
   static constexpr Duration retry = 15s;
 
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted, ServersKnown, NodeChanged, DriverDetected, CniPluginsDetected,
+                             ServiceProbed, NodeIdsInUse, NodeIdsReplaced>;
   void on(Turn& turn, const ClientStarted&);
   void on(Turn& turn, const ServersKnown&);
   void on(Turn& turn, const NodeChanged&);

@@ -26,6 +26,7 @@ class ServerLink {
   ServerLink(const Config& config, const LocalNode& node, NodeIdentity& identity)
       : config_(config), node_(node), identity_(identity) {}
 
+  using Hooks = parts::Hooks<ServersSet>;
   void on(Turn& turn, const ServersSet& set);
   /// Updates the server list from a response.
   void learn(Turn& turn, const std::vector<std::string>& servers) { servers_.set(servers, turn.rng); }

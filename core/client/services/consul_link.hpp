@@ -19,6 +19,7 @@ class ConsulLink {
  public:
   ConsulLink(const Config& config, Calls& calls, LocalNode& node) : config_(config), node_(node), calls_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted>;
   void on(Turn& turn, const ClientStarted&);
   void wake(Turn& turn);
   Instant deadline() const { return consul_ ? consul_->deadline() : Instant::never(); }

@@ -25,6 +25,7 @@ class ConsulLogins {
                const Allocations& allocs)
       : config_(config), store_(store), servers_(servers), link_(link), allocs_(allocs), calls_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted, AllocChanged, AllocRemoved>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn&, const AllocChanged& changed) { changed_.insert(changed.alloc_id); }
   void on(Turn&, const AllocRemoved& removed) { changed_.insert(removed.alloc_id); }

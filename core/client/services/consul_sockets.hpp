@@ -21,6 +21,7 @@ class ConsulSockets {
   ConsulSockets(const Config& config, const LocalNode& node, const Allocations& allocs)
       : config_(config), node_(node), allocs_(allocs) {}
 
+  using Hooks = parts::Hooks<AllocChanged, AllocRemoved, NodeChanged>;
   void on(Turn& turn, const AllocChanged& changed) { follow(turn, changed.alloc_id); }
   void on(Turn& turn, const AllocRemoved& removed) { follow(turn, removed.alloc_id); }
   void on(Turn& turn, const NodeChanged&);

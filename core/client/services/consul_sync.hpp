@@ -19,6 +19,7 @@ class ConsulSync {
   ConsulSync(Calls& calls, ConsulLink& link, Drivers& drivers, Allocations& allocs)
       : link_(link), drivers_(drivers), allocs_(allocs), calls_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, AllocChanged, AllocRemoved, ConsulChecksRead>;
   void on(Turn&, const AllocChanged& changed) { changed_.insert(changed.alloc_id); }
   void on(Turn&, const AllocRemoved& removed) { changed_.insert(removed.alloc_id); }
   void on(Turn& turn, const ConsulChecksRead&);

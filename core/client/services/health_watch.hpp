@@ -23,6 +23,7 @@ class HealthWatch {
   HealthWatch(const Config& config, Calls& calls, Allocations& allocs, ConsulSync& consul)
       : config_(config), allocs_(allocs), consul_(consul), checks_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, AllocChanged, AllocRemoved, ConsulChecksRead>;
   void on(Turn&, const AllocChanged& changed) { changed_.insert(changed.alloc_id); }
   void on(Turn&, const AllocRemoved& removed) { changed_.insert(removed.alloc_id); }
   void on(Turn&, const ConsulChecksRead&);

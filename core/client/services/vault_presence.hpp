@@ -15,6 +15,7 @@ class VaultPresence {
  public:
   VaultPresence(const Config& config, Calls& calls, LocalNode& node) : config_(config), node_(node), calls_(calls) {}
 
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted>;
   void on(Turn& turn, const ClientStarted&);
   void wake(Turn& turn);
   Instant deadline() const;

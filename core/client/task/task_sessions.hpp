@@ -14,6 +14,8 @@ class TaskSessions {
  public:
   TaskSessions(Drivers& drivers, const Allocations& allocs) : drivers_(drivers), allocs_(allocs) {}
 
+  using Hooks = parts::Hooks<world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession,
+                             world::MeasureTask, world::SessionOutput, world::SessionEnded, world::TaskMeasured>;
   void on(Turn& turn, const world::OpenSession& session);
   void on(Turn& turn, const world::SendToSession& input) { pass_on(turn, input.session, input); }
   void on(Turn& turn, const world::ResizeSession& size) { pass_on(turn, size.session, size); }

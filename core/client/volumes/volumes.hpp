@@ -16,6 +16,7 @@ class Volumes {
  public:
   Volumes(const Config& config, Calls& calls, const Store& store, LocalNode& node, const ServerLink& link);
 
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted, VolumeCalled, LookAtHostAgain>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const VolumeCalled& called);
   void on(Turn& turn, const LookAtHostAgain&);

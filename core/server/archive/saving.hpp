@@ -11,6 +11,7 @@ class Saving {
  public:
   Saving(Calls& calls, const Replica& replica) : calls_(calls), replica_(replica) {}
 
+  using Hooks = parts::Hooks<SnapshotRequested>;
   void on(Turn& turn, const SnapshotRequested& request);
 
  private:

@@ -13,6 +13,7 @@ class Levels {
   /// Passes the region's current level to Consensus.
   void update(Turn& turn) { replica_->know(region_level(), turn.out); }
 
+  using Hooks = parts::Hooks<MembersChanged, Consensus::ConfigurationChanged, Consensus::LeadershipChanged>;
   void on(Turn& turn, const MembersChanged&) { update(turn); }
   void on(Turn& turn, const Consensus::ConfigurationChanged&) { update(turn); }
   void on(Turn& turn, const Consensus::LeadershipChanged&) { update(turn); }

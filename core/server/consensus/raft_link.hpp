@@ -18,6 +18,7 @@ class RaftLink {
   void send(Turn& turn, Consensus::Send& send);
   void add_metrics(std::vector<base::Metric>& out) const;
 
+  using Hooks = parts::Hooks<RaftReceived, PeerLost>;
   void on(Turn& turn, const RaftReceived& received);
   void on(Turn& turn, const PeerLost& lost);
 

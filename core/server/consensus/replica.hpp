@@ -48,6 +48,7 @@ class Replica {
   /// Whether the peer has recently answered this leader.
   bool hears(Now now, const std::string& server_id) const;
 
+  using Hooks = parts::Hooks<parts::Timer, Stalled, SettingsChanged, Consensus::StateReplaced>;
   void on(Turn& turn, const Stalled&) { run(turn, &Consensus::stalled); }
   void on(Turn& turn, const SettingsChanged& changed);
   void on(Turn& turn, const Consensus::StateReplaced&);

@@ -26,6 +26,7 @@ class CsiClaims : public Duty {
   void wake(Now now, Effects& effects) override;
   Instant deadline() const override;
 
+  using Hooks = parts::Hooks<wire::rpc::CsiClaimWanted>;
   void serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWanted& body, Effects& effects);
 
  private:

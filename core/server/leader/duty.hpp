@@ -11,6 +11,7 @@
 
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
+#include "core/parts/hooks.hpp"
 #include "core/server/leader/node_credentials.hpp"
 #include "core/server/server.hpp"
 #include "core/server/world_effects.hpp"

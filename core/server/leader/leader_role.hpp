@@ -32,6 +32,9 @@ class LeaderRole : public Leader {
   model::AutopilotConfig autopilot_config() const;
   void add_metrics(std::vector<base::Metric>& out) const;
 
+  using Hooks = parts::Hooks<parts::Timer, Consensus::LeadershipChanged, Consensus::TermReached, Consensus::Applied,
+                             Consensus::ProposalFailed, Consensus::ConfigurationCommitted, Consensus::StateReplaced,
+                             MembersChanged, Stalled, SettingsChanged>;
   void on(Turn& turn, const Consensus::LeadershipChanged&);
   void on(Turn& turn, const Consensus::TermReached&) { establish(turn); }
   void on(Turn& turn, const Consensus::Applied& applied);

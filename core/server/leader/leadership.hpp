@@ -32,6 +32,12 @@ Outcome outcome_of(std::uint64_t index, const state::Applied& result);
 /// Replies to the proposal's callers and runs its continuation.
 void settle(Now now, const Proposal& proposal, const Outcome& outcome, Effects& effects);
 
+/// A duty has a serve() for exactly the RPCs that it lists in `Hooks`.
+template <class One, class Body>
+concept ValidServeHook = (parts::Lists<One, Body> == requires(One& duty, const Body& body, Effects& effects) {
+  duty.serve(Now{}, Caller{}, body, effects);
+});
+
 /// Owns the duties and calls their hooks in list order.
 template <class... Each>
 class DutyList {
@@ -86,10 +92,11 @@ class DutyList {
   std::map<raft::ProposalId, Proposal> proposals;  // the duties' pending proposals
 
  private:
-  static bool offer(auto& duty, const Now& now, const Caller& caller, const auto& body, Effects& effects) {
-    constexpr bool serves = requires { duty.serve(now, caller, body, effects); };
-    if constexpr (serves) duty.serve(now, caller, body, effects);
-    return serves;
+  template <class One, class Body>
+  static bool offer(One& duty, const Now& now, const Caller& caller, const Body& body, Effects& effects) {
+    static_assert(ValidServeHook<One, Body>, "serve() is misspelt, private, wrongly typed or missing from Hooks");
+    if constexpr (parts::Lists<One, Body>) duty.serve(now, caller, body, effects);
+    return parts::Lists<One, Body>;
   }
 
   parts::Parts<Each...> duties_;

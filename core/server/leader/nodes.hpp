@@ -27,6 +27,8 @@ class Nodes : public Duty {
   Instant deadline() const override;
   void end(const wire::rpc::Failure& why, Effects& effects) override;
 
+  using Hooks =
+      parts::Hooks<wire::rpc::NodeRegister, wire::rpc::NodeHeartbeat, wire::rpc::NodeLeave, wire::rpc::AllocsUpdate>;
   void serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects);
   void serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat& body, Effects& effects);
   void serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& body, Effects& effects);

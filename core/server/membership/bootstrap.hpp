@@ -19,6 +19,7 @@ class Bootstrap {
   /// The answer to another server's RaftPeersWanted.
   wire::rpc::RaftPeers answer() const;
 
+  using Hooks = parts::Hooks<parts::Timer, Started, MembersChanged>;
   void on(Turn& turn, const Started&) { try_bootstrap(turn); }
   void on(Turn& turn, const MembersChanged&) { try_bootstrap(turn); }
   void wake(Turn& turn);

@@ -30,6 +30,9 @@ class GossipPool {
   /// Returns the ID of a Raft peer that gossip has pruned or reaped, if there is one.
   std::optional<std::string> next_reaped();
 
+  using Hooks = parts::Hooks<parts::Timer, Started, world::DatagramReceived, world::StreamAccepted,
+                             world::StreamConnected, world::StreamReceived, world::StreamClosed, JoinRequested,
+                             KeysRequested, ForceLeaveRequested, Consensus::ConfigurationChanged>;
   void on(Turn& turn, const Started&);
   void on(Turn& turn, const world::DatagramReceived& received);
   void on(Turn& turn, const world::StreamAccepted& accepted);

@@ -12,6 +12,8 @@ class Leave {
  public:
   Leave(Replica& replica, GossipPool& pool, LeaderRole& leader) : replica_(replica), pool_(pool), leader_(leader) {}
 
+  using Hooks = parts::Hooks<parts::Timer, LeaveRequested, GossipRan, Consensus::LeadershipChanged,
+                             Consensus::ConfigurationChanged, Consensus::ConfigurationCommitted>;
   void on(Turn& turn, const LeaveRequested&);
   void on(Turn& turn, const GossipRan& ran);
   void on(Turn& turn, const Consensus::LeadershipChanged&) { advance(turn); }

@@ -13,6 +13,8 @@ class Transfer {
  public:
   Transfer(Replica& replica, LeaderRole& leader) : replica_(replica), leader_(leader) {}
 
+  using Hooks = parts::Hooks<parts::Timer, TransferRequested, Consensus::TransferEnded, Consensus::LeadershipChanged,
+                             LeaveRequested>;
   void on(Turn& turn, const TransferRequested& request);
   void on(Turn& turn, const Consensus::TransferEnded& ended);
   void on(Turn& turn, const Consensus::LeadershipChanged&) { try_to_finish(turn); }

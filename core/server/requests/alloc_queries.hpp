@@ -21,6 +21,8 @@ class AllocQueries {
   void serve(Turn& turn, const Asked& asked, const wire::rpc::NodeAllocsWanted& body);
   void serve(Turn& turn, const Asked& asked, const wire::rpc::AllocsWanted& body);
 
+  using Hooks =
+      parts::Hooks<parts::Timer, Consensus::Applied, Consensus::StateReplaced, Consensus::LeadershipChanged, AskerLost>;
   void on(Turn& turn, const Consensus::Applied& applied);
   void on(Turn& turn, const Consensus::StateReplaced&);
   void on(Turn& turn, const Consensus::LeadershipChanged&);

@@ -12,6 +12,9 @@ class ApiRequests {
  public:
   ApiRequests(Replica& replica, LeaderRole& leader) : replica_(replica), leader_(leader) {}
 
+  using Hooks = parts::Hooks<WriteRequested, RestoreRequested, RemovePeerRequested, ReadRequested, Consensus::Applied,
+                             Consensus::ConfigurationCommitted, Consensus::ProposalFailed, Consensus::ReadReady,
+                             Consensus::ReadRefused>;
   void on(Turn& turn, const WriteRequested& request);
   void on(Turn& turn, const RestoreRequested& request);
   void on(Turn& turn, const RemovePeerRequested& request);

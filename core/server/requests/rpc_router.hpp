@@ -17,6 +17,8 @@ class RpcRouter {
             AllocQueries& allocs, LeaderRole& leader)
       : calls_(calls), replica_(replica), pool_(pool), bootstrap_(bootstrap), allocs_(allocs), leader_(leader) {}
 
+  using Hooks = parts::Hooks<parts::Timer, Asked, AskerLost, Consensus::LeadershipChanged, Consensus::TermReached,
+                             MembersChanged>;
   void on(Turn& turn, const Asked& asked) { route(turn, asked); }
   void on(Turn& turn, const AskerLost& lost);
   void on(Turn& turn, const Consensus::LeadershipChanged&);

@@ -20,6 +20,7 @@ class ClusterIdentity {
   /// The RPC addresses of this cluster's live servers.
   std::vector<std::string> server_addresses() const;
 
+  using Hooks = parts::Hooks<MembersChanged>;
   void on(Turn& turn, const MembersChanged&);
 
  private:

@@ -14,6 +14,8 @@ namespace core::server {
 
 class Startup {
  public:
+  using Hooks = parts::Hooks<>;
+
   Startup(const Config& config, Rng& rng, Calls& calls, Replica& replica, GossipPool& pool, Levels& levels)
       : config_(config), rng_(rng), calls_(calls), replica_(replica), pool_(pool), levels_(levels) {}
 
