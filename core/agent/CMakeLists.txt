@@ -5,7 +5,7 @@ target_sources(core_agent
   PRIVATE
     agent.cpp clock.cpp lifecycle.cpp settings.cpp world_calls.cpp
     discovery/cloud_queries.cpp discovery/consul_presence.cpp discovery/consul_search.cpp discovery/joiner.cpp discovery/names.cpp
-    halves/client_calls.cpp halves/client_half.cpp halves/server_half.cpp halves/server_outputs.cpp halves/token_map.cpp
+    halves/client_calls.cpp halves/client_half.cpp halves/server_half.cpp halves/server_outputs.cpp
     recording/moment.cpp recording/recording.cpp recording/replay.cpp
     requests/blocking.cpp requests/client_requests.cpp requests/computations.cpp requests/forwarder.cpp
       requests/held.cpp requests/http_requests.cpp requests/identities.cpp requests/next_hop.cpp requests/replies.cpp
@@ -20,7 +20,7 @@ target_sources(core_agent
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     agent.hpp clock.hpp lifecycle.hpp settings.hpp turn.hpp world_calls.hpp
     discovery/cloud_queries.hpp discovery/consul_presence.hpp discovery/consul_search.hpp discovery/joiner.hpp discovery/names.hpp
-    halves/client_calls.hpp halves/client_half.hpp halves/server_half.hpp halves/server_outputs.hpp halves/token_map.hpp
+    halves/client_calls.hpp halves/client_half.hpp halves/server_half.hpp halves/server_outputs.hpp
     recording/moment.hpp recording/recording.hpp
     requests/blocking.hpp requests/client_requests.hpp requests/computations.hpp requests/forwarder.hpp
       requests/held.hpp requests/http_requests.hpp requests/identities.hpp requests/next_hop.hpp requests/replies.hpp

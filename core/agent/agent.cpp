@@ -165,7 +165,8 @@ class Agent::Assembly final : public Dispatcher {
                            event.more;
                          }) {
       calls_.deliver(turn, {event.token.value}, event, event.more);
-    } else if constexpr (requires { event.token; }) {
+    } else if constexpr (parts::HasToken<Event>) {
+      if (get<ServerHalf>().deliver(turn, event) || get<ClientHalf>().deliver(turn, event)) return;
       calls_.deliver(turn, {event.token.value}, event);
     } else {
       parts_.tell(turn, event);

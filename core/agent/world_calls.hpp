@@ -1,5 +1,5 @@
 // Lists each effect that gets a response, with the response type and a description shown to operators while it is
-// pending. Parts make these calls with ask(); the server, the client and Consul use TokenMap.
+// pending. Parts make these calls with ask().
 //
 //   ask(turn, calls_, world::ReloadConfig{}, 1min, [this](Turn& later, const world::ReloadEnded& ended) { ... });
 //
@@ -65,6 +65,14 @@ parts::Ticket ask(Turn& turn, Calls::Owner& owner, Effect effect, Duration limit
   effect.token = {ticket.value};
   turn.out.emplace_back(std::move(effect));
   return ticket;
+}
+
+/// Opens a call for each HTTP request in the effects from index `from` on. Their tokens must be reserved tickets.
+template <class Then>
+void open_http_calls(Turn& turn, Calls::Owner& owner, std::size_t from, const Then& then) {
+  for (std::size_t at = from; at < turn.out.size(); ++at)
+    if (const auto* call = base::get_if<world::CallHttp>(&turn.out[at]))
+      owner.open<world::HttpAnswered>(turn.now.instant, {awaits(*call).what, no_limit}, then, {call->token.value});
 }
 
 }  // namespace core::agent

@@ -92,15 +92,16 @@ concept CanTimeOut = requires(Answer answer) { answer.error; };
 /// Registers a call and stores its token in `effect`, but does not send the effect. `then(Turn&, const Answer&)`
 /// receives the response. `what` describes the call in messages, after the words "waiting for".
 template <class Answer, class Effect, class Then>
-parts::Ticket open_call(Turn& turn, Calls::Owner& owner, Effect& effect, std::string what, Then then) {
+parts::Ticket open_call(Turn& turn, Calls::Owner& owner, Effect& effect, std::string what, Then then,
+                        parts::Ticket reserved = {}) {
   parts::Wait wait = wait_for(effect, std::move(what));
   parts::Ticket ticket;
   if constexpr (CanTimeOut<Answer>)
-    ticket = owner.open<Answer>(turn.now.instant, std::move(wait), std::move(then));
+    ticket = owner.open<Answer>(turn.now.instant, std::move(wait), std::move(then), reserved);
   else
     ticket = owner.open<Awaited<Answer>>(
         turn.now.instant, std::move(wait),
-        [then = std::move(then)](Turn& next, const Awaited<Answer>& awaited) { then(next, awaited.answer); });
+        [then = std::move(then)](Turn& next, const Awaited<Answer>& awaited) { then(next, awaited.answer); }, reserved);
   effect.token = {ticket.value};
   return ticket;
 }

@@ -175,7 +175,8 @@ std::span<const MakeTemplateSource> template_source_rows() {
 /// The parts, and what drives them. It knows nothing of what they do.
 class Client::Machine {
  public:
-  Machine(Config settings, Rng rng) : config(std::move(settings)), rng_(rng), parts_(*this) {}
+  Machine(Config settings, Rng rng, parts::CallSection calls)
+      : config(std::move(settings)), rng_(rng), calls_(calls), parts_(*this) {}
 
   /// A part, the configuration or the table of calls.
   template <class T>
@@ -264,7 +265,8 @@ class Client::Machine {
   bool has_stopped_ = false;
 };
 
-Client::Client(Config config, Rng rng) : machine_(std::make_unique<Machine>(std::move(config), rng)) {}
+Client::Client(Config config, Rng rng, parts::CallSection calls)
+    : machine_(std::make_unique<Machine>(std::move(config), rng, calls)) {}
 Client::~Client() = default;
 Client::Client(Client&&) noexcept = default;
 

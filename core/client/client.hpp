@@ -262,9 +262,8 @@ class Metadata;
 
 class Client {
  public:
-  /// The tokens of all its effects and calls come from one counter, from 1 on. The owner translates them where others
-  /// count as well.
-  Client(Config config, Rng rng);
+  /// The tokens of its effects and calls are tickets of `calls`, or by default of a table of its own.
+  Client(Config config, Rng rng, parts::CallSection calls = {});
   ~Client();
   Client(Client&&) noexcept;
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "core/consul/config.hpp"
@@ -9,8 +10,8 @@
 
 namespace core::consul {
 
-/// The sender of a request. Each sender sets its own high bit in its work tokens, so that responses can be routed
-/// without a lookup table.
+/// The sender of a request. Unless it provides the work tokens, they have its high bit set, so that responses can be
+/// routed without a lookup table.
 enum class Asker : std::uint64_t { client = std::uint64_t{1} << 62, agent = std::uint64_t{1} << 63 };
 
 class Connection {
@@ -28,8 +29,11 @@ class Connection {
                        const std::string& secret = {}) {
     return send("PUT", path, std::move(body), config_.timeout, effects, secret);
   }
-  /// Returns a new work token that carries this sender's bit.
-  world::WorkToken next_token() { return {static_cast<std::uint64_t>(asker_) | ++last_}; }
+  /// For an owner that has a table of calls and routes the responses itself. owns() does not know these tokens.
+  void take_tokens_from(std::function<world::WorkToken()> source) { tokens_ = std::move(source); }
+  world::WorkToken next_token() {
+    return tokens_ ? tokens_() : world::WorkToken{static_cast<std::uint64_t>(asker_) | ++last_};
+  }
   bool owns(world::WorkToken token) const { return (token.value & static_cast<std::uint64_t>(asker_)) != 0; }
   const Config& config() const { return config_; }
   Asker asker() const { return asker_; }
@@ -38,6 +42,7 @@ class Connection {
   Config config_;
   Asker asker_;
   std::uint64_t last_ = 0;
+  std::function<world::WorkToken()> tokens_;
 };
 
 /// Builds a request without a work token. `secret` is the ACL token, or empty to use the agent's.

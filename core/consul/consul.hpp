@@ -2,7 +2,7 @@
 //
 //     Consul consul(config, Asker::client, rng);
 //     consul.want(now, "web.1", {service});               // whenever the services change
-//     News news = consul.handle(now, answered, effects);  // for each HttpAnswered whose token it owns()
+//     News news = consul.handle(now, answered, effects);  // for the response to each of its requests
 //     if (consul.deadline() <= now.instant) consul.wake(now, effects);
 //
 // No request is sent before the first wake(). While Consul is unavailable it is probed periodically, less often if it

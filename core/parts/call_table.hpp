@@ -24,7 +24,7 @@ struct Wait {
   Duration limit{};
   bool is_enforced = true;  // if false, the limit is only displayed
   bool gives_up = true;     // if false, the call stays open past the limit and is listed as overdue
-  bool is_listed = true;    // if false, waits() omits the call, because another table lists it
+  bool is_listed = true;    // if false, waits() omits the call
 
   /// For a call that may wait forever, such as for a container's exit or the next line of a stream.
   static Wait without_limit(std::string what) { return {std::move(what), Duration::max()}; }
@@ -45,6 +45,20 @@ struct Waiting {
   Instant deadline;
 };
 
+class CallTable;
+
+/// The share of the agent's table that its client or server uses. Each section times out and cancels its own calls, in
+/// its own turns. The default value stands for a separate table.
+struct CallSection {
+  CallTable* table = nullptr;  // must outlive the section's user
+  std::uint32_t number = 0;
+
+  /// Whether the call is open and belongs to this section.
+  bool has(Ticket ticket) const;
+  /// Lists an open call that was opened without a description.
+  void describe(Ticket ticket, std::string what, Instant since) const;
+};
+
 class CallTable {
  public:
   using OwnerId = base::Strong<struct OwnerIdTag>;
@@ -55,8 +69,13 @@ class CallTable {
     void (*cancel)(void* turn, Ticket ticket);
   };
 
+  CallTable() = default;
+  explicit CallTable(CallSection section) : section_(section) {}
+
+  CallSection new_section() { return {&whole(), ++whole().last_section_}; }
+  Ticket reserve() { return ++whole().last_ticket_; }
   OwnerId new_owner() { return ++last_owner_; }
-  Ticket open(OwnerId owner, const Kind& kind, Instant now, Wait wait, Then then);
+  Ticket open(OwnerId owner, const Kind& kind, Instant now, Wait wait, Then then, Ticket reserved = {});
   bool deliver(void* turn, Ticket ticket, const Kind& kind, void* answer, bool more);
   void cancel(Ticket ticket);
   void forget(Ticket ticket);
@@ -64,7 +83,7 @@ class CallTable {
   void cancel_all(OwnerId owner);
   bool owns(OwnerId owner, Ticket ticket) const { return by_owner_.contains({owner, ticket}); }
   const Waiting* find(Ticket ticket) const;
-  bool is_open(Ticket ticket) const { return open_.contains(ticket); }
+  bool is_open(Ticket ticket) const { return find(ticket) != nullptr; }
   bool has_open(OwnerId owner) const;
   std::vector<Waiting> wake(void* turn, Instant now);
   void flush(void* turn);
@@ -73,7 +92,9 @@ class CallTable {
   std::vector<Waiting> waits() const;
 
  private:
+  friend CallSection;
   struct Call {
+    std::uint32_t section;
     OwnerId owner;
     const Kind* kind;
     Waiting waiting;
@@ -81,14 +102,22 @@ class CallTable {
     bool gives_up;
     bool is_listed;
   };
-  Call close(std::map<Ticket, Call>::iterator call);
+  CallTable& whole() { return section_.table != nullptr ? *section_.table : *this; }
+  const CallTable& whole() const { return section_.table != nullptr ? *section_.table : *this; }
+  /// Returns null unless the call is open in this section.
+  Call* own(Ticket ticket);
+  Call close(Ticket ticket);
 
+  // These three are shared by all sections, which reach them through whole().
   std::map<Ticket, Call> open_;
+  Ticket last_ticket_;
+  std::uint32_t last_section_ = 0;
+
+  CallSection section_;
   std::set<std::pair<OwnerId, Ticket>> by_owner_;
   std::set<std::pair<Instant, Ticket>> deadlines_;         // only calls with a deadline
   std::vector<std::pair<Ticket, const Kind*>> cancelled_;  // cancellations not yet flushed
   std::vector<Waiting> overdue_;
-  Ticket last_ticket_;
   OwnerId last_owner_;
 };
 

@@ -1,4 +1,5 @@
-// The outgoing calls of an agent or a client. Each call gets a ticket, which routes the answer back to the caller.
+// The outgoing calls of an agent, a client or a server. Each call gets a ticket, which routes the answer back to the
+// caller. An agent shares its table with its client and server (CallSection).
 //
 //   Calls<Turn>::Owner calls_;                                          // a field of the part
 //
@@ -49,6 +50,9 @@ struct CallKind {
 template <class Turn>
 class Calls {
  public:
+  Calls() = default;
+  explicit Calls(CallSection section) : table_(section) {}
+
   /// Each part that makes calls holds an Owner. Destroying the Owner cancels the part's calls. The Calls object must
   /// outlive all of its Owners.
   class Owner {
@@ -64,13 +68,17 @@ class Calls {
     Owner& operator=(const Owner&) = delete;
     ~Owner() { cancel_all(); }
 
+    /// Returns a ticket for a later open(), for a component that puts tokens into its effects itself.
+    Ticket reserve() { return table_->reserve(); }
     /// `then(Turn&, Answer&)` receives the answer. The caller sends the effect, with the ticket as its token.
     template <class Answer, class Then>
-    Ticket open(Instant now, Wait wait, Then then) {
-      return table_->open(id_, kind<Answer>, now, std::move(wait),
-                          [then = std::move(then)](void* turn, void* answer) mutable {
-                            then(*static_cast<Turn*>(turn), *static_cast<Answer*>(answer));
-                          });
+    Ticket open(Instant now, Wait wait, Then then, Ticket reserved = {}) {
+      return table_->open(
+          id_, kind<Answer>, now, std::move(wait),
+          [then = std::move(then)](void* turn, void* answer) mutable {
+            then(*static_cast<Turn*>(turn), *static_cast<Answer*>(answer));
+          },
+          reserved);
     }
     /// Cancels the call, so its continuation does not run again. Does nothing if the call has ended.
     void cancel(Ticket ticket) { table_->cancel(ticket); }
@@ -91,6 +99,7 @@ class Calls {
     CallTable::OwnerId id_;
   };
 
+  CallSection new_section() { return table_.new_section(); }
   /// Delivers an answer to the call's continuation. If `more` is true, the call stays open. Returns false if no open
   /// call has this ticket and answer type, which is normal after a timeout or a cancellation.
   template <class Answer>
@@ -104,7 +113,7 @@ class Calls {
   void flush(Turn& turn) { table_.flush(&turn); }
   /// Returns the Wait::until_answered calls that wake() has found overdue since the previous take_overdue().
   std::vector<Waiting> take_overdue() { return table_.take_overdue(); }
-  /// The open calls, oldest first.
+  /// The open calls, including those of its sections, oldest first.
   std::vector<Waiting> waits() const { return table_.waits(); }
   /// Returns the description of an open call, or null if the call has ended.
   const Waiting* find(Ticket ticket) const { return table_.find(ticket); }

@@ -56,7 +56,8 @@ static_assert(ServerParts::has_valid_hooks<Turn, IsCalled>());
 
 class Server::Machine {
  public:
-  Machine(Config config, Rng rng) : config_(std::move(config)), rng_(rng), parts_(*this) {}
+  Machine(Config config, Rng rng, parts::CallSection calls)
+      : config_(std::move(config)), rng_(rng), calls_(calls), parts_(*this) {}
 
   /// Returns what a row of the list names.
   template <class T>
@@ -156,7 +157,8 @@ class Server::Machine {
   ServerParts parts_;
 };
 
-Server::Server(Config config, Rng rng) : machine_(std::make_unique<Machine>(std::move(config), rng)) {}
+Server::Server(Config config, Rng rng, parts::CallSection calls)
+    : machine_(std::make_unique<Machine>(std::move(config), rng, calls)) {}
 Server::~Server() = default;
 Server::Server(Server&&) noexcept = default;
 void Server::handle(Now now, const Event& event, Effects& effects) { machine_->handle(now, event, effects); }

@@ -18,6 +18,7 @@
 #include "core/base/variant.hpp"
 #include "core/gossip/gossip.hpp"
 #include "core/model/autopilot.hpp"
+#include "core/parts/call_table.hpp"
 #include "core/raft/raft.hpp"
 #include "core/server/consensus/snapshotting.hpp"
 #include "core/server/leader/garbage.hpp"
@@ -260,8 +261,8 @@ struct Effects {
 
 class Server {
  public:
-  /// Disk, compute and call tokens are unique only within this server, so the owner translates them.
-  Server(Config config, Rng rng);
+  /// The tokens of its effects and calls are tickets of `calls`, or by default of a table of its own.
+  Server(Config config, Rng rng, parts::CallSection calls = {});
   ~Server();
   Server(Server&&) noexcept;
 

@@ -46,10 +46,12 @@ inline wire::rpc::Failure no_leader() { return {"No cluster leader", wire::rpc::
 using Calls = parts::Calls<Turn>;
 
 /// Opens a call and returns the token for its effect. `then(Turn&, Answer&)` receives the answer. The call has no
-/// timeout or description here, because the agent lists it and enforces the timeouts of RPCs.
+/// timeout or description here, because the agent describes it and enforces the timeouts of RPCs.
 template <class Answer, class Then>
 std::uint64_t open_call(Calls::Owner& owner, Then then) {
-  return owner.open<Answer>(Instant{}, parts::Wait::without_limit("the agent"), std::move(then)).value;
+  return owner
+      .open<Answer>(Instant{}, {.what = "the agent", .limit = Duration::max(), .is_listed = false}, std::move(then))
+      .value;
 }
 
 }  // namespace core::server

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "core/agent/agent.hpp"
-#include "core/agent/halves/token_map.hpp"
+#include "core/agent/turn.hpp"
 #include "core/consul/consul.hpp"
 
 namespace core::agent {
@@ -32,11 +32,13 @@ class ConsulPresence {
   Instant deadline() const { return consul_ ? consul_->deadline() : Instant::never(); }
 
  private:
+  void open_calls(Turn& turn, std::size_t from);
+
   const Config& config_;
   Rng& rng_;
   Calls& table_;
   std::optional<consul::Consul> consul_;
-  TokenMap tokens_;
+  Calls::Owner calls_;
 };
 
 }  // namespace core::agent

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/agent/world_calls.hpp"
+
 namespace core::agent {
 namespace {
 
@@ -16,12 +18,12 @@ constexpr std::size_t datacenters_of_clients = 9;
 
 ConsulSearch::ConsulSearch(const Config& config, Calls& calls, const ServerHalf& server, Joiner& joiner,
                            ConsulPresence& consul)
-    : config_(config),
-      server_(server),
-      joiner_(joiner),
-      consul_(consul),
-      tokens_(calls,
-              [this](Turn& turn, world::Event& answer) { answered(turn, base::get<world::HttpAnswered>(answer)); }) {}
+    : config_(config), server_(server), joiner_(joiner), consul_(consul), calls_(calls) {}
+
+void ConsulSearch::open_calls(Turn& turn, std::size_t from) {
+  open_http_calls(turn, calls_, from,
+                  [this](Turn& later, const world::HttpAnswered& answer) { answered(later, answer); });
+}
 
 void ConsulSearch::on(Turn& turn, const Started&) {
   if (!is_enabled() || (!server_ && !(config_.client_servers.empty() && config_.retry_join.empty()))) return;
@@ -47,13 +49,13 @@ void ConsulSearch::wake(Turn& turn) {
   const std::size_t from = turn.out.size();
   discovery_.begin(config_.consul->server_service, server_ ? "serf" : "rpc",
                    server_ ? datacenters_of_servers : datacenters_of_clients, consul_.connection(), turn.out);
-  tokens_.map(turn, from);
+  open_calls(turn, from);
 }
 
 void ConsulSearch::answered(Turn& turn, const world::HttpAnswered& answer) {
   const std::size_t from = turn.out.size();
   auto found = discovery_.answered(answer, consul_.connection(), turn.out);
-  tokens_.map(turn, from);
+  open_calls(turn, from);
   if (!found) return;
   if (server_) return found_for_server(turn, *found);
   found_for_client(turn, *found);

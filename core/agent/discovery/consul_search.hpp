@@ -20,6 +20,7 @@ class ConsulSearch {
 
  private:
   bool is_enabled() const { return config_.consul && config_.consul->auto_join; }
+  void open_calls(Turn& turn, std::size_t from);
   void answered(Turn& turn, const world::HttpAnswered& answer);
   void found_for_server(Turn& turn, consul::Discovery::Found& found);
   void found_for_client(Turn& turn, const consul::Discovery::Found& found);
@@ -29,7 +30,7 @@ class ConsulSearch {
   Joiner& joiner_;
   ConsulPresence& consul_;
   consul::Discovery discovery_;
-  TokenMap tokens_;
+  Calls::Owner calls_;
   Instant search_at_ = Instant::never();
 };
 

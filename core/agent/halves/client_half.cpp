@@ -5,26 +5,12 @@
 
 namespace core::agent {
 
-ClientHalf::ClientHalf(const Config& config, Rng& rng, Calls& calls)
-    : table_(calls),
-      tokens_(
-          calls,
-          [this](Turn& turn, world::Event& event) {
-            base::visit(
-                [&]<class T>(T& answer) {
-                  if constexpr (base::AlternativeOf<T, client::EventKinds>)
-                    feed(turn, std::move(answer));
-                  else
-                    check(false, "the client accepts the responses to its calls");
-                },
-                event);
-          },
-          /*is_listed=*/false) {
+ClientHalf::ClientHalf(const Config& config, Rng& rng, Calls& calls) : table_(calls), section_(calls.new_section()) {
   if (!config.client) return;
   client::Config own = *config.client;
   // A client always uses an in-process server if there is one, regardless of the addresses it learns.
   if (config.server) own.in_process_server = true;
-  client_.emplace(std::move(own), rng.fork());
+  client_.emplace(std::move(own), rng.fork(), section_);
 }
 
 const client::Client* ClientHalf::operator->() const {
@@ -34,10 +20,8 @@ const client::Client* ClientHalf::operator->() const {
 
 void ClientHalf::feed(Turn& turn, const client::Event& event) {
   check(client_.has_value(), "the agent has a client");
-  const std::size_t from = turn.out.size();
   client::Effects effects{turn.out, calls_.back_end()};
   client_->handle(turn.now, event, effects);
-  tokens_.map(turn, from);
   hand_over_answers(turn, effects);
   left_ = left_ || effects.left;
   if (!effects.broken.empty()) failure_ = std::move(effects.broken);

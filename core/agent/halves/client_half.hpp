@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "core/agent/agent.hpp"
-#include "core/agent/halves/token_map.hpp"
 #include "core/agent/turn.hpp"
 #include "core/base/queue.hpp"
 
@@ -30,6 +29,17 @@ class ClientHalf {
 
   /// Requires client mode.
   void feed(Turn& turn, const client::Event& event);
+  /// Feeds the client the answer to one of its calls. Returns false if it has no such call open.
+  template <class Answer>
+  bool deliver(Turn& turn, const Answer& answer) {
+    if constexpr (base::AlternativeOf<Answer, client::EventKinds>) {
+      if (section_.has({answer.token.value})) {
+        feed(turn, answer);
+        return true;
+      }
+    }
+    return false;
+  }
   // These setters do nothing if client mode is disabled.
   void set_api_tls(const world::ClientTls& tls);
   void set_configured_metadata(Now now, const std::map<std::string, std::string>& meta);
@@ -59,7 +69,7 @@ class ClientHalf {
 
   Calls& table_;
   std::optional<client::Client> client_;
-  TokenMap tokens_;
+  parts::CallSection section_;
   base::Queue<client::Call> calls_;
   std::string node_id_;  // the node ID in the last NodeIdChanged notification
   std::string failure_;

@@ -1,19 +1,11 @@
 #include "core/agent/halves/server_half.hpp"
 
+#include "core/agent/world_calls.hpp"
+
 namespace core::agent {
 
-ServerHalf::ServerHalf(const Config& config, Rng& rng, Calls& calls)
-    : tokens_(calls, [this](Turn& turn, world::Event& event) {
-        base::visit(
-            [&]<class T>(T& answer) {
-              if constexpr (base::AlternativeOf<T, server::EventKinds>)
-                feed(turn, std::move(answer));
-              else
-                check(false, "the server accepts the responses to its calls");
-            },
-            event);
-      }) {
-  if (config.server) server_.emplace(*config.server, rng.fork());
+ServerHalf::ServerHalf(const Config& config, Rng& rng, Calls& calls) : section_(calls.new_section()) {
+  if (config.server) server_.emplace(*config.server, rng.fork(), section_);
 }
 
 const server::Server* ServerHalf::operator->() const {
@@ -30,10 +22,12 @@ void ServerHalf::feed(Turn& turn, const server::Event& event) {
   const std::size_t from = turn.out.size();
   server::Effects effects{turn.out, outputs_.back_end(), touched_};
   server_->handle(turn.now, event, effects);
-  if (turn.out.size() == from) return;
-  tokens_.map(turn, from);
-  for (std::size_t at = from; at < turn.out.size(); ++at)
-    if (const auto* close = base::get_if<world::CloseStream>(&turn.out[at])) accepted_.erase(close->stream);
+  const auto note = [&]<class T>(const T& effect) {
+    if constexpr (std::same_as<T, world::CloseStream>) accepted_.erase(effect.stream);
+    if constexpr (requires { awaits(effect); })
+      section_.describe({effect.token.value}, awaits(effect).what, turn.now.instant);
+  };
+  for (std::size_t at = from; at < turn.out.size(); ++at) base::visit(note, turn.out[at]);
 }
 
 // Streams opened by the core have even IDs. Rpc uses multiples of four, and gossip uses the other even numbers.

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "core/agent/agent.hpp"
-#include "core/agent/halves/token_map.hpp"
 #include "core/agent/turn.hpp"
 #include "core/base/queue.hpp"
 
@@ -51,6 +50,17 @@ class ServerHalf {
 
   /// Requires server mode.
   void feed(Turn& turn, const server::Event& event);
+  /// Feeds the server the answer to one of its calls. Returns false if it has no such call open.
+  template <class Answer>
+  bool deliver(Turn& turn, const Answer& answer) {
+    if constexpr (base::AlternativeOf<Answer, server::EventKinds>) {
+      if (section_.has({answer.token.value})) {
+        feed(turn, answer);
+        return true;
+      }
+    }
+    return false;
+  }
   /// Sends the server a request tagged with a ticket. `then(Turn&, OrRefused<Answer>&)` receives the response after
   /// ask() has returned, possibly in the same turn. A timeout is reported as a refusal, so do not set a timeout on a
   /// write, which could still be applied.
@@ -86,7 +96,7 @@ class ServerHalf {
   bool is_gossip(world::StreamId stream) const;
 
   std::optional<server::Server> server_;
-  TokenMap tokens_;
+  parts::CallSection section_;
   base::Queue<server::Output> outputs_;
   std::vector<state::Touched> touched_;
   std::set<world::StreamId> accepted_;  // streams accepted on the Serf port

@@ -107,11 +107,9 @@ class Views::View final : public api::View {
   bool debug_enabled() const override { return config_.enable_debug; }
   std::vector<api::OpenCall> open_calls() const override {
     const auto wall = [&](Instant at) { return at == Instant::never() ? WallTime{} : now_.wall + (at - now_.instant); };
-    std::vector<parts::Waiting> waits = views_.calls_.waits();
-    if (client_ != nullptr) std::ranges::move(client_->waits(), std::back_inserter(waits));
-    std::ranges::stable_sort(waits, {}, &parts::Waiting::since);
     std::vector<api::OpenCall> out;
-    for (parts::Waiting& call : waits) out.push_back({std::move(call.what), wall(call.since), wall(call.deadline)});
+    for (parts::Waiting& call : views_.calls_.waits())
+      out.push_back({std::move(call.what), wall(call.since), wall(call.deadline)});
     return out;
   }
   bool is_eligible() const override { return client_ != nullptr && client_->status().eligible; }

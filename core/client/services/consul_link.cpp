@@ -19,6 +19,7 @@ std::string path_in_url(const std::string& url) {
 void ConsulLink::on(Turn& turn, const ClientStarted&) {
   if (!config_.consul) return;
   consul_ = std::make_unique<consul::Consul>(*config_.consul, consul::Asker::client, turn.rng.fork());
+  consul_->connection().take_tokens_from([this] { return world::WorkToken{calls_.reserve().value}; });
   consul_->registry().set_mark(node_.get().id, config_.http_address);
   consul_->questions().set_retry(config_.templates.consul_retry);
 }
@@ -34,18 +35,13 @@ void ConsulLink::request(Turn& turn, base::FunctionRef<void(world::Effects&)> ma
   make(effects);
   for (world::Effect& effect : effects) {
     if (const auto* const end = base::get_if<world::EndWork>(&effect)) {
-      if (const auto open = tickets_.extract(end->token)) calls_.cancel(open.mapped());
+      calls_.cancel({end->token.value});
       continue;
     }
     if (auto* const call = base::get_if<world::CallHttp>(&effect)) {
-      const world::WorkToken own = call->token;
-      tickets_[own] = open_call<world::HttpAnswered>(
+      open_call<world::HttpAnswered>(
           turn, calls_, *call, "Consul to respond to " + call->method + ' ' + path_in_url(call->url),
-          [this, own](Turn& next, world::HttpAnswered answer) {
-            tickets_.erase(own);
-            answer.token = own;
-            answered(next, answer);
-          });
+          [this](Turn& next, const world::HttpAnswered& answer) { answered(next, answer); }, {call->token.value});
     }
     turn.out.push_back(std::move(effect));
   }

@@ -1,10 +1,7 @@
 // The client's connection to the local Consul agent (core/consul). Sets the node's Consul attributes, and emits
 // TaskDataChanged for templates and ConsulChecksRead for checks.
-//
-// core/consul assigns its own request IDs. This class translates between those IDs and the client's call tickets.
 #pragma once
 
-#include <map>
 #include <memory>
 
 #include "core/base/function_ref.hpp"
@@ -43,7 +40,6 @@ class ConsulLink {
   const Config& config_;
   LocalNode& node_;
   Calls::Owner calls_;
-  std::map<world::WorkToken, parts::Ticket> tickets_;  // pending requests, by core/consul's request ID
   std::unique_ptr<consul::Consul> consul_;
   ConsulTokens tokens_;
   bool has_answered_ = false;

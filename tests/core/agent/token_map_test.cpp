@@ -1,5 +1,5 @@
 // Tests TokenMap, which lets components number their requests independently while they share the agent's ticket table.
-#include "core/agent/halves/token_map.hpp"
+#include "simulator/package/released/token_map.hpp"
 
 #include <gtest/gtest.h>
 

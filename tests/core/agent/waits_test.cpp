@@ -1,4 +1,5 @@
 // Pending operations are shown to operators, and time out if they never complete.
+#include <set>
 #include <string>
 #include <vector>
 
@@ -95,6 +96,26 @@ TEST_F(UnansweredAgent, AProfileIsEndedWhenItsCallerLeavesOrItsTimeIsOver) {
   ASSERT_EQ(all<world::ApiAnswered>().size(), 1U);
   EXPECT_EQ(all<world::ApiAnswered>()[0].request, world::RequestId{2});
   EXPECT_EQ(all<world::ApiAnswered>()[0].status, 500);
+}
+
+TEST_F(UnansweredAgent, TheServerTheClientAndConsulShareOneTable) {
+  start([](Config& config) {
+    config.server.emplace();
+    config.consul.emplace().agent.url = "http://consul.test:8500";
+    config.client_servers = {"a.test"};
+  });
+  std::set<std::uint64_t> tokens;
+  const auto note = [&](const auto& effect) {
+    if constexpr (requires { effect.token; }) {
+      EXPECT_TRUE(tokens.insert(effect.token.value).second);
+    }
+  };
+  for (const world::Effect& effect : effects) core::base::visit(note, effect);
+  const std::string what = "a read of the directory server/raft";
+  EXPECT_EQ(shown(what).at("Since"), shown("an HTTP response from consul.test:8500").at("Since"));
+  for (const world::ReadDirectory& read : all<world::ReadDirectory>())
+    if (read.path == "server/raft") tell(world::DirectoryRead{read.token, {}, ""});
+  EXPECT_TRUE(shown(what).is_null());
 }
 
 using WaitsInACluster = Servers;

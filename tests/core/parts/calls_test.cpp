@@ -41,6 +41,39 @@ TEST(Calls, AnAnswerReachesItsOwnerOnce) {
   EXPECT_FALSE(other.has_open());
 }
 
+TEST(Calls, SectionsShareTicketsAndKeepTheirCallsApart) {
+  Table whole;
+  const CallSection section = whole.new_section();
+  Table share(section);
+  Turn turn;
+  Table::Owner agent(whole);
+  Table::Owner client(share);
+  const Ticket first = ask(agent, "agent", 20s);
+  const Ticket second = ask(client, "client");
+  EXPECT_NE(first, second);
+  EXPECT_FALSE(section.has(first));
+  EXPECT_TRUE(section.has(second));
+  EXPECT_FALSE(whole.new_section().has(second));
+  EXPECT_FALSE(whole.deliver(turn, second, answer_with("misrouted")));
+  client.cancel(first);
+  EXPECT_TRUE(whole.wake(turn, Instant{} + 10s).empty());
+  EXPECT_EQ(whole.waits().size(), 2U);
+  EXPECT_EQ(share.waits().size(), 1U);
+  EXPECT_EQ(share.wake(turn, Instant{} + 20s).size(), 1U);
+  EXPECT_FALSE(section.has(second));
+  EXPECT_TRUE(agent.is_open(first));
+}
+
+TEST(Calls, AReservedTicketIsGivenToNoOtherCall) {
+  Table calls;
+  Turn turn;
+  Table::Owner owner(calls);
+  const Ticket reserved = owner.reserve();
+  EXPECT_NE(ask(owner, "other"), reserved);
+  owner.open<world::HttpAnswered>(Instant{}, {"Vault", 10s}, [](Turn&, world::HttpAnswered&) {}, reserved);
+  EXPECT_TRUE(calls.deliver(turn, reserved, answer_with("secret")));
+}
+
 TEST(Calls, ALimitThatAnotherEnforcesIsOnlyShown) {
   Table calls;
   Turn turn;

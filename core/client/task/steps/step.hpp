@@ -129,25 +129,30 @@ struct StepTurn {
 class StepCalls {
  public:
   template <class Answer, class Effect, class Then>
-  parts::Ticket send(StepTurn& turn, Effect effect, const std::string& what, Then then) {
-    const parts::Ticket ticket = open<Answer>(turn, effect, what, std::move(then));
+  parts::Ticket send(StepTurn& turn, Effect effect, const std::string& what, Then then, parts::Ticket reserved = {}) {
+    const parts::Ticket ticket = open<Answer>(turn, effect, what, std::move(then), reserved);
     turn.out.emplace_back(std::move(effect));
     return ticket;
   }
   /// Like send(), but only assigns a call token to `effect`. The caller must send the effect.
   template <class Answer, class Effect, class Then>
-  parts::Ticket open(StepTurn& turn, Effect& effect, const std::string& what, Then then) {
+  parts::Ticket open(StepTurn& turn, Effect& effect, const std::string& what, Then then, parts::Ticket reserved = {}) {
     if constexpr (std::same_as<Effect, world::WriteTaskFile>) set_owner(effect, turn.place.task);
-    if (!owner_) owner_.emplace(turn.calls);
-    return open_call<Answer>(turn.client, *owner_, effect, what + " for " + task_label(turn.key()),
-                             [host = &turn.host, then = std::move(then)](Turn& next, const Answer& answer) {
-                               host->enter(next, [&](StepTurn& steps) { then(steps, answer); });
-                             });
+    return open_call<Answer>(
+        turn.client, owner(turn), effect, what + " for " + task_label(turn.key()),
+        [host = &turn.host, then = std::move(then)](Turn& next, const Answer& answer) {
+          host->enter(next, [&](StepTurn& steps) { then(steps, answer); });
+        },
+        reserved);
   }
+  /// Returns a ticket for a later send() or open().
+  parts::Ticket reserve(StepTurn& turn) { return owner(turn).reserve(); }
   void cancel_all() { owner_.reset(); }
   bool has_open() const { return owner_ && owner_->has_open(); }
 
  private:
+  Calls::Owner& owner(StepTurn& turn) { return owner_ ? *owner_ : owner_.emplace(turn.calls); }
+
   std::optional<Calls::Owner> owner_;
 };
 

@@ -109,7 +109,6 @@ class VaultSource final : public TemplateSource {
   StepCalls calls_;
   vault::Secrets secrets_;
   std::map<std::string, Question> questions_;  // open queries, by ID
-  world::WorkToken last_request_;              // the last request ID given to `secrets_`
   bool can_ask_ = false;
 };
 
@@ -140,13 +139,11 @@ void VaultSource::ask(StepTurn& turn) {
   if (!can_ask_) return;
   const vault::Access access = has_token ? vault::Access{credential->second.token, credential->second.scope}
                                          : vault::Access{"", config->name_space};
-  const auto number = [&] { return ++last_request_; };
+  const auto number = [&] { return world::WorkToken{calls_.reserve(turn).value}; };
   for (const world::CallHttp& call : secrets_.take_due(turn.now, *config, access, number))
     calls_.send<world::HttpAnswered>(turn, call, "a secret from Vault",
-                                     [this, own = call.token](StepTurn& next, world::HttpAnswered got) {
-                                       got.token = own;
-                                       answered(next, got);
-                                     });
+                                     [this](StepTurn& next, const world::HttpAnswered& got) { answered(next, got); },
+                                     {call.token.value});
 }
 
 void VaultSource::answered(StepTurn& turn, const world::HttpAnswered& got) {
