@@ -42,10 +42,10 @@ NOMAD_COMPILE_HERE(AgentConfig)
 }  // namespace agent::config
 
 template <>
-core::describe::Type& core::describe::detail::make_type(agent::config::ClientConfig*) {
+core::describe::Type& core::describe::detail::make_type(::agent::config::ClientConfig*) {
   using boost::describe::describe_members;
   using boost::describe::mod_public;
-  using Members = boost::mp11::mp_append<describe_members<agent::config::ClientConfig, mod_public>,
-                                         describe_members<agent::config::MoreOfClientConfig, mod_public>>;
-  return make_structure<agent::config::ClientConfig>(static_cast<Members*>(nullptr));
+  using Members = boost::mp11::mp_append<describe_members<::agent::config::ClientConfig, mod_public>,
+                                         describe_members<::agent::config::MoreOfClientConfig, mod_public>>;
+  return make_structure<::agent::config::ClientConfig>(static_cast<Members*>(nullptr));
 }
