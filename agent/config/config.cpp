@@ -37,8 +37,6 @@ ServerJoin server_join(const ServerConfig& server) {
   return join;
 }
 
-NOMAD_COMPILE_HERE(AgentConfig)
-
 }  // namespace agent::config
 
 template <>

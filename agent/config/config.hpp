@@ -19,7 +19,6 @@
 #include "agent/config/blocks/telemetry.hpp"
 #include "agent/config/blocks/ui.hpp"
 #include "agent/config/blocks/vault.hpp"
-#include "core/base/compiled_once.hpp"
 #include "core/base/time.hpp"
 #include "core/describe/type.hpp"
 
@@ -149,8 +148,6 @@ struct AgentConfig {
 
   /// Not a key: the agent of `-dev`.
   bool dev_mode = false;
-
-  NOMAD_COMPILED_ONCE(AgentConfig)
 };
 BOOST_DESCRIBE_STRUCT(AgentConfig, (),
                       (region, datacenter, name, data_dir, plugin_dir, bind_addr, log_level, log_json,

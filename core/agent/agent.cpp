@@ -231,6 +231,4 @@ world::Phase Agent::phase() const {
 const server::Server* Agent::server() const { return assembly_->get<ServerHalf>().get(); }
 const client::Client* Agent::client() const { return assembly_->get<ClientHalf>().get(); }
 
-NOMAD_COMPILE_HERE(Config)
-
 }  // namespace core::agent

@@ -18,7 +18,6 @@
 #include <boost/json/value.hpp>
 
 #include "core/api/acl/acl_settings.hpp"
-#include "core/base/compiled_once.hpp"
 #include "core/client/client.hpp"
 #include "core/consul/registration.hpp"
 #include "core/jobspec/consul.hpp"
@@ -78,8 +77,6 @@ struct Config {
   jobspec::ConsulIdentities consul_identities;  // that a server adds to jobs
   /// What /v1/agent/self shows as the configuration.
   boost::json::value shown;
-
-  NOMAD_COMPILED_ONCE(Config)
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (node_name, region, datacenter, version, dev, server, client, leave_on_interrupt,

@@ -326,8 +326,6 @@ std::vector<CheckResult> Client::check_results(const std::string& alloc_id) cons
   return machine_->get<HealthWatch>().results(alloc_id);
 }
 
-NOMAD_COMPILE_HERE(Config)
-
 }  // namespace core::client
 
 template class core::base::Variant<core::client::EventKinds>;

@@ -17,7 +17,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/retry.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
@@ -143,8 +142,6 @@ struct Config {
   Duration artifact_git_timeout = 30min;  // in place of `artifacts.time`, for a repository
   TemplateSettings templates;
   PlacementSettings placement;
-
-  NOMAD_COMPILED_ONCE(Config)
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,

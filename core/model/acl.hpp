@@ -12,7 +12,6 @@
 
 #include <boost/describe/class.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/describe/type.hpp"
 
 namespace core::model {
@@ -65,8 +64,6 @@ struct AclToken {
 
   bool is_management() const { return type == management_token; }
   bool is_expired(WallTime now) const { return expiration_time.is_set() && expiration_time.unix_ns <= now.unix_ns; }
-
-  NOMAD_COMPILED_ONCE(AclToken)
 };
 BOOST_DESCRIBE_STRUCT(AclToken, (),
                       (accessor_id, secret_id, name, type, policies, roles, global, create_time, expiration_time,
@@ -110,8 +107,6 @@ struct AuthMethodConfig {
   std::map<std::string, std::string> claim_mappings;
   std::map<std::string, std::string> list_claim_mappings;
   bool verbose_logging = false;
-
-  NOMAD_COMPILED_ONCE(AuthMethodConfig)
 };
 BOOST_DESCRIBE_STRUCT(AuthMethodConfig, (),
                       (jwt_validation_pub_keys, jwks_url, jwks_ca_cert, oidc_discovery_url, oidc_client_id,
@@ -131,8 +126,6 @@ struct AuthMethod {
   WallTime modify_time;
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
-
-  NOMAD_COMPILED_ONCE(AuthMethod)
 };
 BOOST_DESCRIBE_STRUCT(AuthMethod, (),
                       (name, type, token_locality, token_name_format, max_token_ttl, default_, config, create_time,

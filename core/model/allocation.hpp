@@ -11,7 +11,6 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/model/job.hpp"
 #include "core/model/scores.hpp"
 
@@ -52,8 +51,6 @@ struct TaskEvent {
   std::string task_signal;
   std::string driver_message;
   std::string generic_source;
-
-  NOMAD_COMPILED_ONCE(TaskEvent)
 };
 BOOST_DESCRIBE_STRUCT(TaskEvent, (),
                       (type, time, message, display_message, details, fails_task, restart_reason, setup_error,
@@ -69,8 +66,6 @@ struct TaskState {
   WallTime started_at;
   WallTime finished_at;
   std::vector<TaskEvent> events;
-
-  NOMAD_COMPILED_ONCE(TaskState)
 };
 BOOST_DESCRIBE_STRUCT(TaskState, (), (state, failed, restarts, last_restart, started_at, finished_at, events))
 
@@ -127,8 +122,6 @@ struct AllocMetric {
   std::vector<NodeScore> score_meta_data;
   Duration allocation_time{};
   std::int32_t coalesced_failures = 0;
-
-  NOMAD_COMPILED_ONCE(AllocMetric)
 };
 BOOST_DESCRIBE_STRUCT(AllocMetric, (),
                       (nodes_evaluated, nodes_filtered, nodes_in_pool, nodes_available, class_filtered,
@@ -204,8 +197,6 @@ struct Allocation {
   bool terminal() const { return server_terminal() || client_terminal(); }
   /// The number in its name, or -1.
   std::int32_t index() const;
-
-  NOMAD_COMPILED_ONCE(Allocation)
 };
 BOOST_DESCRIBE_STRUCT(Allocation, (),
                       (id, namespace_, eval_id, name, node_id, node_name, job_id, job, task_group, allocated_resources,

@@ -10,7 +10,6 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/describe/type.hpp"
 
 namespace core::model {
@@ -80,8 +79,6 @@ struct Deployment {
   bool requires_promotion() const;
   /// ... which the leader does when all of them are healthy.
   bool promotes_itself() const;
-
-  NOMAD_COMPILED_ONCE(Deployment)
 };
 BOOST_DESCRIBE_STRUCT(Deployment, (),
                       (id, namespace_, job_id, job_version, job_modify_index, job_spec_modify_index, job_create_index,

@@ -10,7 +10,6 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/model/allocation.hpp"
 
 namespace core::model {
@@ -74,8 +73,6 @@ struct Evaluation {
   bool terminal() const {
     return status == EvalStatus::complete || status == EvalStatus::failed || status == EvalStatus::canceled;
   }
-
-  NOMAD_COMPILED_ONCE(Evaluation)
 };
 BOOST_DESCRIBE_STRUCT(Evaluation, (),
                       (id, namespace_, priority, type, triggered_by, job_id, job_modify_index, node_id,

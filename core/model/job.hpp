@@ -13,7 +13,6 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/model/resources.hpp"
 #include "core/model/service.hpp"
 #include "core/model/task.hpp"
@@ -115,8 +114,6 @@ struct TaskGroup {
   bool prevent_reschedule_on_lost = false;
 
   const Task* find_task(std::string_view task_name) const;
-
-  NOMAD_COMPILED_ONCE(TaskGroup)
 };
 BOOST_DESCRIBE_STRUCT(TaskGroup, (),
                       (name, count, update, migrate, constraints, scaling, restart_policy, tasks, ephemeral_disk, meta,
@@ -230,8 +227,6 @@ struct Job {
   const TaskGroup* find_group(std::string_view group) const;
   bool is_periodic() const { return periodic.has_value(); }
   bool is_parameterized() const { return parameterized_job.has_value() && !dispatched; }
-
-  NOMAD_COMPILED_ONCE(Job)
 };
 BOOST_DESCRIBE_STRUCT(Job, (),
                       (region, namespace_, id, parent_id, name, type, priority, all_at_once, datacenters, node_pool,
@@ -266,8 +261,6 @@ struct JobSummary {
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
   bool held = false;  // nothing of the job is placed or launched, whatever its version; level 3
-
-  NOMAD_COMPILED_ONCE(JobSummary)
 };
 BOOST_DESCRIBE_STRUCT(JobSummary, (), (job_id, namespace_, summary, children, create_index, modify_index, held))
 

@@ -10,7 +10,6 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/text_map.hpp"
 #include "core/model/csi_info.hpp"
 #include "core/model/resources.hpp"
@@ -61,8 +60,6 @@ struct NodeResources {
   std::vector<NodeNetwork> node_networks;
   std::int32_t min_dynamic_port = 20000;
   std::int32_t max_dynamic_port = 32000;
-
-  NOMAD_COMPILED_ONCE(NodeResources)
 };
 BOOST_DESCRIBE_STRUCT(NodeResources, (),
                       (cpu, memory, disk, networks, node_networks, min_dynamic_port, max_dynamic_port))
@@ -190,8 +187,6 @@ struct Node {
   bool ready() const {
     return status == NodeStatus::ready && scheduling_eligibility == Eligibility::eligible && !drain_strategy;
   }
-
-  NOMAD_COMPILED_ONCE(Node)
 };
 BOOST_DESCRIBE_STRUCT(Node, (),
                       (id, secret_id, datacenter, name, http_addr, tls_enabled, attributes, node_resources,

@@ -9,7 +9,6 @@
 
 #include <boost/describe/class.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/model/allocation.hpp"
 #include "core/model/deployment.hpp"
 #include "core/model/evaluation.hpp"
@@ -57,8 +56,6 @@ struct Plan {
     return stops.empty() && placements.empty() && deployment == nullptr && deployment_changes.empty() &&
            deployment_sizes.empty();
   }
-
-  NOMAD_COMPILED_ONCE(Plan)
 };
 BOOST_DESCRIBE_STRUCT(Plan, (),
                       (eval_id, priority, all_at_once, snapshot_index, job, stops, placements, annotations, deployment,
@@ -72,8 +69,6 @@ struct PlanResult {
   std::vector<std::string> rejected_nodes;
   std::uint64_t refresh_index = 0;
   std::uint64_t alloc_index = 0;  // the Raft index of the commit
-
-  NOMAD_COMPILED_ONCE(PlanResult)
 };
 BOOST_DESCRIBE_STRUCT(PlanResult, (), (stops, placements, rejected_nodes, refresh_index, alloc_index))
 

@@ -9,7 +9,6 @@
 
 #include <boost/describe/class.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/describe/type.hpp"
 
 namespace core::model {
@@ -74,8 +73,6 @@ struct NetworkResource {
   std::vector<Port> reserved_ports;
   std::vector<Port> dynamic_ports;
   std::optional<CniConfig> cni;
-
-  NOMAD_COMPILED_ONCE(NetworkResource)
 };
 BOOST_DESCRIBE_STRUCT(NetworkResource, (),
                       (mode, device, cidr, ip, hostname, mbits, dns, reserved_ports, dynamic_ports, cni))
@@ -107,8 +104,6 @@ struct Resources {
   std::vector<RequestedDevice> devices;
   std::optional<NumaResource> numa;
   std::int32_t secrets_mb = 0;  // of the task's secrets folder
-
-  NOMAD_COMPILED_ONCE(Resources)
 };
 BOOST_DESCRIBE_STRUCT(Resources, (),
                       (cpu, cores, memory_mb, memory_max_mb, disk_mb, iops, networks, devices, numa, secrets_mb))
@@ -167,8 +162,6 @@ struct AllocatedResources {
   std::map<std::string, AllocatedTaskResources> tasks;
   std::map<std::string, std::optional<TaskLifecycle>> task_lifecycles;
   AllocatedSharedResources shared;
-
-  NOMAD_COMPILED_ONCE(AllocatedResources)
 };
 BOOST_DESCRIBE_STRUCT(AllocatedResources, (), (tasks, task_lifecycles, shared))
 

@@ -9,7 +9,6 @@
 
 #include <boost/describe/class.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/describe/type.hpp"
 
 namespace core::model {
@@ -66,8 +65,6 @@ struct ServiceCheck {
   std::string on_update;
   std::string notes;
   std::int32_t failures_before_warning = 0;
-
-  NOMAD_COMPILED_ONCE(ServiceCheck)
 };
 BOOST_DESCRIBE_STRUCT(ServiceCheck, (),
                       (name, type, command, args, path, protocol, port_label, expose, address_mode, advertise, interval,
@@ -102,8 +99,6 @@ struct Service {
   std::optional<ServiceWeights> weights;
   std::string cluster = "default";
   std::string kind;
-
-  NOMAD_COMPILED_ONCE(Service)
 };
 BOOST_DESCRIBE_STRUCT(Service, (),
                       (name, port_label, address_mode, address, tags, canary_tags, enable_tag_override, checks,

@@ -11,7 +11,6 @@
 
 #include <boost/describe/class.hpp>
 
-#include "core/base/compiled_once.hpp"
 #include "core/model/resources.hpp"
 #include "core/model/service.hpp"
 
@@ -84,8 +83,6 @@ struct Template {
   std::optional<WaitConfig> wait;
   bool err_missing_key = false;
   bool once = false;  // render only once, when the task starts
-
-  NOMAD_COMPILED_ONCE(Template)
 };
 BOOST_DESCRIBE_STRUCT(Template, (),
                       (source_path, dest_path, embedded_tmpl, change_mode, change_script, change_signal, splay, perms,
@@ -211,8 +208,6 @@ struct Task {
   std::optional<CsiPluginConfig> csi_plugin_config;
   std::vector<Action> actions;
   std::optional<TaskSchedule> schedule;
-
-  NOMAD_COMPILED_ONCE(Task)
 };
 BOOST_DESCRIBE_STRUCT(Task, (),
                       (name, driver, user, config, env, services, vault, templates, constraints, affinities, resources,

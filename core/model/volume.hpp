@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "core/base/compiled_once.hpp"
 #include "core/model/csi_info.hpp"
 #include "core/model/job.hpp"
 
@@ -44,8 +43,6 @@ struct DynamicHostVolume {
   std::int64_t create_time = 0;  // Unix nanoseconds
   std::uint64_t modify_index = 0;
   std::int64_t modify_time = 0;
-
-  NOMAD_COMPILED_ONCE(DynamicHostVolume)
 };
 BOOST_DESCRIBE_STRUCT(DynamicHostVolume, (),
                       (namespace_, id, name, plugin_id, node_pool, node_id, constraints, requested_capacity_min_bytes,
@@ -123,8 +120,6 @@ struct CsiVolume {
 
   /// Returns the storage provider's ID for the volume.
   const std::string& remote_id() const { return external_id.empty() ? id : external_id; }
-
-  NOMAD_COMPILED_ONCE(CsiVolume)
 };
 BOOST_DESCRIBE_STRUCT(CsiVolume, (),
                       (id, name, external_id, namespace_, requested_topologies, topologies, mount_options, secrets,

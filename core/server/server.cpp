@@ -241,8 +241,6 @@ Server::Stats Server::stats() const {
           machine_->leader().leadership()->get<Nodes>().watched()};
 }
 
-NOMAD_COMPILE_HERE(Config)
-
 }  // namespace core::server
 
 template class core::base::Variant<core::server::EventKinds>;

@@ -12,7 +12,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/metric.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
@@ -80,8 +79,6 @@ struct Config {
   ReplicationConfig replication;
   /// No setting, and not described: the simulator lets its servers share work. It must outlive the server.
   PureResults* pure_results = nullptr;
-
-  NOMAD_COMPILED_ONCE(Config)
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, version, revision, bootstrap_expect, dev, rpc_advertise,

@@ -54,6 +54,4 @@ std::expected<Scenario, std::string> load_scenario(const std::string& file) {
   return load_scenario(file, files);
 }
 
-NOMAD_COMPILE_HERE(Scenario)
-
 }  // namespace simulator

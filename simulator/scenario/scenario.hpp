@@ -9,7 +9,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/time.hpp"
 #include "io-sim/distribution.hpp"
 #include "simulator/scenario/actions.hpp"
@@ -368,8 +367,6 @@ struct Scenario {
 
   /// "scenarios/a.yaml:3".
   std::string line_of(const Place& place) const;
-
-  NOMAD_COMPILED_ONCE(Scenario)
 };
 
 /// Reads the file, and those it includes. The error is the whole line to print ("file:line:col: found ...").

@@ -1,5 +1,3 @@
-nomad_test(tests_core_model core/model LINK core_model)
-
 add_executable(other_project_aggregates ${CMAKE_CURRENT_LIST_DIR}/other_project/aggregates.cpp)
 target_compile_options(other_project_aggregates PRIVATE -UNOMAD_OWN_BUILD)
 target_link_libraries(other_project_aggregates PRIVATE core_state)
