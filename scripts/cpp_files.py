@@ -1,4 +1,5 @@
 """Compiler flags for each C++ file, and a cache of files that passed a check. Used by tidy.py and headers.py."""
+import functools
 import hashlib
 import json
 import os
@@ -53,6 +54,26 @@ def flags_for(files: Iterable[str]) -> dict[str, tuple[str, ...]]:
     return {file: flags_of(file, known) for file in files}
 
 
+@functools.cache
+def digest_and_includes(file: str) -> tuple[str, list[str]]:
+    text = (ROOT / file).read_bytes()
+    names = INCLUDE.findall(text.decode(errors="replace"))
+    return hashlib.sha256(text).hexdigest(), [name for name in names if (ROOT / name).is_file()]
+
+
+@functools.cache
+def files_read_by(file: str) -> frozenset[str]:
+    """Returns the file and the project's headers that it includes, directly or not."""
+    seen: set[str] = set()
+    waiting = [file]
+    while waiting:
+        one = waiting.pop()
+        if one not in seen:
+            seen.add(one)
+            waiting += digest_and_includes(one)[1]
+    return frozenset(seen)
+
+
 class CleanFiles:
     """Records the files that passed a check, in the user's cache folder.
 
@@ -63,7 +84,6 @@ class CleanFiles:
         packages = subprocess.run(["dpkg-query", "-W", "-f", "${Package} ${Version}\n", "*-dev", package],
                                   capture_output=True, text=True).stdout
         self._common = packages + settings
-        self._includes: dict[str, tuple[str, list[str]]] = {}
         self._keys = {file: self._key(file, flags[file]) for file in flags}
         self._path = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "nomad" / name
         self._remembered = self._path.read_text().split() if self._path.exists() else []
@@ -81,21 +101,7 @@ class CleanFiles:
         new.write_text("\n".join(list(dict.fromkeys(current + self._remembered))[:REMEMBERED]))
         new.replace(self._path)
 
-    def _read(self, file: str) -> tuple[str, list[str]]:
-        if file not in self._includes:
-            text = (ROOT / file).read_bytes()
-            names = INCLUDE.findall(text.decode(errors="replace"))
-            self._includes[file] = (hashlib.sha256(text).hexdigest(), [n for n in names if (ROOT / n).is_file()])
-        return self._includes[file]
-
     def _key(self, file: str, flags: tuple[str, ...]) -> str:
-        seen: set[str] = set()
-        waiting = [file]
-        while waiting:
-            one = waiting.pop()
-            if one not in seen:
-                seen.add(one)
-                waiting += self._read(one)[1]
         parts = [self._common, file, *(f.replace(str(ROOT), "") for f in flags)]
-        parts += [f"{name} {self._read(name)[0]}" for name in sorted(seen)]
+        parts += [f"{name} {digest_and_includes(name)[0]}" for name in sorted(files_read_by(file))]
         return hashlib.sha256("\n".join(parts).encode()).hexdigest()

@@ -36,6 +36,16 @@ class HeadersTest(checkout.TestCase):
         self.assertIn("1 headers", output)
         self.assertIn("core/c.hpp does not compile alone", output)
 
+    def test_a_shared_base_hides_no_missing_include(self) -> None:
+        for number in range(20):
+            self.write(f"core/user{number}.hpp", '#include "core/a.hpp"\n#include <cstdio>\nstd::size_t use(std::FILE*);\n')
+        self.write("core/with_base.hpp", '#include "core/a.hpp"\nstd::size_t use(std::FILE*);\n')
+        self.write("core/without_base.hpp", BAD)
+        self.commit()
+        output = self.run_here("scripts/check", "--changed", code=1)
+        self.assertEqual([line.split()[0] for line in output.splitlines() if "does not compile alone" in line],
+                         ["core/with_base.hpp", "core/without_base.hpp"])
+
     def test_a_comment_is_no_change_unless_it_hides_code(self) -> None:
         self.write("core/a.hpp", "// It's new.\n" + GOOD.replace(" size();", "\n  size();  // new"))
         self.assertIn("0 headers", self.run_here("scripts/check", "--changed", code=0))
