@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "simulator/report/story.hpp"
+#include "simulator/run/seed.hpp"
 
 namespace simulator {
 namespace {
@@ -25,7 +26,7 @@ std::string describe_difference(const std::vector<Mark>& a, const std::vector<Ma
 }
 
 std::string find_difference(const Scenario& scenario, const RunResult& first) {
-  RunOptions options{.seed = first.lineage.at(0), .descent = {first.lineage.begin() + 1, first.lineage.end()}};
+  RunOptions options = Seed::of(first).applied_to({});
   // Each server computes for itself this time, so a function that is wrongly taken to be pure shows, too.
   options.remembers = false;
   const RunResult again = run_once(scenario, options);

@@ -75,12 +75,6 @@ io_sim::DiskFaults faults_of(const DiskPlan& plan, io_sim::Stream chance) {
   return out;
 }
 
-io_sim::Lineage lineage_of(const RunOptions& options) {
-  io_sim::Lineage out{options.seed};
-  out.insert(out.end(), options.descent.begin(), options.descent.end());
-  return out;
-}
-
 io_sim::Choices choices_of(const RunOptions& options) {
   io_sim::Choices out =
       options.script == nullptr ? io_sim::Choices(lineage_of(options)) : io_sim::Choices(*options.script);
@@ -144,6 +138,7 @@ class Run {
       result.verdict = Verdict::stopped;
     result.seed = options_.seed;
     result.lineage = lineage_of(options_);
+    if (until_ < scenario_.until) result.until = until_;
     result.trace_hash = world_.trace_hash();
     result.events = world_.events();
     result.servers = cluster_.servers();
@@ -222,10 +217,22 @@ class Run {
     if (result.violations.empty()) result.placements = std::move(judged.placements);
   }
 
+  void offer_branch(RunResult& result) {
+    if (result.future || coverage_until_ || std::exchange(offered_event_, world_.events()) == world_.events()) return;
+    result.future = options_.branch(world_, watch_.coverage());
+    if (!result.future) return;
+    choices_.branch(io_sim::mixed(world_.trace_hash(), result.future->number));
+    if (result.future->until)
+      until_ = std::clamp<core::Duration>(*result.future->until, world_.now() - TrueTime{}, until_);
+  }
+
+  // While faults last, a future can move their end forward.
+  TrueTime in_this_phase(TrueTime time) const { return coverage_until_ ? time : std::min(time, TrueTime{} + until_); }
+
   // False when the run is over before that.
   bool play_until(TrueTime until, RunResult& result) {
     constexpr std::uint64_t steps_between_looks = 256;  // at the real clock
-    while (world_.next() <= until) {
+    while (world_.next() <= in_this_phase(until)) {
       world_.step();
       if (!time_passes(result)) return false;
       if (options_.visitor != nullptr && !options_.visitor->passed()) {
@@ -256,8 +263,9 @@ class Run {
         result.error = director_->scenario_error();
         return false;
       }
+      if (options_.branch) offer_branch(result);
     }
-    world_.run_until(until);
+    world_.run_until(in_this_phase(until));
     return true;
   }
 
@@ -283,9 +291,9 @@ class Run {
     director_->begin();
     if (registers_) registers_->begin();
     for (GeneratedSteps& steps : generated_) steps.begin();
-    const core::Duration until = std::min(scenario_.until, options_.stop_at.value_or(scenario_.until));
+    const core::Duration until = options_.stop_at.value_or(until_);
     if (!play_until(TrueTime{} + until, result)) return;
-    stopped_ = until < scenario_.until;
+    stopped_ = until < until_;
     if (stopped_) return;
     coverage_until_ = coverage_so_far();
     for (GeneratedSteps& steps : generated_) steps.end();
@@ -381,6 +389,8 @@ class Run {
   std::optional<ApiWorkload> api_users_;
   std::optional<Registers> registers_;
   std::deque<GeneratedSteps> generated_;  // by region
+  core::Duration until_ = std::min(scenario_.until, options_.until.value_or(scenario_.until));
+  std::uint64_t offered_event_ = 0;
   std::uint64_t steps_ = 0;
   TrueTime moment_;
   std::uint64_t steps_at_moment_ = 0;
@@ -396,6 +406,12 @@ class Run {
 }  // namespace
 
 RunResult run_once(const Scenario& scenario, const RunOptions& options) { return Run(scenario, options).carry_out(); }
+
+io_sim::Lineage lineage_of(const RunOptions& options) {
+  io_sim::Lineage out{options.seed};
+  out.insert(out.end(), options.descent.begin(), options.descent.end());
+  return out;
+}
 
 std::string text_of(const io_sim::Lineage& lineage) {
   std::string out;

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <cstdio>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,6 +47,13 @@ class Visitor {
   virtual void over(const RunResult& result) = 0;
 };
 
+/// One continuation of a run: all choices after an event are drawn anew.
+struct Future {
+  std::uint64_t event = 0;                      // the number of events that it shares with the run
+  std::uint64_t number = 0;                     // distinguishes the futures of that event
+  std::optional<std::chrono::seconds> until{};  // ends faults and workload, if that is before the scenario's `until`
+};
+
 struct RunOptions {
   std::uint64_t seed = 1;
   io_sim::Lineage descent;                 // further seeds, each of which makes some of the choices anew
@@ -62,6 +70,9 @@ struct RunOptions {
   report::Timeline* timeline = nullptr;  // null: none is recorded
   Visitor* visitor = nullptr;
   bool remembers = true;  // servers share the results of pure functions; without that the run is the same, but slower
+  std::optional<core::Duration> until{};  // ends faults and workload, if that is before the scenario's `until`
+  /// Called after each event before `until`. Once it returns a future, the run continues as that future.
+  std::function<std::optional<Future>(const io_sim::World&, const coverage::Coverage&)> branch{};
 };
 
 /// Held: no invariant failed; see also RunResult::unproven().
@@ -87,6 +98,8 @@ struct RunResult {
   io_sim::Script choices;             // with `record`
   std::vector<std::string> unasked;   // streams of the script that the run did not come to
   bool choices_too_long = false;      // they are not kept then
+  std::optional<Future> future{};
+  std::optional<core::Duration> until{};  // set if it was before the scenario's
 
   /// No invariant failed, but a job was never placed, and the scenario did not expect that.
   bool unproven() const { return placements.unproven(); }
@@ -96,6 +109,7 @@ RunResult run_once(const Scenario& scenario, const RunOptions& options);
 
 /// "8", or "8+12" for a run like that of seed 8 with some choices of seed 12.
 std::string text_of(const io_sim::Lineage& lineage);
+io_sim::Lineage lineage_of(const RunOptions& options);
 
 /// "DatagramReceived": the name of an alternative of world::Event.
 std::string event_name(std::uint32_t kind);

@@ -12,19 +12,21 @@ struct Case {
   io_sim::Script choices;
   std::optional<Operations> only;  // nothing: all operations of the scenario
   NodeLimit limit;
+  std::optional<core::Duration> until{};  // set if faults end before the scenario's `until`
   friend bool operator==(const Case&, const Case&) = default;
 };
 
 /// Options that run the case, which must outlive them.
 inline RunOptions options_for(const Case& of) {
-  return {.script = &of.choices, .only = of.only ? &*of.only : nullptr, .limit = of.limit};
+  return {.script = &of.choices, .only = of.only ? &*of.only : nullptr, .limit = of.limit, .until = of.until};
 }
 
 /// The case that a recorded run was.
 inline Case case_of(const RunResult& recorded) {
   return {recorded.choices,
           Operations(recorded.operations.begin(), recorded.operations.end()),
-          {recorded.servers, recorded.clients}};
+          {recorded.servers, recorded.clients},
+          recorded.until};
 }
 
 }  // namespace simulator::search

@@ -15,6 +15,7 @@ void Guide::note(const Lineage& lineage, const Points& points) {
     if (count == 0) continue;
     Feature& feature = features_[fmt::format("{}/{}", name, std::bit_width(count))];
     ++feature.runs;
+    ++runs_with_point_[name];
     if (lineage.size() < longest_lineage && feature.examples.size() < examples_kept)
       feature.examples.push_back(lineage);
   }

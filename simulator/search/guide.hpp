@@ -22,6 +22,8 @@ class Guide {
   io_sim::Lineage next(std::uint64_t round) const;
   /// What a run reached. The order of the notes counts.
   void note(const io_sim::Lineage& lineage, const Points& points);
+  /// For each point, the number of noted runs that reached it.
+  const Points& runs_with_point() const { return runs_with_point_; }
 
   /// A round is guided by the rounds that lie further back than this, so that several can run at once and the same
   /// rounds are run however many do.
@@ -39,6 +41,7 @@ class Guide {
   std::uint64_t first_seed_;
   std::uint64_t noted_ = 0;
   std::map<std::string, Feature> features_;
+  Points runs_with_point_;
 };
 
 }  // namespace simulator::search

@@ -10,6 +10,9 @@
 #include <fmt/format.h>
 
 #include "simulator/run/difference.hpp"
+#include "simulator/run/seed.hpp"
+#include "simulator/search/child.hpp"
+#include "simulator/search/codec.hpp"
 #include "simulator/search/points.hpp"
 
 namespace simulator::search {
@@ -22,6 +25,7 @@ struct Round {
   std::size_t scenario = 0;
   std::uint64_t number = 0;
   io_sim::Lineage lineage;
+  Points runs_with_point{};  // only for branching
 };
 
 // What is known of a scenario's rounds, so that each is guided by exactly those well before it.
@@ -72,16 +76,41 @@ class Hunt {
   void work() {
     while (const auto round = next()) {
       const Scenario& scenario = scenarios_[round->scenario];
-      RunResult result = run_once(scenario, {.seed = round->lineage[0],
-                                             .descent = {round->lineage.begin() + 1, round->lineage.end()},
-                                             .deadline = deadline_,
-                                             .give_up = options_.interrupted});
-      const bool finished = result.verdict == Verdict::held || result.verdict == Verdict::fell;
-      std::string difference;
-      if (options_.check_determinism && finished) difference = find_difference(scenario, result);
-      const auto first = take(*round, std::move(result), std::move(difference));
-      if (first && found_) found_(*first);
+      const RunOptions options =
+          Seed{round->lineage}.applied_to({.deadline = deadline_, .give_up = options_.interrupted});
+      if (options_.branching.futures == 0) {
+        finish(*round, run_once(scenario, options));
+        continue;
+      }
+      std::vector<RunResult> results = branch_in_child(*round, options);
+      const std::lock_guard no_fork(forking_);  // finish() may simulate
+      for (RunResult& result : results) finish(*round, std::move(result));
     }
+  }
+
+  // The child has a single thread, so it can fork in the middle of a run.
+  std::vector<RunResult> branch_in_child(const Round& round, const RunOptions& options) {
+    std::unique_lock forking(forking_);
+    const auto child = Child::fork();
+    if (!child) return {{.verdict = Verdict::scenario_wrong, .error = child.error()}};
+    if (child->is_this_process())
+      child->exit_with(
+          encoded(run_with_futures(scenarios_[round.scenario], options, options_.branching, round.runs_with_point)));
+    forking.unlock();
+    const auto output = child->wait(options_.interrupted);
+    if (output) return decoded<std::vector<RunResult>>(*output).value();
+    if (is_interrupted()) return {{.verdict = Verdict::stopped}};
+    return {{.verdict = Verdict::scenario_wrong,
+             .error = fmt::format("seed {}: {}", simulator::text_of(round.lineage), output.error())}};
+  }
+
+  void finish(const Round& round, RunResult result) {
+    const bool finished = result.verdict == Verdict::held || result.verdict == Verdict::fell;
+    std::string difference;
+    if (options_.check_determinism && finished && !is_interrupted())
+      difference = find_difference(scenarios_[round.scenario], result);
+    const auto first = take(round, std::move(result), std::move(difference));
+    if (first && found_) found_(*first);
   }
 
   // Rounds are given out one by one, in order.
@@ -103,6 +132,7 @@ class Hunt {
       ++course.noted;
     }
     ++given_out_;
+    if (options_.branching.futures > 0) round.runs_with_point = course.guide.runs_with_point();
     round.lineage = options_.guided ? course.guide.next(round.number - course.first_round)
                                     : io_sim::Lineage{options_.first_seed + round.number};
     return round;
@@ -155,7 +185,7 @@ class Hunt {
     for (std::size_t place = 0; place < coverage::point_count; ++place)
       if (const std::uint64_t times = result.coverage_until.count_at(place); times > 0)
         tally.totals_until[std::string(coverage::points[place])] += times;
-    tally.placements.add(result.placements, round.number, simulator::text_of(round.lineage));
+    tally.placements.add(result.placements, round.number, Seed::of(result).text());
     const double seconds = summable_seconds(result.virtual_time);
     tally.run_seconds += result.wall_seconds;
     tally.virtual_seconds += seconds;
@@ -166,7 +196,7 @@ class Hunt {
       tally.reached[name] += times > 0 ? 1 : 0;
       tally.totals[name] += times;
     }
-    if (Course& course = courses_[round.scenario]; round.number >= course.first_round)
+    if (Course& course = courses_[round.scenario]; round.number >= course.first_round && !result.future)
       course.ended.emplace(round.number, Course::Ended{round.lineage, std::move(points)});
     std::optional<Failure> first;
     if (fell || !difference.empty()) {
@@ -188,6 +218,7 @@ class Hunt {
   const std::function<void(const Failure&)>& found_;
   Wall::time_point began_;
   std::optional<Wall::time_point> deadline_;
+  std::mutex forking_;     // taken before lock_
   std::mutex giving_out_;  // taken before lock_
   std::mutex lock_;        // of all that follows
   std::condition_variable ended_;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "simulator/run/run.hpp"
+#include "simulator/search/futures.hpp"
 #include "simulator/search/guide.hpp"
 
 namespace simulator::search {
@@ -29,6 +30,7 @@ struct HuntOptions {
   bool check_determinism = false;
   bool keep_going = false;                         // past a failure
   const std::atomic<bool>* interrupted = nullptr;  // ends it as soon as it is set
+  Branching branching{};                           // each future counts as a run of its round
 };
 
 /// What went wrong in one run.

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "core/describe/hash.hpp"
+#include "simulator/run/seed.hpp"
 #include "simulator/search/build_id.hpp"
 #include "simulator/search/slim.hpp"
 
@@ -168,8 +169,7 @@ std::expected<Kept, std::string> cut_down_and_save(FallenRun run, const Target& 
 }
 
 std::string path_for(const Scenario& scenario, const RunResult& failed, const std::string& folder) {
-  std::string name =
-      fmt::format("{}-{}-{}", scenario.name, failed.violations[0].invariant, simulator::text_of(failed.lineage));
+  std::string name = fmt::format("{}-{}-{}", scenario.name, failed.violations[0].invariant, Seed::of(failed).text());
   // A scenario may be called anything; its file lies in the folder.
   for (char& c : name)
     if (!std::isalnum(static_cast<unsigned char>(c)) && c != '-' && c != '_' && c != '+') c = '-';
@@ -180,7 +180,7 @@ std::string path_for(const Scenario& scenario, const RunResult& failed, const st
 std::uint64_t identity_of(const Scenario& scenario, const RunResult& run, const std::string& mutant) {
   core::describe::Hasher hasher;
   for (const auto& [name, text] : scenario.files) hasher.add(text);
-  hasher.add(simulator::text_of(run.lineage));
+  hasher.add(Seed::of(run).text());
   hasher.add(run.violations[0].invariant);
   hasher.add(mutant);
   hasher.add(run.trace_hash);
@@ -190,8 +190,7 @@ std::uint64_t identity_of(const Scenario& scenario, const RunResult& run, const 
 }  // namespace
 
 std::expected<Kept, std::string> keep(const Subject& subject, const RunResult& failed, const KeepOptions& options) {
-  RunResult recorded = subject.run(
-      {.seed = failed.lineage[0], .descent = {failed.lineage.begin() + 1, failed.lineage.end()}, .record = true});
+  RunResult recorded = subject.run(Seed::of(failed).applied_to({.record = true}));
   if (recorded.choices_too_long) return std::unexpected(too_long);
   if (recorded.verdict != Verdict::fell || recorded.trace_hash != failed.trace_hash)
     return std::unexpected(std::string("a second run gave a different result; investigate with --check-determinism"));

@@ -67,7 +67,7 @@ class Minimiser {
     options.deadline = deadline;
     if (deadline) options.give_up = interrupted_;
     // What falls while the run goes on, falls in a smaller run at about the same time; what falls at the end needs one.
-    if (best_ && best_->violations[0].at < TrueTime{} + subject_.scenario.until)
+    if (best_ && best_->violations[0].at < TrueTime{} + candidate.until.value_or(subject_.scenario.until))
       options.stop_at = best_->violations[0].at - TrueTime{} + later_by;
     RunResult result = subject_.run(options);
     if (result.verdict != Verdict::fell || result.violations[0].invariant != invariant_ || result.choices_too_long)

@@ -187,6 +187,8 @@ class Parser {
       return take_world(line);
     else if (key == "nodes")
       return take_nodes(line);
+    else if (key == "until")
+      return take_until(line);
     else if (key == "operations")
       return take_operations(line);
     else if (key == "stream")
@@ -245,6 +247,13 @@ class Parser {
     return "";
   }
 
+  std::string take_until(std::string_view line) {
+    core::Duration::rep nanoseconds = 0;
+    if (!parse_number(line, nanoseconds) || nanoseconds < 0) return "expected a number of nanoseconds";
+    out_.played.until = core::Duration(nanoseconds);
+    return "";
+  }
+
   std::string take_operations(std::string_view line) {
     out_.lines.operations = line_;
     auto& only = out_.played.only;
@@ -274,7 +283,7 @@ class Parser {
   static constexpr const char* cut_short = "the replay file is truncated: the last line must be \"end HASH\"";
   inline static const std::vector<std::string_view> known{"build",  "whole",    "mutant", "fell",       "held",
                                                           "trace",  "scenario", "nodes",  "operations", "stream",
-                                                          "packed", "file",     "world"};
+                                                          "packed", "file",     "world",  "until"};
   std::string_view text_;
   std::size_t line_ = 1;
   ReplayFile out_;
@@ -310,6 +319,7 @@ std::string text_of(const ReplayFile& file) {
                     : fmt::format("world {} {}\n", file.world, file.max_steps);
   if (is_cluster && file.played.limit.servers && file.played.limit.clients)
     out += fmt::format("nodes {} {}\n", *file.played.limit.servers, *file.played.limit.clients);
+  if (file.played.until) out += fmt::format("until {}\n", file.played.until->count());
   if (is_cluster && file.played.only) {
     out += "operations";
     for (const Operation& operation : *file.played.only) out += ' ' + text_of(operation);

@@ -220,6 +220,7 @@ class Coverage {
   std::uint64_t count(Point point) const { return counts_[point.place()]; }
   /// By place in the table.
   std::uint64_t count_at(std::size_t place) const { return counts_[place]; }
+  void set_count_at(std::size_t place, std::uint64_t count) { counts_[place] = count; }
   /// How many different points were come by.
   std::size_t distinct() const;
   void add(const Coverage& other);

@@ -28,6 +28,10 @@ struct ShardRequest {
   bool check_determinism = false;
   bool keep_going = false;
   std::string mutant;
+
+  void fields(auto& codec) {
+    codec(scenario, files, first_seed, seeds, threads, guided, check_determinism, keep_going, mutant);
+  }
 };
 
 std::string build_line(std::string_view build);

@@ -11,6 +11,7 @@
 #include "core/base/release.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/report/summary.hpp"
+#include "simulator/run/seed.hpp"
 #include "simulator/search/hunt.hpp"
 #include "simulator/search/keep.hpp"
 #include "simulator/search/shards/shards.hpp"
@@ -30,7 +31,7 @@ std::string run_command(const RunSettings& settings, const Scenario& scenario, c
 }
 
 std::string run_command(const RunSettings& settings, const Scenario& scenario, const RunResult& result) {
-  return run_command(settings, scenario, text_of(result.lineage));
+  return run_command(settings, scenario, Seed::of(result).text());
 }
 
 search::HuntOptions options_of(const RunSettings& settings) {
@@ -40,7 +41,8 @@ search::HuntOptions options_of(const RunSettings& settings) {
                           .guided = !settings.unguided,
                           .block = settings.shard_seeds,
                           .check_determinism = settings.check_determinism,
-                          .keep_going = settings.keep_going};
+                          .keep_going = settings.keep_going,
+                          .branching = settings.branching};
   if (settings.time > core::Duration{}) out.time = settings.time;
   if (settings.seeds == 0) out.seeds = out.time ? std::nullopt : std::optional<std::uint64_t>(1);
   return out;
@@ -75,9 +77,7 @@ void print_tally(const search::Tally& tally, bool all_points) {
 // The same run once more, watched: what the reports tell of a failure.
 report::SeedOutcome look_again(const RunSettings& settings, const Scenario& scenario, const search::Failure& failure,
                                std::string replay, report::Timeline& timeline) {
-  const io_sim::Lineage& lineage = failure.result.lineage;
-  if (any_report(settings.reports))
-    run_once(scenario, {.seed = lineage[0], .descent = {lineage.begin() + 1, lineage.end()}, .timeline = &timeline});
+  if (any_report(settings.reports)) run_once(scenario, Seed::of(failure.result).applied_to({.timeline = &timeline}));
   report::SeedOutcome out = outcome_of(failure.result, timeline, std::move(replay));
   if (!failure.difference.empty()) out.how = report::SeedOutcome::How::not_deterministic;
   out.difference = failure.difference;
@@ -162,7 +162,7 @@ bool report_campaign(const RunSettings& settings, const std::vector<Scenario>& s
 // "NAME: seed 7: SMSAFE fell at 12s: ...".
 std::string headline(const Scenario& scenario, const search::Failure& failure, std::uint64_t runs) {
   const RunResult& result = failure.result;
-  const std::string seed = text_of(result.lineage);
+  const std::string seed = Seed::of(result).text();
   const std::string times = runs > 1 ? fmt::format(" ({} runs)", runs) : "";
   if (!failure.difference.empty())
     return fmt::format("{}: seed {}: NOT DETERMINISTIC{}: {}", scenario.name, seed, times, failure.difference);
@@ -188,7 +188,9 @@ class Campaign {
       : settings_(settings),
         scenarios_(scenarios),
         options_(options_of(settings)),
-        progress_(stderr, options_.seeds ? std::optional(*options_.seeds * scenarios.size()) : std::nullopt,
+        progress_(stderr,
+                  options_.seeds ? std::optional(*options_.seeds * scenarios.size() * (1 + settings.branching.futures))
+                                 : std::nullopt,
                   options_.time) {
     options_.interrupted = &interrupt_.flag();
   }

@@ -14,6 +14,7 @@
 #include "simulator/report/json.hpp"
 #include "simulator/report/junit.hpp"
 #include "simulator/report/page.hpp"
+#include "simulator/run/seed.hpp"
 #include "simulator/search/points.hpp"
 #include "simulator/tools/commands/commands.hpp"
 
@@ -111,7 +112,7 @@ int refuse_scenarios(const ReportSettings& settings, std::vector<report::Scenari
 
 report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline& timeline, std::string replay) {
   report::SeedOutcome out;
-  out.seed = text_of(result.lineage);
+  out.seed = Seed::of(result).text();
   out.how = result.violations.empty() ? report::SeedOutcome::How::held : report::SeedOutcome::How::fell;
   if (result.unproven()) out.how = report::SeedOutcome::How::unproven;
   for (const checkers::Unplaced& job : result.placements.unplaced)

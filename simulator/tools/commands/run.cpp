@@ -11,6 +11,7 @@
 #include "simulator/options.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/run/difference.hpp"
+#include "simulator/run/seed.hpp"
 #include "simulator/tools/commands/cluster_options.hpp"
 #include "simulator/tools/commands/commands.hpp"
 #include "simulator/tools/commands/mutant_option.hpp"
@@ -21,16 +22,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// "8", or "8+12": see text_of(Lineage).
-std::string parse_lineage(std::string text, io_sim::Lineage& into) {
-  const std::string wanted = fmt::format("expects a number, found \"{}\"", text);
-  into.clear();
-  for (text += '+'; !text.empty();) {
-    const std::string word = text.substr(0, text.find('+'));
-    text.erase(0, word.size() + 1);
-    if (word.empty() || word.size() > 19 || word.find_first_not_of("0123456789") != std::string::npos) return wanted;
-    into.push_back(std::stoull(word));
-  }
+std::string parse_seed(const std::string& text, RunSettings& into) {
+  const auto seed = Seed::parse(text);
+  if (!seed) return fmt::format("expects a number, found \"{}\"", text);
+  into.seed = seed->lineage;
+  into.future = seed->future;
   return "";
 }
 
@@ -88,15 +84,15 @@ bool report_run(const RunSettings& settings, const Scenario& scenario, const Run
 }
 
 int run_one(const RunSettings& settings, const Scenario& scenario) {
-  const std::string seed = text_of(settings.seed);
+  const Seed named{settings.seed, settings.future};
+  const std::string seed = named.text();
   std::FILE* const told = told_beside(settings.trace_file);
   if (!settings.quiet) fmt::print(told, "{}: seed {}\n", scenario.name, seed);
   report::Timeline timeline;
-  const RunResult result = run_once(scenario, {.seed = settings.seed[0],
-                                               .descent = {settings.seed.begin() + 1, settings.seed.end()},
-                                               .story = settings.quiet ? nullptr : told,
-                                               .trace_file = settings.trace_file,
-                                               .timeline = any_report(settings.reports) ? &timeline : nullptr});
+  const RunResult result =
+      run_once(scenario, named.applied_to({.story = settings.quiet ? nullptr : told,
+                                           .trace_file = settings.trace_file,
+                                           .timeline = any_report(settings.reports) ? &timeline : nullptr}));
   if (result.verdict == Verdict::scenario_wrong)
     return refuse_scenarios(settings.reports, {outcome_of_wrong(scenario.file, result.error)});
   for (const checkers::Violation& violation : result.violations)
@@ -122,11 +118,12 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
   return result.verdict == Verdict::held ? exit_held : exit_fell;
 }
 
-void declare(Options& options, RunSettings& settings) {
+void declare(Options& options, RunSettings& settings, core::Duration& branch_at) {
+  constexpr std::uint64_t max_futures = 10'000;
   constexpr std::uint64_t max_seeds = 100'000'000;
   constexpr std::uint64_t max_jobs = 1024;
   options.custom("--seed", "N", "the first seed (default: 1)",
-                 [&](const std::string& text) { return parse_lineage(text, settings.seed); });
+                 [&](const std::string& text) { return parse_seed(text, settings); });
   options.number("--seeds", settings.seeds, "N", "run a campaign of N seeds per scenario", 1, max_seeds);
   options.number("--jobs", settings.jobs, "N", "number of threads (default: 1)", 1, max_jobs);
   options.duration("--time", settings.time, "T", "real-time limit for a campaign; without --seeds, run until the limit",
@@ -135,6 +132,9 @@ void declare(Options& options, RunSettings& settings) {
                "continue after a failure; failures with the same cause are reported once");
   options.flag("--stop-at-first", settings.stop_at_first, "end a campaign at the first failure (the default)");
   options.flag("--unguided", settings.unguided, "run only seeds N, N+1, ..., without coverage-guided runs");
+  options.number("--futures", settings.branching.futures, "N",
+                 "save each run of a campaign at a rare state, and try N futures from there", 0, max_futures);
+  options.duration("--branch-at", branch_at, "T", "with --futures: save each run at this virtual time instead");
   options.flag("--points", settings.points, "list every coverage point of a campaign, and how often it was reached");
   options.flag("--check-determinism", settings.check_determinism, "run each seed twice and compare the traces");
   options.duration("--shrink-time", settings.shrink_time, "T",
@@ -150,6 +150,17 @@ void declare(Options& options, RunSettings& settings) {
   add_mutant_option(options, settings.mutant);
 }
 
+std::string check_branching(const RunSettings& settings, const std::vector<Scenario>& scenarios) {
+  const search::Branching& branching = settings.branching;
+  if (branching.futures > 0 && settings.cluster) return "--futures cannot be combined with --on";
+  if (branching.at && branching.futures == 0) return "--branch-at requires --futures";
+  for (const Scenario& scenario : scenarios)
+    if (branching.at >= scenario.until)
+      return fmt::format("--branch-at must be before `until` of {}, which is {}", scenario.file,
+                         time_text(TrueTime{} + scenario.until));
+  return "";
+}
+
 }  // namespace
 
 int run(const Invocation& invocation) {
@@ -159,7 +170,8 @@ int run(const Invocation& invocation) {
                   "scenarios\nand report the failures. Each failure is minimised and saved as a replay file.\nWith "
                   "--on, the campaign runs as batch jobs on a Nomad cluster. NOMAD_TOKEN, NOMAD_REGION, "
                   "NOMAD_NAMESPACE and\nthe TLS variables apply as they do to `nomad`.");
-  declare(options, settings);
+  core::Duration branch_at{};
+  declare(options, settings, branch_at);
   shards::ClusterSettings cluster;
   add_cluster_options(options, cluster);
   const auto named = options.parse(invocation.arguments);
@@ -174,13 +186,16 @@ int run(const Invocation& invocation) {
   if (const std::string wrong = check_cluster_options(options); !wrong.empty()) return refuse("run", wrong);
   if (options.given("--on")) settings.cluster = cluster;
   if (settings.cluster && settings.shard_seeds == 0) settings.shard_seeds = shards::default_shard_seeds;
-  const bool campaign = settings.seeds > 0 || settings.time > core::Duration{} || files->size() > 1;
+  if (options.given("--branch-at")) settings.branching.at = branch_at;
+  const bool campaign =
+      settings.branching.futures > 0 || settings.seeds > 0 || settings.time > core::Duration{} || files->size() > 1;
   if (!settings.trace_file.empty() && campaign)
     return refuse("run", "--trace requires a single seed and a single scenario");
   if (const std::string wrong = cannot_be_written(settings.reports, options.given("--save") ? settings.folder : "");
       !wrong.empty())
     return refuse("run", wrong);
-  if (settings.seed.size() > 1 && campaign) return refuse("run", "--seed must be a single number in a campaign");
+  if ((settings.seed.size() > 1 || settings.future) && campaign)
+    return refuse("run", "--seed must be a single number in a campaign");
   std::vector<Scenario> scenarios;
   std::vector<report::ScenarioOutcome> wrong;
   for (const std::string& file : *files) {
@@ -191,6 +206,7 @@ int run(const Invocation& invocation) {
       wrong.push_back(outcome_of_wrong(file, scenario.error()));
   }
   if (!wrong.empty()) return refuse_scenarios(settings.reports, std::move(wrong));
+  if (const std::string why = check_branching(settings, scenarios); !why.empty()) return refuse("run", why);
   return campaign ? run_campaign(settings, scenarios) : run_one(settings, scenarios[0]);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "simulator/run/run.hpp"
+#include "simulator/search/futures.hpp"
 #include "simulator/search/shards/settings.hpp"
 #include "simulator/tools/commands/reporting.hpp"
 
@@ -31,6 +32,8 @@ struct RunSettings {
   ReportSettings reports;
   std::uint64_t shard_seeds = 0;                   // 0: the campaign is not divided
   std::optional<shards::ClusterSettings> cluster;  // nothing: on this machine
+  std::optional<Future> future{};                  // of `seed`
+  search::Branching branching{};
 };
 
 /// Many runs of the scenarios: what failed, and the sums. The exit code.

@@ -1,18 +1,14 @@
 #include "simulator/tools/rehearse/survey.hpp"
 
-#include <sys/wait.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <cstring>
 
 #include <fmt/format.h>
 #include <boost/json/serialize.hpp>
 
 #include "agent/cli/api.hpp"
 #include "core/describe/json.hpp"
+#include "simulator/search/child.hpp"
 #include "simulator/tools/rehearse/rehearsal.hpp"
 
 namespace simulator::rehearse {
@@ -42,40 +38,19 @@ std::vector<SurveyedLoss> losses_of(const Replica& replica, const std::string& r
   return out;
 }
 
-[[noreturn]] void play_and_report(Rehearsal& rehearsal, const Entry& loss, int pipe) {
-  Outcome outcome = rehearsal.play({loss});
-  outcome.story.clear();
-  outcome.moves.clear();
-  const std::string text = boost::json::serialize(core::describe::to_json(outcome));
-  for (std::string_view rest = text; !rest.empty();) {
-    const ssize_t written = ::write(pipe, rest.data(), rest.size());
-    if (written < 0 && errno != EINTR) ::_exit(1);
-    if (written > 0) rest.remove_prefix(static_cast<std::size_t>(written));
-  }
-  ::_exit(0);
-}
-
 // Plays the loss in a forked child process, so that the parent's rehearsal stays in its starting state.
 std::expected<Outcome, std::string> play_in_child(Rehearsal& rehearsal, const Entry& loss) {
-  std::array<int, 2> ends{};
-  if (::pipe(ends.data()) != 0) return std::unexpected(fmt::format("cannot create a pipe: {}", std::strerror(errno)));
-  const pid_t child = ::fork();
-  if (child == 0) {
-    ::close(ends[0]);
-    play_and_report(rehearsal, loss, ends[1]);
+  const auto child = search::Child::fork();
+  if (!child) return std::unexpected(child.error());
+  if (child->is_this_process()) {
+    Outcome played = rehearsal.play({loss});
+    played.story.clear();
+    played.moves.clear();
+    child->exit_with(boost::json::serialize(core::describe::to_json(played)));
   }
-  const int fork_error = errno;
-  ::close(ends[1]);
-  std::string text;
-  std::array<char, 1 << 16> buffer{};
-  for (ssize_t got = 0; (got = ::read(ends[0], buffer.data(), buffer.size())) != 0;) {
-    if (got < 0 && errno != EINTR) break;
-    if (got > 0) text.append(buffer.data(), static_cast<std::size_t>(got));
-  }
-  ::close(ends[0]);
-  if (child < 0) return std::unexpected(fmt::format("cannot start a process: {}", std::strerror(fork_error)));
-  ::waitpid(child, nullptr, 0);
-  const auto json = agent::cli::parse_json(text);
+  const auto text = child->wait();
+  if (!text) return std::unexpected(text.error());
+  const auto json = agent::cli::parse_json(*text);
   if (!json) return std::unexpected("the child process exited without a result");
   auto outcome = core::describe::from_json<Outcome>(*json);
   if (!outcome) return std::unexpected(outcome.error().text());
