@@ -33,8 +33,6 @@ set_target_properties(simulator_property PROPERTIES EXPORT_NAME property)
 set_target_properties(simulator_generators PROPERTIES EXPORT_NAME generators)
 target_compile_features(core_base INTERFACE cxx_std_23)
 
-target_sources(core_agent PUBLIC FILE_SET HEADERS FILES released/token_map.hpp)
-
 # Forwarding headers at the paths of earlier releases. Projects that use the build tree get their folder as an include path.
 set(moved ${PROJECT_BINARY_DIR}/package/moved)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS moved-headers.txt)
