@@ -6,7 +6,7 @@ import re
 from . import sites, tokens
 from .sites import Mutant
 
-FOLDERS = ("core/scheduler", "core/server", "core/client")
+FOLDERS = ("core/acl", "core/api", "core/client", "core/raft", "core/scheduler", "core/server", "core/state")
 PROGRAM_FOLDERS = ("core", "io-real", "io-sim", "agent", "simulator")
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 
