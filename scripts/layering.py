@@ -43,12 +43,64 @@ ALLOWED = {
     "core/agent": ["core"],
     "io-real": ["core/artifact", "core/world", "core/describe", "io-real"],
     "io-sim": ["core/artifact", "core/world", "core/describe", "io-sim"],
-    # Its agents have the agent's real settings, and its operators type the real commands.
-    "simulator": ["core", "io-sim", "simulator", "agent/config", "agent/cli"],
     "agent": ["core", "io-real", "agent"],
     "packaging": [],
     "tests": ["core", "io-real", "io-sim", "simulator", "agent", "tests"],
 }
+
+# The simulator's folders -> the folders and single headers of the simulator that they may include. Subfolders need rows.
+SIMULATOR = {
+    "": "scenario tools/commands",
+    # The language validates names against these three tables, which include nothing else of the simulator.
+    "scenario": "drive/api/features.hpp drive/generated/mix.hpp rules/coverage/coverage.hpp",
+    "worlds/cluster": "scenario",
+    "rules": "worlds/cluster",
+    "rules/api": "rules/violation.hpp",
+    "rules/jobs": "rules/rule.hpp rules/rule_set.hpp rules/table.hpp rules/violation.hpp",
+    "rules/coverage": "rules scenario worlds/cluster",
+    "rules/gossip": "rules",
+    "rules/raft/safety": "rules/violation.hpp",
+    "rules/raft/steps": "rules/raft/safety rules/violation.hpp",
+    "rules/raft": "rules rules/raft/safety worlds/cluster",
+    "rules/tasks": "rules rules/coverage rules/jobs worlds/cluster",
+    "rules/cluster": "rules rules/coverage rules/jobs rules/tasks scenario worlds/cluster",
+    "rules/watch": "rules rules/cluster rules/coverage rules/gossip rules/jobs rules/raft rules/tasks scenario worlds/cluster",
+    "report/page": "",
+    "report": "report/page rules scenario worlds/cluster",
+    "drive/generated": "",
+    "drive/api": "drive/generated rules/api",
+    "drive/expect": "scenario worlds/cluster",
+    "drive/faults": "drive/expect report/story.hpp rules rules/raft scenario worlds/cluster",
+    "drive/workload": "drive/api drive/faults drive/generated report/story.hpp rules rules/api rules/coverage rules/watch "
+                      "scenario worlds/cluster",
+    "property": "rules/gossip rules/raft/safety",
+    "property/examples": "property",
+    "worlds": "rules/violation.hpp",
+    "worlds/api": "drive/api worlds",
+    "worlds/gossip": "property worlds",
+    "worlds/leader": "drive/generated rules/jobs worlds",
+    "worlds/raft": "property rules/raft/steps worlds",
+    "run": "drive/expect drive/faults drive/generated drive/workload report rules rules/cluster rules/watch scenario worlds/cluster",
+    "search": "run scenario worlds worlds/api worlds/gossip worlds/leader worlds/raft",
+    "search/explore": "property",
+    "mutants": "run search worlds/gossip",
+    "search/shards": "mutants scenario search",
+    "tools/debug": "report rules run scenario search worlds/cluster",
+    "tools/load": "",
+    "tools/records": "report rules rules/raft",
+    "tools/commands": "mutants options.hpp report rules rules/coverage run scenario search search/explore search/shards "
+                      "tools/debug tools/load tools/records worlds/gossip",
+    "tools/rehearse": "drive/faults report rules/watch run scenario search tools/commands worlds/cluster",
+    "package/released": "property rules rules/jobs search worlds/cluster worlds/leader",
+}
+# Simulated agents have the agent's real settings, and simulated operators type the real commands.
+FOR_THE_SIMULATOR = ["core", "io-sim", "agent/config", "agent/cli"]
+# A rule may read the product's data and formats, but may not include the code whose decisions it judges.
+FOR_RULES = ["core/crypto", "core/describe", "core/gossip/gossip.hpp", "core/keyring", "core/model", "core/raft/raft.hpp",
+             "core/server/consensus/entries.hpp", "core/server/consensus/pure_results.hpp", "core/state", "core/storage",
+             "core/template", "core/world", "io-sim"]
+ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": [],
+            "simulator/rules/jobs": ["core/describe", "core/model", "core/state", "core/world"]}
 OURS = re.compile(r'^\s*#include "((?:core|io-real|io-sim|simulator|agent|tests)/[^"]+)"')
 
 
@@ -56,20 +108,31 @@ def under(path, folder):
     return path == folder or path.startswith(folder + "/")
 
 
+def folder_in_simulator(file: str) -> str:
+    return "/".join(file.split("/")[1:-1])
+
+
+def may_include(file: str, home: str, header: str) -> bool:
+    if under(file, "simulator") and under(header, "simulator"):
+        allowed = [folder_in_simulator(file), *SIMULATOR[folder_in_simulator(file)].split()]
+        return folder_in_simulator(header) in allowed or header.removeprefix("simulator/") in allowed
+    return any(under(header, place) for place in ALLOWED[home] + [home, "core/base"])
+
+
 def main():
-    wrong = []
+    wrong = [f"simulator/{folder} has no README.md" for folder in SIMULATOR
+             if not pathlib.Path("simulator", folder, "README.md").exists()]
     for name in subprocess.check_output(["git", "ls-files", "*.cpp", "*.hpp"], text=True).split():
         home = max((f for f in ALLOWED if under(name, f)), key=len, default=None)
-        if home is None:
+        if home is None or (under(name, "simulator") and folder_in_simulator(name) not in SIMULATOR):
             wrong.append(f"{name}: not in a known folder")
             continue
         for number, line in enumerate(pathlib.Path(name).read_text().splitlines(), 1):
             found = OURS.match(line)
             if not found:
                 continue
-            target = str(pathlib.PurePosixPath(found.group(1)).parent)
-            if not any(under(target, folder) for folder in ALLOWED[home] + [home, "core/base"]):
-                wrong.append(f"{name}:{number}: {home} may not include {found.group(1)}")
+            if not may_include(name, home, found.group(1)):
+                wrong.append(f"{name}:{number}: {name.rpartition('/')[0]} may not include {found.group(1)}")
     print("\n".join(wrong))
     return 1 if wrong else 0
 

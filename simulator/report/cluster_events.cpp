@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
-#include "simulator/drive/workload/own_jobs.hpp"
 #include "simulator/report/job_words.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/report/task_reasons.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::report {

@@ -14,7 +14,6 @@
 #include "simulator/drive/faults/director.hpp"
 #include "simulator/drive/workload/api_users.hpp"
 #include "simulator/drive/workload/generated.hpp"
-#include "simulator/drive/workload/own_jobs.hpp"
 #include "simulator/drive/workload/registers.hpp"
 #include "simulator/report/narrator.hpp"
 #include "simulator/report/recorder.hpp"
@@ -22,6 +21,7 @@
 #include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/run/scripts.hpp"
 #include "simulator/run/unplaced.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 #include "simulator/scenario/swarm.hpp"
 
 namespace simulator {

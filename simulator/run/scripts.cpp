@@ -6,7 +6,7 @@
 
 #include "core/base/glob.hpp"
 #include "simulator/drive/generated/behaviour.hpp"
-#include "simulator/drive/workload/own_jobs.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 
 namespace simulator {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "core/describe/text.hpp"
 #include "core/scheduler/scheduler.hpp"
-#include "simulator/drive/workload/own_jobs.hpp"
 #include "simulator/report/job_words.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {

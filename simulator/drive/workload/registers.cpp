@@ -1,5 +1,5 @@
 #include "simulator/drive/workload/registers.hpp"
-#include "simulator/drive/workload/own_jobs.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
-#include "simulator/drive/workload/own_jobs.hpp"
 #include "simulator/rules/cluster/room.hpp"
 #include "simulator/rules/tasks/leftovers.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 
 namespace simulator::checkers {
 namespace {

@@ -1,5 +1,5 @@
 #include "simulator/rules/coverage/command_points.hpp"
-#include "simulator/drive/workload/own_jobs.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 
 namespace simulator::coverage {
 
