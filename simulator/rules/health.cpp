@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "simulator/rules/sound.hpp"
+
 namespace simulator::checkers {
 
 void Health::look(const Cluster& cluster) {
@@ -21,8 +23,11 @@ void Health::look(const Cluster& cluster) {
     note(well_[from], runs_[from] && world.lag(from) <= well_lag);
     // When nobody runs, nobody looks.
     if (runs_[from] && well_[from] != TrueTime::never()) well_[from] = std::max(well_[from], world.runs_since(from));
-    for (NodeId to = 0; to < servers_; ++to)
+    for (NodeId to = 0; to < servers_; ++to) {
       note(open_[from * servers_ + to], all_open || world.network().reaches(from, to));
+      const io_sim::Link& link = world.network().link(from, to);
+      note(reliable_[from * servers_ + to], link.loss == 0 || is_sound(link, std::chrono::seconds(1)));
+    }
   }
 }
 

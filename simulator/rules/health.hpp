@@ -14,7 +14,8 @@ using ServerSet = std::uint32_t;
 
 class Health {
  public:
-  explicit Health(std::size_t servers) : servers_(servers), well_(servers), open_(servers * servers), runs_(servers) {}
+  explicit Health(std::size_t servers)
+      : servers_(servers), well_(servers), open_(servers * servers), reliable_(servers * servers), runs_(servers) {}
   void look(const Cluster& cluster);
 
   /// Up, not standing still, and next to its full speed, without a break since then.
@@ -39,6 +40,10 @@ class Health {
   bool reaches(NodeId from, NodeId to) const {
     return well_[from] != TrueTime::never() && well_[to] != TrueTime::never() && open_since(from, to, looked_);
   }
+  /// Since then, neither direction has lost so many packets, or resent them so late, that a heartbeat could time out.
+  bool reliable_since(NodeId a, NodeId b, TrueTime since) const {
+    return a == b || (reliable_[a * servers_ + b] <= since && reliable_[b * servers_ + a] <= since);
+  }
   /// A set that holds `with`, more than half of `among`, and was together since then; 0 when there is none.
   ServerSet majority_since(ServerSet among, NodeId with, TrueTime since) const;
 
@@ -52,9 +57,10 @@ class Health {
   std::size_t servers_;
   TrueTime next_look_;
   TrueTime looked_;
-  std::vector<TrueTime> well_;  // by server: since when; never() while it is not
-  std::vector<TrueTime> open_;  // by pair, the same
-  std::vector<bool> runs_;      // by server: up and not standing still
+  std::vector<TrueTime> well_;      // by server: since when; never() while it is not
+  std::vector<TrueTime> open_;      // by pair, the same
+  std::vector<TrueTime> reliable_;  // by pair, the same
+  std::vector<bool> runs_;          // by server: up and not standing still
 };
 
 }  // namespace simulator::checkers

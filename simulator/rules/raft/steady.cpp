@@ -16,6 +16,18 @@ bool Steady::in_core(const core::raft::Configuration& configuration, std::size_t
          health_.majority_since(voters, static_cast<NodeId>(server), since) != 0;
 }
 
+// A lossy link counts as open, but its retransmissions can delay heartbeats beyond the election timeout.
+bool Steady::has_reliable_majority(const Sight& sight) const {
+  constexpr core::Duration time_for_an_election{5'000'000'000};
+  const core::raft::Configuration& configuration = sight.raft.configuration();
+  std::size_t reliable = 0;
+  for (NodeId other = 0; other < ids_.size(); ++other)
+    if (configuration.is_voter(ids_[other]) &&
+        health_.reliable_since(sight.node, other, sight.at - time_for_an_election))
+      ++reliable;
+  return 2 * reliable > configuration.voters();
+}
+
 void Steady::note_transfer(const Sight& sight) {
   const HandOver& begun = sight.hand_over;
   if (!sight.raft.is_leader() || begun.at != sight.at) return;
@@ -77,7 +89,8 @@ std::optional<std::string> Steady::saw(const Sight& sight) {
   // Who steps down within its term has a reason of its own: its disk, its quorum.
   const bool deposed = was.term != core::raft::Term{} && was.life == sight.life && raft.term() > was.term;
   if (!deposed || was.since + calm > sight.at || chosen_stood(sight, was)) return std::nullopt;
-  if (!in_core(raft.configuration(), sight.server, sight.at - calm)) return std::nullopt;
+  if (!in_core(raft.configuration(), sight.server, sight.at - calm) || !has_reliable_majority(sight))
+    return std::nullopt;
   return fmt::format("{} led term {} and was connected to a majority for {} s, but was deposed by term {}", sight.name,
                      was.term.value, calm.count() / 1'000'000'000, raft.term().value);
 }
