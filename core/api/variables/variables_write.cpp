@@ -153,8 +153,11 @@ Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange 
     if (!applied.error.empty()) return refused_change(applied);
     const auto now = state.row<Variables>(Variables::key(next));
     model::Variable written = next;
-    written.create_index = before != nullptr ? before->create_index : index;
-    written.create_time = before != nullptr ? before->create_time : time;
+    // Other writes may have been applied before and after this one. Unless a later one has deleted the variable, the
+    // stored row knows when it was created.
+    const auto& origin = now != nullptr && now->create_index <= index ? now : before;
+    written.create_index = origin != nullptr ? origin->create_index : index;
+    written.create_time = origin != nullptr ? origin->create_time : time;
     written.modify_index = index;
     written.modify_time = time;
     // Use the stored variable only if no later write has changed it.

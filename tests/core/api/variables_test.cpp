@@ -61,6 +61,21 @@ TEST_F(VariablesApi, TheFirstOneBringsTheFirstKey) {
   EXPECT_EQ(ask("GET", "/v1/vars").body, "[]");
 }
 
+TEST_F(VariablesApi, WritesOfOneBatchReportTheSameCreateIndex) {
+  ask("PUT", "/v1/var/other", R"({"Items": {"k": "1"}})");
+  const Request request{"PUT", "/v1/var/a", {}, R"({"Items": {"k": "1"}})"};
+  const Outcome outcome = route(view, request, now, now.instant, false, rng);
+  const auto& write = core::base::get<Write>(outcome);
+  const std::uint64_t first = view.held.log_index() + 1;
+  for (std::uint64_t index = first; index < first + 3; ++index)
+    ASSERT_EQ(view.held.apply(index, write.command).error, "");
+  for (std::uint64_t index = first; index < first + 3; ++index) {
+    const json::value shown = json::parse(write.answer(index, {}, view.held).body);
+    EXPECT_EQ(shown.at("CreateIndex"), first);
+    EXPECT_EQ(shown.at("ModifyIndex"), index);
+  }
+}
+
 TEST_F(VariablesApi, AConflictTellsWhatIsThere) {
   const json::value there = json::parse(ask("PUT", "/v1/var/a?cas=0", R"({"Items": {"k": "1"}})").body);
   const Answer conflict = ask("PUT", "/v1/var/a?cas=0", R"({"Items": {"k": "2"}})");
