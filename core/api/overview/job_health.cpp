@@ -149,6 +149,8 @@ class Diagnosis {
         group->update->health_check == "manual")
       return std::nullopt;
     const Duration needed = group->update->min_healthy_time;
+    // An allocation that was updated in place is older than its deployment, and must become healthy again.
+    started = std::max(started, WallTime{deployment_->create_time});
     if (call_.now.wall < started + needed + health_report_grace) return std::nullopt;
     Problem problem = alloc_problem(
         alloc, {"unhealthy", "Deployment is stuck", "",
