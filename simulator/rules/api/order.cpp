@@ -54,7 +54,7 @@ class OrderSearch {
       const Exchange& exchange = calls_[i].exchange;
       moments.emplace(exchange.sent, false, i);
       if (roles_[i] != Role::possible_write) moments.emplace(std::min(exchange.answered, exchange.opened), true, i);
-      if (roles_[i] == Role::possible_write) out.possible_writes.push_back(&calls_[i]);
+      if (roles_[i] == Role::possible_write || has_rival(i)) out.uncertain_writes.push_back(&calls_[i]);
     }
     for (const auto& [time, is_response, call] : moments) {
       now_ = time;
@@ -71,6 +71,17 @@ class OrderSearch {
 
  private:
   bool has_response(std::size_t call) const { return !calls_[call].exchange.is_unavailable(); }
+
+  // Concurrent writes of one object without an index may have an order that only a stale read has seen.
+  bool has_rival(std::size_t call) const {
+    const Call& write = calls_[call];
+    if (write.history.has_one_agent || roles_[call] != Role::unindexed_write) return false;
+    return std::ranges::any_of(calls_, [&](const Call& other) {
+      return &other != &write && other.exchange.method != "GET" && other.succeeded() &&
+             other.exchange.sent <= write.exchange.answered && write.exchange.sent <= other.exchange.answered &&
+             other.namespace_ == write.namespace_ && split(other.request, ' ')[1] == split(write.request, ' ')[1];
+    });
+  }
 
   bool passes(const Candidate& candidate, std::size_t call) const {
     const Attempt attempt(calls_[call], candidate.last->rows, Attempt::Phase::check);
@@ -193,7 +204,7 @@ std::size_t Order::last_possible(Instant time) const {
 }
 
 bool Order::is_uncertain(const Attempt& attempt) const {
-  return std::ranges::any_of(possible_writes, [&](const Call* write) {
+  return std::ranges::any_of(uncertain_writes, [&](const Call* write) {
     if (write->exchange.sent > attempt.call.exchange.answered) return false;
     const std::string id = has_word("dispatch one-time", write->route->kind) ? "" : write->id;
     const std::string key = std::string(write->route->kind) + " " +

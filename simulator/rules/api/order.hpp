@@ -32,13 +32,13 @@ struct Step {
 struct Order {
   Judgement judgement;
   std::vector<std::shared_ptr<const Step>> steps;  // oldest first; empty unless an order was found
-  std::vector<const Call*> possible_writes;
+  std::vector<const Call*> uncertain_writes;       // without a response, or without a known place in the order
 
   /// The last step that is known to have happened before `time`.
   std::size_t last_before(Instant time) const;
   /// The last step that may have happened by `time`.
   std::size_t last_possible(Instant time) const;
-  /// Whether a write without a response could have changed the result, so that another order might give another.
+  /// Whether an uncertain write could have changed the result, so that another order might give another.
   bool is_uncertain(const Attempt& attempt) const;
 };
 

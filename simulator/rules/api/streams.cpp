@@ -119,7 +119,7 @@ class StreamJudge {
                          std::string(parts[2])};
     if (!is_subscribed(name)) return std::nullopt;
     const auto is_uncertain = [&] {
-      return !order_.possible_writes.empty() &&
+      return !order_.uncertain_writes.empty() &&
              order_.is_uncertain(Attempt(write, step.previous->rows, Attempt::Phase::commit));
     };
     if (const auto found = received_.find(name); found != received_.end()) {
