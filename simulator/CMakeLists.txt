@@ -28,7 +28,7 @@ simulator_library(simulator_quick worlds/leader)
 target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server io_sim)
 
 simulator_library(simulator_api drive/api rules/api)
-target_link_libraries(simulator_api PUBLIC io_sim simulator_generated Boost::json)
+target_link_libraries(simulator_api PUBLIC io_sim simulator_generated Boost::json PRIVATE core_crypto)
 
 simulator_library(simulator_explore search/explore)
 target_link_libraries(simulator_explore PUBLIC simulator_property core_raft PRIVATE core_describe)

@@ -169,6 +169,8 @@ void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& r
 
 void check_api_users(ApiPlan& plan, const yaml::Value& value, Reading& reading) {
   if (plan.users.low < 1) reading.fail(place_of(value, "users"), "0 users", "1 or more");
+  if (plan.features.size() > 1 && std::ranges::count(plan.features, std::string("operations")) > 0)
+    reading.fail(place_of(value, "features"), "\"operations\" with other features", "\"operations\" alone");
   const std::span known(api_users::cluster_features);
   for (const std::string& name : plan.features)
     if (std::ranges::count(known, name) == 0)

@@ -6,11 +6,6 @@
 namespace simulator::api_users {
 namespace {
 
-struct Phrase {
-  std::string_view name;
-  std::string_view text;
-};
-
 // There are few names, and some are prefixes of others, so that requests collide.
 constexpr Phrase phrases[] = {
     {"ns", "<default|default|prod|prod-eu>"},
@@ -28,7 +23,25 @@ constexpr Phrase phrases[] = {
     {"version", "<0|0|1|1|2|3|5|7>"},
     {"bool", "<false|true>"},
     {"pages", "<||&per_page=<1|2|3>><||&reverse=true>"},
-    {"name_test", "<|not+>Name+<==|!=|contains>+%22<prod|gpu|dev|e>%22"},
+    {"gap", "<|+|%09%0D%0A>"},
+    {"negated", "<|not+>"},
+    {"equals", "@gap<==|!=>@gap"},
+    {"joined", "+<and|or>+"},
+    {"word", "<prod|gpu|dev|e|web|service|running>"},
+    {"literal", "<%22@word%22|%60@word%60|@word>"},
+    {"text_test",
+     "<@equals@literal|+@negated<contains>+@literal|+@negated<matches>+%22<|^>@word<|%24>%22|+is+@negated<empty>>"},
+    {"meta_test",
+     "<Meta+is+@negated<empty>|<owner|%22tier%22>+@negated<in>+Meta|Meta<.tier|[%22tier%22]|[%60owner%60]><@equals<2|2."
+     "5>|+is+empty>|"
+     "<any|all>+Meta+as+<k+{k@equals<owner>}|k,v+{v==2@joined<k>!=tier}>>"},
+    {"name_test",
+     "@negated<Name@text_test|@literal+@negated<in>+Name|@negated(%22/Name%22@text_test@joined<Name>@text_test)>"},
+    {"bad_filter",
+     "<ID|ID==|ID=x|==x|ID+is|ID+is+not|ID+contains|x+in|x+not+ID|x+in+1|not+|(ID==x|ID==x)|()|ID==x+<and|or>+|ID==x+"
+     "ID==x|ID==x+andID==x|"
+     "ID==<%22x|%60x|%22\\q%22|1x|-|%22%FF%22>|ID+matches+%22(%22|ID<.|[x]|[%22x%22>==x|%22ID%22==x|"
+     "any+Meta+<{ID==x}|as+<{ID==x}|k,{ID==x}|k+ID==x}|k+{ID==x|k+{}>>>"},
     {"by_name", "<||&prefix=<d|p|gpu|dev-|prod-|sso->|&filter=@name_test<|+<and|or>+@name_test>>@pages"},
     {"meta", "<|,'Meta':{'owner':'$unique'<|,'tier':'2'>}>"},
     {"items", "'Items':{'value':'$unique'<|,'extra':'x'>}"},
@@ -72,6 +85,28 @@ constexpr Phrase phrases[] = {
      "'Description':'$unique','AuthMethod':'$method','BindType':'<policy|role>','BindName':'$policy'<|,'Selector':'dev "
      "in list.groups'>"},
 
+    {"leeways", "<|,'ClockSkewLeeway':'<20s|-1s>'><|,'ExpirationLeeway':'10s'><|,'NotBeforeLeeway':'10s'>"},
+    {"login_method",
+     "PUT /v1/acl/auth-method {'Name':'ci','Type':'JWT','TokenLocality':'<local|global>','MaxTokenTTL':'<20|5>s',"
+     "'TokenNameFormat':'\\u0024{<auth_method_type|value.team>}-\\u0024{auth_method_name}','Config':{'"
+     "JWTValidationPubKeys':['$public_key'],"
+     "'SigningAlgs':[<'EdDSA'|'EdDSA'|'EdDSA'|'RS256','EdDSA'|'EdDSA','ES256'|<'RS256'|>>]<|,'BoundAudiences':['nomad',"
+     "'other']><|,'BoundIssuer':['ci']>@leeways,"
+     "'ClaimMappings':{'team':'team','/org/level':'level'},'ListClaimMappings':{'groups':'groups'}}}"},
+    {"login_rule",
+     "PUT /v1/acl/binding-rule {'AuthMethod':'ci','BindType':<'policy','BindName':'<$policy|\\u0024{<value.team| "
+     "value.team >}<|-ops>>'<|,@selector>|"
+     "'role','BindName':'$role_name'<|,@selector>|'management','Selector':'value.level == 3 and ops in list.groups'>}"},
+    {"selector", "'Selector':'<<dev|7> <|not >in list.groups|value.level <==|!=> <3|true>|list.groups is empty>'"},
+    // No time is within five seconds of a limit.
+    {"claims",
+     "{'team':'<dev|Dev|audit|none>'<,'aud':'nomad'|,'aud':'other'|,'aud':['x','nomad']|<|,'aud':<'x'|['x']>>><,'iss':'"
+     "ci'|,'iss':'ci'|,'iss':'ci'|<|,'iss':'x'>>"
+     "<|,'org':{'level':<3|true|'3'|null>}><|,'groups':<['dev','ops']|'ops'|[7]|[]>>"
+     "<,'iat':-5,'exp':300|,'nbf':-5,'exp':45|<|,'iat':@offset><|,'nbf':@offset><|,'exp':@offset>|,'<iat|nbf|exp>':@"
+     "offset>}"},
+    {"offset", "<-|><5|45|100|185|300>"},
+
     {"task", "'Tasks':[{'Name':'work','Driver':'<raw_exec|exec>','Config':{'command':'/bin/true'}}]"},
     {"group",
      "'TaskGroups':[{'Name':'work','Count':<1|2|3>,@task<|,'Scaling':{'Min':1,'Max':3,'Enabled':@bool}><|||,'Volumes':{"
@@ -94,7 +129,7 @@ constexpr Template template_table[] = {
     {"variables", 1, "PUT /v1/var/$path {'Namespace':'$ns',@items}"},
     {"variables", 4, "DELETE @variable<|&cas=$index|&cas=0>"},
     {"variables", 6, "GET /v1/vars?@any_ns<|&prefix=<app|app/|n>><||&filter=Path+<!=|contains>+%22app%22>@pages"},
-    {"variables", 1, "PUT /v1/search?@any_ns {'Context':'vars','Prefix':'<|app/|app>'}"},
+    {"variables", 1, "PUT /v1/search<|/fuzzy>?@any_ns {'Context':'vars','Prefix':'<|app/|app>','Text':'<web|PP>'}"},
     {"variables", 1,
      "PUT <@variable "
      "<{}|{'Items':{'a':1}}|{'Items':[]}|{|{@items,'Lock':{'TTL':'15s'}}>|<@variable&cas=x|/v1/var/<nomad|nomad/"
@@ -121,8 +156,8 @@ constexpr Template template_table[] = {
      "PUT /v1/namespace<|/$new_ns> "
      "{'Name':'$new_ns',@about@meta<||,'Capabilities':{'<En|Dis>abledTaskDrivers':['exec']}>}"},
     {"namespaces", 2, "DELETE /v1/namespace/$new_ns"},
-    {"namespaces", 6, "GET /v1/namespace</$new_ns|/$ns|s?@by_name|s?@by_name>"},
-    {"namespaces", 1, "PUT /v1/search {'Context':'namespaces','Prefix':'<|prod>'}"},
+    {"namespaces", 6, "GET /v1/namespace</$new_ns|/$ns|s?@by_name|s?<@by_name|filter=@negated@meta_test>>"},
+    {"namespaces", 1, "PUT /v1/search<|/fuzzy> {'Context':'namespaces','Prefix':'<|prod>','Text':'<ro|EU>'}"},
     {"namespaces", 1,
      "<DELETE /v1/namespace/default|PUT /v1/namespace</prod {'Name':'test'}| {'Name':'<|a_b|@longest_name->'}| "
      "{'Name':'prod',<@too_long|'Quota':'q'|'NodePoolConfiguration':{'Allowed':['a'],'Denied':['b']}>}>>",
@@ -132,15 +167,15 @@ constexpr Template template_table[] = {
      "PUT /v1/node/pool</$pool|s> "
      "{'Name':'$pool',@about@meta<|,'SchedulerConfiguration':{'SchedulerAlgorithm':'<spread|binpack>'}>}"},
     {"pools", 2, "DELETE /v1/node/pool/$pool"},
-    {"pools", 6, "GET /v1/node/pool</$pool|s?@by_name>"},
-    {"pools", 1, "PUT /v1/search {'Context':'node_pools','Prefix':'<|gpu>'}"},
+    {"pools", 6, "GET /v1/node/pool</$pool|s?<@by_name|filter=@negated@meta_test>>"},
+    {"pools", 1, "PUT /v1/search<|/fuzzy> {'Context':'node_pools','Prefix':'<|gpu>','Text':'<pu|E_>'}"},
     {"pools", 1,
      "<DELETE /v1/node/pool/<all|default>|PUT /v1/node/pool</gpu {'Name':'edge_1'}|s "
      "{'Name':'<|all|default|a.b|@longest_name->'}|s "
      "{'Name':'gpu',<@too_long|'NodeIdentityTTL':'1s'|'SchedulerConfiguration':{'SchedulerAlgorithm':'x'}>}>>",
      invalid},
 
-    {"policies", 8, "PUT /v1/acl/policy/$policy {'Name':'$policy',@about,'Rules':'@rules'}"},
+    {"policies", 8, "PUT /v1/acl/policy/$policy {'Name':'$policy',@about,'Rules':'<@rules|@hcl_rules>'}"},
     {"policies", 1, "DELETE /v1/acl/policy/$policy"},
     {"policies", 4, "GET /v1/acl/polic<y/$policy|ies?@by_name>"},
     {"policies", 1,
@@ -187,6 +222,13 @@ constexpr Template template_table[] = {
      "PUT /v1/acl/binding-rule "
      "{'AuthMethod':'$method','BindType':<'<|x|role|policy>'|'management',<'BindName':'x'|'Selector':'a "
      "=='|@too_long>>}",
+     invalid},
+
+    {"logins", 2, "@login_method"},
+    {"logins", 3, "<@login_rule|@login_rule|DELETE /v1/acl/binding-rule/$binding>"},
+    {"logins", 10, "PUT /v1/acl/login {'AuthMethodName':'ci','LoginToken':'@signed_claims'}"},
+    {"logins", 1,
+     "PUT /v1/acl/login {'AuthMethodName':<'ci'<|,'LoginToken':'<x|a.b.c>'>|'<|x>','LoginToken':'@signed_claims'>}",
      invalid},
 
     {"jobs", 14,
@@ -266,16 +308,18 @@ constexpr Template template_table[] = {
     {"permissions", 25, "$probe@in {}"},
 };
 
-constexpr std::string_view first_table[] = {
-    "PUT /v1/namespace {'Name':'prod'}",
-    "PUT /v1/namespace {'Name':'prod-eu'}",
-    "PUT /v1/acl/policy/dev {'Name':'dev','Rules':'@rules'}",
-    "PUT /v1/acl/policy/dev-ops {'Name':'dev-ops','Rules':'@rules'}",
-    "PUT /v1/acl/policy/audit {'Name':'audit','Rules':'@rules'}",
-    "PUT /v1/acl/role {@role_fields}",
-    "PUT /v1/acl/token {'Name':'$unique','Global':false,@client}",
-    "PUT /v1/acl/token {'Name':'$unique','Global':false,@client}",
-    "PUT /v1/acl/token {@token_fields}",
+constexpr Template first_table[] = {
+    {"", 1, "PUT /v1/namespace {'Name':'prod'}"},
+    {"", 1, "PUT /v1/namespace {'Name':'prod-eu'}"},
+    {"", 1, "PUT /v1/acl/policy/dev {'Name':'dev','Rules':'@rules'}"},
+    {"", 1, "PUT /v1/acl/policy/dev-ops {'Name':'dev-ops','Rules':'<@rules|@hcl_rules>'}"},
+    {"", 1, "PUT /v1/acl/policy/audit {'Name':'audit','Rules':'@rules'}"},
+    {"", 1, "PUT /v1/acl/role {@role_fields}"},
+    {"", 1, "PUT /v1/acl/token {'Name':'$unique','Global':false,@client}"},
+    {"", 1, "PUT /v1/acl/token {'Name':'$unique','Global':false,@client}"},
+    {"", 1, "PUT /v1/acl/token {@token_fields}"},
+    {"logins", 1, "@login_method"},
+    {"logins", 1, "@login_rule"},
 };
 
 constexpr std::string_view final_table[] = {
@@ -294,6 +338,12 @@ constexpr std::string_view final_table[] = {
     "/v1/volumes?type=host&namespace=*",
     "/v1/volumes?type=csi&namespace=*",
 };
+
+const Phrase* find_phrase(std::string_view name) {
+  for (const auto table : {std::span<const Phrase>(phrases), operator_phrases()})
+    if (const auto found = std::ranges::find(table, name, &Phrase::name); found != table.end()) return &*found;
+  return nullptr;
+}
 
 // Removes the alternatives and their closing '>' from the start of `text`.
 std::vector<std::string_view> take_alternatives(std::string_view& text) {
@@ -316,7 +366,7 @@ std::vector<std::string_view> take_alternatives(std::string_view& text) {
 }  // namespace
 
 std::span<const Template> templates() { return template_table; }
-std::span<const std::string_view> first_requests() { return first_table; }
+std::span<const Template> first_requests() { return first_table; }
 std::span<const std::string_view> final_reads() { return final_table; }
 
 std::string expand(std::string_view text, io_sim::Stream& chance, Bindings& bindings,
@@ -333,8 +383,8 @@ std::string expand(std::string_view text, io_sim::Stream& chance, Bindings& bind
       const std::string name(text.substr(0, text.find_first_not_of("abcdefghijklmnopqrstuvwxyz_")));
       text.remove_prefix(name.size());
       if (first == '@' || !bindings.contains(name)) {
-        const auto* const phrase = std::ranges::find(phrases, name, &Phrase::name);
-        bindings[name] = phrase != std::end(phrases) ? expand(phrase->text, chance, bindings, learned) : learned(name);
+        const Phrase* const phrase = find_phrase(name);
+        bindings[name] = phrase != nullptr ? expand(phrase->text, chance, bindings, learned) : learned(name);
       }
       out += bindings[name];
     } else {

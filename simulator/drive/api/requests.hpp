@@ -16,6 +16,11 @@
 
 namespace simulator::api_users {
 
+struct Phrase {
+  std::string_view name;
+  std::string_view text;
+};
+
 struct Template {
   std::string_view feature;  // a run uses only some of the features
   std::size_t weight;
@@ -24,8 +29,10 @@ struct Template {
 };
 
 std::span<const Template> templates();
+std::span<const Template> operator_templates();
+std::span<const Phrase> operator_phrases();
 /// The requests that give a run its first namespaces, policies and tokens.
-std::span<const std::string_view> first_requests();
+std::span<const Template> first_requests();
 /// Reads of everything that the templates can write, except for single variables and jobs.
 std::span<const std::string_view> final_reads();
 

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/drive/api/documents.hpp"
 #include "simulator/drive/api/features.hpp"
 #include "simulator/drive/generated/dice.hpp"
 #include "simulator/rules/api/values.hpp"
@@ -20,9 +21,14 @@ constexpr core::Duration retry_pause = 250ms;
 constexpr Template preparations[] = {
     {"", 1, "PUT /v1/acl/bootstrap {'BootstrapSecret':'$root'}"},
     {"", 1, "GET /.well-known/jwks.json"},
-    {"csi-volumes", 1,
+    {"operations", 1, "PUT /v1/namespace {'Name':'prod'}"},
+    {"operations", 1,
+     "PUT /v1/acl/policy/viewer {'Name':'viewer','Rules':'namespace `prod` { policy = `read` }\\nnode { policy = "
+     "`read` }'}"},
+    {"operations", 1, "PUT /v1/acl/token {'Type':'client','Policies':['viewer']}"},
+    {"csi-volumes operations", 1,
      "PUT /v1/jobs "
-     "{'Job':{'ID':'sim-api-csi','Type':'system','TaskGroups':[{'Name':'plugin','Tasks':[{'Name':'plugin','Driver':'"
+     "{'Job':{'ID':'sim-api-csi','Type':'system','TaskGroups':[{'Name':'plugin','Tasks':[{'Name':'work','Driver':'"
      "raw_exec','Config':{'command':'/usr/local/bin/"
      "storage-plugin'},'CSIPluginConfig':{'ID':'sim-api','Type':'monolith'}}]}]}}"},
 };
@@ -34,15 +40,11 @@ struct Lesson {
 };
 
 constexpr Lesson lessons[] = {
-    {"token", "/v1/acl/token", "AccessorID"},
-    {"secret", "/v1/acl/token", "SecretID"},
-    {"one_time", "/v1/acl/token", "OneTimeToken.OneTimeSecretID"},
-    {"role", "/v1/acl/role", "ID"},
-    {"binding", "/v1/acl/binding-rule", "ID"},
-    {"lock", "/v1/var/", "Lock.ID"},
-    {"key", "/v1/operator/keyring", "Key.KeyID"},
-    {"child", "/v1/job/", "DispatchedJobID"},
-    {"volume", "/v1/volume/host", "Volume.ID"},
+    {"token", "/v1/acl/token", "AccessorID"}, {"secret", "/v1/acl/token", "SecretID"},
+    {"secret", "/v1/acl/login", "SecretID"},  {"one_time", "/v1/acl/token", "OneTimeToken.OneTimeSecretID"},
+    {"role", "/v1/acl/role", "ID"},           {"binding", "/v1/acl/binding-rule", "ID"},
+    {"lock", "/v1/var/", "Lock.ID"},          {"key", "/v1/operator/keyring", "Key.KeyID"},
+    {"child", "/v1/job/", "DispatchedJobID"}, {"volume", "/v1/volume/host", "Volume.ID"},
 };
 
 std::string with_parameter(const std::string& target, const std::string& parameter) {
@@ -88,6 +90,7 @@ Users::Users(Transport transport, Plan plan, api_model::History history, io_sim:
 
 void Users::draw_features() {
   std::vector<std::string>& features = plan_.features;
+  if (history_.has_one_agent && setup_.chance(0.15)) return features.push_back("operations");
   // The model does not know what a restore does to the timers of locks, or to volumes on the client.
   const std::string_view excluded =
       history_.has_one_agent && setup_.chance(0.3) ? "locks host-volumes csi-volumes" : "snapshots";
@@ -99,6 +102,12 @@ void Users::draw_features() {
     if (setup_.chance(is_common ? 0.55 : 0.25)) features.emplace_back(one.feature);
   }
   if (features.empty()) features.emplace_back("variables");
+}
+
+bool Users::uses(std::string_view features) const {
+  return features.empty() || std::ranges::any_of(plan_.features, [&](const std::string& one) {
+           return api_model::has_word(features, one);
+         });
 }
 
 void Users::after(core::Duration time, std::function<void()> action) {
@@ -129,17 +138,20 @@ void Users::prepare(std::size_t stage) {
   bindings_.clear();
   if (stage < std::size(preparations)) {
     const Template& one = preparations[stage];
-    if (!one.feature.empty() && std::ranges::count(plan_.features, one.feature) == 0) return prepare(stage + 1);
+    if (!uses(one.feature)) return prepare(stage + 1);
     return send(draw_request(one.text, setup_), setup_, [this, stage](const Exchange& done) {
       const bool succeeded = done.status == 200 || done.response.contains("already done");
       history_.exchanges.clear();
       after(retry_pause, [this, stage, succeeded] { prepare(succeeded ? stage + 1 : stage); });
     });
   }
-  if (const std::size_t first = stage - std::size(preparations); first < first_requests().size())
-    return send(draw_request(first_requests()[first], setup_), setup_,
-                [this, stage](const Exchange&) { prepare(stage + 1); });
+  if (const std::size_t first = stage - std::size(preparations); first < first_requests().size()) {
+    const Template& one = first_requests()[first];
+    if (uses("operations") || !uses(one.feature)) return prepare(stage + 1);
+    return send(draw_request(one.text, setup_), setup_, [this, stage](const Exchange&) { prepare(stage + 1); });
+  }
   is_prepared_ = true;
+  if (uses("operations")) return begin_operations();
   for (std::size_t user = 1; user <= plan_.users; ++user) take_step(fmt::format("user-{}", user));
 }
 
@@ -217,6 +229,12 @@ Users::Exchange Users::draw_request(std::string_view text, io_sim::Stream& chanc
 std::string Users::draw_learned(std::string_view name, io_sim::Stream& chance) {
   if (name == "root") return history_.root_secret;
   if (name == "unique") return fmt::format("v{}", history_.exchanges.size());
+  if (name == "public_key") return trusted_public_key();
+  if (name == "hcl_rules") return policy_in_hcl(expand("@rules", chance, bindings_, nullptr));
+  if (name == "signed_claims") {
+    const std::string claims = expand("@claims", chance, bindings_, nullptr);
+    return signed_jwt(claims, transport_.world.clock_reading(0).wall, !chance.chance(0.1));
+  }
   if (name == "probe") {
     static const std::vector<std::string> probes = api_model::permission_probes();
     return with_parameter(probes[chance.below(probes.size())], "");

@@ -61,6 +61,16 @@ class Users {
             core::Duration timeout = std::chrono::seconds(25));
   void learn(const Exchange& exchange);
   void read_next_final();
+  /// Whether the run has one of these features, which are separated by spaces. True for "".
+  bool uses(std::string_view features) const;
+
+  // In operator.cpp.
+  enum class SurveyStage { first_index, lists, views, health, last_index, done };
+  void begin_operations();
+  void operate(std::string_view script, io_sim::Stream& chance);
+  void survey(io_sim::Stream& chance, const std::function<void()>& then, SurveyStage stage = SurveyStage::first_index);
+  std::vector<Exchange> survey_reads(SurveyStage stage, io_sim::Stream& chance);
+  void learn_list(const Exchange& list);
 
   Transport transport_;
   Plan plan_;

@@ -4,7 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "core/base/check.hpp"
 #include "simulator/rules/api/order.hpp"
+#include "simulator/rules/api/survey.hpp"
 
 namespace simulator::api_model {
 namespace {
@@ -44,7 +46,7 @@ bool changes_result(const Order& order, const Step& step, const Call& query) {
   const Attempt before(query, step.previous->rows, Attempt::Phase::check);
   if (before.subject.empty() || !step.key.starts_with(before.subject) || order.is_uncertain(before)) return false;
   const Attempt after(query, step.rows, Attempt::Phase::check);
-  if (before.expected.status == 403 || after.expected.status == 403) return false;
+  if (after.subject.empty() || before.expected.status == 403 || after.expected.status == 403) return false;
   return before.expected.status != after.expected.status ||
          !difference(before.expected.body, after.expected.body).empty();
 }
@@ -80,6 +82,8 @@ bool Exchange::is_unavailable() const {
   return status == 0 || says_any(*this, never_served) || says_any(*this, perhaps_served);
 }
 
+bool Exchange::has_unknown_outcome() const { return is_unavailable() && !says_any(*this, never_served); }
+
 std::string Exchange::header(const std::string& name) const {
   const auto found = headers.find(name);
   return found == headers.end() ? "" : found->second;
@@ -104,7 +108,7 @@ Role role_of(const Call& call) {
   if (exchange.method == "INTERNAL")
     return exchange.answered == Instant::never() ? Role::possible_write : Role::unindexed_write;
   if (exchange.is_unavailable())
-    return writes && !call.route->kind.empty() && !exchange.is_invalid && !says_any(exchange, never_served)
+    return writes && !call.route->kind.empty() && !exchange.is_invalid && exchange.has_unknown_outcome()
                ? Role::possible_write
                : Role::ignored;
   if (writes && !reports_no_change(call)) return effect == Route::Effect::write ? Role::write : Role::unindexed_write;
@@ -125,14 +129,19 @@ Finding finding_of(const Attempt& attempt) {
 }
 
 Judgement judge(const History& history) {
-  std::deque<Call> calls;
   for (const Exchange& exchange : history.exchanges) {
-    calls.emplace_back(history, exchange);
     const bool is_lost = exchange.status == 0 && exchange.answered != Instant::never();
     if (history.has_one_agent &&
         (is_lost || says_any(exchange, perhaps_served) || says_any(exchange, "No cluster leader")))
       return {Finding{exchange.target.contains("wait=") ? "WATCH" : "READS",
                       exchange.text() + ": a healthy agent must serve this"}};
+  }
+  if (std::ranges::count(history.exchanges, std::string(surveyor_user), &Exchange::user) > 0)
+    return {judge_surveys(history)};
+  std::deque<Call> calls;
+  for (const Exchange& exchange : history.exchanges) {
+    calls.emplace_back(history, exchange);
+    core::check(calls.back().route != nullptr, "the model has a route for each generated request");
   }
   const std::deque<Exchange> expiries = lock_expiries(calls);
   for (const Exchange& expiry : expiries) calls.emplace_back(history, expiry);

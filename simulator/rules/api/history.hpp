@@ -51,6 +51,8 @@ struct Exchange {
 
   /// Whether the response says only that the cluster could not serve the request.
   bool is_unavailable() const;
+  /// Whether such a request may still take effect.
+  bool has_unknown_outcome() const;
   std::string header(const std::string& name) const;
   /// One line for people.
   std::string text() const;

@@ -243,8 +243,10 @@ Expected read_submission(Attempt& attempt) {
   if (!JobEdit::is_kept(version) || at(*version, "_source").is_null()) return {404};
   // A stop stores no source, and the version that had it may have been dropped.
   if (attempt.call.exchange.status == 404 &&
-      !std::ranges::all_of(edit.versions, [](const json::value& one) { return JobEdit::is_kept(&one); }))
+      !std::ranges::all_of(edit.versions, [](const json::value& one) { return JobEdit::is_kept(&one); })) {
+    attempt.subject.clear();  // the model cannot tell when the result changed
     return {404};
+  }
   return {200, at(*version, "_source")};
 }
 

@@ -1,26 +1,15 @@
 // The model's lists and searches: visibility, prefixes, filters, order and pages.
 #include <algorithm>
+#include <set>
+#include <tuple>
 
 #include <fmt/format.h>
 
+#include "simulator/rules/api/filter.hpp"
 #include "simulator/rules/api/model.hpp"
 
 namespace simulator::api_model {
 namespace {
-
-// Evaluates `[not] FIELD OPERATOR %22VALUE%22`, or two of those joined by `and` or `or`.
-bool passes_filter(std::span<const std::string_view> words, const json::value& row) {
-  if (words.empty()) return true;
-  const bool is_negated = words[0] == "not";
-  if (is_negated) words = words.subspan(1);
-  const std::string field = text_at(row, words[0]);
-  const std::string_view value = words[2].substr(3, words[2].size() - 6);
-  const bool compared = words[1].ends_with('=') ? (field == value) == (words[1] == "==") : field.contains(value);
-  const bool first = compared != is_negated;
-  if (words.size() == 3) return first;
-  const bool second = passes_filter(words.subspan(4), row);
-  return words[3] == "and" ? first && second : first || second;
-}
 
 std::vector<Row> visible_rows(Attempt& attempt, const Kind& kind, std::string_view permission,
                               std::string_view prefix) {
@@ -78,7 +67,7 @@ Expected list_objects(Attempt& attempt) {
   const std::string filter = call.parameter("filter");
   std::vector<Row> rows = visible_rows(attempt, kind, kind.listed_with, call.parameter("prefix"));
   std::erase_if(rows, [&](const Row& row) {
-    return !passes_filter(split(filter, '+'), *row) || (call.query.contains("global") && at(*row, "Global") != true);
+    return !passes_filter(filter, *row) || (call.query.contains("global") && at(*row, "Global") != true);
   });
   // The bootstrap token's ID is unknown too, but that token is known to be the first.
   const auto is_unplaced = [&](const Row& row) {
@@ -125,6 +114,35 @@ Expected search_objects(Attempt& attempt) {
   ids.resize(std::min(ids.size(), max_matches));
   out["Matches"].emplace_object()[context.name] = std::move(ids);
   return {200, std::move(out)};
+}
+
+// Earlier matches come first, then shorter names.
+Expected fuzzy_matches(const Call& call, const std::map<std::string, std::vector<Named>>& by_context) {
+  constexpr std::size_t max_matches = 100;
+  const std::string text = lower_case(text_at(call.body, "Text"));
+  json::object matches;
+  for (const auto& [context, candidates] : by_context) {
+    std::set<std::tuple<std::size_t, std::size_t, std::string, std::vector<std::string>>> ranked;
+    for (const Named& one : candidates)
+      if (one.name.contains(text)) ranked.emplace(one.name.find(text), one.name.size(), one.name, one.scope);
+    json::array& found = matches[context].emplace_array();
+    for (const auto& [position, length, name, scope] : ranked)
+      if (found.size() < max_matches)
+        found.push_back(json::object{{"ID", name}, {"Scope", json::array(scope.begin(), scope.end())}});
+  }
+  return {200, json::object{{"Matches", matches}, {"KnownLeader", any_value}}};
+}
+
+Expected search_names(Attempt& attempt) {
+  const std::string context = text_at(attempt.call.body, "Context");
+  const Kind& kind = kind_named(context == "vars" ? "variable" : context == "namespaces" ? "namespace" : "pool");
+  std::vector<Named> names;
+  for (const Row& row : visible_rows(attempt, kind, kind.listed_with, "")) {
+    Named& one = names.emplace_back(Named{text_at(*row, kind.id_field), {}});
+    if (kind.has_namespace) one.scope.push_back(text_at(*row, "Namespace"));
+    if (kind.name != "namespace") one.scope.push_back(one.name);
+  }
+  return fuzzy_matches(attempt.call, {{context, names}});
 }
 
 }  // namespace simulator::api_model

@@ -1,6 +1,7 @@
 #include "simulator/rules/api/model.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include <fmt/format.h>
 
@@ -18,6 +19,19 @@ std::optional<std::string_view> id_in(std::string_view pattern, std::string_view
   return request.substr(star, request.size() - pattern.size() + 1);
 }
 
+std::string url_decoded(std::string_view text) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    int code = text[i] == '+' ? ' ' : static_cast<unsigned char>(text[i]);
+    if (code == '%' && i + 2 < text.size()) {
+      std::from_chars(text.data() + i + 1, text.data() + i + 3, code, 16);
+      i += 2;
+    }
+    out += static_cast<char>(code);
+  }
+  return out;
+}
+
 }  // namespace
 
 Call::Call(const History& all, const Exchange& one)
@@ -28,21 +42,21 @@ Call::Call(const History& all, const Exchange& one)
       index(number_in(one.header("X-Nomad-Index"))) {
   const auto parts = split(one.target, '?');
   for (const std::string_view pair : split(parts.size() > 1 ? parts[1] : "", '&'))
-    query.emplace(pair.substr(0, pair.find('=')), pair.contains('=') ? pair.substr(pair.find('=') + 1) : "");
+    query.emplace(pair.substr(0, pair.find('=')),
+                  pair.contains('=') ? url_decoded(pair.substr(pair.find('=') + 1)) : "");
   for (const std::string& named :
        {parameter("namespace"), text_at(body, "Namespace"), text_at(body, "Job.Namespace"), std::string("default")})
     if (namespace_.empty()) namespace_ = named;
-  std::string request = fmt::format("{} {}", one.method, parts[0]);
-  if (query.contains("type")) request += "?type=" + parameter("type");
+  request = fmt::format("{} {}", one.method, parts[0]);
+  if (has_word("csi host", parameter("type"))) request += "?type=" + parameter("type");
   for (const auto table : {variable_routes(), object_routes(), job_routes(), probe_routes()})
-    for (const Route& row : table) {
-      if (route != nullptr && row.pattern.size() <= route->pattern.size()) continue;  // the longest pattern wins
-      if (const auto found = id_in(row.pattern, request)) {
-        route = &row;
-        id = *found;
-      }
-    }
-  core::check(route != nullptr, "the model has a route for each generated request");
+    route = entry_for(table, *this, route);
+}
+
+bool Call::match(std::string_view pattern) {
+  const auto found = id_in(pattern, request);
+  if (found) id = *found;
+  return found.has_value();
 }
 
 std::string Call::parameter(std::string_view name) const {
@@ -61,7 +75,7 @@ Expected Attempt::serve() {
   return call.route->handler(*this);
 }
 
-std::string Attempt::mismatch() const {
+std::string mismatch_of(const Expected& expected, const Call& call) {
   const int status = call.exchange.status;
   if (expected.status == Expected::not_denied) return status == 403 ? "the token allows this" : "";
   if (expected.status == Expected::any_refusal) return status >= 400 && status != 403 ? "" : "expected a refusal";

@@ -63,8 +63,9 @@ struct Call {
 
   const History& history;
   const Exchange& exchange;
-  const Route* route = nullptr;
-  std::string id;  // what '*' matched
+  const Route* route = nullptr;  // null if the reference model has none
+  std::string request;           // the method and the path
+  std::string id;                // what '*' matched
   std::string namespace_;
   std::multimap<std::string, std::string, std::less<>> query;
   json::value body;
@@ -72,9 +73,22 @@ struct Call {
   std::uint64_t index = 0;  // 0: unknown
 
   std::string parameter(std::string_view name) const;
+  /// Sets `id` if the request matches a route's pattern.
+  bool match(std::string_view pattern);
   bool is_restore() const { return route->pattern == "PUT /v1/operator/snapshot"; }
   bool succeeded() const { return exchange.status == 200 || exchange.status == 204; }
 };
+
+/// Returns the row with the longest pattern that matches the call, or null, and sets the call's ID.
+template <class Entry>
+const Entry* entry_for(std::span<const Entry> table, Call& call, const Entry* out = nullptr) {
+  for (const Entry& entry : table)
+    if ((out == nullptr || entry.pattern.size() > out->pattern.size()) && call.match(entry.pattern)) out = &entry;
+  return out;
+}
+
+/// How the real response differs from the expected one, or "".
+std::string mismatch_of(const Expected& expected, const Call& call);
 
 /// The model's result for one call in one state.
 ///
@@ -89,8 +103,7 @@ class Attempt {
   };
 
   Attempt(const Call& of, const Rows& rows, Phase phase);
-  /// How the real response differs from the expected one, or "".
-  std::string mismatch() const;
+  std::string mismatch() const { return mismatch_of(expected, call); }
 
   const Call& call;
   Expected expected;
@@ -144,6 +157,7 @@ const Kind& kind_named(std::string_view name);
 Expected read_object(Attempt& attempt);
 Expected list_objects(Attempt& attempt);
 Expected search_objects(Attempt& attempt);
+Expected search_names(Attempt& attempt);
 Expected delete_object(Attempt& attempt);
 /// Stores `row` with its indexes, and returns it.
 json::value store_object(Attempt& attempt, json::value row);
@@ -153,6 +167,14 @@ std::span<const Route> variable_routes();
 std::span<const Route> job_routes();
 std::span<const Route> probe_routes();
 Expected open_stream(Attempt& attempt);
+Expected log_in(Attempt& attempt);
+
+/// What a fuzzy search can find.
+struct Named {
+  std::string name;
+  std::vector<std::string> scope;
+};
+Expected fuzzy_matches(const Call& call, const std::map<std::string, std::vector<Named>>& by_context);
 
 /// The writes that servers make by themselves, as exchanges with the method INTERNAL. Each may happen after `sent`, and
 /// must have happened at `answered`.

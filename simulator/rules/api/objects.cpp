@@ -66,7 +66,7 @@ constexpr Kind kind_table[] = {
     {.name = "one-time", .id_field = "OneTimeSecretID"},
     {.name = "method",
      .id_field = "Name",
-     .not_in_lists = "Config TokenLocality MaxTokenTTL",
+     .not_in_lists = "Config TokenLocality MaxTokenTTL TokenNameFormat",
      .topic = "ACLAuthMethod"},
     {.name = "binding",
      .id_field = "ID",
@@ -114,7 +114,10 @@ Expected delete_namespace(Attempt& attempt) {
 
 Expected write_policy(Attempt& attempt) {
   json::value policy = attempt.call.body;
-  policy.as_object()["_rules"] = parsed(text_at(attempt.call.body, "Rules"));
+  const std::string rules = text_at(policy, "Rules");
+  // A policy in HCL starts with a comment that has the same rules in JSON.
+  policy.as_object()["_rules"] =
+      parsed(rules.starts_with('#') ? split(rules, '\n')[0].substr(1) : std::string_view(rules));
   store_object(attempt, std::move(policy));
   return {};
 }
@@ -327,6 +330,8 @@ constexpr Route object_table[] = {
     {"GET /v1/volume/csi/*", "csi-volume", "namespace:csi-read-volume", read_object},
     {"PUT /v1/volume/csi/*", "csi-volume", "namespace:csi-write-volume plugin:read", write_volume, unindexed_write},
     {"DELETE /v1/volume/csi/*", "csi-volume", "namespace:csi-write-volume", delete_object, write},
+    {"PUT /v1/acl/login", "token", "none", log_in, write},
+    {"PUT /v1/search/fuzzy", "", "token", search_names},
     {"PUT /v1/search", "", "token", search_objects},
     {"GET /v1/event/stream", "", "token", open_stream, local_read},
 };

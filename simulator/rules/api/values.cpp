@@ -61,6 +61,29 @@ const json::array& items_at(const json::value& value, std::string_view path) {
   return items != nullptr ? *items : none;
 }
 
+json::object only(const json::value& value, std::string_view names) {
+  json::object out;
+  for (const std::string_view name : split(names, ' ')) out[name] = at(value, name);
+  return out;
+}
+
+json::array ordered_like(const json::value& found, json::array patterns) {
+  json::value* next = patterns.begin();
+  for (const json::value& item : items_at(found, "")) {
+    json::value* const match =
+        std::find_if(next, patterns.end(), [&](const json::value& one) { return difference(one, item).empty(); });
+    if (match != patterns.end()) std::rotate(next, match, match + 1);
+    if (next != patterns.end()) ++next;
+  }
+  return patterns;
+}
+
+std::string lower_case(std::string text) {
+  for (char& c : text)
+    if (c >= 'A' && c <= 'Z') c += 'a' - 'A';
+  return text;
+}
+
 std::uint64_t number_in(std::string_view text) {
   std::uint64_t out = 0;
   std::from_chars(text.data(), text.data() + text.size(), out);

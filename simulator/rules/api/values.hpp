@@ -23,6 +23,12 @@ std::string text_at(const json::value& value, std::string_view path);
 std::uint64_t number_at(const json::value& value, std::string_view path);
 const json::array& items_at(const json::value& value, std::string_view path);
 
+/// The named members of an object. Spaces separate the names.
+json::object only(const json::value& value, std::string_view names);
+/// Puts patterns in the order of the items that they match, for a list whose order is not promised.
+json::array ordered_like(const json::value& found, json::array patterns);
+
+std::string lower_case(std::string text);
 std::uint64_t number_in(std::string_view text);
 std::vector<std::string_view> split(std::string_view text, char separator);
 bool has_word(std::string_view words, std::string_view word);
