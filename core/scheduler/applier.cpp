@@ -49,8 +49,10 @@ std::string check_volumes(const state::State& state, const model::Node& node, co
       const auto volume = state.host_volume_on(node.id, name);
       if (volume == nullptr || volume->state != model::HostVolumeState::ready) return "host volume is not ready";
     }
+    // A plan also lists failed allocations, to give them a follow-up evaluation.
     for (const model::Allocation* other : proposed)
-      if (other != placement && model::writers_conflict(node, uses, model::volume_uses(*other, "host", part.job)))
+      if (other != placement && !other->client_terminal() &&
+          model::writers_conflict(node, uses, model::volume_uses(*other, "host", part.job)))
         return "conflicting claims for host volume with single-writer";
   }
   return {};

@@ -67,6 +67,17 @@ TEST(HostVolumes, AreCheckedAgainByTheApplier) {
   }
 }
 
+TEST(HostVolumes, AreNotHeldByAFailedAllocationInThePlan) {
+  World world;
+  add_node_with_volume(world, "a");
+  world.run(job_with_volume("db", 1, {.access_mode = alone}));
+  const std::string id = world.live("db").at(0)->id;
+  world.report(id, model::ClientStatus::failed);
+  auto plan = world.plan(world.submit(job_with_volume("next", 1, {.access_mode = alone}))).plan;
+  plan.placements.push_back(*world.state.alloc(id));
+  EXPECT_EQ(scheduler::evaluate_plan(world.state, plan).placements.size(), 2u);
+}
+
 TEST(HostVolumes, AreNumberedByAllocation) {
   World world;
   add_node_with_volume(world, "0", "data[0]");
