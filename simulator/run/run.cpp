@@ -314,6 +314,8 @@ class Run {
     while ((!unwell.empty() || director_->awaits_command() || awaits_clients()) && world_.now() < end) {
       if (!play_until(world_.now() + ending_interval, result)) return;
       unwell = not_yet_well(written);
+      const bool is_late = !generated_.empty() && world_.now() >= patience - scenario_.settle / 2;
+      if (is_late && !keep_lasting(unwell, written, result)) return;
     }
     stopped_ = end < rested || (end < patience && !unwell.empty());
     if (stopped_) return;
@@ -327,6 +329,21 @@ class Run {
     if (api_users_)
       if (auto violation = api_users_->judge()) result.violations.push_back(std::move(*violation));
     judge_placements(result);
+  }
+
+  // A generated job may fail and be replaced for ever, so that some work is pending at every moment. If nothing else
+  // was found, this waits for the time that pending work may take, and keeps only what is still there. Returns false
+  // if the run is over.
+  bool keep_lasting(std::vector<checkers::Violation>& found, const std::vector<bool>& written, RunResult& result) {
+    const auto cleanups = std::ranges::count_if(
+        found, [](const checkers::Violation& one) { return one.invariant == "LEFTOVER" || one.invariant == "ORPHAN"; });
+    if (found.empty() || std::ssize(found) > cleanups + std::ssize(pending_work())) return true;
+    if (!play_until(world_.now() + scenario_.workload->within, result)) return false;
+    const std::vector<checkers::Violation> later = not_yet_well(written);
+    std::erase_if(found, [&](const checkers::Violation& one) {
+      return std::ranges::count(later, one.what, &checkers::Violation::what) == 0;
+    });
+    return true;
   }
 
   std::vector<checkers::Violation> pending_work() {

@@ -225,7 +225,8 @@ class Ending {
         const auto alloc = now.alloc(key.alloc_id);
         if (!alloc || alloc->terminal() || alloc->node_id != client->node().id)
           say("ORPHAN", fmt::format("{} is running on {}, but its allocation {}", key.task, cluster_.name(node),
-                                    alloc ? "has ended: " + alloc->name : "does not exist"));
+                                    alloc ? fmt::format("has ended: {} ({})", alloc->name, alloc->id.substr(0, 8))
+                                          : "does not exist"));
       }
       now.allocs_of_node(client->node().id, [&](const Alloc& alloc) {
         if (alloc->terminal() || alloc->client_status != model::ClientStatus::running) return true;
