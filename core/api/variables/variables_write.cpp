@@ -148,7 +148,7 @@ Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange 
       may_use_variable(call, "read", wanted.namespace_, wanted.path))
     items = keyring::open_items(call.state(), *before).value_or(keyring::Items{});
   if (change == VariableChange::release_lock) items.clear();
-  const auto answer = [next, items, before, pretty = call.query.pretty(), time = call.now.wall](
+  const auto answer = [next, items, before, change, pretty = call.query.pretty(), time = call.now.wall](
                           std::uint64_t index, const state::Applied& applied, const state::State& state) {
     if (!applied.error.empty()) return refused_change(applied);
     const auto now = state.row<Variables>(Variables::key(next));
@@ -158,6 +158,11 @@ Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange 
     const auto& origin = now != nullptr && now->create_index <= index ? now : before;
     written.create_index = origin != nullptr ? origin->create_index : index;
     written.create_time = origin != nullptr ? origin->create_time : time;
+    // A write by the lock's holder names only its ID, and keeps the stored lock.
+    if (change != VariableChange::acquire_lock) written.lock = {};
+    if (change == VariableChange::set || change == VariableChange::cas)
+      for (const auto& stored : {now, before})
+        if (stored != nullptr && stored->lock.id == next.lock.id) written.lock = stored->lock;
     written.modify_index = index;
     written.modify_time = time;
     // Use the stored variable only if no later write has changed it.

@@ -76,6 +76,16 @@ TEST_F(VariablesApi, WritesOfOneBatchReportTheSameCreateIndex) {
   }
 }
 
+TEST_F(VariablesApi, WritesOfOneBatchReportTheStoredLock) {
+  ask("PUT", "/v1/var/a?lock-acquire", R"({"Lock": {"ID": "mine", "TTL": "14s"}, "Items": {"k": "1"}})");
+  const Request request{"PUT", "/v1/var/a", {}, R"({"Lock": {"ID": "mine"}, "Items": {"k": "2"}})"};
+  const Outcome outcome = route(view, request, now, now.instant, false, rng);
+  const auto& write = core::base::get<Write>(outcome);
+  const std::uint64_t first = view.held.log_index() + 1;
+  for (const std::uint64_t index : {first, first + 1}) ASSERT_EQ(view.held.apply(index, write.command).error, "");
+  EXPECT_EQ(json::parse(write.answer(first, {}, view.held).body).at("Lock").at("TTL"), "14s");
+}
+
 TEST_F(VariablesApi, AConflictTellsWhatIsThere) {
   const json::value there = json::parse(ask("PUT", "/v1/var/a?cas=0", R"({"Items": {"k": "1"}})").body);
   const Answer conflict = ask("PUT", "/v1/var/a?cas=0", R"({"Items": {"k": "2"}})");
