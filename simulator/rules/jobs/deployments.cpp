@@ -117,11 +117,15 @@ class Deployments final : public Promise {
       });
     };
     if (after.status == Status::successful && !was(may_succeed)) return "succeeds before its allocations are healthy";
-    const bool was_healthy =
-        std::ranges::any_of(after.task_groups, [](const auto& group) { return group.second.healthy_allocs > 0; });
-    if (after.status == Status::successful && !was_healthy)
+    const auto has_healthy = [](const model::Deployment& one) {
+      return std::ranges::any_of(one.task_groups, [](const auto& group) { return group.second.healthy_allocs > 0; });
+    };
+    const auto is_untested = [&](const State& state, const model::Deployment& then) {
+      return !has_healthy(then) && has_lost_its_nodes(state, then);
+    };
+    if (after.status == Status::successful && !has_healthy(after))
       return "succeeds although none of its allocations was healthy";
-    if (after.status == Status::cancelled && !was(is_superseded) && (was_healthy || !was(has_lost_its_nodes)))
+    if (after.status == Status::cancelled && !was(is_superseded) && !was(is_untested))
       return "is cancelled although its job has not changed";
     if (after.status != Status::failed) return std::nullopt;
     const auto has_cause = [&](const State& state, const model::Deployment& then) {

@@ -96,7 +96,10 @@ class Updates final : public Promise {
       const bool is_healthy = alloc->client_status == model::ClientStatus::running &&
                               health_of(*alloc).value_or(alloc->deployment_id.empty());
       stopped += is_stopped ? 1 : 0;
-      healthy_stopped += is_stopped && is_healthy ? 1 : 0;
+      // A canary of a system job replaces an allocation. It does not wait for allocations on nodes that had none.
+      const Alloc next = is_stopped ? change.after.alloc(later->next_allocation) : nullptr;
+      const bool is_for_canary = is_per_node(*group.job) && next != nullptr && is_canary(*next);
+      healthy_stopped += is_stopped && is_healthy && !is_for_canary ? 1 : 0;
       not_healthy += is_healthy ? 0 : 1;
     }
     const std::int32_t limit = group.spec->update->max_parallel;
