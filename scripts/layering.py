@@ -99,7 +99,7 @@ FOR_THE_SIMULATOR = ["core", "io-sim", "agent/config", "agent/cli"]
 FOR_RULES = ["core/crypto", "core/describe", "core/gossip/gossip.hpp", "core/keyring", "core/model", "core/raft/raft.hpp",
              "core/server/consensus/entries.hpp", "core/server/consensus/pure_results.hpp", "core/state", "core/storage",
              "core/template", "core/world", "io-sim"]
-ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": [],
+ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": ["core/crypto"],
             "simulator/rules/jobs": ["core/describe", "core/model", "core/state", "core/world"]}
 OURS = re.compile(r'^\s*#include "((?:core|io-real|io-sim|simulator|agent|tests)/[^"]+)"')
 

@@ -82,6 +82,8 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"leave-without-heir", "the agent of server-1 exits with code 0: left"},
         Found{"drained-during-canary", "job gen-2: cannot place 1 allocation"},
         Found{"promoted-after-fallback", "deployment of version 1 failed (Failed due to progress deadline)"},
+        Found{"healthy-while-cancelled", "Cancelled because no node can run the job"},
+        Found{"canary-beside-new-node", "started, with 1 canary"},
         Found{"handle-not-kept", "client-2 starts again"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
