@@ -11,7 +11,7 @@ cluster:
       config: {plugin: {nomad-driver-podman: {config: {socket_path: "unix:///run/podman/podman.sock"}}}}
 tasks:
   fragile/work: {runs: 3m}
-  pinned/work: {runs: 1m}
+  pinned/work: {runs: 2m}
 workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 25s, run: jobs/fragile-batch.nomad}
