@@ -108,7 +108,13 @@ void Promises::applied(WallTime now, const state::Command& command, const state:
   for (const state::Touched& row : result.touched) note_edits(change, row);
   ask_all(Hook::changed, [&](Rule& rule) { return rule.changed(change); });
   past_.take(change);
-  earlier_.push_back({std::exchange(state_, std::move(state)), now});
+  // The state before a node joins matters only for decisions about jobs. A large cluster starts with thousands of
+  // these.
+  const bool is_startup =
+      change.nodes.size() == 1 && state.table_index(state::Table::jobs) == 0 &&
+      (change.nodes[0].before == nullptr || change.nodes[0].before->status == model::NodeStatus::initializing);
+  if (!is_startup) earlier_.push_back({std::move(state_), now});
+  state_ = std::move(state);
 }
 
 void Promises::restart(WallTime now, State restored) {
