@@ -102,7 +102,10 @@ class Disconnects final : public Promise {
     const auto wait = lost_after(group);
     if (!wait || is_per_node(*before.job)) return std::nullopt;
     if (after.client_status == model::ClientStatus::lost) {
-      const auto since = past_.silent_since(before.node_id);
+      auto since = past_.silent_since(before.node_id);
+      // A late heartbeat makes the node ready for a moment, but the allocation stays unknown without a report.
+      if (since && before.client_status == model::ClientStatus::unknown && !before.alloc_states.empty())
+        since = std::min(*since, before.alloc_states.back().time);
       const auto may_be_lost = [&](const State& state) {
         const Alloc then = undisturbed(state, before.id);
         const auto node = state.node(before.node_id);
