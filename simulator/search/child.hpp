@@ -24,15 +24,18 @@ class Child {
   ~Child();
 
   bool is_this_process() const { return pid_ == 0; }
+  /// Set when the parent wants the child to finish with what it has.
+  const std::atomic<bool>* stop_flag() const { return stop_; }
   [[noreturn]] void exit_with(std::string_view output) const;
-  /// Returns the child's output, or how it ended without one. Kills the child as soon as `give_up` is set.
+  /// Returns the child's output, or how it ended without one. Passes `give_up` on to stop_flag().
   std::expected<std::string, std::string> wait(const std::atomic<bool>* give_up = nullptr) const;
 
  private:
-  Child(pid_t pid, int output) : pid_(pid), output_(output) {}
+  Child() = default;
 
-  pid_t pid_;
-  int output_;  // a file in memory; a pipe would be kept open by children of other threads
+  pid_t pid_ = -1;
+  std::atomic<bool>* stop_ = nullptr;  // in shared memory
+  int output_ = -1;                    // a file in memory; a pipe would be kept open by children of other threads
 };
 
 }  // namespace simulator::search

@@ -41,11 +41,12 @@ class RareState {
 // Forks the futures of a run one after the other, and collects their results.
 class Futures {
  public:
-  Futures(const RunOptions& options, std::uint64_t count) : lineage_(lineage_of(options)), count_(count) {}
+  Futures(const RunOptions& options, const Branching& branching)
+      : lineage_(lineage_of(options)), branching_(branching) {}
 
   // In each child, returns the future that it has to play. In the parent, returns nothing once they have all ended.
   std::optional<Future> fork(Future future, io_sim::TrueTime now) {
-    for (future.number = 1; future.number <= count_; ++future.number) {
+    for (future.number = 1; future.number <= branching_.futures; ++future.number) {
       auto child = Child::fork();
       if (child && child->is_this_process()) {
         self_.emplace(std::move(*child));
@@ -55,7 +56,8 @@ class Futures {
       }
       results_.push_back(child ? result_of(*child, future, now)
                                : RunResult{.verdict = Verdict::scenario_wrong, .error = child.error()});
-      if (results_.back().verdict != Verdict::held) break;
+      const Verdict verdict = results_.back().verdict;
+      if (verdict != Verdict::held && (verdict != Verdict::fell || !branching_.keep_going)) break;
     }
     return std::nullopt;
   }
@@ -64,7 +66,7 @@ class Futures {
   // Call with what run_once() returned. A future reports only its own times, so that a campaign's speed is true.
   void exit_if_child(RunResult result) const {
     if (!self_) return;
-    result.virtual_time -= branched_at_;
+    if (result.verdict == Verdict::held) result.virtual_time -= branched_at_;
     result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - forked_at_).count();
     self_->exit_with(encoded(std::move(result)));
   }
@@ -86,7 +88,7 @@ class Futures {
   }
 
   io_sim::Lineage lineage_;
-  std::uint64_t count_;
+  Branching branching_;
   std::optional<Child> self_;  // this and the next two are set in a child
   core::Duration branched_at_{};
   std::chrono::steady_clock::time_point forked_at_;
@@ -94,7 +96,7 @@ class Futures {
 };
 
 std::vector<RunResult> branch_at_time(const Scenario& scenario, RunOptions options, const Branching& branching) {
-  Futures futures(options, branching.futures);
+  Futures futures(options, branching);
   options.branch = [&](const io_sim::World& world, const coverage::Coverage&) -> std::optional<Future> {
     if (futures.are_played() || world.now() - io_sim::TrueTime{} < branching.at) return std::nullopt;
     return futures.fork({.event = world.events()}, world.now());
@@ -118,16 +120,15 @@ std::vector<RunResult> run_with_futures(const Scenario& scenario, RunOptions opt
   if (run.verdict != Verdict::held || !rare.event()) return {std::move(run)};
 
   // The rarest state is known only at the end, so the run is repeated up to there, once for all futures.
-  Futures futures(options, branching.futures);
-  std::atomic<bool> is_done = false;
-  options.give_up = &is_done;
+  Futures futures(options, branching);
+  const std::atomic<bool> is_done = true;
   options.branch = [&](const io_sim::World& world, const coverage::Coverage&) -> std::optional<Future> {
     if (world.events() != rare.event()) return std::nullopt;
     Future future{.event = world.events()};
     if (scenario.timeline.empty() && scenario.expect.empty())
       future.until = std::chrono::ceil<std::chrono::seconds>(world.now() - io_sim::TrueTime{} + future_length);
     const auto own = futures.fork(future, world.now());
-    is_done = !own;
+    if (!own) options.give_up = &is_done;  // the parent has no use for the rest of the run
     return own;
   };
   futures.exit_if_child(run_once(scenario, options));

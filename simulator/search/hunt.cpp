@@ -89,10 +89,11 @@ class Hunt {
   }
 
   // The child has a single thread, so it can fork in the middle of a run.
-  std::vector<RunResult> branch_in_child(const Round& round, const RunOptions& options) {
+  std::vector<RunResult> branch_in_child(const Round& round, RunOptions options) {
     std::unique_lock forking(forking_);
     const auto child = Child::fork();
     if (!child) return {{.verdict = Verdict::scenario_wrong, .error = child.error()}};
+    options.give_up = child->stop_flag();
     if (child->is_this_process())
       child->exit_with(
           encoded(run_with_futures(scenarios_[round.scenario], options, options_.branching, round.runs_with_point)));

@@ -77,6 +77,20 @@ TEST(Futures, ACampaignDoesNotDependOnItsThreads) {
   EXPECT_EQ(tally(3).totals, alone.totals);
 }
 
+TEST(Futures, GoOnAfterAFailureOnlyIfAsked) {
+  const Scenario scenario = crashing_servers("1s\nexpect: [{eventually: nodes down = 2, within: 10s}]");
+  EXPECT_EQ(run_with_futures(scenario, {}, {3, 5s, false}, {}).size(), 2U);
+  EXPECT_EQ(run_with_futures(scenario, {}, {3, 5s, true}, {}).size(), 4U);
+}
+
+TEST(Futures, AnInterruptedChildStillDeliversItsOutput) {
+  const auto child = Child::fork();
+  while (child.value().is_this_process())
+    if (*child->stop_flag()) child->exit_with("so far");
+  const std::atomic<bool> interrupted = true;
+  EXPECT_EQ(child->wait(&interrupted).value(), "so far");
+}
+
 TEST(Futures, MalformedSeedsAreRefused) {
   for (const char* text : {"", "+1", "1+", "-1", "@1.1", "1@", "1@2", "1@2.", "1@2.3-", "1@2.3-4", "1@2.3-4ms",
                            "1@2.3s", "1@2.3+4", "99999999999999999999"})

@@ -43,6 +43,7 @@ search::HuntOptions options_of(const RunSettings& settings) {
                           .check_determinism = settings.check_determinism,
                           .keep_going = settings.keep_going,
                           .branching = settings.branching};
+  out.branching.keep_going = settings.keep_going;
   if (settings.time > core::Duration{}) out.time = settings.time;
   if (settings.seeds == 0) out.seeds = out.time ? std::nullopt : std::optional<std::uint64_t>(1);
   return out;

@@ -95,6 +95,10 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
                                            .timeline = any_report(settings.reports) ? &timeline : nullptr}));
   if (result.verdict == Verdict::scenario_wrong)
     return refuse_scenarios(settings.reports, {outcome_of_wrong(scenario.file, result.error)});
+  if (named.future && !result.future && result.verdict == Verdict::held)
+    return refuse("run",
+                  fmt::format("seed {} does not fit this scenario and build: there is no event {} before `until`", seed,
+                              named.future->event));
   for (const checkers::Violation& violation : result.violations)
     fmt::print(told, "{:>12}  {} fell: {}\n", time_text(violation.at), violation.invariant, violation.what);
   fmt::print(told, "{}: {}  seed {}  trace {:016x}\n", scenario.name, verdict_word(result), seed, result.trace_hash);
