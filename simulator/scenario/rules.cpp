@@ -278,8 +278,23 @@ void check_until(const Scenario& scenario, const yaml::Value& value, Reading& re
     reading.fail(place_of(value, "until"), "an end time of 0s", "a duration longer than 0s");
 }
 
+// The model of the API users must know every write.
+static void check_api_is_alone(const Scenario& scenario, const yaml::Value& value, Reading& reading) {
+  const auto runs_job = [](const Entry& entry) { return core::base::holds_alternative<RunJob>(entry.action); };
+  const bool operates = std::ranges::count(scenario.api->features, std::string("operations")) > 0;
+  const Place place = place_of(value, "api");
+  if (scenario.api->from >= scenario.until)
+    reading.fail(place, "API users that start at or after \"until\"", "an earlier \"from\"");
+  else if (scenario.workload && scenario.workload->steps.high > 0)
+    reading.fail(place, "\"api\" together with \"workload\", whose writes the API model cannot follow",
+                 "only one of them");
+  else if (operates && std::ranges::any_of(scenario.timeline, runs_job))
+    reading.fail(place, "the feature \"operations\" together with \"run\" in the timeline", "only one of them");
+}
+
 void check_scenario(Scenario& scenario, const yaml::Value& value, Reading& reading) {
   check_ends(scenario, value, reading);
+  if (!reading.failed() && scenario.api) check_api_is_alone(scenario, value, reading);
   if (!reading.failed()) check_names(scenario, reading);
   if (!reading.failed()) check_contradictions(scenario, reading);
   if (!reading.failed() && scenario.swarm) check_dials(scenario, reading);

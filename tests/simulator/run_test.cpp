@@ -142,5 +142,16 @@ TEST(GossipHistory, IsReadFromAFileAndRefusedWithTheLineThatIsWrong) {
   EXPECT_EQ(run_program(command + ".none").code, 2);
 }
 
+TEST(ApiScenario, IsRefusedIfItsModelCouldNotFollow) {
+  const auto error = [](const std::string& keys) {
+    const auto read = read_scenario(scenario_path("refused"), "cluster: {servers: 1, clients: 1}\nuntil: 90s\n" + keys);
+    return read ? "" : read.error();
+  };
+  EXPECT_TRUE(error("api: {from: 100s}").contains("an earlier"));
+  EXPECT_TRUE(error("api: {}\nworkload: {}").contains("cannot follow"));
+  EXPECT_TRUE(
+      error("api: {features: [operations]}\ntimeline: [{at: 9s, run: jobs/fleet.nomad}]").contains("in the timeline"));
+}
+
 }  // namespace
 }  // namespace simulator
