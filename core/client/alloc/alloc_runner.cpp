@@ -11,10 +11,16 @@
 namespace core::client {
 namespace {
 
+// Whether the allocation had already ended when this client first received it.
+bool arrived_terminal(const model::Allocation& alloc, const StoredTasks* stored) {
+  return alloc.client_terminal() && (stored == nullptr || stored->tasks.empty());
+}
+
 // Pairs the allocation with its task group. The group is null if the allocation has no tasks to run.
-Placement placement_of(model::Allocation alloc, bool is_new) {
+Placement placement_of(model::Allocation alloc, const StoredTasks* stored) {
   Placement out{std::move(alloc)};
-  if (out.alloc.job == nullptr || (is_new && out.alloc.client_terminal())) return out;
+  if (out.alloc.job == nullptr || arrived_terminal(out.alloc, stored)) return out;
+  if (stored != nullptr) out.alloc.task_states.clear();  // these are stale copies from the last server update
   const model::TaskGroup* const group = out.alloc.job->find_group(out.alloc.task_group);
   if (group != nullptr && !group->tasks.empty()) out.group = group;
   return out;
@@ -53,7 +59,7 @@ void end_unknown_tasks(model::Allocation& alloc, WallTime now) {
 
 AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Allocation alloc, const StoredTasks* stored)
     : facilities_(facilities),
-      placement_(placement_of(std::move(alloc), stored == nullptr)),
+      placement_(placement_of(std::move(alloc), stored)),
       record_(facilities.calls, facilities.store, stored != nullptr),
       network_(turn, facilities, placement_, stored == nullptr ? std::nullopt : stored->network),
       tasks_(turn, facilities, placement_, network_, stored),
@@ -61,8 +67,7 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
   model::Allocation& own = placement_.alloc;
   if (folder_.is_present()) life_ = Running{};
   if (placement_.group == nullptr) life_ = Refused{};
-  // A refused allocation fails, unless it was already terminal when this client first received it.
-  if (is<Refused>() && (stored != nullptr || !own.client_terminal())) {
+  if (is<Refused>() && !arrived_terminal(own, stored)) {
     own.client_status = model::ClientStatus::failed;
     own.client_description =
         fmt::format("Unable to add allocation due to error: no tasks in group \"{}\" of its job", own.task_group);

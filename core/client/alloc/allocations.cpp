@@ -100,9 +100,7 @@ void Allocations::on(Turn& turn, const ClientStarted& started) {
     if (tasks.network &&
         (is_of_earlier_boot(tasks, boot_id_) || std::ranges::count(started.network_namespaces, id) == 0))
       tasks.network->is_up = false;
-    model::Allocation alloc = stored.alloc;
-    alloc.task_states.clear();  // these are stale copies from the last server update
-    runners_.emplace(id, std::make_unique<AllocRunner>(turn, facilities_, std::move(alloc), &tasks));
+    runners_.emplace(id, std::make_unique<AllocRunner>(turn, facilities_, stored.alloc, &tasks));
   }
 }
 
