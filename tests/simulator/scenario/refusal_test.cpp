@@ -34,7 +34,7 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         Wrong{"Empty", "", "a.yaml:1:1: found nothing, expected a scenario"},
         Wrong{"UnknownKey", "clustr: {servers: 3}\nuntil: 1m\n",
-              "a.yaml:1:1: found \"clustr\", expected a key of the scenario: about, artifacts, clocks, cluster, "
+              "a.yaml:1:1: found \"clustr\", expected a key of the scenario: about, api, artifacts, clocks, cluster, "
               "consul_keys, converges, disks, expect, hosts, images, include, liveness, name, nemeses, network, "
               "outside, registers, require, sets, settle, sites, swarm, tasks, timeline, until or workload (did you "
               "mean cluster?)"},
