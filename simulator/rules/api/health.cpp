@@ -55,7 +55,7 @@ void add_alloc_counts(const Survey& survey, const json::value& job, const json::
   out["Complete"] = is_first ? complete : std::min(number_at(shown, "Complete"), complete);
 }
 
-// The operator's tasks fail by exiting, and the cause must name the exit code.
+// The operator's tasks fail to start, or they exit. The cause must then name the exit code.
 json::value alloc_problem(const Survey& survey, const json::value& shown) {
   const json::value& alloc = survey.find("allocation", text_at(shown, "AllocID"));
   json::object out = only(alloc, "Namespace JobID NodeID NodeName");
@@ -66,7 +66,9 @@ json::value alloc_problem(const Survey& survey, const json::value& shown) {
   out["Task"] = "work";
   out["Severity"] = "critical";
   const json::array exits = passing(items_at(alloc, "TaskStates.work.Events"), "Type == Terminated");
-  if (exits.empty() || !text_at(shown, "Cause").contains("code " + std::to_string(number_at(exits.back(), "ExitCode"))))
+  if (exits.empty())
+    out["Kind"] = "start-failure";
+  else if (!text_at(shown, "Cause").contains("code " + std::to_string(number_at(exits.back(), "ExitCode"))))
     out["Cause"] = "a sentence with the exit code";
   return out;
 }

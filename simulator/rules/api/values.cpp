@@ -38,10 +38,13 @@ json::value parsed(std::string_view text) {
 }
 
 const json::value& at(const json::value& value, std::string_view path) {
-  if (path.empty()) return value;
-  const std::size_t dot = path.find('.');
-  const json::value& child = child_of(value, path.substr(0, dot));
-  return dot == std::string_view::npos ? child : at(child, path.substr(dot + 1));
+  const json::value* found = &value;
+  while (!path.empty()) {
+    const std::size_t dot = path.find('.');
+    found = &child_of(*found, path.substr(0, dot));
+    path.remove_prefix(dot == std::string_view::npos ? path.size() : dot + 1);
+  }
+  return *found;
 }
 
 std::string text_at(const json::value& value, std::string_view path) {

@@ -41,7 +41,7 @@ std::optional<Expected> variable_conflict(Attempt& attempt) {
   const json::value& before = attempt.stored();
   const std::uint64_t given = number_in(call.parameter("cas"));
   const bool accepted = call.exchange.status != 409 || number_at(call.response, "ModifyIndex") == 0;
-  const Expected without_variable{409, parsed(R"({"ModifyIndex":0,"Items":null,"Lock":null})")};
+  Expected without_variable{409, parsed(R"({"ModifyIndex":0,"Items":null,"Lock":null})")};
   if (call.query.contains("cas") && !Attempt::is_current(at(before, "ModifyIndex"), given, accepted)) {
     if (before.is_null()) return without_variable;
     Expected out = read_object(attempt);
