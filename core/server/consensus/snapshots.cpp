@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -131,10 +132,10 @@ std::expected<void, std::string> for_each_record(
 state::SnapshotLevel level_of(const raft::Snapshot& snapshot) {
   state::SnapshotLevel out;
   // It is the first record, or there is none.
-  static_cast<void>(for_each_record(snapshot, [&](const state::SnapshotEntry& entry, std::size_t) -> std::string {
+  std::ignore = for_each_record(snapshot, [&](const state::SnapshotEntry& entry, std::size_t) -> std::string {
     if (const auto* level = base::get_if<state::SnapshotLevel>(&entry.record)) out = *level;
     return "stop after the first record";
-  }));
+  });
   return out;
 }
 

@@ -281,9 +281,10 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& bod
   if (commands.empty()) return reply(caller, wire::rpc::Done{leader_.state().index()}, effects);
   log(effects, world::LogLevel::info, "nomad", "node is leaving: migrating its allocations",
       {{"node_id", body.node_id}});
-  for (state::Command& command : commands)
-    leader_.propose(now, std::move(command), &command == &commands.back() ? Proposal{.owed = {caller}} : Proposal{},
-                    effects);
+  for (state::Command& command : commands) {
+    const bool is_last = &command == &commands.back();
+    leader_.propose(now, std::move(command), is_last ? Proposal{.owed = {caller}} : Proposal{}, effects);
+  }
 }
 
 // If the proposal is lost, so is the registration behind it; and each heartbeat tries again.
