@@ -52,7 +52,7 @@ Wrong Mono::of_followers(Seen& seen, const View& view) {
                          peer.id.get(), peer.next().value, before.next.value);
   }
   if (seen.followers.size() == raft.progress().size()) return std::nullopt;
-  // Who was taken out and comes back begins anew.
+  // A server that is removed and added again starts over.
   std::erase_if(seen.followers, [&](const auto& known) {
     return std::none_of(raft.progress().begin(), raft.progress().end(),
                         [&](const core::raft::Progress& peer) { return peer.id == known.first; });
