@@ -37,13 +37,13 @@ constexpr UsedFields used_rows[] = {
     {"SpreadTarget", "value percent"},
     {"UpdateStrategy",
      "max_parallel health_check min_healthy_time healthy_deadline progress_deadline auto_revert auto_promote "
-     "canary"},
+     "canary start_before_stop"},
     {"TaskGroup",
      "name count constraints restart_policy tasks ephemeral_disk meta reschedule_policy affinities spreads networks "
      "volumes shutdown_delay stop_after_client_disconnect disconnect max_client_disconnect services update migrate "
      "max_run_duration scaling"},
     {"ScalingPolicy", "id namespace_ type target min max policy enabled create_index modify_index"},
-    {"MigrateStrategy", "max_parallel health_check min_healthy_time healthy_deadline"},
+    {"MigrateStrategy", "max_parallel health_check min_healthy_time healthy_deadline start_before_stop"},
     {"DisconnectStrategy", "lost_after stop_on_client_after replace reconcile"},
     {"RestartPolicy", "attempts interval delay mode render_templates"},
     {"ReschedulePolicy", "attempts interval delay delay_function max_delay unlimited"},
@@ -65,7 +65,7 @@ constexpr UsedFields used_rows[] = {
     {"WorkloadIdentity", "name env file audience change_mode change_signal filepath ttl extra_claims"},
     {"Service",
      "name port_label address_mode address tags canary_tags task_name provider checks check_restart on_update "
-     "enable_tag_override meta canary_meta tagged_addresses weights"},
+     "enable_tag_override meta canary_meta tagged_addresses weights only_serving"},
     {"ServiceCheck",
      "name type command args path protocol port_label address_mode interval timeout initial_status tls_server_name "
      "tls_skip_verify method header check_restart grpc_service grpc_use_tls task_name success_before_passing "
@@ -81,7 +81,7 @@ constexpr UsedFields used_rows[] = {
     {"Artifact", "getter_source getter_options getter_headers getter_mode relative_dest getter_insecure chown"},
     {"Template",
      "source_path dest_path embedded_tmpl change_mode change_script change_signal splay perms uid gid left_delim "
-     "right_delim envvars wait err_missing_key once"},
+     "right_delim envvars wait err_missing_key once max_parallel"},
     {"ChangeScript", "command args timeout fail_on_error run_on_first_render"},
     {"WaitConfig", "min max"},
     {"VolumeMount", "volume destination read_only propagation_mode selinux_label"},

@@ -145,6 +145,15 @@ struct AllocStateChange {
 };
 BOOST_DESCRIBE_STRUCT(AllocStateChange, (), (field, value, time))
 
+/// A Nomad or Consul check that does not pass.
+struct UnhealthyCheck {
+  std::string service;
+  std::string check;
+  bool pending = false;  // it has not passed since its task started
+  friend bool operator==(const UnhealthyCheck&, const UnhealthyCheck&) = default;
+};
+BOOST_DESCRIBE_STRUCT(UnhealthyCheck, (), (service, check, pending))
+
 struct Allocation {
   std::string id;
   std::string namespace_;
@@ -179,8 +188,9 @@ struct Allocation {
   std::int64_t modify_time = 0;
   std::vector<ServiceInstance> services;  // that it offers, by its client's last word
   std::optional<AllocNetworkStatus> network_status;
+  std::vector<UnhealthyCheck> unhealthy_checks{};  // as last reported by its client; level 4
 
-  /// It runs and is to run: what it offers may be used.
+  /// It is running and should run. This ignores its checks and its node: see is_serving() in serving.hpp.
   bool serves() const { return desired_status == DesiredStatus::run && client_status == ClientStatus::running; }
   /// Its `services` are in the catalog. A client marks all of a pending allocation's instances, or none.
   bool lists_services() const {
@@ -204,7 +214,7 @@ BOOST_DESCRIBE_STRUCT(Allocation, (),
                        client_description, task_states, alloc_states, previous_allocation, next_allocation,
                        deployment_id, deployment_status, reschedule_tracker, followup_eval_id, preempted_allocations,
                        preempted_by_allocation, create_index, modify_index, alloc_modify_index, create_time,
-                       modify_time, services, network_status))
+                       modify_time, services, network_status, unhealthy_checks))
 
 /// "web.api[3]"
 std::string alloc_name(std::string_view job_id, std::string_view group, std::int32_t index);
@@ -237,7 +247,8 @@ struct JsonRules<model::Allocation> {
                                     JsonRule{.field = "reschedule_tracker", .omit_empty = true},
                                     JsonRule{.field = "preempted_allocations", .omit_empty = true},
                                     JsonRule{.field = "preempted_by_allocation", .omit_empty = true},
-                                    JsonRule{.field = "services", .omit_empty = true}};
+                                    JsonRule{.field = "services", .omit_empty = true},
+                                    JsonRule{.field = "unhealthy_checks", .omit_empty = true}};
 };
 }  // namespace core::describe
 

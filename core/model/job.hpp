@@ -34,8 +34,10 @@ struct MigrateStrategy {
   std::string health_check;
   Duration min_healthy_time{};
   Duration healthy_deadline{};
+  bool start_before_stop = false;  // level 4
 };
-BOOST_DESCRIBE_STRUCT(MigrateStrategy, (), (max_parallel, health_check, min_healthy_time, healthy_deadline))
+BOOST_DESCRIBE_STRUCT(MigrateStrategy, (),
+                      (max_parallel, health_check, min_healthy_time, healthy_deadline, start_before_stop))
 
 struct UpdateStrategy {
   Duration stagger{};
@@ -47,10 +49,11 @@ struct UpdateStrategy {
   bool auto_revert = false;
   bool auto_promote = false;
   std::int32_t canary = 0;
+  bool start_before_stop = false;  // level 4
 };
 BOOST_DESCRIBE_STRUCT(UpdateStrategy, (),
                       (stagger, max_parallel, health_check, min_healthy_time, healthy_deadline, progress_deadline,
-                       auto_revert, auto_promote, canary))
+                       auto_revert, auto_promote, canary, start_before_stop))
 
 struct EphemeralDisk {
   bool sticky = false;
@@ -301,6 +304,14 @@ BOOST_DESCRIBE_STRUCT(PeriodicLaunch, (), (namespace_, id, launch, create_index,
 }  // namespace core::model
 
 namespace core::describe {
+template <>
+struct JsonRules<model::MigrateStrategy> {
+  static constexpr std::array rules{JsonRule{.field = "start_before_stop", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::UpdateStrategy> {
+  static constexpr std::array rules{JsonRule{.field = "start_before_stop", .omit_empty = true}};
+};
 template <>
 struct JsonRules<model::Job> {
   static constexpr std::array rules{JsonRule{"ui", "UI"}};

@@ -99,11 +99,12 @@ struct Service {
   std::optional<ServiceWeights> weights;
   std::string cluster = "default";
   std::string kind;
+  bool only_serving = false;  // list an instance only while its allocation serves; level 4
 };
 BOOST_DESCRIBE_STRUCT(Service, (),
                       (name, port_label, address_mode, address, tags, canary_tags, enable_tag_override, checks,
                        check_restart, connect, meta, canary_meta, tagged_addresses, task_name, on_update, provider,
-                       identity, weights, cluster, kind))
+                       identity, weights, cluster, kind, only_serving))
 
 /// A running instance of a service of the provider "nomad", as its client tells of it: where it is reached.
 struct ServiceInstance {
@@ -120,6 +121,10 @@ BOOST_DESCRIBE_STRUCT(ServiceInstance, (), (id, name, tags, address, port, while
 }  // namespace core::model
 
 namespace core::describe {
+template <>
+struct JsonRules<model::Service> {
+  static constexpr std::array rules{JsonRule{.field = "only_serving", .omit_empty = true}};
+};
 template <>
 struct JsonRules<model::ServiceCheck> {
   static constexpr std::array rules{JsonRule{"grpc_service", "GRPCService"}, JsonRule{"grpc_use_tls", "GRPCUseTLS"}};

@@ -82,11 +82,13 @@ struct Template {
   Duration vault_grace{};
   std::optional<WaitConfig> wait;
   bool err_missing_key = false;
-  bool once = false;  // render only once, when the task starts
+  bool once = false;              // render only once, when the task starts
+  std::int32_t max_parallel = 0;  // allocations of the group that a change restarts at once; 0: all; level 4
 };
 BOOST_DESCRIBE_STRUCT(Template, (),
                       (source_path, dest_path, embedded_tmpl, change_mode, change_script, change_signal, splay, perms,
-                       uid, gid, left_delim, right_delim, envvars, vault_grace, wait, err_missing_key, once))
+                       uid, gid, left_delim, right_delim, envvars, vault_grace, wait, err_missing_key, once,
+                       max_parallel))
 
 struct Vault {
   std::vector<std::string> policies;
@@ -218,6 +220,10 @@ BOOST_DESCRIBE_STRUCT(Task, (),
 }  // namespace core::model
 
 namespace core::describe {
+template <>
+struct JsonRules<model::Template> {
+  static constexpr std::array rules{JsonRule{.field = "max_parallel", .omit_empty = true}};
+};
 template <>
 struct JsonRules<model::Task> {
   static constexpr std::array rules{JsonRule{"scaling_policies", "ScalingPolicies"},

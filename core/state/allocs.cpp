@@ -80,6 +80,7 @@ void Apply::update_alloc_from_client(const model::Allocation& reported) {
   alloc.task_states = reported.task_states;
   alloc.services = reported.services;
   alloc.network_status = reported.network_status;
+  alloc.unhealthy_checks = reported.unhealthy_checks;
   merge_health(alloc, reported, index_);
   alloc.modify_index = index_;
   alloc.modify_time = unix_ns();
