@@ -15,6 +15,7 @@
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/scalar.hpp"
+#include "core/jobspec/support.hpp"
 #include "core/model/connect.hpp"
 
 namespace core::jobspec {
@@ -102,6 +103,7 @@ void flatten_fields(const Type& type, const void* object, const std::set<std::st
   if (object == nullptr) return;
   for (const Field& field : type.fields) {
     if (skipped.contains(std::string(field.name))) continue;
+    if (is_extension(type, field) && describe::is_zero(field.type(), field.in(object))) continue;
     const Type& inner = bare(field.type());
     const void* at = unwrap(field.type(), field.in(object));
     if (is_plain(inner)) {

@@ -120,10 +120,18 @@ constexpr IgnoredField ignored_rows[] = {
     {"Resources", "numa", "numa blocks have no effect"},
 };
 
-const IgnoredField* ignored_row(const Type& type, const Field& field) {
+// Our own keys, which HashiCorp's Nomad ignores in a stored job.
+constexpr IgnoredField extension_rows[] = {
+    {"Service", "only_serving", "service.only_serving"},
+    {"UpdateStrategy", "start_before_stop", "update.start_before_stop"},
+    {"MigrateStrategy", "start_before_stop", "migrate.start_before_stop"},
+    {"Template", "max_parallel", "template.max_parallel"},
+};
+
+const IgnoredField* row_in(std::span<const IgnoredField> rows, const Type& type, const Field& field) {
   const auto found = std::ranges::find_if(
-      ignored_rows, [&](const IgnoredField& row) { return row.type == type.name && row.field == field.name; });
-  return found == std::end(ignored_rows) ? nullptr : &*found;
+      rows, [&](const IgnoredField& row) { return row.type == type.name && row.field == field.name; });
+  return found == rows.end() ? nullptr : &*found;
 }
 
 // A field that is ignored or that contains an ignored field. IgnoredFinder visits only these fields.
@@ -133,12 +141,12 @@ struct IgnoredWithin {
   std::vector<IgnoredWithin> below{};  // fields of the nested struct
 };
 
-std::vector<IgnoredWithin> ignored_within(const Type& type) {
-  if (type.element != nullptr) return ignored_within(type.element());
+std::vector<IgnoredWithin> ignored_within(std::span<const IgnoredField> rows, const Type& type) {
+  if (type.element != nullptr) return ignored_within(rows, type.element());
   std::vector<IgnoredWithin> out;
   for (const Field& field : type.fields) {
-    IgnoredWithin one{&field, ignored_row(type, field)};
-    if (one.row == nullptr) one.below = ignored_within(field.type());
+    IgnoredWithin one{&field, row_in(rows, type, field)};
+    if (one.row == nullptr) one.below = ignored_within(rows, field.type());
     if (one.row != nullptr || !one.below.empty()) out.push_back(std::move(one));
   }
   return out;
@@ -149,8 +157,7 @@ class IgnoredFinder {
   using Wanted = std::vector<IgnoredWithin>;
 
  public:
-  std::vector<std::string> find(const model::Job& job) {
-    static const auto& of_jobs = *new Wanted(ignored_within(describe::type_of<model::Job>()));
+  std::vector<std::string> find(const model::Job& job, const Wanted& of_jobs) {
     visit(describe::type_of<model::Job>(), &job, of_jobs);
     // Several ignored fields can share one warning. Each warning is reported once, with the groups and tasks that
     // caused it.
@@ -251,6 +258,16 @@ std::string count_warning(const model::Job& job, const model::TaskGroup& group) 
                      group.name);
 }
 
-std::vector<std::string> ignored_warnings(const model::Job& job) { return IgnoredFinder().find(job); }
+std::vector<std::string> ignored_warnings(const model::Job& job) {
+  static const auto& fields = *new auto(ignored_within(ignored_rows, describe::type_of<model::Job>()));
+  return IgnoredFinder().find(job, fields);
+}
+
+bool is_extension(const Type& type, const Field& field) { return row_in(extension_rows, type, field) != nullptr; }
+
+std::vector<std::string> extensions_used(const model::Job& job) {
+  static const auto& fields = *new auto(ignored_within(extension_rows, describe::type_of<model::Job>()));
+  return IgnoredFinder().find(job, fields);
+}
 
 }  // namespace core::jobspec

@@ -38,4 +38,10 @@ std::string count_warning(const model::Job& job, const model::TaskGroup& group);
 /// Returns a warning for each ignored field that the job sets to a non-default value. The job must be canonicalized.
 std::vector<std::string> ignored_warnings(const model::Job& job);
 
+/// Whether the field is a job key that HashiCorp's Nomad does not have.
+bool is_extension(const describe::Type& type, const describe::Field& field);
+
+/// Returns each such key that the job sets, with the groups and tasks that set it.
+std::vector<std::string> extensions_used(const model::Job& job);
+
 }  // namespace core::jobspec

@@ -12,6 +12,7 @@
 #include "core/describe/hash.hpp"
 #include "core/hcl/parse.hpp"
 #include "core/jobspec/nomad_form.hpp"
+#include "core/jobspec/support.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/migration/go_struct.hpp"
 #include "core/migration/msgpack_tree.hpp"
@@ -132,6 +133,8 @@ class StateWriter {
   }
 
   void write_job(const model::Job& stored) {
+    for (const std::string& key : jobspec::extensions_used(stored))
+      left_behind_.push_back(fmt::format("Job {}/{}: Nomad does not support {}", stored.namespace_, stored.id, key));
     const auto job = std::make_shared<const model::Job>(exported(stored));
     json::object more;
     const auto source = state_.row<state::JobSources>(state::version_key(state::Jobs::key(*job), job->version));

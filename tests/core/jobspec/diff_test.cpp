@@ -30,6 +30,15 @@ TEST(JobDiff, HasTheShapeOfNomadsPlan) {
     EXPECT_TRUE(core::describe::to_json(ours).as_object().contains(name)) << name;
 }
 
+TEST(JobDiff, ShowsOurOwnKeysOnlyIfTheyAreSet) {
+  const auto shows_key = [](const std::string& block) {
+    const Job job = canonical(tests::small_job("", block));
+    return json::serialize(core::describe::to_json(diff(nullptr, &job))).contains("StartBeforeStop");
+  };
+  EXPECT_FALSE(shows_key("update { max_parallel = 2 }"));
+  EXPECT_TRUE(shows_key("update { start_before_stop = true }"));
+}
+
 TEST(JobDiff, NamesWhatChangedOfATask) {
   const Job before = canonical(tests::vector_file("web.nomad"));
   const Job after = canonical(tests::vector_file("web2.nomad"));

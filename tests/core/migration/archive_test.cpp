@@ -118,6 +118,18 @@ TEST(NomadArchive, SurvivesAnExportAndASecondImport) {
   });
 }
 
+TEST(NomadArchive, NamesTheJobsThatUseOurOwnKeys) {
+  state::State state = imported_shop();
+  std::vector<std::string> expected = write_nomad_archive(state, 2, saved_at()).value().left_behind;
+  model::Job job = *state.job("default", "web");
+  model::TaskGroup& group = job.task_groups.at(0);
+  group.migrate.emplace().start_before_stop = true;
+  ASSERT_EQ(applied(state, state::RegisterJob{.job = job, .time = saved_at()}), "");
+  expected.push_back("Job default/web: Nomad does not support migrate.start_before_stop (group \"" + group.name +
+                     "\")");
+  EXPECT_TRUE(std::ranges::is_permutation(write_nomad_archive(state, 2, saved_at()).value().left_behind, expected));
+}
+
 TEST(NomadArchive, IsWrittenWithTheEmptyMetaListsOfTheJobFile) {
   const auto with_empty_list = [](json::object& source) {
     if (source["JobID"] == "convert")
