@@ -209,8 +209,12 @@ void Containers::refuse(Turn& turn, Life& life, std::string why, bool recoverabl
 void Containers::signal(Turn& turn, const world::TaskKey& key, const std::string& signal) {
   Life* const life = find(key);
   if (life == nullptr || life->stage == Stage::ended) return;
-  life->signalled_at = turn.now.instant;
-  life->signal_delay = {};
+  // An earlier signal that is still on its way may be the stop signal, so the delay counts from that one.
+  if (life->unanswered_signals == 0 && life->signals.empty()) {
+    if (life->killed) return;
+    life->signalled_at = turn.now.instant;
+    life->signal_delay = {};
+  }
   if (life->stage == Stage::runs) return send_signal(turn, *life, signal);
   if (life->signals.size() < max_signals) life->signals.push_back(signal);
 }

@@ -98,7 +98,7 @@ class Containers {
     bool killed = false;
     Instant killed_at;
     Instant kill_due = Instant::never();
-    Instant signalled_at;     // when the last signal was requested
+    Instant signalled_at;     // when the oldest undelivered signal was requested
     Duration signal_delay{};  // how long the signal took to deliver; the kill is delayed by this time
     std::size_t unanswered_signals = 0;
     bool image_again = false;

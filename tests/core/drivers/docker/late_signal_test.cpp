@@ -49,7 +49,9 @@ TEST(LateStopSignal, OfAnEngineThatHangsIsFollowedByTheWholeKillTimeout) {
   rig.driver().signal(rig.now(), job.key, "SIGTERM", held);
   rig.pass(30s);
   rig.driver().kill(rig.now(), job.key, held);
-  rig.pass(60s);
+  rig.pass(50s);
+  rig.driver().signal(rig.now(), job.key, "SIGTERM", held);  // a second signal does not shorten the timeout
+  rig.pass(10s);
 
   rig.with_driver([&](auto&, auto, auto& out) { out.world = std::move(unread); });
   rig.pass(28s);
