@@ -198,7 +198,7 @@ class StateReader {
   }
 
   std::expected<NomadState, std::string> finish() {
-    head_.table_indexes.assign(state::table_count, head_.index);
+    head_.table_indexes.assign(state::common_table_count, head_.index);
     head_.table_indexes[static_cast<std::size_t>(state::Table::acl_bootstrap)] = bootstrap_index_;
     const auto keys =
         state_of([](const state::Record& record) { return base::holds_alternative<state::RootKeyRecord>(record); });

@@ -66,16 +66,35 @@ struct TaskState {
   WallTime started_at;
   WallTime finished_at;
   std::vector<TaskEvent> events;
+  /// Nonzero while the task waits for a RestartTurn: the lowest `max_parallel` of its changed templates. Level 4.
+  std::int32_t restart_max_parallel = 0;
 };
-BOOST_DESCRIBE_STRUCT(TaskState, (), (state, failed, restarts, last_restart, started_at, finished_at, events))
+BOOST_DESCRIBE_STRUCT(TaskState, (),
+                      (state, failed, restarts, last_restart, started_at, finished_at, events, restart_max_parallel))
+
+/// The leader's answer to tasks that wait for a rolling restart.
+struct RestartTurn {
+  /// The tasks that may restart, each with its TaskState::restarts. A turn is thus valid for one run of a task.
+  std::map<std::string, std::uint64_t> tasks{};
+  std::string halted{};  // why no turn is given
+  friend bool operator==(const RestartTurn&, const RestartTurn&) = default;
+};
+BOOST_DESCRIBE_STRUCT(RestartTurn, (), (tasks, halted))
 
 struct DesiredTransition {
   std::optional<bool> migrate;
   std::optional<bool> reschedule;
   std::optional<bool> force_reschedule;
   std::optional<bool> no_shutdown_delay;
+  /// The only node that may get the replacement. A rebalance sets it, and it is always written with `migrate`. Level 4.
+  std::string migrate_to{};
+  std::shared_ptr<const RestartTurn> restart_turn{};  // in a command, an empty turn removes the stored one; level 4
+
+  /// From the leader's permission to restart until the allocation has served again for `min_healthy_time`.
+  bool has_restart_turn() const { return restart_turn != nullptr && !restart_turn->tasks.empty(); }
 };
-BOOST_DESCRIBE_STRUCT(DesiredTransition, (), (migrate, reschedule, force_reschedule, no_shutdown_delay))
+BOOST_DESCRIBE_STRUCT(DesiredTransition, (),
+                      (migrate, reschedule, force_reschedule, no_shutdown_delay, migrate_to, restart_turn))
 
 struct RescheduleEvent {
   std::int64_t reschedule_time = 0;  // Unix nanoseconds
@@ -224,7 +243,12 @@ std::string alloc_name(std::string_view job_id, std::string_view group, std::int
 namespace core::describe {
 template <>
 struct JsonRules<model::DesiredTransition> {
-  static constexpr std::array rules{JsonRule{"migrate"}};
+  static constexpr std::array rules{JsonRule{.field = "migrate_to", .omit_empty = true},
+                                    JsonRule{.field = "restart_turn", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::TaskState> {
+  static constexpr std::array rules{JsonRule{.field = "restart_max_parallel", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::AllocNetworkStatus> {

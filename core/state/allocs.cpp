@@ -26,7 +26,11 @@ void merge_health(model::Allocation& alloc, const model::Allocation& reported, s
 }
 
 void merge(model::DesiredTransition& into, const model::DesiredTransition& wish) {
-  if (wish.migrate) into.migrate = wish.migrate;
+  if (wish.migrate) {
+    into.migrate = wish.migrate;
+    into.migrate_to = wish.migrate_to;
+  }
+  if (wish.restart_turn) into.restart_turn = *wish.restart_turn == model::RestartTurn{} ? nullptr : wish.restart_turn;
   if (wish.reschedule) into.reschedule = wish.reschedule;
   if (wish.force_reschedule) into.force_reschedule = wish.force_reschedule;
   if (wish.no_shutdown_delay) into.no_shutdown_delay = wish.no_shutdown_delay;
@@ -89,9 +93,29 @@ void Apply::update_alloc_from_client(const model::Allocation& reported) {
 
 Apply::Error Apply::on(const UpdateDesiredTransition& command) {
   if (auto error = check_evals(command.evals); !error.empty()) return error;
-  for (const auto& [id, what] : command.transitions) wish(id, what);
+  std::map<std::string, bool> changed;  // by job, before this command
+  for (const auto& [id, what] : command.transitions) {
+    const auto* row = tables_.allocs().find(id);
+    if (row == nullptr) continue;
+    const auto [job, is_new] = changed.try_emplace(job_key(row->value->namespace_, row->value->job_id));
+    if (is_new) job->second = has_job_changed(job->first, command.chosen_at_index);
+    if (!job->second) wish(id, what);
+  }
   put_evals(command.evals);
   return {};
+}
+
+bool Apply::has_job_changed(const std::string& key, std::uint64_t index) const {
+  if (index == 0) return false;
+  const auto* const job = tables_.rows<Jobs>().find(key);
+  // The rows of a dead job may be cold on some servers only, so the result must not depend on them.
+  if (job == nullptr || job->value->status == model::JobStatus::dead) return false;
+  bool changed = job->value->job_modify_index > index;
+  for_each_prefixed(tables_.allocs_by_job(), pair_key(key, ""), [&](const Ref<model::Allocation>& alloc) {
+    changed = changed || alloc->alloc_modify_index > index;
+    return !changed;
+  });
+  return changed;
 }
 
 void Apply::wish(const std::string& alloc_id, const model::DesiredTransition& what) {

@@ -110,7 +110,8 @@ Apply::Error Apply::replace_all(const RestoreSnapshot& last) {
   tables_ = std::move(*tables);
   tables_.drop_restore_parts();
   for (std::size_t table = 0; table < table_count; ++table) {
-    touch_table(static_cast<Table>(table));
+    if (table < common_table_count || tables_.index_of(static_cast<Table>(table)) != 0)
+      touch_table(static_cast<Table>(table));
     touch(watch::any_row(static_cast<Table>(table)));
   }
   applied_.replaced = true;

@@ -82,6 +82,11 @@ class Apply {
   Error on(const HoldJob& command);
   Error check_is_not_held(std::string_view namespace_, std::string_view job_id) const;
 
+  // rebalances.cpp
+  Error on(const StartRebalance& command);
+  Error on(const UpdateRebalance& command);
+  void change_move(model::RebalanceMove& move, const MoveChange& change);
+
   // jobs.cpp
   Error on(const RegisterJob& command);
   Error on(const DeregisterJob& command);
@@ -115,6 +120,8 @@ class Apply {
   // allocs.cpp
   Error on(const UpdateAllocsFromClient& command);
   Error on(const UpdateDesiredTransition& command);
+  /// Whether the servers have changed the job or one of its allocations after `index`. Index 0 gives false.
+  bool has_job_changed(const std::string& key, std::uint64_t index) const;
   bool is_late(const ClientReport& report) const;
   void update_alloc_from_client(const model::Allocation& reported);
   void wish(const std::string& alloc_id, const model::DesiredTransition& what);

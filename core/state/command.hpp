@@ -125,6 +125,10 @@ struct UpdateDesiredTransition {
   std::map<std::string, model::DesiredTransition> transitions;
   std::vector<model::Evaluation> evals;
   WallTime time;
+  /// The index of the state that the allocations were chosen from. The allocations of a job are passed over if the
+  /// servers have since changed the job or one of them, so that two duties cannot both use a group's last spare
+  /// instance. 0: no such check. Level 4.
+  std::uint64_t chosen_at_index = 0;
 };
 /// The cluster's name for itself, written once by its first leader.
 struct SetClusterMetadata {
@@ -252,6 +256,27 @@ struct ChangeVariable {
   model::Variable variable;  // its modify_index is the one that `cas` wants
   WallTime time;
 };
+/// Replaces the latest rebalance. Refused while that one is running.
+struct StartRebalance {
+  model::Rebalance rebalance;  // its indexes do not count
+  WallTime time;
+};
+struct MoveChange {
+  std::uint64_t move = 0;  // position in Rebalance::moves
+  model::MoveStatus status = model::MoveStatus::pending;
+  std::string description{};
+  std::string alloc_id{};  // with `moving`: the allocation to mark for migration
+};
+/// Advances or ends the running rebalance. When a move ends, its allocation loses the mark unless it has a replacement.
+struct UpdateRebalance {
+  std::string rebalance_id{};
+  std::vector<MoveChange> moves{};
+  model::RebalanceStatus status = model::RebalanceStatus::running;  // any other status ends all open moves
+  std::string description{};
+  std::vector<model::Evaluation> evals{};
+  std::uint64_t chosen_at_index = 0;  // as in UpdateDesiredTransition, for `moves`
+  WallTime time{};
+};
 BOOST_DESCRIBE_STRUCT(RegisterNode, (), (node, evals, time))
 BOOST_DESCRIBE_STRUCT(DeregisterNodes, (), (node_ids, evals, time))
 BOOST_DESCRIBE_STRUCT(UpdateNodeStatus, (), (node_id, status, event, evals, time))
@@ -267,7 +292,7 @@ BOOST_DESCRIBE_STRUCT(ApplyPlanResult, (),
                        deployment_sizes))
 BOOST_DESCRIBE_STRUCT(ClientReport, (), (node_id, life, number))
 BOOST_DESCRIBE_STRUCT(UpdateAllocsFromClient, (), (allocs, evals, time, reports))
-BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time))
+BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time, chosen_at_index))
 BOOST_DESCRIBE_STRUCT(SetClusterMetadata, (), (cluster_id, time))
 BOOST_DESCRIBE_STRUCT(SetAutopilotConfig, (), (config, enforce_index, time))
 BOOST_DESCRIBE_STRUCT(RestoreSnapshot, (), (restore_id, part, last, entries, time))
@@ -286,6 +311,9 @@ BOOST_DESCRIBE_STRUCT(PutRows, (), (rows, time))
 BOOST_DESCRIBE_STRUCT(DeleteRows, (), (rows, time))
 BOOST_DESCRIBE_STRUCT(BootstrapAcl, (), (token, reset_index, time))
 BOOST_DESCRIBE_STRUCT(ChangeVariable, (), (change, variable, time))
+BOOST_DESCRIBE_STRUCT(StartRebalance, (), (rebalance, time))
+BOOST_DESCRIBE_STRUCT(MoveChange, (), (move, status, description, alloc_id))
+BOOST_DESCRIBE_STRUCT(UpdateRebalance, (), (rebalance_id, moves, status, description, evals, chosen_at_index, time))
 
 struct CommandKinds
     : base::Alternatives<RegisterNode, DeregisterNodes, UpdateNodeStatus, UpdateNodeEligibility, RegisterJob,
@@ -294,7 +322,7 @@ struct CommandKinds
                          UpdateDeployment, PromoteDeployment, SetJobStability, DrainNode, LaunchJob, SetSchedulerConfig,
                          TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows, BootstrapAcl, ChangeVariable,
                          PutHostVolume, DeleteHostVolume, DeleteHostVolumeClaim, PutCsiVolume, DeleteCsiVolume,
-                         ChangeCsiClaim, HoldJob> {};
+                         ChangeCsiClaim, HoldJob, StartRebalance, UpdateRebalance> {};
 using Command = base::Variant<CommandKinds, base::Copies::yes>;
 
 /// One entry of the log, as it is encoded.

@@ -22,6 +22,7 @@
 #include "core/model/namespace.hpp"
 #include "core/model/node.hpp"
 #include "core/model/node_pool.hpp"
+#include "core/model/rebalance.hpp"
 #include "core/model/scheduler_config.hpp"
 #include "core/model/variable.hpp"
 #include "core/model/volume.hpp"
@@ -128,6 +129,9 @@ struct HostVolumeClaimRecord {
 struct CsiVolumeRecord {
   std::shared_ptr<const model::CsiVolume> volume;
 };
+struct RebalanceRecord {
+  std::shared_ptr<const model::Rebalance> rebalance;
+};
 BOOST_DESCRIBE_STRUCT(SnapshotHead, (), (index, table_indexes, cluster_id, ahead))
 BOOST_DESCRIBE_STRUCT(NodeRecord, (), (node))
 BOOST_DESCRIBE_STRUCT(JobRecord, (), (job))
@@ -157,6 +161,7 @@ BOOST_DESCRIBE_STRUCT(JobSourceRecord, (), (source))
 BOOST_DESCRIBE_STRUCT(HostVolumeRecord, (), (volume))
 BOOST_DESCRIBE_STRUCT(HostVolumeClaimRecord, (), (claim))
 BOOST_DESCRIBE_STRUCT(CsiVolumeRecord, (), (volume))
+BOOST_DESCRIBE_STRUCT(RebalanceRecord, (), (rebalance))
 
 struct RecordKinds
     : base::Alternatives<SnapshotHead, NodeRecord, JobRecord, JobVersionRecord, JobSummaryRecord, EvalRecord,
@@ -164,7 +169,7 @@ struct RecordKinds
                          PeriodicLaunchRecord, SchedulerConfigRecord, ScalingEventsRecord, NodePoolRecord,
                          NamespaceRecord, AclPolicyRecord, AclRoleRecord, AclTokenRecord, OneTimeTokenRecord,
                          AuthMethodRecord, BindingRuleRecord, VariableRecord, RootKeyRecord, JobSourceRecord,
-                         HostVolumeRecord, HostVolumeClaimRecord, CsiVolumeRecord> {};
+                         HostVolumeRecord, HostVolumeClaimRecord, CsiVolumeRecord, RebalanceRecord> {};
 using Record = base::Variant<RecordKinds, base::Copies::yes>;
 
 /// A record as it is encoded.

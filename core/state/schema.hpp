@@ -49,13 +49,17 @@ enum class Table {
   job_sources,
   host_volumes,
   host_volume_claims,
-  csi_volumes
+  csi_volumes,
+  rebalances
 };
 BOOST_DESCRIBE_ENUM(Table, nodes, jobs, job_versions, job_summaries, evals, allocs, deployments, cluster_meta,
                     autopilot, services, periodic_launches, scheduler_config, scaling_events, node_pools, namespaces,
                     acl_policies, acl_roles, acl_tokens, one_time_tokens, auth_methods, binding_rules, acl_bootstrap,
-                    variables, root_keys, job_sources, host_volumes, host_volume_claims, csi_volumes)
-inline constexpr std::size_t table_count = 28;
+                    variables, root_keys, job_sources, host_volumes, host_volume_claims, csi_volumes, rebalances)
+inline constexpr std::size_t table_count = 29;
+/// The tables that level 3 knows. A later table keeps index 0 until it has a row, so that older servers can still read
+/// the snapshots.
+inline constexpr std::size_t common_table_count = 28;
 
 /// Joins two parts into a key that sorts by `first`, then `second`. IDs contain no NUL (apply.hpp rejects them).
 std::string pair_key(std::string_view first, std::string_view second);
@@ -216,6 +220,15 @@ struct CsiVolumes {
   static std::string key(const Value& volume) { return pair_key(volume.namespace_, volume.id); }
 };
 
+/// This table holds only the latest rebalance.
+struct Rebalances {
+  static constexpr Table id = Table::rebalances;
+  using Value = model::Rebalance;
+  using Record = RebalanceRecord;
+  static constexpr std::string_view latest = "latest";
+  static std::string key(const Value&) { return std::string(latest); }
+};
+
 template <class... Of>
 struct TableList {
   /// Calls visit(table) for each table in order. Stops and returns false if `visit` returns false.
@@ -235,7 +248,7 @@ struct TableList {
 using PlainTables =
     TableList<Nodes, Jobs, JobVersions, JobSummaries, Evals, Deployments, PeriodicLaunches, SchedulerConfigs,
               ScalingEvents, NodePools, Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods,
-              BindingRules, Variables, RootKeys, JobSources, HostVolumes, HostVolumeClaims, CsiVolumes>;
+              BindingRules, Variables, RootKeys, JobSources, HostVolumes, HostVolumeClaims, CsiVolumes, Rebalances>;
 
 /// The tables that PutRows and DeleteRows write verbatim.
 using WholeTables =

@@ -41,6 +41,12 @@ void describe(Keys<Drain>& keys) {
       .required()
       .key("deadline", &Drain::deadline, "drain deadline, after which the remaining allocations are stopped");
 }
+void describe(Keys<RebalanceJobs>& keys) {
+  keys.named("the \"rebalance\" action")
+      .key("rebalance", &RebalanceJobs::job,
+           "rebalances the job with this ID, or \"all\" jobs; the rebalance is cancelled after \"for\"")
+      .required();
+}
 void describe(Keys<Crash>& keys) {
   keys.named("the \"crash\" action")
       .key("crash", &Crash::who, "kills these agents; unsynced writes are kept")

@@ -9,6 +9,7 @@ namespace simulator {
 void describe(Keys<RunJob>& keys);
 void describe(Keys<StopJob>& keys);
 void describe(Keys<Drain>& keys);
+void describe(Keys<RebalanceJobs>& keys);
 void describe(Keys<OperatorCommand>& keys);
 void describe(Keys<Crash>& keys);
 void describe(Keys<PowerLoss>& keys);

@@ -47,6 +47,11 @@ struct Drain {
   Span deadline{Duration{3'600'000'000'000}, Duration{3'600'000'000'000}};
 };
 
+/// An operator starts a rebalance, and cancels it after "for".
+struct RebalanceJobs {
+  std::string job;  // "all": every job
+};
+
 // --- processes and machines ---
 struct Crash {
   Selectors who;
@@ -220,7 +225,7 @@ using Action = std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, 
                             Pause, Resume, Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky,
                             ClockChange, DiskFull, DiskSlow, DiskCorrupt, DiskTorn, SyncError, ReadError, Clone,
                             RemoveData, ConsulAway, Drain, Intrude, VaultTrouble, ExpensiveRequest, Reboot,
-                            EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble, ConsulKey>;
+                            EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble, ConsulKey, RebalanceJobs>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

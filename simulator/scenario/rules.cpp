@@ -25,7 +25,7 @@ constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words
     "loss",        "flaky",         "clock",       "disk_full", "disk_slow",   "disk_corrupt",
     "disk_torn",   "sync_error",    "read_error",  "clone",     "remove_data", "consul_away",
     "drain",       "intrude",       "vault",       "expensive", "reboot",      "engine_restart",
-    "engine_hang", "out_of_memory", "backup",      "trouble",   "consul_key"};
+    "engine_hang", "out_of_memory", "backup",      "trouble",   "consul_key",  "rebalance"};
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
 
@@ -44,12 +44,13 @@ std::uint64_t least(const std::vector<NodeGroup>& groups) {
 template <class T>
 constexpr bool lasts =
     std::same_as<T, Crash> || std::same_as<T, PowerLoss> || std::same_as<T, Restart> || std::same_as<T, Reformat> ||
-    std::same_as<T, RemoveData> || std::same_as<T, Backup> || std::same_as<T, Drain> || std::same_as<T, Pause> ||
-    std::same_as<T, Slow> || std::same_as<T, Leave> || std::same_as<T, Partition> || std::same_as<T, Loss> ||
-    std::same_as<T, Flaky> || std::same_as<T, ClockChange> || std::same_as<T, DiskFull> || std::same_as<T, DiskSlow> ||
-    std::same_as<T, DiskTorn> || std::same_as<T, SyncError> || std::same_as<T, ReadError> ||
-    std::same_as<T, ConsulAway> || std::same_as<T, VaultTrouble> || std::same_as<T, Reboot> ||
-    std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> || std::same_as<T, ServiceTrouble>;
+    std::same_as<T, RemoveData> || std::same_as<T, Backup> || std::same_as<T, Drain> ||
+    std::same_as<T, RebalanceJobs> || std::same_as<T, Pause> || std::same_as<T, Slow> || std::same_as<T, Leave> ||
+    std::same_as<T, Partition> || std::same_as<T, Loss> || std::same_as<T, Flaky> || std::same_as<T, ClockChange> ||
+    std::same_as<T, DiskFull> || std::same_as<T, DiskSlow> || std::same_as<T, DiskTorn> || std::same_as<T, SyncError> ||
+    std::same_as<T, ReadError> || std::same_as<T, ConsulAway> || std::same_as<T, VaultTrouble> ||
+    std::same_as<T, Reboot> || std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> ||
+    std::same_as<T, ServiceTrouble>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = core::base::visit([]<class T>(const T&) { return lasts<T>; }, action);

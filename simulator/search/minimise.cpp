@@ -21,7 +21,8 @@ bool is_fault(const Scenario& scenario, const Operation& operation) {
   if (operation.entry >= scenario.timeline.size()) return true;
   const Action& action = scenario.timeline[operation.entry].action;
   return !core::base::holds_alternative<RunJob>(action) && !core::base::holds_alternative<StopJob>(action) &&
-         !core::base::holds_alternative<OperatorCommand>(action) && !core::base::holds_alternative<ConsulKey>(action);
+         !core::base::holds_alternative<OperatorCommand>(action) && !core::base::holds_alternative<ConsulKey>(action) &&
+         !core::base::holds_alternative<RebalanceJobs>(action);
 }
 
 class Minimiser {

@@ -56,8 +56,8 @@ void add_model_job(std::vector<ValueType>& out) {
 }
 void add_model_allocation(std::vector<ValueType>& out) {
   using namespace core::model;
-  add<TaskEvent, TaskState, DesiredTransition, RescheduleEvent, RescheduleTracker, AllocDeploymentStatus, NodeScore,
-      AllocMetric, AllocNetworkStatus, AllocStateChange, Allocation>(out);
+  add<TaskEvent, TaskState, RestartTurn, DesiredTransition, RescheduleEvent, RescheduleTracker, AllocDeploymentStatus,
+      NodeScore, AllocMetric, AllocNetworkStatus, AllocStateChange, Allocation>(out);
 }
 void add_client(std::vector<ValueType>& out) {
   using namespace core::client;
@@ -98,7 +98,7 @@ void add_model_node(std::vector<ValueType>& out) {
 }
 void add_model_plan(std::vector<ValueType>& out) {
   using namespace core::model;
-  add<DesiredUpdates, AllocStop, Plan, PlanResult>(out);
+  add<DesiredUpdates, AllocStop, Plan, PlanResult, RebalanceMove, Rebalance>(out);
 }
 void add_state_command(std::vector<ValueType>& out) {
   using namespace core::state;
@@ -106,7 +106,7 @@ void add_state_command(std::vector<ValueType>& out) {
       UpdateEvals, JobName, DeleteEvals, ApplyPlanResult, UpdateAllocsFromClient, UpdateDesiredTransition,
       SetClusterMetadata, SetAutopilotConfig, RestoreSnapshot, UpdateDeployment, PromoteDeployment, SetJobStability,
       DrainNode, LaunchJob, SetSchedulerConfig, TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows,
-      BootstrapAcl, ChangeVariable, HoldJob, LogEntry, NewerEntry>(out);
+      BootstrapAcl, ChangeVariable, HoldJob, StartRebalance, MoveChange, UpdateRebalance, LogEntry, NewerEntry>(out);
 }
 void add_state_snapshot(std::vector<ValueType>& out) {
   using namespace core::state;
@@ -114,7 +114,7 @@ void add_state_snapshot(std::vector<ValueType>& out) {
       EmbeddedJob, AllocRecord, AutopilotRecord, RestorePartRecord, SnapshotLevel, PeriodicLaunchRecord,
       SchedulerConfigRecord, ScalingEventsRecord, NodePoolRecord, NamespaceRecord, AclPolicyRecord, AclRoleRecord,
       AclTokenRecord, OneTimeTokenRecord, AuthMethodRecord, BindingRuleRecord, VariableRecord, RootKeyRecord,
-      JobSourceRecord, SnapshotEntry>(out);
+      JobSourceRecord, RebalanceRecord, SnapshotEntry>(out);
 }
 void add_world_disk(std::vector<ValueType>& out) {
   using namespace core::world;

@@ -30,7 +30,7 @@ class ClusterReader {
   ClusterReader(Api& api, const core::cron::TimeZones& zones) : api_(api), zones_(zones) {
     core::state::SnapshotHead head;
     head.index = 1;
-    head.table_indexes.assign(core::state::table_count, head.index);
+    head.table_indexes.assign(core::state::common_table_count, head.index);
     keep(head);
   }
 

@@ -28,6 +28,7 @@ struct TypeOf {
   std::string_view operator()(const state::ApplyPlanResult&) const { return "PlanResult"; }
   std::string_view operator()(const state::UpdateAllocsFromClient&) const { return "AllocationUpdated"; }
   std::string_view operator()(const state::UpdateDesiredTransition&) const { return "AllocationUpdateDesiredStatus"; }
+  std::string_view operator()(const state::UpdateRebalance&) const { return "AllocationUpdateDesiredStatus"; }
   std::string_view operator()(const state::UpdateDeployment& update) const {
     return update.healthy.empty() && update.unhealthy.empty() ? "DeploymentStatusUpdate" : "DeploymentAllocHealth";
   }

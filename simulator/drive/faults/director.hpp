@@ -177,6 +177,7 @@ class Director {
   void act(const Doing& doing, const RunJob& run);
   void act(const Doing& doing, const StopJob& stop);
   void act(const Doing& doing, const Drain& drain);
+  void act(const Doing& doing, const RebalanceJobs& rebalance);
   void end_drain(const std::string& node_id);
   void ask_drain(const std::string& node_id, const std::string& body);
   // commands.cpp

@@ -107,6 +107,16 @@ void Director::act(const Doing& doing, const Drain& drain) {
   });
 }
 
+void Director::act(const Doing& doing, const RebalanceJobs& rebalance) {
+  const bool is_for_all = rebalance.job == "all";
+  tell(fmt::format("an operator rebalances {}", is_for_all ? "all jobs" : rebalance.job));
+  const std::string path = "/v1/operator/rebalance";
+  operator_.request(
+      "PUT", path + (is_for_all ? "?namespace=*" : "?job=" + rebalance.job), "", [](const auto&) {},
+      cluster_.region(""));
+  undo(doing, [this, path] { operator_.request("DELETE", path, "", [](const auto&) {}, cluster_.region("")); });
+}
+
 void Director::end_drain(const std::string& node_id) {
   ask_drain(node_id, json::serialize(json::object{{"DrainSpec", nullptr}, {"MarkEligible", true}}));
 }

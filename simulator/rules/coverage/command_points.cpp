@@ -42,6 +42,19 @@ void CommandPoints::on(const state::RestoreSnapshot& command, const state::State
   if (command.restore_id.empty()) coverage_.reached("a restore was given up");
 }
 
+void CommandPoints::on(const state::UpdateDesiredTransition& command, const state::State&) {
+  for (const auto& [id, wish] : command.transitions) {
+    if (wish.has_restart_turn()) coverage_.reached("an allocation got its turn to restart");
+    if (wish.restart_turn && !wish.restart_turn->halted.empty()) coverage_.reached("a rolling restart halted");
+  }
+}
+
+void CommandPoints::on(const state::UpdateRebalance& command, const state::State&) {
+  for (const state::MoveChange& change : command.moves)
+    if (change.status == core::model::MoveStatus::complete) coverage_.reached("a rebalance moved an allocation");
+  if (command.status == core::model::RebalanceStatus::halted) coverage_.reached("a rebalance halted");
+}
+
 void CommandPoints::on(const state::HoldJob& command, const state::State&) {
   if (!command.held) coverage_.reached("a held job was released");
 }

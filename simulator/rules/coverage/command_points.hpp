@@ -22,6 +22,8 @@ class CommandPoints {
   void on(const core::state::DeregisterJob& command, const core::state::State& state);
   void on(const core::state::RestoreSnapshot& command, const core::state::State& state);
   void on(const core::state::HoldJob& command, const core::state::State& state);
+  void on(const core::state::UpdateDesiredTransition& command, const core::state::State& state);
+  void on(const core::state::UpdateRebalance& command, const core::state::State& state);
   void on(const core::state::ChangeVariable& command, const core::state::State& state);
   void on(const core::state::PutRows& command, const core::state::State& state);
   void on(const core::state::DeleteRows& command, const core::state::State& state);

@@ -124,6 +124,11 @@ inline constexpr std::string_view points[] = {
     "a poststart task started",
     "a task was started again because of its checks",
     "a poststop task started after all others",
+    // rolling restarts and rebalances
+    "an allocation got its turn to restart",
+    "a rolling restart halted",
+    "a rebalance moved an allocation",
+    "a rebalance halted",
     // hosts, and what they call
     "a container started",
     "a process started in a root of its own",

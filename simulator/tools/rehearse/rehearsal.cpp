@@ -38,7 +38,7 @@ std::expected<core::state::State, std::string> state_of(const Replica& replica, 
   const std::uint64_t index = std::max(replica.index, own.index());
   std::vector<Record> first;
   if (own.level().level > 1) first.emplace_back(own.level());
-  first.emplace_back(SnapshotHead{index, std::vector<std::uint64_t>(table_count, index), own.cluster_id()});
+  first.emplace_back(SnapshotHead{index, std::vector<std::uint64_t>(common_table_count, index), own.cluster_id()});
   own.rows<RootKeys>("", [&](const Ref<model::RootKey>& key) {
     first.emplace_back(RootKeyRecord{key});
     return true;

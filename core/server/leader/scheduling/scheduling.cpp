@@ -125,7 +125,8 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
             cancel(now, {*waiting}, "canceled because the job was changed", effects);
           take(now, {*what.eval}, effects);
         } else if constexpr (std::same_as<T, state::DeregisterNodes> || std::same_as<T, state::UpdateEvals> ||
-                             std::same_as<T, state::UpdateDesiredTransition>) {
+                             std::same_as<T, state::UpdateDesiredTransition> ||
+                             std::same_as<T, state::UpdateRebalance>) {
           take(now, what.evals, effects);
         } else if constexpr (std::same_as<T, state::ApplyPlanResult>) {
           take(now, what.preemption_evals, effects);
