@@ -141,11 +141,12 @@ struct AllocMetric {
   std::vector<NodeScore> score_meta_data;
   Duration allocation_time{};
   std::int32_t coalesced_failures = 0;
+  std::vector<std::string> volume_waits{};  // which instance waits for which sticky volume; level 4
 };
 BOOST_DESCRIBE_STRUCT(AllocMetric, (),
                       (nodes_evaluated, nodes_filtered, nodes_in_pool, nodes_available, class_filtered,
                        constraint_filtered, nodes_exhausted, class_exhausted, dimension_exhausted, quota_exhausted,
-                       resources_exhausted, scores, score_meta_data, allocation_time, coalesced_failures))
+                       resources_exhausted, scores, score_meta_data, allocation_time, coalesced_failures, volume_waits))
 
 /// Where an allocation with a network of its own is reached from its host.
 struct AllocNetworkStatus {
@@ -208,6 +209,8 @@ struct Allocation {
   std::vector<ServiceInstance> services;  // that it offers, by its client's last word
   std::optional<AllocNetworkStatus> network_status;
   std::vector<UnhealthyCheck> unhealthy_checks{};  // as last reported by its client; level 4
+  /// Why it starts without its instance's data, or with another's. Its client turns these into task events. Level 4.
+  std::vector<std::string> data_warnings{};
 
   /// It is running and should run. This ignores its checks and its node: see is_serving() in serving.hpp.
   bool serves() const { return desired_status == DesiredStatus::run && client_status == ClientStatus::running; }
@@ -233,7 +236,7 @@ BOOST_DESCRIBE_STRUCT(Allocation, (),
                        client_description, task_states, alloc_states, previous_allocation, next_allocation,
                        deployment_id, deployment_status, reschedule_tracker, followup_eval_id, preempted_allocations,
                        preempted_by_allocation, create_index, modify_index, alloc_modify_index, create_time,
-                       modify_time, services, network_status, unhealthy_checks))
+                       modify_time, services, network_status, unhealthy_checks, data_warnings))
 
 /// "web.api[3]"
 std::string alloc_name(std::string_view job_id, std::string_view group, std::int32_t index);
@@ -255,6 +258,10 @@ struct JsonRules<model::AllocNetworkStatus> {
   static constexpr std::array rules{JsonRule{"address_ipv6", "AddressIPv6"}};
 };
 template <>
+struct JsonRules<model::AllocMetric> {
+  static constexpr std::array rules{JsonRule{.field = "volume_waits", .omit_empty = true}};
+};
+template <>
 struct JsonRules<model::TaskEvent> {
   static constexpr std::array rules{JsonRule{.field = "details", .empty_not_null = true}};
 };
@@ -264,6 +271,7 @@ struct JsonRules<model::Allocation> {
                                     JsonRule{.field = "desired_description", .omit_empty = true},
                                     JsonRule{.field = "desired_transition", .omit_empty = true},
                                     JsonRule{.field = "alloc_states", .omit_empty = true},
+                                    JsonRule{.field = "data_warnings", .omit_empty = true},
                                     JsonRule{.field = "previous_allocation", .omit_empty = true},
                                     JsonRule{.field = "next_allocation", .omit_empty = true},
                                     JsonRule{.field = "deployment_id", .omit_empty = true},

@@ -43,13 +43,15 @@ struct DynamicHostVolume {
   std::int64_t create_time = 0;  // Unix nanoseconds
   std::uint64_t modify_index = 0;
   std::int64_t modify_time = 0;
+  /// The name of the last allocation that claimed it. Unlike the claim, this outlives the job. Level 4.
+  std::string last_claimed_by{};
 };
 BOOST_DESCRIBE_STRUCT(DynamicHostVolume, (),
                       (namespace_, id, name, plugin_id, node_pool, node_id, constraints, requested_capacity_min_bytes,
                        requested_capacity_max_bytes, capacity_bytes, requested_capabilities, parameters, host_path,
-                       state, changing, create_index, create_time, modify_index, modify_time))
+                       state, changing, create_index, create_time, modify_index, modify_time, last_claimed_by))
 
-/// Ties a task group to a sticky host volume: replacements of the allocation go to the same volume.
+/// Ties one instance of a task group to a sticky host volume: its later allocations go to the same volume.
 struct HostVolumeClaim {
   std::string id;
   std::string namespace_;
@@ -60,10 +62,14 @@ struct HostVolumeClaim {
   std::string volume_name;
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
+  /// The instance, such as "db.main[1]". Empty for system jobs, and in claims written below level 4.
+  std::string alloc_name{};
+  /// The claim or its volume was deleted. The row only records that the instance had data, and the API omits it.
+  bool released = false;
 };
 BOOST_DESCRIBE_STRUCT(HostVolumeClaim, (),
                       (id, namespace_, job_id, task_group_name, alloc_id, volume_id, volume_name, create_index,
-                       modify_index))
+                       modify_index, alloc_name, released))
 
 /// The states of a CSI claim, in order. A claim never returns to an earlier state.
 enum class CsiClaimState {
@@ -133,7 +139,13 @@ namespace core::describe {
 template <>
 struct JsonRules<model::DynamicHostVolume> {
   static constexpr std::array rules{JsonRule{.field = "constraints", .omit_empty = true},
-                                    JsonRule{.field = "parameters", .omit_empty = true}};
+                                    JsonRule{.field = "parameters", .omit_empty = true},
+                                    JsonRule{.field = "last_claimed_by", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::HostVolumeClaim> {
+  static constexpr std::array rules{JsonRule{.field = "alloc_name", .omit_empty = true},
+                                    JsonRule{.field = "released", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::CsiVolume> {

@@ -74,9 +74,11 @@ class Apply {
   Error check_is_unused(const model::DynamicHostVolume& volume) const;
   void erase_host_volume(const model::DynamicHostVolume& volume);
   void settle_host_volumes(const model::Node& node, bool is_removed);
-  void claim_sticky_volumes(const model::Allocation& alloc);
-  /// Erases the claims under a key prefix for which `is_meant` holds, and returns how many they were.
-  std::size_t erase_claims(std::string_view prefix, const std::function<bool(const model::HostVolumeClaim&)>& is_meant);
+  void claim_sticky_volumes(const model::Allocation& alloc, bool by_instance);
+  /// Ends the namespace's claims for which `is_meant` holds, and returns their number.
+  std::size_t release_claims(std::string_view namespace_,
+                             const std::function<bool(const model::HostVolumeClaim&)>& is_meant);
+  void erase_claims(const model::Job& job);
 
   // holds.cpp
   Error on(const HoldJob& command);
@@ -112,7 +114,7 @@ class Apply {
   Error on(const ApplyPlanResult& command);
   Error check_plan(const ApplyPlanResult& command) const;
   void stop_alloc(const model::AllocStop& stop, const std::string& preempted_by);
-  void place_alloc(model::Allocation alloc, const Ref<model::Job>& job);
+  void place_alloc(model::Allocation alloc, const Ref<model::Job>& job, bool claims_by_instance);
   void update_alloc_in_place(model::Allocation alloc, const model::Allocation& before);
   void link_previous_alloc(const model::Allocation& alloc);
   Ref<model::Job> shared_job(const Ref<model::Job>& job) const;

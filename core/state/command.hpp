@@ -106,6 +106,7 @@ struct ApplyPlanResult {
   std::shared_ptr<const model::Deployment> deployment{};  // begins
   std::vector<model::DeploymentChange> deployment_changes{};
   std::vector<model::DeploymentSize> deployment_sizes{};
+  bool claims_by_instance = false;  // the placements' claims on sticky volumes name their instance; level 4
 };
 /// What a client reports of its allocations: client status, description, task states, deployment health.
 /// Which of a client's reports a command holds: the newest. One that is no newer than what was applied changes nothing.
@@ -289,7 +290,7 @@ BOOST_DESCRIBE_STRUCT(JobName, (), (namespace_, job_id))
 BOOST_DESCRIBE_STRUCT(DeleteEvals, (), (eval_ids, alloc_ids, deployment_ids, jobs, node_ids, time, chosen_at_index))
 BOOST_DESCRIBE_STRUCT(ApplyPlanResult, (),
                       (eval_id, job, stops, placements, preemption_evals, time, deployment, deployment_changes,
-                       deployment_sizes))
+                       deployment_sizes, claims_by_instance))
 BOOST_DESCRIBE_STRUCT(ClientReport, (), (node_id, life, number))
 BOOST_DESCRIBE_STRUCT(UpdateAllocsFromClient, (), (allocs, evals, time, reports))
 BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time, chosen_at_index))

@@ -209,7 +209,7 @@ void Apply::purge_job(const model::Job& job) {
   // To its parent a child that is gone has died.
   if (job.status != model::JobStatus::dead) count_child(job, job.status, model::JobStatus::dead);
   tables_.erase<Jobs>(key);
-  erase_claims(pair_key(key, ""), [](const model::HostVolumeClaim&) { return true; });
+  erase_claims(job);
   if (tables_.rows<PeriodicLaunches>().contains(key)) {
     tables_.erase<PeriodicLaunches>(key);
     touch_table(Table::periodic_launches);

@@ -60,7 +60,7 @@ Apply::Error Apply::on(const ApplyPlanResult& command) {
   for (const model::DeploymentSize& size : command.deployment_sizes) resize_deployment(size);
   for (const model::DeploymentChange& change : command.deployment_changes) change_deployment(change);
   const Ref<model::Job> job = shared_job(command.job);
-  for (const auto& alloc : command.placements) place_alloc(alloc, job);
+  for (const auto& alloc : command.placements) place_alloc(alloc, job, command.claims_by_instance);
   if (const auto* row = tables_.rows<Evals>().find(command.eval_id)) store_eval(model::Evaluation(*row->value));
   put_evals(command.preemption_evals);
   return {};
@@ -85,7 +85,7 @@ void Apply::stop_alloc(const model::AllocStop& stop, const std::string& preempte
   put_alloc(std::move(alloc));
 }
 
-void Apply::place_alloc(model::Allocation alloc, const Ref<model::Job>& job) {
+void Apply::place_alloc(model::Allocation alloc, const Ref<model::Job>& job, bool claims_by_instance) {
   const auto* row = tables_.allocs().find(alloc.id);
   // An allocation that keeps its job's older version says so itself.
   if (alloc.job == nullptr)
@@ -106,7 +106,7 @@ void Apply::place_alloc(model::Allocation alloc, const Ref<model::Job>& job) {
   alloc.client_status = model::ClientStatus::pending;
   link_previous_alloc(alloc);
   count_placed(alloc);
-  claim_sticky_volumes(alloc);
+  claim_sticky_volumes(alloc, claims_by_instance);
   put_alloc(std::move(alloc));
 }
 

@@ -210,7 +210,9 @@ struct HostVolumeClaims {
   using Value = model::HostVolumeClaim;
   using Record = HostVolumeClaimRecord;
   static std::string key(const Value& claim) {
-    return pair_key(job_key(claim.namespace_, claim.job_id), pair_key(claim.task_group_name, claim.volume_id));
+    const std::string in_group =
+        claim.alloc_name.empty() ? claim.volume_id : pair_key(claim.alloc_name, claim.volume_name);
+    return pair_key(job_key(claim.namespace_, claim.job_id), pair_key(claim.task_group_name, in_group));
   }
 };
 struct CsiVolumes {

@@ -16,6 +16,15 @@ model::HostVolumeState state_on(const model::Node& node, const model::DynamicHos
   return node.status == model::NodeStatus::down ? unavailable : ready;
 }
 
+std::vector<Ref<model::HostVolumeClaim>> host_claims_under(const Tables& tables, std::string_view key) {
+  std::vector<Ref<model::HostVolumeClaim>> out;
+  for_each_prefixed(tables.rows<HostVolumeClaims>(), pair_key(key, ""), [&](const auto& row) {
+    out.push_back(row.value);
+    return true;
+  });
+  return out;
+}
+
 }  // namespace
 
 void Tables::index(const Ref<model::DynamicHostVolume>& volume) {
@@ -57,6 +66,7 @@ Apply::Error Apply::on(const PutHostVolume& command) {
 
   volume.node_pool = node->value->node_pool;
   volume.state = state_on(*node->value, volume);
+  volume.last_claimed_by = before != nullptr ? before->value->last_claimed_by : "";
   volume.create_time = before != nullptr ? before->value->create_time : unix_ns();
   volume.modify_time = unix_ns();
   put_row<HostVolumes>(std::move(volume));
@@ -75,8 +85,7 @@ Apply::Error Apply::on(const DeleteHostVolume& command) {
 }
 
 void Apply::erase_host_volume(const model::DynamicHostVolume& volume) {
-  erase_claims(pair_key(volume.namespace_, ""),
-               [&](const model::HostVolumeClaim& claim) { return claim.volume_id == volume.id; });
+  release_claims(volume.namespace_, [&](const model::HostVolumeClaim& claim) { return claim.volume_id == volume.id; });
   erase_row<HostVolumes>(HostVolumes::key(volume));
 }
 
@@ -100,36 +109,61 @@ void Apply::settle_host_volumes(const model::Node& node, bool is_removed) {
   }
 }
 
-void Apply::claim_sticky_volumes(const model::Allocation& alloc) {
+void Apply::claim_sticky_volumes(const model::Allocation& alloc, bool by_instance) {
   if (tables_.host_volumes_by_node().empty()) return;
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (group == nullptr) return;
   for (const auto& [alias, request] : group->volumes) {
-    const auto* const volume = tables_.host_volumes_by_node().find(pair_key(alloc.node_id, request.source));
-    if (request.type != "host" || !request.sticky || volume == nullptr) continue;
-    model::HostVolumeClaim claim{"",       alloc.namespace_, alloc.job_id,  alloc.task_group,
-                                 alloc.id, (*volume)->id,    request.source};
-    const auto* const before = tables_.rows<HostVolumeClaims>().find(HostVolumeClaims::key(claim));
+    const auto* const found = tables_.host_volumes_by_node().find(pair_key(alloc.node_id, request.source));
+    if (request.type != "host" || !request.sticky || found == nullptr) continue;
+    model::DynamicHostVolume volume = **found;
     // The ID is derived from a hash, because every server must compute the same ID.
-    claim.id = before != nullptr ? before->value->id : base::Rng(describe::hash_of(alloc.id + claim.volume_id)).uuid();
+    const std::string id = base::Rng(describe::hash_of(alloc.id + volume.id)).uuid();
+    model::HostVolumeClaim claim{id,       alloc.namespace_, alloc.job_id,  alloc.task_group,
+                                 alloc.id, volume.id,        request.source};
+    const auto stored = [&] { return tables_.rows<HostVolumeClaims>().find(HostVolumeClaims::key(claim)); };
+    // Take over a claim that names no instance, unless it belongs to another instance that shares the volume.
+    if (const auto* const unnamed = by_instance ? stored() : nullptr) {
+      const auto* const holder = tables_.allocs().find(unnamed->value->alloc_id);
+      if (holder == nullptr || holder->value->name == alloc.name) {
+        claim.id = unnamed->value->id;
+        erase_row<HostVolumeClaims>(HostVolumeClaims::key(claim));
+      }
+    }
+    if (by_instance) claim.alloc_name = alloc.name;
+    if (const auto* const before = stored(); before != nullptr && !before->value->released)
+      claim.id = before->value->id;
     put_row<HostVolumeClaims>(std::move(claim));
+    if (!by_instance || request.read_only || volume.last_claimed_by == alloc.name) continue;
+    volume.last_claimed_by = alloc.name;
+    put_row<HostVolumes>(std::move(volume));
   }
 }
 
-std::size_t Apply::erase_claims(std::string_view prefix,
-                                const std::function<bool(const model::HostVolumeClaim&)>& is_meant) {
-  std::vector<std::string> keys;
-  for_each_prefixed(tables_.rows<HostVolumeClaims>(), prefix, [&](const auto& row) {
-    if (is_meant(*row.value)) keys.push_back(HostVolumeClaims::key(*row.value));
-    return true;
-  });
-  for (const std::string& key : keys) erase_row<HostVolumeClaims>(key);
-  return keys.size();
+std::size_t Apply::release_claims(std::string_view namespace_,
+                                  const std::function<bool(const model::HostVolumeClaim&)>& is_meant) {
+  std::size_t count = 0;
+  for (const auto& before : host_claims_under(tables_, namespace_)) {
+    if (before->released || !is_meant(*before)) continue;
+    ++count;
+    model::HostVolumeClaim claim = *before;
+    claim.released = true;
+    if (claim.alloc_name.empty())
+      erase_row<HostVolumeClaims>(HostVolumeClaims::key(claim));
+    else
+      put_row<HostVolumeClaims>(std::move(claim));
+  }
+  return count;
+}
+
+void Apply::erase_claims(const model::Job& job) {
+  for (const auto& claim : host_claims_under(tables_, job_key(job.namespace_, job.id)))
+    erase_row<HostVolumeClaims>(HostVolumeClaims::key(*claim));
 }
 
 Apply::Error Apply::on(const DeleteHostVolumeClaim& command) {
   const auto is_meant = [&](const model::HostVolumeClaim& claim) { return claim.id == command.id; };
-  return erase_claims(pair_key(command.namespace_, ""), is_meant) == 0 ? "task group volume claim does not exist" : "";
+  return release_claims(command.namespace_, is_meant) == 0 ? "task group volume claim does not exist" : "";
 }
 
 Apply::Error Apply::on(const PutCsiVolume& command) {

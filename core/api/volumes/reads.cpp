@@ -90,7 +90,7 @@ Outcome list_volumes(Call& call) {
 
 Outcome list_claims(Call& call) {
   const auto wanted = [&](const model::HostVolumeClaim& claim) {
-    return claim.id.starts_with(id_prefix(call)) && fits_query(call, "job_id", claim.job_id) &&
+    return !claim.released && claim.id.starts_with(id_prefix(call)) && fits_query(call, "job_id", claim.job_id) &&
            fits_query(call, "task_group", claim.task_group_name) && fits_query(call, "volume_name", claim.volume_name);
   };
   return read_tables(call, {Table::host_volume_claims}, [&] {
