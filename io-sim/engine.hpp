@@ -61,6 +61,10 @@ class Engine {
   void start(TrueTime now);
   bool is_up() const { return up_; }
   void kill_for_memory(TrueTime now, const std::string& id);
+  /// Makes commands inside the container see its task's failure.
+  void set_check_failure(const std::string& id, const CheckFailure& failure) {
+    if (const auto found = containers_.find(id); found != containers_.end()) found->second.life.check_failure = failure;
+  }
 
   Traits& traits() { return traits_; }
   const std::map<std::string, Container>& containers() const { return containers_; }  // by id

@@ -63,6 +63,8 @@ class Host {
   /// Processes and containers, those that have ended too.
   const std::map<core::world::TaskKey, Task>& tasks() const { return tasks_.all(); }
   std::size_t running() const;
+  /// A task that is not in tasks() has not run since this time.
+  TrueTime task_removed_at() const { return tasks_.removed_at(); }
   const std::map<FileName, std::string>& files() const { return files_.contents(); }
   /// By allocation: its tasks.
   const std::map<std::string, std::vector<std::string>>& folders() const { return files_.folders(); }
@@ -79,6 +81,11 @@ class Host {
 
   /// The kernel kills a running task for want of memory.
   void kill_for_memory(const core::world::TaskKey& key);
+  /// The allocation's running tasks fail their checks until recover_checks() or their restart. If `flaps_every` is not
+  /// zero, the checks fail and pass in turn.
+  void fail_checks(const std::string& alloc_id, core::Duration flaps_every = {});
+  /// Ends fail_checks(). An empty ID stands for all allocations.
+  void recover_checks(const std::string& alloc_id = {});
   /// What goes with the agent's process.
   void agent_ended();
   /// The agent's data folder is gone, with the folders of its allocations.
@@ -93,6 +100,8 @@ class Host {
   static void tell_part(Part& part, const Effect& effect) {
     if constexpr (host_takes<Effect, Part>) part.on(effect);
   }
+
+  void set_check_failure(Task& task, CheckFailure failure);
 
   Machinery machinery_;
   AgentLink link_;

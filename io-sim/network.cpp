@@ -31,19 +31,25 @@ void Network::set_site(NodeId node, SiteId site) {
 
 CutId Network::cut_between(const std::vector<NodeId>& from, const std::vector<NodeId>& to) {
   cuts_.emplace(++last_cut_, Cut{set_of(from), set_of(to)});
+  note_change();
   return last_cut_;
 }
 
 void Network::set_open(CutId cut, bool open) {
   if (const auto found = cuts_.find(cut); found != cuts_.end()) found->second.open = open;
+  note_change();
 }
 
 void Network::heal_all() {
+  if (any_cut()) note_change();
   cut_pairs_.clear();
   cuts_.clear();
 }
 
-void Network::keep_open(const std::vector<NodeId>& nodes) { open_ = set_of(nodes); }
+void Network::keep_open(const std::vector<NodeId>& nodes) {
+  open_ = set_of(nodes);
+  note_change();
+}
 
 bool Network::closed(NodeId from, NodeId to) const {
   if (from < open_.size() && open_[from] && to < open_.size() && open_[to]) return false;

@@ -43,6 +43,10 @@ using CutId = std::uint64_t;
 
 class Network {
  public:
+  Network() = default;
+  /// `clock` must outlive the network, which reads it for cuts_changed_at().
+  explicit Network(const core::Instant* clock) : clock_(clock) {}
+
   Link& everywhere() { return everywhere_; }
   const Link& link(NodeId from, NodeId to) const;
   void set_link(NodeId from, NodeId to, Link link) { links_[{from, to}] = std::move(link); }
@@ -52,11 +56,17 @@ class Network {
   void set_link_between_sites(SiteId from, SiteId to, Link link) { site_links_[{from, to}] = std::move(link); }
 
   /// Nothing goes from `from` to `to` any more; the other way is not touched.
-  void cut(NodeId from, NodeId to) { cut_pairs_.emplace(from, to); }
-  void heal(NodeId from, NodeId to) { cut_pairs_.erase({from, to}); }
+  void cut(NodeId from, NodeId to) {
+    if (cut_pairs_.emplace(from, to).second) note_change();
+  }
+  void heal(NodeId from, NodeId to) {
+    if (cut_pairs_.erase({from, to}) > 0) note_change();
+  }
   /// The same for all pairs of two sets. Cuts lie over each other: a way is open when no cut closes it.
   CutId cut_between(const std::vector<NodeId>& from, const std::vector<NodeId>& to);
-  void heal(CutId cut) { cuts_.erase(cut); }
+  void heal(CutId cut) {
+    if (cuts_.erase(cut) > 0) note_change();
+  }
   bool is_cut(CutId cut) const { return cuts_.contains(cut); }
   /// A cut that is open lets everything through until it is closed again: a flaky link.
   void set_open(CutId cut, bool open);
@@ -65,6 +75,8 @@ class Network {
   void keep_open(const std::vector<NodeId>& nodes);
   bool reaches(NodeId from, NodeId to) const { return !any_cut() || from == to || !closed(from, to); }
   std::size_t cuts() const { return cut_pairs_.size() + cuts_.size(); }
+  /// No result of reaches() has changed since this time.
+  core::Instant cuts_changed_at() const { return cuts_changed_at_; }
 
   /// Sends `bytes` at `now` on a link of limited bandwidth: how long until the last of them is on the way. Nothing
   /// when they are `droppable` and the queue is full.
@@ -79,6 +91,9 @@ class Network {
   };
   bool any_cut() const { return !cut_pairs_.empty() || !cuts_.empty(); }
   bool closed(NodeId from, NodeId to) const;
+  void note_change() {
+    if (clock_ != nullptr) cuts_changed_at_ = *clock_;
+  }
 
   Link everywhere_;
   std::map<std::pair<NodeId, NodeId>, Link> links_;
@@ -89,6 +104,8 @@ class Network {
   CutId last_cut_ = 0;
   std::vector<bool> open_;                                         // by node: one of those that keep_open() named
   std::map<std::pair<NodeId, NodeId>, core::Instant> busy_until_;  // of links with limited bandwidth
+  const core::Instant* clock_ = nullptr;
+  core::Instant cuts_changed_at_;
 };
 
 /// In how many packets `bytes` of payload go.

@@ -378,13 +378,14 @@ class World {
   void break_streams_of(NodeId node, bool peers_hear);
   void send_datagram(NodeId node, core::world::SendDatagram& send);
 
+  TrueTime now_;
   Timings timings_;
   std::map<std::string, std::string> names_;  // to what they mean
   std::map<std::string, std::function<Lookup()>> served_names_;
   std::unique_ptr<Choices> own_choices_;
   Choices& choices_;
   Stream flaps_;
-  Network network_;
+  Network network_{&now_};
   std::unique_ptr<Vault> vault_;
   FaultPoints fault_points_;
   DamageBudget damage_;
@@ -399,7 +400,6 @@ class World {
   Wakes wakes_;
   core::world::Effects spare_effects_;  // kept for its room
   std::uint64_t order_ = 0;
-  TrueTime now_;
   std::vector<Watcher*> watchers_;
   core::describe::Hasher trace_;
   std::uint64_t events_ = 0;

@@ -43,11 +43,8 @@ Engine& EngineSocket::install(Engine::Traits traits) {
                           if (is_task(container.launch))
                             tasks_.add(container.launch, container.life, {.container = id});
                         },
-                    .signalled =
-                        [this](const Engine::Container& container, std::int32_t signal) {
-                          for (Watcher* const watcher : link_.world().watchers())
-                            watcher->signalled(link_.node(), link_.now(), container.launch.key, signal);
-                        },
+                    .signalled = [this](const Engine::Container& container,
+                                        std::int32_t signal) { tasks_.note_signal(container.launch.key, signal); },
                     .ended =
                         [this](const Engine::Container& container) {
                           if (is_task(container.launch))

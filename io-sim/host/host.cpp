@@ -20,6 +20,26 @@ void Host::kill_for_memory(const core::world::TaskKey& key) {
     tasks_.kill_for_memory(key);
 }
 
+void Host::set_check_failure(Task& task, CheckFailure failure) {
+  task.life.check_failure = failure;
+  if (task.is_container()) engine_.engine()->set_check_failure(task.handle.container, failure);
+}
+
+void Host::fail_checks(const std::string& alloc_id, core::Duration flaps_every) {
+  for (auto& [key, task] : tasks_.all())
+    if (key.alloc_id == alloc_id && !task.ended)
+      set_check_failure(task, {.from = link_.now() - task.runs_since, .flaps_every = flaps_every});
+}
+
+void Host::recover_checks(const std::string& alloc_id) {
+  for (auto& [key, task] : tasks_.all()) {
+    if (task.ended || !task.life.check_failure || (!alloc_id.empty() && key.alloc_id != alloc_id)) continue;
+    CheckFailure failure = *task.life.check_failure;
+    failure.to = std::min(failure.to, link_.now() - task.runs_since);
+    set_check_failure(task, failure);
+  }
+}
+
 void Host::agent_ended() {
   link_.agent_ended();
   artifacts_.agent_ended();

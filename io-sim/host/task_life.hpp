@@ -28,6 +28,13 @@ struct Launch : core::world::StartTask {
   std::map<std::int64_t, std::int64_t> published{};  // maps host ports to container ports
 };
 
+/// A period in which a task fails its checks. The times are measured from the task's start.
+struct CheckFailure {
+  core::Duration from{};
+  core::Duration to = core::Duration::max();
+  core::Duration flaps_every{};  // if not zero, the checks fail and pass in turn, each for this long
+};
+
 struct TaskLife {
   std::optional<core::Duration> runs;  // if unset, the task runs until it is stopped
   std::int32_t exit_code = 0;
@@ -53,9 +60,12 @@ struct TaskLife {
   std::string prints{};                         // a line written to stdout at startup
   core::Duration prints_every{};                // the interval at which the line repeats
   std::map<std::string, std::string> writes{};  // files written at startup, by path in the allocation directory
+  std::optional<CheckFailure> check_failure{};  // the latest one that was injected
 
   bool is_ended_by(std::int32_t signal) const;
-  bool is_healthy(core::Duration age) const { return age >= healthy_after && (!healthy_for || age < *healthy_for); }
+  bool is_healthy(core::Duration age) const;
+  /// Returns an age since which is_healthy() has not changed.
+  core::Duration health_since(core::Duration age) const;
   std::uint64_t cpu_ns(core::Duration age) const { return static_cast<std::uint64_t>(age.count()) / 100 * cpu_percent; }
 };
 

@@ -120,10 +120,16 @@ void Tasks::on(const world::SignalTask& signal) {
   send_signal(signal.key, signal_number(signal.signal).value_or(sigint));
 }
 
+void Tasks::note_signal(const Key& key, std::int32_t signal) {
+  for (Watcher* const watcher : link_.world().watchers()) watcher->signalled(link_.node(), link_.now(), key, signal);
+  if (const auto found = tasks_.find(key); found != tasks_.end() && found->second.life.is_ended_by(signal))
+    found->second.stops_since = std::min(found->second.stops_since, link_.now());
+}
+
 void Tasks::send_signal(const Key& key, std::int32_t signal) {
   const HostTask* const task = running(key);
   if (task == nullptr) return;
-  for (Watcher* const watcher : link_.world().watchers()) watcher->signalled(link_.node(), link_.now(), key, signal);
+  note_signal(key, signal);
   if (task->life.is_ended_by(signal)) end_after(signal == sigkill ? 1ms : task->life.stops_in, key, signal);
 }
 
@@ -150,6 +156,8 @@ void Tasks::note_end(const world::TaskExited& exited) {
   if (found == tasks_.end()) return;
   write_logs(exited.key.alloc_id);
   found->second.ended = exited;
+  found->second.ended_at = link_.now();
+  found->second.stops_since = std::min(found->second.stops_since, link_.now());
   for (Watcher* const watcher : link_.world().watchers()) watcher->task_ended(link_.node(), link_.now(), found->second);
 }
 
@@ -195,6 +203,7 @@ void Tasks::on(const world::KillFoundTasks& kill) {
 
 // Removing the directory does not stop a running task.
 void Tasks::on(const world::RemoveAllocDir& remove) {
+  removed_at_ = link_.now();
   std::erase_if(tasks_, [&](const auto& each) { return each.first.alloc_id == remove.alloc_id && each.second.ended; });
   std::erase_if(starts_, [&](const auto& each) { return each.first.alloc_id == remove.alloc_id; });
 }
@@ -223,6 +232,7 @@ void Tasks::shut_down() {
 void Tasks::lose_power() {
   std::erase_if(tasks_, [](const auto& each) { return !each.second.ended || each.second.is_container(); });
   ++boot_;
+  removed_at_ = link_.now();
 }
 
 }  // namespace io_sim

@@ -24,12 +24,15 @@ struct HostTask {
   bool recorded = true;                 // whether the task has a record in the agent's state directory
   std::int32_t stop_signal = sigterm;
   bool logs = true;
-  std::uint64_t printed = 0;  // number of lines logged so far
-  std::string cores{};        // allowed CPU cores; empty means all
+  std::uint64_t printed = 0;                 // number of lines logged so far
+  std::string cores{};                       // allowed CPU cores; empty means all
+  TrueTime stops_since = TrueTime::never();  // when it was signalled to stop, or else when it exited
+  TrueTime ended_at = TrueTime::never();
 
   bool is_container() const { return !handle.container.empty(); }
   bool listens(TrueTime now, std::uint16_t port) const { return !ended && runs_since <= now && ports.contains(port); }
   bool is_healthy(TrueTime now) const { return life.is_healthy(now - runs_since); }
+  TrueTime health_since(TrueTime now) const { return runs_since + life.health_since(now - runs_since); }
 };
 
 class Tasks {
@@ -54,6 +57,7 @@ class Tasks {
   // Called by the engine, which controls when containers start and exit.
   TaskLife draw_life(const Launch& launch);
   HostTask& add(const Launch& launch, const TaskLife& life, core::world::TaskHandle handle);
+  void note_signal(const Key& key, std::int32_t signal);
   void note_end(const core::world::TaskExited& exited);
 
   /// Simulates an OOM kill.
@@ -76,6 +80,8 @@ class Tasks {
   /// Returns null if the task is not running.
   const HostTask* running(const Key& key) const;
   std::string boot_id() const;
+  /// When a task was last removed from all().
+  TrueTime removed_at() const { return removed_at_; }
 
  private:
   void send_signal(const Key& key, std::int32_t signal);
@@ -92,6 +98,7 @@ class Tasks {
   std::uint64_t boot_ = 1;
   std::int64_t last_pid_ = 1000;
   std::uint64_t last_incarnation_ = 0;
+  TrueTime removed_at_;
 };
 
 }  // namespace io_sim

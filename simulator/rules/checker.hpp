@@ -84,6 +84,7 @@ struct TaskSignal {
   NodeId node;
   TrueTime at;
   const core::world::TaskKey& key;
+  std::int32_t signal = 0;
 };
 
 struct TaskEnd {

@@ -137,6 +137,19 @@ struct EngineHang {
 struct OutOfMemory {
   Selectors who;
 };
+/// Serving instances of a job start to fail their checks.
+struct FailChecks {
+  Place place;
+  std::string job;
+  Selectors on;  // empty: all clients
+  Count instances{1, 1};
+  Span flaps_every;
+};
+/// A user asks a server for the instances of a service, with and without `?serving=true`.
+struct LookUpService {
+  std::string service;
+  Selectors on;  // empty: a server that is up
+};
 struct ServiceTrouble : CallPlan {
   std::string service;
   Selectors on;  // empty: everybody
@@ -221,11 +234,12 @@ struct ExpensiveRequest {
   std::optional<Duration> answered_within;
 };
 
-using Action = std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, Start, Restart, Reformat, Replace,
-                            Pause, Resume, Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky,
-                            ClockChange, DiskFull, DiskSlow, DiskCorrupt, DiskTorn, SyncError, ReadError, Clone,
-                            RemoveData, ConsulAway, Drain, Intrude, VaultTrouble, ExpensiveRequest, Reboot,
-                            EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble, ConsulKey, RebalanceJobs>;
+using Action =
+    std::variant<RunJob, StopJob, OperatorCommand, Crash, PowerLoss, Start, Restart, Reformat, Replace, Pause, Resume,
+                 Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky, ClockChange, DiskFull, DiskSlow,
+                 DiskCorrupt, DiskTorn, SyncError, ReadError, Clone, RemoveData, ConsulAway, Drain, Intrude,
+                 VaultTrouble, ExpensiveRequest, Reboot, EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble,
+                 ConsulKey, FailChecks, LookUpService, RebalanceJobs>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

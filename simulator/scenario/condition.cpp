@@ -15,8 +15,11 @@ namespace {
 using QuantityKind = Quantity::Kind;
 using Op = Comparison::Op;
 
-constexpr std::array<QuantityPhrase, 16> all_quantities{{
-    {"job", "running", QuantityKind::job_running, true, "running allocations of the job"},
+constexpr std::array<QuantityPhrase, 17> all_quantities{{
+    {"job", "running", QuantityKind::job_running, true,
+     "allocations of the job that have a process on their host and are not being stopped"},
+    {"job", "serving", QuantityKind::job_serving, true,
+     "running allocations whose main tasks run, whose host is reachable and whose checks would pass"},
     {"job", "pending", QuantityKind::job_pending, true, "pending allocations of the job"},
     {"job", "complete", QuantityKind::job_complete, true, "complete allocations of the job"},
     {"job", "failed", QuantityKind::job_failed, true, "failed allocations of the job"},

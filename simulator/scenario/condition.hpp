@@ -15,8 +15,8 @@ namespace simulator {
 
 struct Quantity {
   enum class Kind {
-    job_running,  // allocations of a job, by their client status
-    job_pending,
+    job_running,  // allocations of a job that have a process
+    job_pending,  // by their client status
     job_complete,
     job_failed,
     job_lost,
@@ -32,6 +32,7 @@ struct Quantity {
     evaluations_blocked,
     tasks_running,  // on the hosts
     count_of,       // how often something has happened
+    job_serving,
   };
   Kind kind = Kind::leaders;
   std::string job;

@@ -165,6 +165,26 @@ void describe(Keys<OutOfMemory>& keys) {
       .required();
 }
 
+void describe(Keys<FailChecks>& keys) {
+  keys.named("the \"fail_checks\" action")
+      .key("fail_checks", &FailChecks::job,
+           "makes serving instances of this job fail their checks, until \"for\" is over or their tasks restart")
+      .required()
+      .key("on", &FailChecks::on, "the clients on which instances are chosen (default: all)")
+      .key("instances", &FailChecks::instances, "how many instances fail (default: 1)")
+      .key("flaps_every", &FailChecks::flaps_every, "the checks fail and pass in turn, each for this long")
+      .place(&FailChecks::place);
+}
+
+void describe(Keys<LookUpService>& keys) {
+  keys.named("the \"look_up\" action")
+      .key("look_up", &LookUpService::service,
+           "requests all instances and the serving instances of this service, so that the rule SERVING checks the "
+           "answers")
+      .required()
+      .key("on", &LookUpService::on, "the agents that are asked (default: one server)");
+}
+
 void describe(Keys<ServiceTrouble>& keys) {
   keys.named("the \"trouble\" action")
       .key("trouble", &ServiceTrouble::service,

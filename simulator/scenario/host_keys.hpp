@@ -18,6 +18,8 @@ void describe(Keys<Reboot>& keys);
 void describe(Keys<EngineRestart>& keys);
 void describe(Keys<EngineHang>& keys);
 void describe(Keys<OutOfMemory>& keys);
+void describe(Keys<FailChecks>& keys);
+void describe(Keys<LookUpService>& keys);
 void describe(Keys<ServiceTrouble>& keys);
 
 }  // namespace simulator

@@ -327,6 +327,7 @@ void describe(Keys<JobAtTheEnd>& keys) {
       .required()
       .key("region", &JobAtTheEnd::region, "the job's region (default: the first server's region)")
       .key("running", &JobAtTheEnd::running, "expected number of running allocations")
+      .key("serving", &JobAtTheEnd::serving, "expected number of serving allocations")
       .key("complete", &JobAtTheEnd::complete, "expected number of complete allocations")
       .key("unplaced", &JobAtTheEnd::unplaced,
            "expects that the job or one of its task groups is never placed; the job name may then end in \"*\"")

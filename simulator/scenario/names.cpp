@@ -218,6 +218,7 @@ class Names {
     each_selector(action, [&](const Selector& selector) { check_selector(selector); });
     if (after) check_happening(*after);
     if (const auto* stop = core::base::get_if<StopJob>(&action)) check_job(stop->place, stop->id);
+    if (const auto* failure = core::base::get_if<FailChecks>(&action)) check_job(failure->place, failure->job);
     if (core::base::holds_alternative<Replace>(action) && scenario_.cluster.spares.high == 0) {
       Place place;
       each_selector(action, [&](const Selector& selector) { place = selector.place; });

@@ -25,7 +25,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words
     "loss",        "flaky",         "clock",       "disk_full", "disk_slow",   "disk_corrupt",
     "disk_torn",   "sync_error",    "read_error",  "clone",     "remove_data", "consul_away",
     "drain",       "intrude",       "vault",       "expensive", "reboot",      "engine_restart",
-    "engine_hang", "out_of_memory", "backup",      "trouble",   "consul_key",  "rebalance"};
+    "engine_hang", "out_of_memory", "backup",      "trouble",   "consul_key",  "fail_checks",
+    "look_up",     "rebalance"};
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
 
@@ -50,7 +51,7 @@ constexpr bool lasts =
     std::same_as<T, DiskFull> || std::same_as<T, DiskSlow> || std::same_as<T, DiskTorn> || std::same_as<T, SyncError> ||
     std::same_as<T, ReadError> || std::same_as<T, ConsulAway> || std::same_as<T, VaultTrouble> ||
     std::same_as<T, Reboot> || std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> ||
-    std::same_as<T, ServiceTrouble>;
+    std::same_as<T, FailChecks> || std::same_as<T, ServiceTrouble>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = core::base::visit([]<class T>(const T&) { return lasts<T>; }, action);
@@ -269,9 +270,9 @@ void check_nemesis(Nemesis& nemesis, const yaml::Value& value, Reading& reading)
 }
 
 void check_job_at_the_end(JobAtTheEnd& job, const yaml::Value& value, Reading& reading) {
-  if (!job.running && !job.complete && !job.unplaced)
+  if (!job.running && !job.serving && !job.complete && !job.unplaced)
     reading.fail(value.place, "a job expectation without a condition",
-                 "\"running:\" or \"complete:\" with a number, or \"unplaced: true\"");
+                 "\"running:\", \"serving:\" or \"complete:\" with a number, or \"unplaced: true\"");
 }
 
 void check_until(const Scenario& scenario, const yaml::Value& value, Reading& reading) {

@@ -315,6 +315,7 @@ struct JobAtTheEnd {
   std::optional<std::uint64_t> running;
   std::optional<std::uint64_t> complete;
   bool unplaced = false;
+  std::optional<std::uint64_t> serving{};
 };
 struct Expectation {
   Place place;

@@ -22,7 +22,7 @@ bool is_fault(const Scenario& scenario, const Operation& operation) {
   const Action& action = scenario.timeline[operation.entry].action;
   return !core::base::holds_alternative<RunJob>(action) && !core::base::holds_alternative<StopJob>(action) &&
          !core::base::holds_alternative<OperatorCommand>(action) && !core::base::holds_alternative<ConsulKey>(action) &&
-         !core::base::holds_alternative<RebalanceJobs>(action);
+         !core::base::holds_alternative<LookUpService>(action) && !core::base::holds_alternative<RebalanceJobs>(action);
 }
 
 class Minimiser {

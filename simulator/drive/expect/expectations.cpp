@@ -17,7 +17,7 @@ std::string seconds_text(core::Duration at) { return fmt::format("{}s", static_c
 }  // namespace
 
 Expectations::Expectations(Cluster& cluster, const Scenario& scenario, Happenings& happenings)
-    : cluster_(cluster), scenario_(scenario), progress_(scenario.expect.size()), applied_(cluster.regions().size()) {
+    : cluster_(cluster), scenario_(scenario), progress_(scenario.expect.size()), known_(cluster.regions().size()) {
   for (std::size_t i = 0; i < scenario_.expect.size(); ++i) {
     const auto count = [&](const Happening& happening, core::Duration from, std::optional<core::Duration> to) {
       const std::size_t counter = progress_[i].counts.size();
@@ -105,10 +105,10 @@ void Expectations::handled(NodeId node, TrueTime at, const core::world::Event&, 
       if (const auto* logged = core::base::get_if<core::world::Logged>(&effect)) read(node, *logged);
   if (!looks_) return;
   const core::server::Server* const server = cluster_.server(node);
-  std::uint64_t& applied = applied_[cluster_.region_of(node)];
-  const bool changed = server != nullptr && server->raft() != nullptr && server->state().index() > applied;
+  core::state::State& known = known_[cluster_.region_of(node)];
+  const bool changed = server != nullptr && server->raft() != nullptr && server->state().index() > known.index();
   if (!changed && at < looked_ + condition_interval) return;
-  if (changed) applied = server->state().index();
+  if (changed) known = server->state();
   looked_ = at;
   look();
 }
@@ -139,12 +139,17 @@ void Expectations::look_at(const Expectation& expectation, Progress& progress) {
       expectation.what);
 }
 
+std::optional<std::uint64_t> Expectations::value_of(const Quantity& quantity) const {
+  if (const auto value = measure(quantity, cluster_)) return value;
+  return looks_ ? measure_on_hosts(quantity, cluster_, known_[cluster_.region(quantity.region)]) : std::nullopt;
+}
+
 std::optional<bool> Expectations::holds_now(const Condition& condition, const Progress& progress) const {
   std::size_t counter = 0;
   bool known = true;
   for (const Comparison& comparison : condition.all) {
     const bool counts = comparison.quantity.kind == Quantity::Kind::count_of;
-    const auto value = counts ? std::optional(progress.counts[counter++]) : measure(comparison.quantity, cluster_);
+    const auto value = counts ? std::optional(progress.counts[counter++]) : value_of(comparison.quantity);
     if (!value)
       known = false;
     else if (!holds(comparison, *value))
@@ -158,7 +163,7 @@ std::string Expectations::shown(const Condition& condition, const Progress& prog
   std::string values;
   for (const Comparison& comparison : condition.all) {
     const bool counts = comparison.quantity.kind == Quantity::Kind::count_of;
-    const auto value = counts ? std::optional(progress.counts[counter++]) : measure(comparison.quantity, cluster_);
+    const auto value = counts ? std::optional(progress.counts[counter++]) : value_of(comparison.quantity);
     values += fmt::format("{}{} is {}", values.empty() ? "" : ", ", quantity_text(comparison.quantity),
                           value ? std::to_string(*value) : "unknown");
   }
@@ -183,6 +188,7 @@ std::optional<std::string> Expectations::wrong_at_the_end(const Expectation& exp
     if (!progress.is_logged) return fmt::format("{}: no agent has logged \"{}\"", line, logs->text);
   } else if (const auto* job = core::base::get_if<JobAtTheEnd>(&expectation.what)) {
     for (const auto& [kind, wanted, word] : {std::tuple{Quantity::Kind::job_running, job->running, "running"},
+                                             std::tuple{Quantity::Kind::job_serving, job->serving, "serving"},
                                              std::tuple{Quantity::Kind::job_complete, job->complete, "complete"}}) {
       const auto value = measure({kind, job->job, job->region, {}}, cluster_);
       if (wanted && value != *wanted)

@@ -35,6 +35,7 @@ class Expectations final : public io_sim::Watcher {
   bool is_wanted(const Expectation& expectation) const;
   /// Nothing: nobody knows just now.
   std::optional<bool> holds_now(const Condition& condition, const Progress& progress) const;
+  std::optional<std::uint64_t> value_of(const Quantity& quantity) const;
   std::string shown(const Condition& condition, const Progress& progress) const;
   void read(NodeId node, const core::world::Logged& logged);
   void look();
@@ -49,8 +50,8 @@ class Expectations final : public io_sim::Watcher {
   std::vector<Progress> progress_;  // by expectation
   std::optional<std::string> fallen_;
   TrueTime looked_;
-  std::vector<std::uint64_t> applied_;  // by region
-  bool looks_ = false;                  // something has to be looked at while it runs
+  std::vector<core::state::State> known_;  // by region: the newest state that a server has had
+  bool looks_ = false;                     // something has to be looked at while it runs
   bool reads_logs_ = false;
 };
 

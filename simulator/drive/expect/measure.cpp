@@ -1,6 +1,7 @@
 #include "simulator/drive/expect/measure.hpp"
 
 #include "core/gossip/gossip.hpp"
+#include "simulator/worlds/cluster/serving.hpp"
 
 namespace simulator {
 namespace {
@@ -14,8 +15,7 @@ std::uint64_t allocs_of(const state::State& now, const std::string& job, Kind ki
   now.allocs_of_job("default", job, [&](const state::Ref<model::Allocation>& alloc) {
     const model::ClientStatus status = alloc->client_status;
     const bool wanted = !alloc->server_terminal();
-    const bool counts = kind == Kind::job_running    ? wanted && status == model::ClientStatus::running
-                        : kind == Kind::job_pending  ? wanted && status == model::ClientStatus::pending
+    const bool counts = kind == Kind::job_pending    ? wanted && status == model::ClientStatus::pending
                         : kind == Kind::job_complete ? wanted && status == model::ClientStatus::complete
                         : kind == Kind::job_failed   ? status == model::ClientStatus::failed
                         : kind == Kind::job_lost     ? status == model::ClientStatus::lost
@@ -83,12 +83,20 @@ std::optional<std::uint64_t> by_looking(const Quantity& quantity, const Cluster&
 
 }  // namespace
 
+std::optional<std::uint64_t> measure_on_hosts(const Quantity& quantity, const Cluster& cluster,
+                                              const state::State& known) {
+  if (quantity.kind != Kind::job_running && quantity.kind != Kind::job_serving) return std::nullopt;
+  const InstanceCounts counts = count_instances(cluster, known, "default", quantity.job);
+  return quantity.kind == Kind::job_running ? counts.running : counts.serving;
+}
+
 std::optional<std::uint64_t> measure(const Quantity& quantity, const Cluster& cluster) {
   if (const auto seen = by_looking(quantity, cluster)) return seen;
   const auto leader = cluster.established_leader(cluster.region(quantity.region));
   if (!leader) return std::nullopt;
   const core::server::Server& server = *cluster.server(*leader);
   const state::State& now = server.state();
+  if (const auto seen = measure_on_hosts(quantity, cluster, now)) return seen;
   switch (quantity.kind) {
     case Kind::nodes_ready:
     case Kind::nodes_down:

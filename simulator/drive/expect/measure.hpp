@@ -12,4 +12,9 @@ namespace simulator {
 /// Nothing when nobody knows just now: what the leader's state says is unknown without one. Not for `count_of`.
 std::optional<std::uint64_t> measure(const Quantity& quantity, const Cluster& cluster);
 
+/// Measures `running` and `serving`, which need no leader: `known` only lists the job's allocations. Returns nullopt
+/// for other quantities.
+std::optional<std::uint64_t> measure_on_hosts(const Quantity& quantity, const Cluster& cluster,
+                                              const core::state::State& known);
+
 }  // namespace simulator

@@ -105,7 +105,8 @@ bool breaks_something(const Action& action) {
                !std::same_as<T, ConsulKey> && !std::same_as<T, Drain> && !std::same_as<T, RebalanceJobs> &&
                !std::same_as<T, Start> && !std::same_as<T, Resume> && !std::same_as<T, Heal> &&
                !std::same_as<T, Join> && !std::same_as<T, Leave> && !std::same_as<T, ForceLeave> &&
-               !std::same_as<T, Upgrade> && !std::same_as<T, ExpensiveRequest>;
+               !std::same_as<T, Upgrade> && !std::same_as<T, ExpensiveRequest> && !std::same_as<T, FailChecks> &&
+               !std::same_as<T, LookUpService>;
       },
       action);
 }

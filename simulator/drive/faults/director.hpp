@@ -141,6 +141,9 @@ class Director {
   void act(const Doing& doing, const OutOfMemory& shortage);
   void act(const Doing& doing, const ServiceTrouble& wanted);
 
+  // services.cpp
+  void act(const Doing& doing, const FailChecks& failure);
+  void act(const Doing& doing, const LookUpService& lookup);
   // intruders.cpp
   void act(const Doing& doing, const Intrude& intrude);
   // expensive_requests.cpp

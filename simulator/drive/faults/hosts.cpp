@@ -43,6 +43,7 @@ void Director::begin_troubles() {
 void Director::heal_host(NodeId node) {
   io_sim::World& world = cluster_.world();
   world.host(node).engine().thaw();
+  world.host(node).recover_checks();
   if (engines_down_.erase(node) > 0) world.start_engine(node);
   if (io_sim::Consul* const consul = world.consul(node)) consul->start(false);
 }

@@ -129,6 +129,12 @@ inline constexpr std::string_view points[] = {
     "a rolling restart halted",
     "a rebalance moved an allocation",
     "a rebalance halted",
+    // serving instances
+    "an answer left out an instance whose checks failed",
+    "an answer listed an instance that had to be listed",
+    "a template left out an instance whose checks failed",
+    "an instance was unlisted before its stop signal",
+    "a check was reported as failing for the third time",
     // hosts, and what they call
     "a container started",
     "a process started in a root of its own",

@@ -41,6 +41,8 @@ struct EarlierState {
   WallTime replaced_at;
 };
 
+class Hosts;
+
 /// The changes made by one committed write.
 struct Change {
   WallTime now;
@@ -54,6 +56,7 @@ struct Change {
   std::vector<Edit<model::Node>> nodes{};
   std::vector<Edit<model::Variable>> variables{};
   std::vector<Edit<model::Evaluation>> evals{};
+  const Hosts* hosts = nullptr;
 
   /// Returns whether `is_right` holds in any state that the leader may have seen. A leader may base a decision on a
   /// state that is outdated by the time of the commit, so a decision counts as wrong only if it is wrong in all of
@@ -99,6 +102,10 @@ class Hosts {
   };
   /// Returns nullopt if there is no leader, or if servers are not simulated.
   virtual std::optional<Leader> leader() const { return std::nullopt; }
+
+  /// Returns whether the allocation really serves, if that has been so for long enough that the servers must know it.
+  /// Returns nullopt after a recent change or fault.
+  virtual std::optional<bool> serves(const model::Allocation&) const { return std::nullopt; }
 };
 
 /// A view of the cluster at one point in time.

@@ -105,6 +105,7 @@ void Promises::applied(WallTime now, const state::Command& command, const state:
          (earlier_.front().replaced_at + terms_.decision_age < now || earlier_.size() > max_earlier_states))
     earlier_.pop_front();
   Change change{now, state_, state, earlier_, oldest_index_for(command)};
+  change.hosts = &hosts_;
   for (const state::Touched& row : result.touched) note_edits(change, row);
   ask_all(Hook::changed, [&](Rule& rule) { return rule.changed(change); });
   past_.take(change);

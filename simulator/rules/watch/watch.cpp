@@ -159,7 +159,7 @@ void Watch::launching(NodeId node, TrueTime at, const io_sim::Launch& launch) {
 void Watch::signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) {
   const auto& tasks = cluster_.world().host(node).tasks();
   if (const auto task = tasks.find(key); task != tasks.end()) event_points_.signalled(task->second, signal);
-  ask(Hook::task_signalled, &Rule::task_signalled, TaskSignal{node, at, key}, node);
+  ask(Hook::task_signalled, &Rule::task_signalled, TaskSignal{node, at, key, signal}, node);
   const std::size_t region = cluster_.region_of(node);
   jobs(region).signalled(node, at, key, signal);
   note_job_rules(node, region);

@@ -54,4 +54,7 @@ class Operator {
   io_sim::Stream chance_;
 };
 
+/// Asks an agent for all instances of a service and for the serving ones. Only the rules read the answers.
+void look_up_service(Cluster& cluster, NodeId agent, const std::string& service);
+
 }  // namespace simulator
