@@ -54,6 +54,11 @@ class Registry {
   /// True if there are known changes that have not been synced.
   bool needs_round() const { return changed_; }
   bool wants_any() const { return !wanted_.empty(); }
+  /// True if a removed service whose ID starts with `prefix` may still be registered.
+  bool is_deregistering(const std::string& prefix) const {
+    const auto first = dropped_.lower_bound(prefix);
+    return first != dropped_.end() && first->starts_with(prefix);
+  }
 
   /// The check results of the desired services, by check ID.
   const std::map<std::string, CheckResult>& results() const { return results_; }

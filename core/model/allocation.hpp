@@ -211,6 +211,7 @@ struct Allocation {
   std::vector<UnhealthyCheck> unhealthy_checks{};  // as last reported by its client; level 4
   /// Why it starts without its instance's data, or with another's. Its client turns these into task events. Level 4.
   std::vector<std::string> data_warnings{};
+  bool tasks_stopping = false;  // its client is about to stop or restart a main task; level 4
 
   /// It is running and should run. This ignores its checks and its node: see is_serving() in serving.hpp.
   bool serves() const { return desired_status == DesiredStatus::run && client_status == ClientStatus::running; }
@@ -236,7 +237,7 @@ BOOST_DESCRIBE_STRUCT(Allocation, (),
                        client_description, task_states, alloc_states, previous_allocation, next_allocation,
                        deployment_id, deployment_status, reschedule_tracker, followup_eval_id, preempted_allocations,
                        preempted_by_allocation, create_index, modify_index, alloc_modify_index, create_time,
-                       modify_time, services, network_status, unhealthy_checks, data_warnings))
+                       modify_time, services, network_status, unhealthy_checks, data_warnings, tasks_stopping))
 
 /// "web.api[3]"
 std::string alloc_name(std::string_view job_id, std::string_view group, std::int32_t index);
@@ -280,7 +281,8 @@ struct JsonRules<model::Allocation> {
                                     JsonRule{.field = "preempted_allocations", .omit_empty = true},
                                     JsonRule{.field = "preempted_by_allocation", .omit_empty = true},
                                     JsonRule{.field = "services", .omit_empty = true},
-                                    JsonRule{.field = "unhealthy_checks", .omit_empty = true}};
+                                    JsonRule{.field = "unhealthy_checks", .omit_empty = true},
+                                    JsonRule{.field = "tasks_stopping", .omit_empty = true}};
 };
 }  // namespace core::describe
 

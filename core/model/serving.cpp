@@ -22,12 +22,18 @@ bool main_tasks_run(const Allocation& alloc) {
 
 }  // namespace
 
+bool is_reachable(const Node* node) {
+  return node != nullptr && node->status != NodeStatus::down && node->status != NodeStatus::disconnected;
+}
+
 Serving serving_of(const Allocation& alloc, const Node* node) {
+  return alloc.terminal() || is_reachable(node) ? serving_if_reachable(alloc) : Serving::node_unreachable;
+}
+
+Serving serving_if_reachable(const Allocation& alloc) {
   if (alloc.terminal()) return Serving::stopped;
-  if (node == nullptr || node->status == NodeStatus::down || node->status == NodeStatus::disconnected ||
-      alloc.client_status == ClientStatus::unknown)
-    return Serving::node_unreachable;
-  if (!main_tasks_run(alloc)) return Serving::tasks_not_running;
+  if (alloc.client_status == ClientStatus::unknown) return Serving::node_unreachable;
+  if (alloc.tasks_stopping || !main_tasks_run(alloc)) return Serving::tasks_not_running;
   if (alloc.unhealthy_checks.empty()) return Serving::serving;
   return std::ranges::all_of(alloc.unhealthy_checks, &UnhealthyCheck::pending) ? Serving::checks_pending
                                                                                : Serving::checks_failing;

@@ -12,6 +12,9 @@ BOOST_DESCRIBE_ENUM(Serving, serving, stopped, node_unreachable, tasks_not_runni
 
 /// `node` is the allocation's node, or null if the node no longer exists.
 Serving serving_of(const Allocation& alloc, const Node* node);
+/// Like serving_of(), but assumes that the node is reachable.
+Serving serving_if_reachable(const Allocation& alloc);
+bool is_reachable(const Node* node);
 
 inline bool is_serving(const Allocation& alloc, const Node* node) {
   return serving_of(alloc, node) == Serving::serving;

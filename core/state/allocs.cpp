@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "core/model/serving.hpp"
 #include "core/state/apply.hpp"
 #include "core/state/watch.hpp"
 
@@ -85,6 +86,7 @@ void Apply::update_alloc_from_client(const model::Allocation& reported) {
   alloc.services = reported.services;
   alloc.network_status = reported.network_status;
   alloc.unhealthy_checks = reported.unhealthy_checks;
+  alloc.tasks_stopping = reported.tasks_stopping;
   merge_health(alloc, reported, index_);
   alloc.modify_index = index_;
   alloc.modify_time = unix_ns();
@@ -140,7 +142,32 @@ void Apply::put_alloc(model::Allocation alloc) {
   touch_alloc(alloc);
   count_alloc(alloc, 1);
   count_in_deployment(row == nullptr ? nullptr : row->value.get(), alloc);
-  tables_.put(std::make_shared<const model::Allocation>(std::move(alloc)));
+  auto stored = std::make_shared<const model::Allocation>(std::move(alloc));
+  if (row != nullptr) {
+    const auto* const node_row = tables_.rows<Nodes>().find(stored->node_id);
+    const model::Node* const node = node_row != nullptr ? node_row->value.get() : nullptr;
+    note_serving({stored, model::serving_of(*row->value, node), model::serving_of(*stored, node)});
+  }
+  tables_.put(std::move(stored));
+}
+
+// No table's index changes here, because older servers must reach the same state. Readers use the rows' indexes.
+void Apply::note_serving(ServingChange change) {
+  if (change.from == change.to) return;
+  if (change.from == model::Serving::serving || change.to == model::Serving::serving)
+    for (const model::ServiceInstance& service : change.alloc->services)
+      touch(watch::serving(change.alloc->namespace_, service.name));
+  applied_.serving.push_back(std::move(change));
+}
+
+void Apply::note_reachability(const std::string& node_id, const model::Node* after) {
+  const auto* const row = tables_.rows<Nodes>().find(node_id);
+  const model::Node* const before = row != nullptr ? row->value.get() : nullptr;
+  if (model::is_reachable(before) == model::is_reachable(after)) return;
+  for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), [&](const Ref<model::Allocation>& alloc) {
+    note_serving({alloc, model::serving_of(*alloc, before), model::serving_of(*alloc, after)});
+    return true;
+  });
 }
 
 void Apply::erase_alloc(const Ref<model::Allocation>& alloc) {

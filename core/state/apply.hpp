@@ -131,6 +131,9 @@ class Apply {
   void erase_alloc(const Ref<model::Allocation>& alloc);
   void touch_alloc(const model::Allocation& alloc);
   void touch_services(const model::Allocation* before, const model::Allocation* after);
+  void note_serving(ServingChange change);
+  /// Call before a node's row changes. `after` is null if the row is deleted.
+  void note_reachability(const std::string& node_id, const model::Node* after);
 
   // job_versions.cpp
   Error on(const SetJobStability& command);

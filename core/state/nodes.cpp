@@ -36,6 +36,7 @@ void Apply::put_node(model::Node node) {
   node.modify_index = index_;
   touch(watch::node(node.id));
   settle_host_volumes(node, false);
+  note_reachability(node.id, &node);
   tables_.put<Nodes>(std::make_shared<const model::Node>(std::move(node)));
   touch_table(Table::nodes);
 }
@@ -87,6 +88,7 @@ Apply::Error Apply::on(const DeregisterNodes& command) {
 
   for (const auto& id : command.node_ids) {
     if (const auto* row = tables_.rows<Nodes>().find(id)) settle_host_volumes(*row->value, true);
+    note_reachability(id, nullptr);
     tables_.erase<Nodes>(id);
     touch(watch::node(id));
   }

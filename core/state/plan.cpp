@@ -120,6 +120,8 @@ void Apply::update_alloc_in_place(model::Allocation alloc, const model::Allocati
   alloc.client_description = before.client_description;
   alloc.task_states = before.task_states;
   alloc.services = before.services;
+  alloc.unhealthy_checks = before.unhealthy_checks;
+  alloc.tasks_stopping = before.tasks_stopping;
   // Only who notes something down has more than there is.
   if (alloc.alloc_states.size() <= before.alloc_states.size()) alloc.alloc_states = before.alloc_states;
   alloc.next_allocation = before.next_allocation;

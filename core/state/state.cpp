@@ -67,6 +67,12 @@ void State::allocs_with_services(std::string_view namespace_, const Visit<model:
   for_each_prefixed(tables_.allocs_by_service(), namespace_ == "*" ? "" : pair_key(namespace_, ""), visit);
 }
 
+std::uint64_t State::serving_if_reachable(std::string_view namespace_, std::string_view job_id,
+                                          std::string_view group) const {
+  const std::uint64_t* const count = tables_.serving_by_group().find(pair_key(job_key(namespace_, job_id), group));
+  return count != nullptr ? *count : 0;
+}
+
 void State::deployments(std::string_view id_prefix, const Visit<model::Deployment>& visit) const {
   for_each_prefixed(tables_.rows<Deployments>(), id_prefix, visit_row<model::Deployment>(visit));
 }

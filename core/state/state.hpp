@@ -28,7 +28,18 @@
 #include "core/state/tables.hpp"
 #include "core/state/unpacked_rows.hpp"
 
+namespace core::model {
+enum class Serving;
+}  // namespace core::model
+
 namespace core::state {
+
+/// A change of model::serving_of(), through the allocation or its node.
+struct ServingChange {
+  Ref<model::Allocation> alloc;
+  model::Serving from{};
+  model::Serving to{};
+};
 
 /// What applying a command came to. `error` is for the one who proposed it; nothing else has then happened.
 /// Why a command was refused, where callers tell reasons apart.
@@ -39,6 +50,7 @@ struct Applied {
   std::vector<Touched> touched;  // sorted, each once: see watch.hpp for what to look for
   bool replaced = false;         // a restore is whole: everything is another
   ErrorCode code{};
+  std::vector<ServingChange> serving{};
 };
 
 /// For a scan that leaves nothing out.
@@ -156,6 +168,9 @@ class State {
                          const Visit<model::Allocation>& visit) const;
   /// `namespace_` "*" is every namespace.
   void allocs_with_services(std::string_view namespace_, const Visit<model::Allocation>& visit) const;
+  /// How many allocations of the group serve if their nodes are reachable. Reads no allocation.
+  std::uint64_t serving_if_reachable(std::string_view namespace_, std::string_view job_id,
+                                     std::string_view group) const;
   void deployments(std::string_view id_prefix, const Visit<model::Deployment>& visit) const;
   void deployments_of_job(std::string_view namespace_, std::string_view job_id,
                           const Visit<model::Deployment>& visit) const;

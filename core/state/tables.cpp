@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/hash.hpp"
+#include "core/model/serving.hpp"
 
 namespace core::state {
 namespace {
@@ -93,6 +94,8 @@ void Tables::put(Ref<model::Allocation> alloc) {
   }
   if (old != nullptr) unindex_services(*old->value);
   index_services(alloc);
+  count_serving(*alloc, Direction::add);
+  if (old != nullptr) count_serving(*old->value, Direction::remove);
   replace(allocs_, alloc->id, std::move(row));
 }
 
@@ -100,6 +103,7 @@ void Tables::erase_alloc(std::string_view id) {
   if (const auto* old = allocs_.find(id)) {
     unindex(*old->value);
     unindex_services(*old->value);
+    count_serving(*old->value, Direction::remove);
   }
   remove(allocs_, id);
 }
@@ -175,6 +179,18 @@ void Tables::count(const model::Allocation& alloc, Direction direction) {
   put_use(std::move(key), use);
 }
 
+void Tables::count_serving(const model::Allocation& alloc, Direction direction) {
+  if (model::serving_if_reachable(alloc) != model::Serving::serving) return;
+  std::string key = pair_key(job_key(alloc.namespace_, alloc.job_id), alloc.task_group);
+  const std::uint64_t* const known = serving_by_group_.find(key);
+  const std::uint64_t before = known != nullptr ? *known : 0;
+  const std::uint64_t after = direction == Direction::add ? before + 1 : before - 1;
+  if (after == 0)
+    serving_by_group_.erase(key);
+  else
+    serving_by_group_.insert_or_assign(std::move(key), after);
+}
+
 void Tables::put_use(std::string key, const JobUse& use) {
   if (use == JobUse{})
     job_use_.erase(key);
@@ -213,6 +229,7 @@ void Tables::keep_only_the_hash() {
   evals_by_job_ = {};
   deployments_by_job_ = {};
   job_use_ = {};
+  serving_by_group_ = {};
 }
 
 std::uint64_t Tables::hash_with(std::uint64_t sum, std::uint64_t autopilot, std::uint64_t restore) const {

@@ -102,6 +102,8 @@ class Tables {
   /// Keys: pair_key(node ID, name).
   const Index<model::DynamicHostVolume>& host_volumes_by_node() const { return host_volumes_by_node_; }
   JobUse job_use(std::string_view job_key) const;
+  /// Counts by model::serving_if_reachable(). Keys: pair_key(job_key, group).
+  const PersistentMap<std::uint64_t>& serving_by_group() const { return serving_by_group_; }
 
   template <class Of>
   void put(Ref<typename Of::Value> value);
@@ -155,6 +157,7 @@ class Tables {
   void unindex_services(const model::Allocation& alloc);
   void count(const model::Evaluation& eval, Direction direction);
   void count(const model::Allocation& alloc, Direction direction);
+  void count_serving(const model::Allocation& alloc, Direction direction);
   void put_use(std::string key, const JobUse& use);
   std::uint64_t hash_with(std::uint64_t sum, std::uint64_t autopilot, std::uint64_t restore) const;
   std::uint64_t job_hash(const Ref<model::Job>& job);
@@ -181,6 +184,7 @@ class Tables {
   Index<model::AclToken> tokens_by_secret_;
   Index<model::DynamicHostVolume> host_volumes_by_node_;
   PersistentMap<JobUse> job_use_;
+  PersistentMap<std::uint64_t> serving_by_group_;
   ColdTables cold_;
 
   std::array<std::uint64_t, table_count> indexes_{};

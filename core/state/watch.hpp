@@ -12,6 +12,7 @@
 //   the allocs of a node, job, eval    node_allocs(id), job_allocs(ns, id), eval_allocs(id)
 //   one deployment; by prefix          deployment(id); prefix deployments
 //   who offers a service; all services service(ns, name); prefix services
+//   which of them serve                also serving(ns, name); prefix any_serving()
 //   how a job was scaled               scaling_events(ns, id)
 //   one node pool; by prefix           row<NodePools>(name); prefix node_pools; nodes, too: each is in a pool
 //
@@ -48,6 +49,11 @@ inline Touched eval_allocs(std::string_view eval_id) { return {Table::allocs, "e
 inline Touched deployment(std::string_view id) { return {Table::deployments, std::string(id)}; }
 inline Touched service(std::string_view namespace_, std::string_view name) {
   return {Table::services, service_key(namespace_, name)};
+}
+/// These keys are not in Table::services, so that watchers of all services do not wake.
+inline Touched any_serving() { return {Table::allocs, "serving:"}; }
+inline Touched serving(std::string_view namespace_, std::string_view name) {
+  return {Table::allocs, "serving:" + service_key(namespace_, name)};
 }
 inline Touched scaling_events(std::string_view namespace_, std::string_view job_id) {
   return {Table::scaling_events, job_key(namespace_, job_id)};

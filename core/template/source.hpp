@@ -34,6 +34,7 @@ struct Dependency {
   bool may_be_absent = false;
   std::vector<std::string> arguments;
   std::string_view service{};  // display name, such as "Vault"; must be a string literal
+  bool only_serving = false;   // Nomad services: skip the instances that do not serve
 
   /// A unique key for the dependency. It may contain secrets.
   std::string name() const;

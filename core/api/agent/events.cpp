@@ -17,6 +17,7 @@
 #include "core/api/volumes/shapes.hpp"
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
+#include "core/model/serving.hpp"
 
 namespace core::api {
 namespace {
@@ -62,7 +63,20 @@ Told about(const state::CsiPlugin& plugin) { return {"CSIPlugin", plugin.id, "",
 Told about(const server::OfferedService& service) {
   return {"Service", service.instance.id, service.alloc->namespace_, {service.alloc->job_id, service.instance.name}};
 }
+Told about(const state::ServingChange& change) {
+  return {"Serving", change.alloc->id, change.alloc->namespace_, {change.alloc->job_id}};
+}
 
+json::value shown(const state::ServingChange& change) {
+  const model::Allocation& alloc = *change.alloc;
+  return json::object{{"AllocID", alloc.id},
+                      {"JobID", alloc.job_id},
+                      {"TaskGroup", alloc.task_group},
+                      {"NodeID", alloc.node_id},
+                      {"Status", describe::to_json(change.to)},
+                      {"PreviousStatus", describe::to_json(change.from)},
+                      {"UnhealthyChecks", describe::to_json(alloc.unhealthy_checks)}};
+}
 json::value shown(const server::OfferedService& service) {
   return service_json(*service.alloc, service.instance, service.datacenter);
 }
@@ -141,7 +155,8 @@ bool is_wanted(const Told& told, const FollowEvents& wanted) {
     return false;
   return std::ranges::any_of(wanted.topics, [&](const auto& one) {
     const auto& [topic, key] = one;
-    if (topic != everything_there_is && topic != told.topic) return false;
+    // Nomad has no topic "Serving", so only subscribers that name it receive it.
+    if (topic != told.topic && (topic != everything_there_is || told.topic == "Serving")) return false;
     return key == everything_there_is || key == told.key || std::ranges::find(told.related, key) != told.related.end();
   });
 }

@@ -15,6 +15,7 @@
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/describe/hash.hpp"
+#include "core/model/serving.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -43,6 +44,48 @@ void add_all(const Call& call, const state::Ref<model::Allocation>& alloc, const
                [&call, alloc, &instance] { return registration(call, *alloc, instance); });
 }
 
+using VisitAlloc = state::State::Visit<model::Allocation>;
+/// Visits the allocations that a route lists.
+using AllocWalk = base::FunctionRef<void(const VisitAlloc&)>;
+
+// Serves a blocking query for the services of the allocations in `all`. `make` gets those that the request asks for.
+Outcome read_services(const Call& call, state::Touched listed, state::Touched serving, AllocWalk all,
+                      base::FunctionRef<Answer(AllocWalk)> make) {
+  const auto only_serving = call.query.boolean("serving", false);
+  if (!only_serving) return failure(400, only_serving.error());
+  const state::State& state = call.state();
+  std::uint64_t index = state.table_index(Table::services);
+  if (!*only_serving) return read(call, index, {std::move(listed)}, [&] { return make(all); });
+  // The index never decreases: an allocation that leaves the catalog raises the index of the services.
+  std::vector<state::Ref<model::Allocation>> found;
+  all([&](const state::Ref<model::Allocation>& alloc) {
+    if (!alloc->lists_services() || alloc->services.empty()) return true;
+    const auto node = state.node(alloc->node_id);
+    index = std::max({index, alloc->modify_index, node ? node->modify_index : state.table_index(Table::nodes)});
+    if (model::is_serving(*alloc, node.get())) found.push_back(alloc);
+    return spend_on_row(call.budget);
+  });
+  if (call.budget.is_used_up()) return over_budget(call.budget);
+  return read(call, index, {std::move(listed), std::move(serving)}, [&] {
+    return make([&](const VisitAlloc& visit) {
+      for (const auto& alloc : found)
+        if (!visit(alloc)) return;
+    });
+  });
+}
+
+Outcome read_any_services(const Call& call, AllocWalk all, base::FunctionRef<Answer(AllocWalk)> make) {
+  return read_services(call, everything(Table::services), prefix(watch::any_serving()), all, make);
+}
+
+Answer page_of_instances(const Call& call, AllocWalk allocs, const std::string& name, Page& page) {
+  allocs([&](const auto& alloc) {
+    add_all(call, alloc, name, page);
+    return true;
+  });
+  return page.answer(call);
+}
+
 // The `choose` parameter. "3|key" selects three instances, and the selection is stable for that key.
 struct Choice {
   std::size_t count = 0;
@@ -59,9 +102,9 @@ std::optional<Choice> choice_of(const std::string& text) {
 }
 
 // Uses rendezvous hashing, so adding or removing an instance does not reorder the others.
-json::array chosen(const Call& call, const std::string& name, const Choice& choice) {
+json::array chosen(const Call& call, AllocWalk allocs, const std::string& name, const Choice& choice) {
   std::map<std::pair<std::uint64_t, std::string>, json::value> ranked;
-  call.state().allocs_of_service(call.namespace_(), name, [&](const auto& alloc) {
+  allocs([&](const auto& alloc) {
     for (const model::ServiceInstance& instance : alloc->services) {
       if (instance.name != name) continue;
       describe::Hasher hasher;
@@ -82,9 +125,10 @@ json::array chosen(const Call& call, const std::string& name, const Choice& choi
 Outcome services_list(Call& call) {
   const std::string namespace_ = call.namespace_();
   const std::string prefix_of_name = call.query.get("prefix");
-  return read(call, call.state().table_index(Table::services), {everything(Table::services)}, [&] {
+  const auto all = [&](const VisitAlloc& visit) { call.state().allocs_with_services(namespace_, visit); };
+  return read_any_services(call, all, [&](AllocWalk allocs) {
     std::map<std::string, std::map<std::string, std::set<std::string>>> tags;  // keyed by namespace, then service name
-    call.state().allocs_with_services(namespace_, [&](const auto& alloc) {
+    allocs([&](const auto& alloc) {
       if (!call.is_listed(alloc->namespace_)) return true;
       for (const model::ServiceInstance& instance : alloc->services)
         if (instance.name.starts_with(prefix_of_name))
@@ -110,14 +154,13 @@ Outcome service_read(Call& call) {
     if (!choice)
       return failure(400, "failed to choose services: parameter for choose must be in form '<number>|<key>'");
   }
-  return read(call, call.state().table_index(Table::services), {watch::service(call.namespace_(), call.id)}, [&] {
-    if (choice) return json_answer(call, chosen(call, call.id, *choice));
-    call.state().allocs_of_service(call.namespace_(), call.id, [&](const auto& alloc) {
-      add_all(call, alloc, call.id, *page);
-      return true;
-    });
-    return page->answer(call);
-  });
+  const std::string namespace_ = call.namespace_();
+  const auto all = [&](const VisitAlloc& visit) { call.state().allocs_of_service(namespace_, call.id, visit); };
+  const auto make = [&](AllocWalk allocs) {
+    if (choice) return json_answer(call, chosen(call, allocs, call.id, *choice));
+    return page_of_instances(call, allocs, call.id, *page);
+  };
+  return read_services(call, watch::service(namespace_, call.id), watch::serving(namespace_, call.id), all, make);
 }
 
 Outcome service_delete(Call& call) {
@@ -139,13 +182,9 @@ Outcome job_services(Call& call) {
   auto page = Page::of(call);
   if (!page) return page.error();
   const auto job = call.state().job(call.namespace_(), call.id);
-  return read(call, call.state().table_index(Table::services), {everything(Table::services)}, [&] {
-    if (job == nullptr) return failure(404, "job not found");
-    call.state().allocs_of_job(call.namespace_(), call.id, [&](const auto& alloc) {
-      add_all(call, alloc, "", *page);
-      return true;
-    });
-    return page->answer(call);
+  const auto all = [&](const VisitAlloc& visit) { call.state().allocs_of_job(call.namespace_(), call.id, visit); };
+  return read_any_services(call, all, [&](AllocWalk allocs) {
+    return job == nullptr ? failure(404, "job not found") : page_of_instances(call, allocs, "", *page);
   });
 }
 
@@ -153,10 +192,11 @@ Outcome allocation_services(Call& call) {
   auto page = Page::of(call);
   if (!page) return page.error();
   const auto alloc = call.state().alloc(call.id);
-  return read(call, call.state().table_index(Table::services), {everything(Table::services)}, [&] {
-    if (alloc == nullptr) return failure(404, "alloc not found");
-    add_all(call, alloc, "", *page);
-    return page->answer(call);
+  const auto all = [&](const VisitAlloc& visit) {
+    if (alloc != nullptr) visit(alloc);
+  };
+  return read_any_services(call, all, [&](AllocWalk allocs) {
+    return alloc == nullptr ? failure(404, "alloc not found") : page_of_instances(call, allocs, "", *page);
   });
 }
 

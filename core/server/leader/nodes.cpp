@@ -26,6 +26,7 @@ constexpr Duration heartbeat_when_in_doubt = 2s;    // whether there are two of 
 constexpr double least_signatures_a_second = 100;
 constexpr std::int64_t signatures_at_once = 128;
 constexpr Duration longest_leave = 24h * 365 * 100;  // so that its end is a valid time
+constexpr std::uint32_t level_of_health_reports = 4;
 
 std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>& registered) {
   if (registered == nullptr) return "missing node for client registration";
@@ -229,6 +230,7 @@ void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_i
   heard.servers = leader_.server_addresses();
   heard.index = leader_.state().index();
   heard.ineligible = node && node->scheduling_eligibility == model::Eligibility::ineligible;
+  heard.stores_health = leader_.knows(level_of_health_reports);
   if (node && with_identity && may_sign(now.instant)) heard.identity = sign_identity(now, *node);
   reply(caller, std::move(heard), effects);
 }
@@ -335,7 +337,12 @@ void Nodes::flush_updates(Now now, Effects& effects) {
   for (const auto& [node_id, stamp] : std::exchange(update_stamps_, {}))
     command.reports.push_back({node_id, stamp.first, stamp.second});
   command.evals = evaluations_of_updates(leader_.state(), command.allocs, now, leader_.rng());
-  leader_.propose(now, std::move(command), {.owed = std::exchange(update_calls_, {})}, effects);
+  const auto then = [callers = update_calls_, stores_health = leader_.knows(level_of_health_reports)](
+                        Now, const Outcome& outcome, Effects& out) {
+    if (!outcome.is_applied()) return;
+    for (const Caller& caller : callers) reply(caller, wire::rpc::Done{outcome.index, stores_health}, out);
+  };
+  leader_.propose(now, std::move(command), {.then = then, .owed = std::exchange(update_calls_, {})}, effects);
 }
 
 }  // namespace core::server

@@ -235,6 +235,8 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
     }
   }
   add_volumes(changes, result, state);
+  for (const state::ServingChange& change : result.serving)
+    changes.rows.push_back({std::make_shared<const state::ServingChange>(change), false, "ServingChanged"});
   keep(changes_, std::move(changes));
 }
 

@@ -85,9 +85,10 @@ struct NodeHeard {
   std::vector<std::string> servers;  // "ip:port" of the region's servers
   std::uint64_t index = 0;
   bool has_leader = true;
-  std::uint64_t stamp = 0;  // zero: the one before counts on
-  std::string identity{};   // signed anew for the node; empty: it keeps the one that it has
-  bool ineligible = false;  // for the labels of the client's metrics
+  std::uint64_t stamp = 0;     // zero: the one before counts on
+  std::string identity{};      // signed anew for the node; empty: it keeps the one that it has
+  bool ineligible = false;     // for the labels of the client's metrics
+  bool stores_health = false;  // see Done
 };
 /// The failure that another agent under the node's ids gets.
 inline constexpr std::string_view second_agent_text = "another agent runs under this node's ID";
@@ -135,6 +136,7 @@ struct AllocsUpdate {
 };
 struct Done {
   std::uint64_t index = 0;
+  bool stores_health = false;  // all servers can store `unhealthy_checks` and `tasks_stopping` of an AllocsUpdate
 };
 /// A client asks for a claim on a CSI volume, again and again until the volume is attached to its node. Answered by
 /// CsiClaimGranted, or by a Failure that says what it waits for.
@@ -232,14 +234,15 @@ struct Envelope {
 BOOST_DESCRIBE_STRUCT(Hello, (), (version, region, name, server_id, node_id))
 BOOST_DESCRIBE_STRUCT(NodeRegister, (), (node, life, introduction, identity, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (), (node_id, secret_id, status, life, stamp, wants_identity))
-BOOST_DESCRIBE_STRUCT(NodeHeard, (), (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible))
+BOOST_DESCRIBE_STRUCT(NodeHeard, (),
+                      (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible, stores_health))
 BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore_system_jobs))
 BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed))
 BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index, waiting))
 BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index))
 BOOST_DESCRIBE_STRUCT(Allocs, (), (allocs))
 BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number))
-BOOST_DESCRIBE_STRUCT(Done, (), (index))
+BOOST_DESCRIBE_STRUCT(Done, (), (index, stores_health))
 BOOST_DESCRIBE_STRUCT(CsiClaimWanted, (), (node_id, secret_id, alloc_id, volume_id))
 BOOST_DESCRIBE_STRUCT(CsiClaimGranted, (), (volume))
 BOOST_DESCRIBE_STRUCT(TokenWanted, (), (secret_id))
