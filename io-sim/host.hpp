@@ -10,6 +10,7 @@
 #include "core/world/world.hpp"
 #include "io-sim/host/agent_link.hpp"
 #include "io-sim/host/artifacts.hpp"
+#include "io-sim/host/dns_sockets.hpp"
 #include "io-sim/host/engine_socket.hpp"
 #include "io-sim/host/files.hpp"
 #include "io-sim/host/instruments.hpp"
@@ -51,13 +52,13 @@ class Host {
 
   template <class Effect>
   static constexpr bool plays = host_takes<Effect, AgentLink, Tasks, AllocFiles, Artifacts, Networks, Sessions,
-                                           Programs, EngineSocket, Instruments, TaskSockets>;
+                                           Programs, EngineSocket, Instruments, TaskSockets, DnsSockets>;
   template <class Effect>
     requires plays<Effect>
   void on(const Effect& effect) {
     const auto tell = [&]<class... Parts>(Parts&... parts) { (tell_part(parts, effect), ...); };
     // Tasks write their logs before files are read.
-    tell(link_, tasks_, files_, artifacts_, networks_, sessions_, programs_, engine_, instruments_, sockets_);
+    tell(link_, tasks_, files_, artifacts_, networks_, sessions_, programs_, engine_, instruments_, sockets_, dns_);
   }
 
   /// Processes and containers, those that have ended too.
@@ -76,6 +77,8 @@ class Host {
   std::uint64_t metric_packets() const { return instruments_.metric_packets(); }
   std::string boot_id() const { return tasks_.boot_id(); }
   AgentLink& link() { return link_; }
+  DnsSockets& dns() { return dns_; }
+  const DnsSockets& dns() const { return dns_; }
   EngineSocket& engine() { return engine_; }
   const EngineSocket& engine() const { return engine_; }
 
@@ -115,6 +118,7 @@ class Host {
   EngineSocket engine_{link_, tasks_};
   Instruments instruments_{link_, machinery_, tasks_, networks_};
   TaskSockets sockets_;
+  DnsSockets dns_{link_};
 };
 
 }  // namespace io_sim

@@ -229,6 +229,7 @@ class Client::Machine {
     calls_.deliver(turn, {answer.call.value}, EngineAnswer{answer}, answer.more);
   }
   void dispatch(Turn&, const world::Woken&) {}
+  void dispatch(Turn&, const world::DnsQueried&) {}
 
   bool tell_notices(Turn& turn) {
     const bool any = !turn.notices.empty();
@@ -327,5 +328,14 @@ std::vector<CheckResult> Client::check_results(const std::string& alloc_id) cons
 }
 
 }  // namespace core::client
+
+template <>
+core::describe::Type& core::describe::detail::make_type(core::client::Config*) {
+  using boost::describe::describe_members;
+  using boost::describe::mod_public;
+  using Members = boost::mp11::mp_append<describe_members<client::Config, mod_public>,
+                                         describe_members<client::MoreOfConfig, mod_public>>;
+  return make_structure<client::Config>(static_cast<Members*>(nullptr));
+}
 
 template class core::base::Variant<core::client::EventKinds>;

@@ -21,6 +21,7 @@
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
 #include "core/client/counts.hpp"
+#include "core/client/dns/settings.hpp"
 #include "core/client/volumes/settings.hpp"
 #include "core/consul/config.hpp"
 #include "core/describe/type.hpp"
@@ -88,7 +89,6 @@ struct LeaveSettings {
 };
 BOOST_DESCRIBE_STRUCT(LeaveSettings, (), (deadline, force, ignore_system_jobs))
 
-/// Boost.Describe takes 52 members at most: further settings go into the groups above.
 struct Config {
   std::string region = "global";
   std::string datacenter = "dc1";
@@ -142,6 +142,7 @@ struct Config {
   Duration artifact_git_timeout = 30min;  // in place of `artifacts.time`, for a repository
   TemplateSettings templates;
   PlacementSettings placement;
+  DnsSettings dns{};
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -152,6 +153,9 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        in_process_server, options, plugins, chroot_env, cgroup_parent, host_volumes, volumes, cni_path,
                        cni_config_dir, bridge, bind_wildcard_default_host_network, remote_exec, service_discovery,
                        consul, vaults, introduction, artifacts, templates, placement, artifact_git_timeout))
+/// Boost.Describe supports at most 52 members, so this type describes the remaining members of Config.
+struct MoreOfConfig : Config {};
+BOOST_DESCRIBE_STRUCT(MoreOfConfig, (), (dns))
 
 struct CheckResult;
 
@@ -209,15 +213,15 @@ struct LookAtHostAgain {};
 
 /// The host's and disk's answers arrive as they are, in `world`; so do wishes of operators that concern a running task.
 struct EventKinds
-    : base::Alternatives<Replied, ServersSet, TasksTold, CollectionRequested, IdentityRenewalWanted, MetadataChanged,
-                         LeaveRequested, ShutdownRequested, world::Woken, world::DiskBatchDone, world::DirectoryRead,
-                         world::HostFingerprinted, world::AllocDirMade, world::TaskStarted, world::TaskStartFailed,
-                         world::TaskExited, world::TaskLost, world::ArtifactFetched, world::TaskFileWritten,
-                         world::TaskFileRead, world::ProgramRan, world::EngineAnswered, world::HttpAnswered,
-                         world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
-                         world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession,
-                         world::MeasureTask, world::HostMeasured, world::TaskSocketFailed, VolumeCalled,
-                         LookAtHostAgain, world::Computed, world::TasksFound, world::TaskAdjusted> {};
+    : base::Alternatives<
+          Replied, ServersSet, TasksTold, CollectionRequested, IdentityRenewalWanted, MetadataChanged, LeaveRequested,
+          ShutdownRequested, world::Woken, world::DiskBatchDone, world::DirectoryRead, world::HostFingerprinted,
+          world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited, world::TaskLost,
+          world::ArtifactFetched, world::TaskFileWritten, world::TaskFileRead, world::ProgramRan, world::EngineAnswered,
+          world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
+          world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession, world::MeasureTask,
+          world::HostMeasured, world::TaskSocketFailed, VolumeCalled, LookAtHostAgain, world::Computed,
+          world::TasksFound, world::TaskAdjusted, world::DnsListening, world::DnsQueried, world::DnsForwarded> {};
 using Event = base::Variant<EventKinds>;
 
 /// What a driver tells of such a wish. Of others the host tells the agent itself.
@@ -293,6 +297,7 @@ class Client {
   /// For metrics; of an allocation that it holds.
   AllocCounts counts(const std::string& alloc_id) const;
   const StepCounts& step_counts() const;
+  DnsCounts dns_counts() const;
 
  private:
   class Machine;
@@ -300,5 +305,9 @@ class Client {
 };
 
 }  // namespace core::client
+
+/// Config's field table merges both member lists.
+template <>
+core::describe::Type& core::describe::detail::make_type(core::client::Config*);
 
 extern template class core::base::Variant<core::client::EventKinds>;

@@ -31,4 +31,12 @@ struct StepCount {
 };
 using StepCounts = std::map<std::string_view, StepCount>;  // keyed by step name
 
+struct DnsCounts {
+  bool enabled = false;
+  std::map<std::string_view, std::uint64_t> queries{};  // keyed by result
+  std::uint64_t stale_answers = 0;
+  std::uint64_t known_services = 0;
+  std::uint64_t watched_services = 0;
+};
+
 }  // namespace core::client

@@ -32,6 +32,7 @@ struct StoredState {
   WallTime heartbeat_due;            // as last noted by Disconnect; not set: never
   bool is_foreign = false;           // the folder is that of a client of HashiCorp's Nomad
   std::vector<std::string> refused;  // "tasks-...: truncated at byte 12"
+  std::string dns_services{};        // encoded by DnsCatalog
 };
 StoredState load_state(const world::DirectoryRead& read);
 
@@ -63,6 +64,7 @@ class Store {
   StoreChange put_volumes(const StoredVolumes& volumes) const;
   StoreChange put_consul_tokens(std::string tokens) const;
   StoreChange put_service_attributes(std::string attributes) const;
+  StoreChange put_dns_services(std::string services) const;
   StoreChange put_heartbeat_due(WallTime due) const;
   /// `alloc` may be null: the one on the disk stays.
   StoreChange put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks) const;

@@ -58,6 +58,7 @@ struct NetworkOptions {
   std::map<std::string, std::int32_t> port_map{};  // the port inside the task, by label
   bool advertises_ipv6 = false;
   std::vector<std::string> names_of_host{};  // aliases that the engine would add to /etc/hosts for the host
+  std::string network_mode{};                // as the job names it; empty for the default
 };
 
 /// The agent configuration that is passed to each driver.
@@ -92,6 +93,8 @@ struct TaskOrder {
   std::string hostname;
   model::DnsConfig dns{};  // for a task that does not read /etc/resolv.conf, such as a virtual machine
   world::TaskStop stop{};
+  /// The client's DNS server, for a container whose resolv.conf the engine writes. Empty to keep the engine's choice.
+  std::string name_server{};
 };
 
 /// Asks the driver to create an allocation's network namespace and keep it alive.

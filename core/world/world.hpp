@@ -8,6 +8,7 @@
 #include "core/describe/type.hpp"
 #include "core/world/calls.hpp"
 #include "core/world/disk.hpp"
+#include "core/world/dns.hpp"
 #include "core/world/engine.hpp"
 #include "core/world/host.hpp"
 #include "core/world/net.hpp"
@@ -22,27 +23,27 @@ namespace core::world {
 
 /// What happened. The order of the alternatives is part of the recording format: add at the end only.
 struct EventKinds
-    : base::Alternatives<Woken, DatagramReceived, StreamAccepted, StreamConnected, StreamReceived, StreamClosed,
-                         NameResolved, DiskBatchDone, DirectoryRead, HostFingerprinted, AllocDirMade, TaskStarted,
-                         TaskStartFailed, TaskExited, TaskLost, AllocFileRead, AllocDirListed, ApiRequested,
-                         ApiCancelled, Signalled, Reloaded, Computed, ConnectionRefused, ArtifactFetched,
-                         TaskFileWritten, TaskFileRead, ProgramRan, EngineAnswered, HttpAnswered, TcpConnected,
-                         NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, HostMeasured,
-                         TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed, ProcessInspected,
-                         MetricsDumpRequested, ReloadEnded, LoopWasSlow, TasksFound, TaskAdjusted> {};
+    : base::Alternatives<
+          Woken, DatagramReceived, StreamAccepted, StreamConnected, StreamReceived, StreamClosed, NameResolved,
+          DiskBatchDone, DirectoryRead, HostFingerprinted, AllocDirMade, TaskStarted, TaskStartFailed, TaskExited,
+          TaskLost, AllocFileRead, AllocDirListed, ApiRequested, ApiCancelled, Signalled, Reloaded, Computed,
+          ConnectionRefused, ArtifactFetched, TaskFileWritten, TaskFileRead, ProgramRan, EngineAnswered, HttpAnswered,
+          TcpConnected, NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, HostMeasured,
+          TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed, ProcessInspected, MetricsDumpRequested,
+          ReloadEnded, LoopWasSlow, TasksFound, TaskAdjusted, DnsListening, DnsQueried, DnsForwarded> {};
 using Event = base::Variant<EventKinds, base::Copies::yes>;
 
 /// What to do, to be carried out in order.
 struct EffectKinds
-    : base::Alternatives<SendDatagram, OpenStream, SendStream, CloseStream, ResolveName, DiskBatch, ReadDirectory,
-                         FingerprintHost, MakeAllocDir, RemoveAllocDir, StartTask, RecoverTask, SignalTask, KillTask,
-                         ReadAllocFile, ListAllocDir, ApiAnswered, ApiStreamed, Logged, Exited, Compute, FetchArtifact,
-                         WriteTaskFile, ReadTaskFile, RunProgram, EndWork, CallEngine, EndEngineCall,
-                         CollectContainerLogs, CallHttp, ConnectTcp, MakeNetworkNamespace, RemoveNetworkNamespace,
-                         OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
-                         SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess,
-                         ContinueInspection, EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks,
-                         KillFoundTasks, OpenRelaySocket, CloseRelaySocket, AdjustTask> {};
+    : base::Alternatives<
+          SendDatagram, OpenStream, SendStream, CloseStream, ResolveName, DiskBatch, ReadDirectory, FingerprintHost,
+          MakeAllocDir, RemoveAllocDir, StartTask, RecoverTask, SignalTask, KillTask, ReadAllocFile, ListAllocDir,
+          ApiAnswered, ApiStreamed, Logged, Exited, Compute, FetchArtifact, WriteTaskFile, ReadTaskFile, RunProgram,
+          EndWork, CallEngine, EndEngineCall, CollectContainerLogs, CallHttp, ConnectTcp, MakeNetworkNamespace,
+          RemoveNetworkNamespace, OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
+          SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection,
+          EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks, KillFoundTasks, OpenRelaySocket,
+          CloseRelaySocket, AdjustTask, ListenDns, CloseDns, AnswerDns, ForwardDns> {};
 using Effect = base::Variant<EffectKinds, base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

@@ -101,6 +101,10 @@ struct Loop::Impl {
     relays.close(effect);
     if (host) host->remove({effect.key, effect.path});
   }
+  void on(world::ListenDns&) {}
+  void on(world::CloseDns&) {}
+  void on(world::AnswerDns&) {}
+  void on(world::ForwardDns&) {}
   void on(world::Logged& effect) { log->write(now.wall, effect); }
   void on(world::Exited& effect) {
     exit_code = effect.code;

@@ -46,6 +46,7 @@ void Host::agent_ended() {
   sessions_.agent_ended();
   engine_.agent_ended();
   sockets_ = {};
+  dns_.agent_ended();
 }
 
 void Host::lose_data() {

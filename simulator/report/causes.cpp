@@ -67,7 +67,10 @@ std::string plain_words(std::uint8_t kind) {
                                           "has finished a reload",
                                           "detects that its event loop was slow",
                                           "has looked for running tasks",
-                                          "has changed a task's limits"};
+                                          "has changed a task's limits",
+                                          "has opened a DNS listener",
+                                          "receives a DNS query",
+                                          "has forwarded a DNS query"};
   static_assert(std::size(words) == world::EventKinds::count);
   return words[kind];
 }

@@ -129,7 +129,8 @@ void add_world_work(std::vector<ValueType>& out) {
   using namespace core::world;
   add<ArtifactFetched, TaskFileWritten, TaskFileRead, ProgramRan, EngineAnswered, HttpAnswered, ClientTls, TcpConnected,
       NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, CpuTime, DiskUse, HostMeasured,
-      TaskMeasured, TaskSocketFailed, ProcessInspected, MetricsDumpRequested>(out);
+      TaskMeasured, TaskSocketFailed, ProcessInspected, MetricsDumpRequested, DnsListening, DnsQueried, DnsForwarded>(
+      out);
 }
 void add_world_net(std::vector<ValueType>& out) {
   using namespace core::world;

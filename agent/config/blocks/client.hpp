@@ -98,6 +98,17 @@ BOOST_DESCRIBE_STRUCT(TemplateConfig, (),
                       (function_denylist, function_blacklist, disable_file_sandbox, wait, wait_bounds, consul_retry,
                        nomad_retry, vault_retry, vault_default_lease_duration))
 
+struct ClientDns {
+  bool enabled = false;
+  std::string address;
+  std::int32_t port = 53;
+  std::string domain = "nomad";
+  Duration ttl{};
+  std::vector<std::string> recursors;
+  std::vector<std::string> allow_from;
+};
+BOOST_DESCRIBE_STRUCT(ClientDns, (), (enabled, address, port, domain, ttl, recursors, allow_from))
+
 struct ClientConfig {
   bool enabled = false;
   std::string state_dir;  // default <data_dir>/client
@@ -152,6 +163,7 @@ struct ClientConfig {
   bool gc_volumes_on_node_gc = false;
   std::string common_plugin_dir;
   std::int32_t node_max_allocs = 0;
+  ClientDns dns{};
 };
 BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                       (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
@@ -167,7 +179,7 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
 
 /// Boost.Describe supports at most 52 members, so this type describes the remaining members of ClientConfig.
 struct MoreOfClientConfig : ClientConfig {};
-BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs))
+BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs, dns))
 
 }  // namespace agent::config
 

@@ -167,6 +167,11 @@ inline constexpr std::string_view points[] = {
     "a blocking query lost its permission",
     "an event stream delivered events",
     "a server closed an event stream",
+    // DNS
+    "a DNS answer named an instance",
+    "a DNS query was answered while the servers were away",
+    "a DNS query was forwarded",
+    "a DNS query was refused",
 };
 inline constexpr std::size_t point_count = std::size(points);
 

@@ -1,0 +1,101 @@
+// The client's DNS server. The shell owns the sockets and the wire format, and rejects malformed messages itself. Core
+// decides who may ask, and what the answer is.
+//
+// Each DnsQueried is finished by one AnswerDns, or by a ForwardDns that succeeds.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <boost/describe/class.hpp>
+#include <boost/describe/enum.hpp>
+
+#include "core/base/address.hpp"
+#include "core/base/strong.hpp"
+#include "core/base/time.hpp"
+#include "core/world/work.hpp"
+
+namespace core::world {
+
+using DnsQueryId = base::Strong<struct DnsQueryIdTag>;
+
+/// Record types, by their numbers on the wire. A query may name any other number too.
+namespace dns_type {
+inline constexpr std::uint16_t a = 1;
+inline constexpr std::uint16_t soa = 6;
+inline constexpr std::uint16_t aaaa = 28;
+inline constexpr std::uint16_t srv = 33;
+inline constexpr std::uint16_t any = 255;
+}  // namespace dns_type
+
+/// Effect: listen on UDP and TCP, replacing any listener of the same `alloc_id`. Answered by DnsListening.
+struct ListenDns {
+  WorkToken token;
+  std::string alloc_id;           // empty for the host's network
+  std::string network_namespace;  // the path of the allocation's namespace
+  Address address;
+};
+struct DnsListening {
+  WorkToken token;
+  std::string error;
+};
+/// Effect: stop listening.
+struct CloseDns {
+  std::string alloc_id;
+};
+
+/// Event: a well-formed query of class IN.
+struct DnsQueried {
+  DnsQueryId query;
+  std::string alloc_id;  // of the listener
+  Address from;
+  bool is_local = false;            // it came from a socket in the host's own network
+  std::string cgroup;               // the cgroup v2 path of that socket; empty if the kernel does not tell
+  std::vector<std::string> labels;  // the name, in the case in which it was sent
+  std::uint16_t type = dns_type::a;
+};
+
+struct DnsRecord {
+  std::string name;  // empty for the name in the query
+  std::uint16_t type = dns_type::a;
+  Address address{};     // A and AAAA use the IP address, and SRV uses the port
+  std::string target{};  // SRV only
+};
+enum class DnsCode { no_error, server_failure, no_such_name, refused };
+BOOST_DESCRIBE_ENUM(DnsCode, no_error, server_failure, no_such_name, refused)
+/// Effect: send a response. The shell omits the records that do not fit, and marks the response if they are answers.
+struct AnswerDns {
+  DnsQueryId query;
+  DnsCode code = DnsCode::no_error;
+  std::vector<DnsRecord> answers{};
+  std::vector<DnsRecord> authority{};
+  std::vector<DnsRecord> additional{};
+  std::uint32_t ttl_seconds = 0;  // of every record, and of a negative answer
+  bool recursion_available = false;
+};
+
+/// Effect: send the query to another server over the protocol by which it came, and relay the response. Answered by
+/// DnsForwarded.
+struct ForwardDns {
+  WorkToken token;
+  DnsQueryId query;
+  Address to;
+  Duration timeout{};
+};
+/// Event: with an error, nothing was relayed and the query is still open. SERVFAIL and REFUSED are errors.
+struct DnsForwarded {
+  WorkToken token;
+  std::string error;
+};
+
+BOOST_DESCRIBE_STRUCT(ListenDns, (), (token, alloc_id, network_namespace, address))
+BOOST_DESCRIBE_STRUCT(DnsListening, (), (token, error))
+BOOST_DESCRIBE_STRUCT(CloseDns, (), (alloc_id))
+BOOST_DESCRIBE_STRUCT(DnsQueried, (), (query, alloc_id, from, is_local, cgroup, labels, type))
+BOOST_DESCRIBE_STRUCT(DnsRecord, (), (name, type, address, target))
+BOOST_DESCRIBE_STRUCT(AnswerDns, (), (query, code, answers, authority, additional, ttl_seconds, recursion_available))
+BOOST_DESCRIBE_STRUCT(ForwardDns, (), (token, query, to, timeout))
+BOOST_DESCRIBE_STRUCT(DnsForwarded, (), (token, error))
+
+}  // namespace core::world
