@@ -7,6 +7,7 @@
 
 #include "simulator/report/job_words.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
+#include "simulator/worlds/cluster/serving.hpp"
 
 namespace simulator::report {
 namespace {
@@ -52,24 +53,16 @@ const char* mark_name(ClusterEvent::Kind kind) {
   }
 }
 
-// Only deployments track health. Without one, a running allocation counts as healthy.
-bool counts_as_healthy(const model::Allocation& alloc) {
-  if (alloc.deployment_status && alloc.deployment_status->healthy) return *alloc.deployment_status->healthy;
-  return alloc.deployment_id.empty();
-}
-
-void add_counts(JobCounts& sum, const state::State& now, const model::Job& job) {
-  std::int64_t live = 0;
-  now.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
-    live += alloc->terminal() ? 0 : 1;
-    if (!alloc->serves()) return true;
-    ++sum.running;
-    sum.healthy += counts_as_healthy(*alloc) ? 1 : 0;
-    return true;
-  });
+void add_counts(JobCounts& sum, const Cluster& cluster, const state::State& now, const model::Job& job) {
+  const InstanceCounts counts = count_instances(cluster, now, job.namespace_, job.id);
+  sum.running += static_cast<std::int64_t>(counts.running);
+  sum.healthy += static_cast<std::int64_t>(counts.serving);
   if (job.stop || job.status == model::JobStatus::dead || job.is_periodic() || job.is_parameterized()) return;
   if (job.type == "system" || job.type == "sysbatch")
-    sum.wanted += live;
+    now.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+      sum.wanted += alloc->terminal() ? 0 : 1;
+      return true;
+    });
   else
     for (const model::TaskGroup& group : job.task_groups) sum.wanted += group.count.value_or(1);
 }
@@ -137,13 +130,14 @@ void JobLanes::mark(Lane& lane, TrueTime at, const ClusterEvent& event) {
 }
 
 void JobLanes::sample(TrueTime at) {
-  if (std::ranges::none_of(regions_, &Region::changed)) return;
+  if (std::ranges::none_of(regions_, &Region::changed) && !may_have_changed(cluster_, sampled_at_)) return;
+  sampled_at_ = at;
   std::map<std::size_t, JobCounts> sums;
   for (std::size_t region = 0; region < regions_.size(); ++region) {
     regions_[region].changed = false;
     const core::state::State& now = regions_[region].state;
     now.jobs("*", "", [&](const core::state::Ref<model::Job>& job) {
-      add_counts(sums[lane_of(region, job->namespace_, job->id)], now, *job);
+      add_counts(sums[lane_of(region, job->namespace_, job->id)], cluster_, now, *job);
       return true;
     });
   }

@@ -1,4 +1,4 @@
-// The job lanes of the HTML report: each job's events and its desired, running and healthy allocation counts. Children
+// The job lanes of the HTML report: each job's events and its desired, running and serving allocation counts. Children
 // of a periodic or parameterized job share their parent's lane.
 #pragma once
 
@@ -56,6 +56,7 @@ class JobLanes {
   // The index of each job's lane in `lanes_`, keyed by region, namespace and job ID.
   std::map<std::tuple<std::size_t, std::string, std::string>, std::size_t> places_;
   std::vector<Lane> lanes_;  // in the order of their first event
+  TrueTime sampled_at_;
 };
 
 }  // namespace simulator::report

@@ -95,7 +95,7 @@ struct JobCounts {
   TrueTime from;
   std::int64_t wanted = 0;
   std::int64_t running = 0;
-  std::int64_t healthy = 0;  // of those that run
+  std::int64_t healthy = 0;  // those that serve
 };
 struct JobMark {
   TrueTime at;

@@ -64,6 +64,7 @@ void behave(io_sim::TaskLife& life, const generated::Behaviour& behaviour) {
   life.exit_code = behaviour.exit_code;
   life.stops_in = std::max(life.stops_in, behaviour.stops_in);
   life.fails_to_start = life.fails_to_start || behaviour.fails_to_start;
+  life.healthy_after = std::max(life.healthy_after, behaviour.healthy_after);
   if (behaviour.never_healthy) life.healthy_for = core::Duration{};
 }
 

@@ -16,6 +16,7 @@ Behaviour behaviour_of(const std::map<std::string, std::string>& env) {
   if (const auto seconds = number(ends_after_name)) out.ends_after = std::chrono::seconds(*seconds);
   out.exit_code = number(exit_code_name).value_or(0);
   out.stops_in = std::chrono::seconds(number(stops_in_name).value_or(0));
+  out.healthy_after = std::chrono::seconds(number(healthy_after_name).value_or(0));
   if (const auto fault = env.find(fault_name); fault != env.end()) {
     out.fails_to_start = fault->second == fails_to_start_value;
     out.never_healthy = fault->second == never_healthy_value;

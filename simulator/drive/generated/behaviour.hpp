@@ -14,6 +14,7 @@ namespace simulator::generated {
 inline constexpr const char* ends_after_name = "ENDS_AFTER";
 inline constexpr const char* exit_code_name = "EXIT_CODE";
 inline constexpr const char* stops_in_name = "STOPS_IN";
+inline constexpr const char* healthy_after_name = "HEALTHY_AFTER";
 inline constexpr const char* fault_name = "FAULT";
 inline constexpr const char* fails_to_start_value = "start";
 inline constexpr const char* never_healthy_value = "checks";
@@ -23,7 +24,8 @@ struct Behaviour {
   int exit_code = 0;
   core::Duration stops_in{};  // time from a signal until the task exits
   bool fails_to_start = false;
-  bool never_healthy = false;  // if true, the health checks of the task's service always fail
+  bool never_healthy = false;      // if true, the health checks of the task's service always fail
+  core::Duration healthy_after{};  // time from the start until the checks pass
 };
 
 Behaviour behaviour_of(const std::map<std::string, std::string>& env);

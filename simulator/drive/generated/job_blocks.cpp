@@ -34,6 +34,7 @@ json::object draw_main_behaviour(const Drawing& drawing) {
     }
   }
   if (dice.chance(30)) env[stops_in_name] = dice.one_of({"3", "60"});
+  if (drawing.mix.has("health") && dice.chance(40)) env[healthy_after_name] = dice.one_of({"2", "5"});
   return env;
 }
 
@@ -95,6 +96,27 @@ void add_changing_template(Dice& dice, json::object& task) {
   task.at("Templates").as_array().push_back(std::move(block));
 }
 
+// Adds a template that lists the serving instances of the first job, in the form that the rule SERVING reads.
+void add_serving_template(json::object& task) {
+  if (!task.contains("Templates")) task["Templates"].emplace_array();
+  task.at("Templates")
+      .as_array()
+      .push_back(
+          json::object{{"DestPath", "local/serving"},
+                       {"EmbeddedTmpl", R"(serving: {{ range nomadService "gen-1|serving" }}{{ .AllocID }} {{ end }})"},
+                       {"ChangeMode", "noop"}});
+}
+
+// Draws the settings of a group's service. job_files.cpp completes the service, or removes it if there is no port.
+json::value draw_service(const Drawing& drawing) {
+  json::object service{{"OnlyServing", drawing.dice.chance(60)}};
+  if (drawing.nodes.front()->attributes.contains("consul.version") && drawing.dice.chance(35))
+    service["Provider"] = "consul";
+  json::array out;
+  out.emplace_back(std::move(service));
+  return out;
+}
+
 json::value draw_tasks(const Drawing& drawing) {
   Dice& dice = drawing.dice;
   constexpr std::int64_t min_memory = 10;
@@ -106,6 +128,7 @@ json::value draw_tasks(const Drawing& drawing) {
   add_secret(drawing, main);
   add_templates(drawing, main);
   if (drawing.mix.has("templates") && dice.chance(70)) add_changing_template(dice, main);
+  if (drawing.mix.has("health") && dice.chance(40)) add_serving_template(main);
   draw_task_placement(drawing, main);
   if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
   json::array tasks{std::move(main)};
@@ -211,6 +234,8 @@ constexpr std::array blocks{
     Block{job, "Meta", "", 0, 2, draw_meta},
     Block{group, "Volumes", "", 70, 8, draw_csi_request, "csi"},
     Block{group, "Volumes", "service batch ", 50, 4, draw_sticky_request, "sticky_volumes"},
+    Block{group, "Networks", "service system ", 85, 0, draw_networks, "health"},
+    Block{group, "Services", "service system ", 100, 4, draw_service, "health"},
 };
 
 }  // namespace

@@ -43,20 +43,26 @@ void join_mesh(json::object& group) {
   service["Connect"] = std::move(connect);
 }
 
+// A group has one service with a check if it has a network. The service keeps the settings that were drawn for it.
+void complete_service(const json::value& name, json::object& group) {
+  const json::object drawn = group.contains("Services") ? group.at("Services").at(0).as_object() : json::object();
+  group.erase("Services");
+  if (!group.contains("Networks")) return;
+  const json::object check{{"Type", "http"}, {"Path", "/"}, {"Interval", 3'000'000'000}, {"Timeout", 1'000'000'000}};
+  json::object service{{"Name", name}, {"Provider", "nomad"}, {"PortLabel", "http"}, {"Checks", json::array{check}}};
+  if (drawn.contains("OnlyServing")) service["OnlyServing"] = drawn.at("OnlyServing");
+  if (drawn.contains("Provider") && !drawn.contains("Connect")) service["Provider"] = drawn.at("Provider");
+  group["Services"].emplace_array().emplace_back(std::move(service));
+  if (group.at("Networks").at(0).as_object().contains("Mode")) join_mesh(group);
+}
+
 // Adjusts settings that depend on each other.
 void make_consistent(json::object& job) {
   const json::value* promotes_itself = nullptr;
   for (json::value& value : job.at("TaskGroups").as_array()) {
     json::object& group = value.as_object();
     fit_to_volumes(group);
-    group.erase("Services");
-    if (group.contains("Networks")) {
-      const json::object check{
-          {"Type", "http"}, {"Path", "/"}, {"Interval", 3'000'000'000}, {"Timeout", 1'000'000'000}};
-      group["Services"] = json::array{json::object{
-          {"Name", job.at("ID")}, {"Provider", "nomad"}, {"PortLabel", "http"}, {"Checks", json::array{check}}}};
-      if (group.at("Networks").at(0).as_object().contains("Mode")) join_mesh(group);
-    }
+    complete_service(job.at("ID"), group);
     // All groups that have canaries must have the same auto_promote value, so copy it from the first such group.
     json::value* const update = group.if_contains("Update");
     if (update == nullptr || !update->as_object().contains("Canary")) continue;

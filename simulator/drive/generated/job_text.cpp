@@ -8,7 +8,9 @@ namespace simulator::generated {
 namespace {
 
 bool is_left_out(std::string_view key, const boost::json::value& value) {
-  return key == "ID" || key == "Name" || key == "Config" || (key == "CPU" && value == 20) || key == "Services" ||
+  return key == "ID" || key == "Name" || key == "Config" || (key == "CPU" && value == 20) || key == "Checks" ||
+         key == "Connect" || key == "PortLabel" ||
+         (key == "Services" && !value.at(0).as_object().contains("OnlyServing")) ||
          (key == "Driver" && value == "raw_exec") || (value.is_object() && value.get_object().empty() && key == "Env");
 }
 

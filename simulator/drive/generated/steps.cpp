@@ -165,6 +165,16 @@ Drawn end_task(Scene& scene) {
               EndTask{alloc->id, alloc->node_name}};
 }
 
+Drawn fail_checks(Scene& scene) {
+  const auto alloc = running_alloc(scene);
+  if (alloc == nullptr || alloc->job->find_group(alloc->task_group)->services.empty()) return std::nullopt;
+  const std::chrono::seconds lasts(scene.dice.one_of({150, 150, 40, 12, 4}));
+  const std::chrono::seconds period(scene.dice.one_of({0, 0, 0, 4, 10}));
+  const std::string how = period.count() == 0 ? "fail" : fmt::format("flap every {}s", period.count());
+  return Step{fmt::format("the checks of {} on {} {} for {}s", alloc->name, alloc->node_name, how, lasts.count()),
+              CheckOutage{alloc->id, alloc->node_name, lasts, period}};
+}
+
 // --- nodes ---
 
 template <class Is>
@@ -339,6 +349,7 @@ constexpr std::array kinds_of_steps{
     StepKind{"csi_plugin", 4, run_csi_plugin, "csi"},
     StepKind{"csi_volume", 7, change_csi_volume, "csi"},
     StepKind{"host_volume", 7, change_host_volume, "sticky_volumes"},
+    StepKind{"fail_checks", 36, fail_checks, "health"},
 };
 static_assert(std::ranges::equal(kinds_of_steps, step_kinds, {}, &StepKind::name));
 

@@ -47,6 +47,13 @@ struct EndTask {
   std::string alloc_id;
   std::string node_name;
 };
+/// An allocation fails its checks for a while.
+struct CheckOutage {
+  std::string alloc_id;
+  std::string node_name;
+  core::Duration lasts{};
+  core::Duration flaps_every{};  // if not zero, the checks fail and pass in turn
+};
 /// An operator sets or removes a key of a node's metadata.
 struct Relabel {
   std::string node_id;
@@ -58,7 +65,7 @@ struct NewLeader {};
 
 struct Step {
   std::string text;  // description shown in the output
-  std::variant<std::monostate, Requests, NodeEvent, EndTask, Relabel, NewLeader> action;
+  std::variant<std::monostate, Requests, NodeEvent, EndTask, Relabel, NewLeader, CheckOutage> action;
 };
 
 /// State that the simulated operators keep between steps.

@@ -30,6 +30,7 @@ void GeneratedSteps::begin() {
   constexpr std::uint32_t numbers_per_region = 1'000'000;
   const auto first = static_cast<std::uint32_t>(region_) * numbers_per_region;
   TrueTime at = TrueTime{} + plan.from;
+  if (mix_.has("health")) cluster_.world().at(at, [this] { look_up_services(0); });
   for (std::uint32_t number = first; number < first + steps && at <= TrueTime{} + scenario_.until; ++number) {
     cluster_.world().at(at, [this, entry, number] { take_step({entry, number}); });
     // Some steps immediately follow the previous step, while the cluster is still handling it.
@@ -114,6 +115,24 @@ void GeneratedSteps::bring_back(NodeId node) {
 void GeneratedSteps::carry_out(const generated::EndTask& end) {
   if (const auto node = cluster_.find(end.node_name))
     cluster_.world().host(*node).kill_for_memory({end.alloc_id, "main"});
+}
+
+void GeneratedSteps::carry_out(const generated::CheckOutage& outage) {
+  const auto node = cluster_.find(outage.node_name);
+  if (!node) return;
+  io_sim::Host& host = cluster_.world().host(*node);
+  host.fail_checks(outage.alloc_id, outage.flaps_every);
+  cluster_.world().at(cluster_.world().now() + outage.lasts,
+                      [&host, id = outage.alloc_id] { host.recover_checks(id); });
+}
+
+// Asks the servers in turn for the service of each job.
+void GeneratedSteps::look_up_services(std::size_t round) {
+  constexpr core::Duration interval{2'000'000'000};
+  const auto server = static_cast<NodeId>(round % cluster_.servers());
+  for (std::size_t job = 1; job <= mix_.jobs && cluster_.region_of(server) == region_; ++job)
+    look_up_service(cluster_, server, std::string(generated::job_prefix) + std::to_string(job));
+  cluster_.world().at(cluster_.world().now() + interval, [this, round] { look_up_services(round + 1); });
 }
 
 void GeneratedSteps::carry_out(const generated::Relabel& relabel) {

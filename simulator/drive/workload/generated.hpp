@@ -38,8 +38,10 @@ class GeneratedSteps {
   void carry_out(const generated::NodeEvent& event);
   void carry_out(const generated::EndTask& end);
   void carry_out(const generated::Relabel& relabel);
+  void carry_out(const generated::CheckOutage& outage);
   void carry_out(generated::NewLeader);
   std::string target_of(const generated::Request& request) const;
+  void look_up_services(std::size_t round);
   void bring_back(NodeId node);
 
   Cluster& cluster_;

@@ -110,7 +110,7 @@ function jobTip(job, px) {
   const counts = lastAt(job.counts, at, one => one.from) || { wanted: 0, running: 0, healthy: 0 };
   const near = job.marks.filter(mark => Math.abs(x(mark.at) - px) <= 6);
   const during = job.deployments.filter(one => one.from <= at && at <= one.to && !near.some(mark => mark.text === one.text));
-  return [job.name, `${counts.wanted} wanted, ${counts.running} running, ${counts.healthy} healthy`,
+  return [job.name, `${counts.wanted} wanted, ${counts.running} running, ${counts.healthy} serving`,
     ...near.slice(0, most).map(mark => `${clock(mark.at)} ${mark.text}`), near.length > most ? `and ${near.length - most} more` : "",
     ...during.map(one => `${clock(one.from)} to ${clock(one.to)} ${one.text}`)];
 }

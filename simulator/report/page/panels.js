@@ -93,7 +93,7 @@ function fillRun() {
   panel.append(element("h2", { text: "Leaders" }), table(reigns.slice(0, 200).map(reign => [`term ${reign.term}`, reign.server.name, `${clock(reign.from)} to ${clock(reign.to)}`])));
   if (run.jobs.length) panel.append(element("h2", { text: "Jobs at the end" }), table(run.jobs.map(job => {
     const last = job.counts[job.counts.length - 1];
-    return [job.name, `${last.wanted} wanted, ${last.running} running, ${last.healthy} healthy`];
+    return [job.name, `${last.wanted} wanted, ${last.running} running, ${last.healthy} serving`];
   })));
   panel.append(element("h2", { text: "Messages" }), table(run.families.map((name, i) => [name, `${run.kept[i].toLocaleString("en")} of ${run.seen[i].toLocaleString("en")}`])));
   if (run.coverage.length) panel.append(element("h2", { text: "Coverage points reached" }), table(run.coverage.map(([name, count]) => [name, count.toLocaleString("en")])));

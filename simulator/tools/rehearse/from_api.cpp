@@ -8,6 +8,7 @@
 
 #include "agent/cli/json.hpp"
 #include "core/describe/json.hpp"
+#include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/capture.hpp"
 
 namespace simulator::rehearse {
@@ -19,6 +20,20 @@ using cli::Json;
 constexpr std::uint16_t status_forbidden = 403;
 constexpr std::uint16_t status_not_found = 404;
 
+// Returns "nomad" or "consul", or an empty string if the allocation has no checks. A group has only one provider.
+std::string check_provider_of(const model::Allocation& alloc) {
+  const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+  if (group == nullptr) return "";
+  std::string out;
+  const auto read = [&](const std::vector<model::Service>& services) {
+    for (const model::Service& service : services)
+      if (!service.checks.empty()) out = service.provider == "nomad" ? "nomad" : "consul";
+  };
+  read(group->services);
+  for (const model::Task& task : group->tasks) read(task.services);
+  return out;
+}
+
 // After the first error, the reader sends no more requests and returns empty values.
 class ApiReader {
  public:
@@ -27,6 +42,7 @@ class ApiReader {
   std::expected<Capture, std::string> read(core::WallTime now) && {
     out_.taken = now;
     read_nodes();
+    read_checks();
     read_servers();
     read_heartbeats();
     read_jobs();
@@ -100,6 +116,36 @@ class ApiReader {
     value.as_object().erase("Metrics");
     out_.allocs.push_back(decoded<model::Allocation>(value, "allocation " + cli::text(value, "ID")));
     out_.allocs.back().job = std::move(job);
+  }
+
+  // HashiCorp's clients and older ones do not report checks to the servers, and a report may be on its way.
+  void read_checks() {
+    std::set<std::string> answering;
+    for (const model::Node& node : out_.nodes)
+      if (node.status == model::NodeStatus::ready) answering.insert(node.id);
+    std::vector<std::string> silent;
+    bool uses_consul = false;
+    for (model::Allocation& alloc : out_.allocs) {
+      if (!error_.empty() || !alloc.serves() || !answering.contains(alloc.node_id)) continue;
+      const std::string provider = check_provider_of(alloc);
+      uses_consul = uses_consul || provider == "consul";
+      if (provider != "nomad" || !alloc.unhealthy_checks.empty()) continue;
+      const auto results = api_.get("/v1/client/allocation/" + cli::url_escaped(alloc.id) + "/checks",
+                                    {{"namespace", alloc.namespace_}});
+      if (!results) {
+        answering.erase(alloc.node_id);
+        silent.push_back(alloc.node_name);
+      }
+      if (!results || !results->is_object()) continue;
+      for (const auto& result : results->get_object())
+        if (cli::text(result.value(), "Status") != "success") alloc.unhealthy_checks.emplace_back();
+    }
+    if (!silent.empty())
+      out_.notes.doubts.push_back(
+          fmt::format("The checks on {} cannot be read and may be failing.", list_text(silent)));
+    if (uses_consul)
+      out_.notes.assumptions.emplace_back(
+          "Consul checks pass, unless a client has reported their failure to the servers.");
   }
 
   void read_servers() {

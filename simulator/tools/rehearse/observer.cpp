@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "simulator/report/story.hpp"
+#include "simulator/worlds/cluster/serving.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -80,6 +81,7 @@ void Observer::committed(const core::state::Command& command) {
 }
 
 void Observer::look() {
+  const bool cuts_changed = cluster_.world().network().cuts_changed_at() >= looked_;
   const Duration passed = cluster_.world().now() - std::exchange(looked_, cluster_.world().now());
   look_at_leader();
   if (!leader_) leaderless_for_ += passed;
@@ -88,7 +90,7 @@ void Observer::look() {
   for (auto node = static_cast<NodeId>(cluster_.servers()); node < hosts_.size(); ++node) {
     const std::uint64_t life = cluster_.world().life(node);
     const bool is_another_life = std::exchange(hosts_[node].life, life) != life;
-    if (std::exchange(hosts_[node].changed, false) || is_another_life) look_at_host(node);
+    if (std::exchange(hosts_[node].changed, false) || is_another_life || cuts_changed) look_at_host(node);
   }
   for (auto& [key, group] : groups_) {
     GroupOutcome& seen = group.seen;
@@ -136,14 +138,9 @@ void Observer::look_at_nodes() {
 bool Observer::is_up(NodeId node, const model::Allocation& alloc) const {
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (alloc.server_terminal() || hosts_[node].given_up || group == nullptr) return false;
-  const auto& tasks = cluster_.world().host(node).tasks();
-  return std::ranges::all_of(group->tasks, [&](const model::Task& task) {
-    if (task.lifecycle) return true;
-    const auto found = tasks.find({alloc.id, task.name});
-    // A task that is about to crash does not count as up.
-    return found != tasks.end() && !found->second.ended && !task.env.contains(failing_variable) &&
-           found->second.runs_since + found->second.life.starts_in <= cluster_.world().now();
-  });
+  const auto is_about_to_crash = [](const model::Task& task) { return task.env.contains(failing_variable); };
+  return !replica_.failing.contains(alloc.id) && std::ranges::none_of(group->tasks, is_about_to_crash) &&
+         serving_truth(cluster_, node, alloc).serves();
 }
 
 void Observer::look_at_host(NodeId node) {

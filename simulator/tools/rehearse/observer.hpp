@@ -1,4 +1,4 @@
-// Observes a rehearsal: running instances, placements, placement failures and leadership.
+// Observes a rehearsal: serving instances, placements, placement failures and leadership.
 //
 // The observer reads task states directly from the hosts, so an instance on a failed machine counts as down before any
 // server detects the failure.

@@ -121,6 +121,10 @@ std::string refusal_of_story(const Scenario& scenario, const Replica& replica) {
     if (runs_job || core::base::holds_alternative<RunJob>(entry.action))
       out = scenario.line_of(entry.place) +
             ": in a rehearsal, submit jobs only with entries of the form {at: 10s, run: web.nomad}";
+    if (core::base::holds_alternative<FailChecks>(entry.action) ||
+        core::base::holds_alternative<LookUpService>(entry.action))
+      out = scenario.line_of(entry.place) +
+            ": a rehearsal does not copy services, so it supports neither \"fail_checks\" nor \"look_up\"";
   };
   std::ranges::for_each(scenario.timeline, check_entry);
   std::ranges::for_each(scenario.nemeses, check_entry);

@@ -88,6 +88,25 @@ void judge_without_deployment(Rollout& rollout, const model::Job& job, const std
   }
 }
 
+void note_failing_checks(const Replica& replica, Outcome& outcome) {
+  std::vector<std::string> names;
+  for (const GroupOutcome& group : outcome.groups) {
+    const GroupKey key{group.namespace_, group.job, group.group};
+    if (!replica.stand_ins.is_checked(key)) continue;
+    names.push_back(group.name());
+    if (group.before == 0 && group.after > 0)
+      outcome.doubts.push_back(
+          fmt::format("No instance of {} passes its checks, so new ones may fail them too.", group.name()));
+    if (replica.failing_without_port.contains(key) && group.is_affected())
+      outcome.doubts.push_back(
+          fmt::format("{} has no port, so the simulated servers do not know of its failing checks.", group.name()));
+  }
+  if (!names.empty())
+    outcome.assumptions.push_back(
+        fmt::format("Instances of {} that fail their checks keep failing and are not counted. Their replacements pass.",
+                    list_text(names)));
+}
+
 }  // namespace
 
 Rehearsal::Rehearsal(const Replica& replica, const Plot& plot, std::uint64_t seed, bool with_page)
@@ -319,6 +338,7 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   page_lines_.push_back({began, "the rehearsal begins"});
   add_new(out.assumptions, task_script_.assumptions());
   add_doubts(out);
+  note_failing_checks(replica_, out);
   doubt_early_end(out);
   judge(plot_.expectations, out);
   std::vector<std::string> unmet = expectations.missing();

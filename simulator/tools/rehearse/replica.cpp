@@ -97,6 +97,7 @@ model::Allocation stand_in_alloc(model::Allocation alloc) {
   alloc.job = nullptr;
   alloc.metrics = nullptr;
   alloc.services.clear();
+  alloc.unhealthy_checks.clear();
   alloc.network_status.reset();
   for (auto& [name, task] : alloc.allocated_resources.tasks) task.devices.clear();
   for (model::NetworkResource& network : alloc.allocated_resources.shared.networks) network.mode = "host";
@@ -116,6 +117,16 @@ void count_in(model::TaskGroupSummary& summary, model::ClientStatus status) {
      : status == failed   ? summary.failed
      : status == lost     ? summary.lost
                           : summary.unknown);
+}
+
+void add_failing_checks(Replica& out, const Capture& capture) {
+  for (const model::Allocation& alloc : capture.allocs) {
+    if (!alloc.serves() || alloc.unhealthy_checks.empty()) continue;
+    const GroupKey group{alloc.namespace_, alloc.job_id, alloc.task_group};
+    out.failing.insert(alloc.id);
+    out.stand_ins.add_check(group);
+    if (alloc.allocated_resources.shared.ports.empty()) out.failing_without_port.insert(group);
+  }
 }
 
 using Summaries = std::map<std::string, model::JobSummary>;  // keyed by job_key()
@@ -162,7 +173,8 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
     if (real.terminal()) continue;
     ++out.live_allocs;
     if (is_batch(real.job->type)) out.started[real.id] = core::WallTime{real.create_time};
-    if (real.job->type == "service" && real.serves() && with_agent.contains(real.node_id))
+    if (real.job->type == "service" && real.serves() && !out.failing.contains(real.id) &&
+        with_agent.contains(real.node_id))
       ++out.running[{real.namespace_, real.job_id, real.task_group}];
   }
 }
@@ -197,6 +209,7 @@ void add_open_work(Replica& out, const Capture& capture, const Summaries& summar
 Replica::Replica(const Capture& capture, const std::string& rack_key)
     : rows(capture.settings), taken(capture.taken), times(capture.allocs) {
   add_members(*this, capture, rack_key);
+  add_failing_checks(*this, capture);
   Summaries summaries = add_jobs(*this, capture);
   add_allocs(*this, capture, summaries);
   add_open_work(*this, capture, summaries);

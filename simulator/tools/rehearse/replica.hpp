@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,9 +34,11 @@ struct Replica {
   core::WallTime taken;
   JobStandIns stand_ins;
   TaskTimes times;
-  std::map<GroupKey, std::int32_t> running;       // service allocations running on ready nodes in the real cluster
+  std::map<GroupKey, std::int32_t> running;       // service allocations that serve in the real cluster
   std::map<std::string, core::WallTime> started;  // start times of unfinished batch allocations, by ID
   std::size_t live_allocs = 0;
+  std::set<std::string> failing;            // IDs of the running allocations whose checks do not pass
+  std::set<GroupKey> failing_without_port;  // groups of those that cannot have a stand-in check
 };
 
 /// Returns a new node with the hardware, attributes and metadata of `like`. The node is ineligible until the warm-up

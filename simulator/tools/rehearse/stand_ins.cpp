@@ -65,6 +65,22 @@ void use_host_network(model::TaskGroup& group) {
   }
 }
 
+// The ports keep the real node's address, so the service names that of the simulated host.
+std::vector<model::Service> stand_in_services(const model::TaskGroup& group) {
+  model::Service service;
+  for (const model::NetworkResource& network : group.networks)
+    for (const auto* const ports : {&network.reserved_ports, &network.dynamic_ports})
+      if (!ports->empty()) service.port_label = ports->front().label;
+  if (service.port_label.empty()) return {};
+  service.name = "rehearsal";
+  service.provider = "nomad";
+  service.address = "${attr.unique.network.ip-address}";
+  model::ServiceCheck& check = service.checks.emplace_back();
+  check.type = "tcp";
+  check.interval = check.timeout = std::chrono::seconds(1);
+  return {service};
+}
+
 }  // namespace
 
 std::size_t JobStandIns::revision_of(const JobRef& real, const model::TaskGroup& group) {
@@ -92,6 +108,8 @@ JobRef JobStandIns::of(const JobRef& real, bool fails) {
     for (model::Task& task : group.tasks) task = stand_in_task(task, revision, fails);
     group.meta.clear();
     group.services.clear();
+    if (const GroupKey key{job.namespace_, job.id, group.name}; is_checked(key))
+      group.services = stand_in_services(group);
     group.consul.reset();
     std::erase_if(group.volumes, [](const auto& volume) { return volume.second.type == "csi"; });
     use_host_network(group);

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -26,6 +27,10 @@ class JobStandIns {
   /// Returns the stand-in for a job. With `fails`, its tasks exit with an error. An update between two stand-ins is
   /// destructive if and only if the real update is destructive or one of the stand-ins has `fails` set.
   JobRef of(const JobRef& real, bool fails = false);
+  /// Gives the group's stand-ins a check, so that the simulated servers learn which instances fail it. The check needs
+  /// a port of the group. Call this before of().
+  void add_check(const GroupKey& group) { checked_.insert(group); }
+  bool is_checked(const GroupKey& group) const { return checked_.contains(group); }
   /// Maps each group that uses a feature which stand-ins ignore to that feature's name, such as "CSI volumes".
   const std::map<GroupKey, std::string>& incomplete() const { return incomplete_; }
 
@@ -35,6 +40,7 @@ class JobStandIns {
   std::map<JobRef, JobRef> made_;  // Cached stand-ins. The keys are pointers, so iterating would be nondeterministic.
   std::map<GroupKey, std::vector<JobRef>> revisions_;  // one real job for each set of tasks that the group has had
   std::map<GroupKey, std::string> incomplete_;
+  std::set<GroupKey> checked_;
 };
 
 model::Node stand_in_of(model::Node real);

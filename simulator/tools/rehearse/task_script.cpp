@@ -15,8 +15,8 @@ constexpr Duration failing_life = std::chrono::milliseconds(1);  // too short fo
 // hide the outage.
 constexpr Duration shortest_start = std::chrono::milliseconds(100);
 
-// Emulates service checks, which stand-in jobs do not have. A task that would fail its checks exits instead, and a task
-// that would be slow to pass them starts slowly.
+// Emulates service checks, which most stand-in jobs do not have. A task that would fail its checks exits instead, and a
+// task that would be slow to pass them starts slowly.
 void replace_checks(io_sim::TaskLife& life) {
   life.starts_in += std::exchange(life.healthy_after, {});
   if (const auto healthy_for = std::exchange(life.healthy_for, std::nullopt)) {
@@ -60,6 +60,7 @@ io_sim::TaskLife TaskScript::life_of(NodeId node, const io_sim::Launch& launch) 
   const bool in_story = cluster_.world().now() >= story_begins_;
   io_sim::TaskLife life = in_story ? of_scenario_(node, launch) : io_sim::TaskLife{};
   replace_checks(life);
+  if (replica_.failing.contains(launch.key.alloc_id)) life.healthy_for = Duration{};
   const core::agent::Agent* const agent = cluster_.agent(node);
   const model::Allocation* const alloc = agent == nullptr ? nullptr : agent->client()->alloc(launch.key.alloc_id);
   if (alloc == nullptr) return life;

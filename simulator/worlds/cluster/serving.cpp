@@ -132,6 +132,19 @@ ServingTruth serving_truth(const Cluster& cluster, const core::model::Allocation
   return host ? serving_truth(cluster, *host, alloc) : ServingTruth{};
 }
 
+bool may_have_changed(const Cluster& cluster, TrueTime since) {
+  const io_sim::World& world = cluster.world();
+  const auto is_recent = [&](TrueTime at) { return since <= at && at <= world.now(); };
+  for (NodeId node = 0; node < cluster.size(); ++node) {
+    if (is_recent(world.host(node).task_removed_at())) return true;
+    for (const auto& [key, task] : world.host(node).tasks())
+      if (is_recent(task.runs_since + task.life.starts_in) || is_recent(task.stops_since) ||
+          is_recent(task.ended ? task.ended_at : task.health_since(world.now())))
+        return true;
+  }
+  return is_recent(world.network().cuts_changed_at());
+}
+
 InstanceCounts count_instances(const Cluster& cluster, const core::state::State& state, const std::string& namespace_,
                                const std::string& job_id) {
   InstanceCounts out;

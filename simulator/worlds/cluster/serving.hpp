@@ -37,6 +37,10 @@ ServingTruth serving_truth(const Cluster& cluster, io_sim::NodeId host, const co
 /// It does not matter whether the agents run.
 bool is_reachable(const Cluster& cluster, io_sim::NodeId host);
 
+/// Whether any result of serving_truth() may have changed at or after `since`. It is cheaper than asking for all of
+/// them.
+bool may_have_changed(const Cluster& cluster, io_sim::TrueTime since);
+
 struct InstanceCounts {
   std::uint64_t running = 0;
   std::uint64_t serving = 0;

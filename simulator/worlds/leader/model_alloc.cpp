@@ -32,6 +32,7 @@ const model::TaskGroup& ModelAlloc::group() const { return *alloc_->job->find_gr
 
 bool ModelAlloc::has_news() const {
   return report_.client_status != alloc_->client_status ||
+         (!alloc_->terminal() && report_.unhealthy_checks != alloc_->unhealthy_checks) ||
          (verdict_of(report_) && verdict_of(report_) != verdict_of(*alloc_));
 }
 
@@ -60,10 +61,41 @@ void ModelAlloc::start(core::Now now) {
     ends_at_ = now.instant + *behaviour_.ends_after;
   else if (behaviour_.ends_after && (policy.mode == "fail" || policy.attempts == 0))
     ends_at_ = now.instant + (*behaviour_.ends_after + policy.attempts * (*behaviour_.ends_after + policy.delay));
+  started_at_ = now.instant;
+  life_ = {.healthy_after = behaviour_.healthy_after};
+  if (behaviour_.never_healthy) life_.healthy_for = core::Duration{};
+  run_checks(now);
   watch_health(now);
 }
 
+void ModelAlloc::fail_checks(core::Now now, core::Duration lasts, core::Duration flaps_every) {
+  if (has_ended() || is_waiting()) return;
+  const core::Duration age = now.instant - started_at_;
+  life_.check_failure = io_sim::CheckFailure{age, age + lasts, flaps_every};
+  check_at_ = now.instant;
+}
+
+// Checks run only while their result can still change.
+void ModelAlloc::run_checks(core::Now now) {
+  check_at_ = core::Instant::never();
+  if (group().services.empty() || has_ended()) return;
+  const core::Duration age = now.instant - started_at_;
+  if (age < life_.healthy_after || (life_.check_failure && age < life_.check_failure->to)) check_at_ = now.instant + 1s;
+  if (life_.is_healthy(age) == report_.unhealthy_checks.empty()) return;
+  const model::Service& service = group().services.front();
+  if (life_.is_healthy(age))
+    report_.unhealthy_checks.clear();
+  else
+    report_.unhealthy_checks.push_back({service.name, service.checks.front().name, age == core::Duration{}});
+  if (verdict_at_ != core::Instant::never()) plan_verdict(now);
+}
+
 void ModelAlloc::watch_health(core::Now now) {
+  watched_since_ = now.instant;
+  plan_verdict(now);
+}
+
+void ModelAlloc::plan_verdict(core::Now now) {
   verdict_at_ = core::Instant::never();
   if (alloc_->job->type.ends_with("batch") || verdict_of(report_)) return;
   const model::MigrateStrategy migrate = group().migrate.value_or(model::MigrateStrategy{1, "checks", 10s, 5min});
@@ -72,9 +104,10 @@ void ModelAlloc::watch_health(core::Now now) {
   const core::Duration minimum = is_deployed ? group().update->min_healthy_time : migrate.min_healthy_time;
   const core::Duration maximum = is_deployed ? group().update->healthy_deadline : migrate.healthy_deadline;
   const bool uses_checks = (is_deployed ? group().update->health_check : migrate.health_check) == "checks";
-  will_be_healthy_ = !(behaviour_.never_healthy && uses_checks && !group().services.empty()) &&
+  const core::Instant healthy_at = (uses_checks ? now.instant : watched_since_) + minimum;
+  will_be_healthy_ = (!uses_checks || report_.unhealthy_checks.empty()) && healthy_at < watched_since_ + maximum &&
                      behaviour_.ends_after.value_or(maximum) > minimum;
-  verdict_at_ = now.instant + (will_be_healthy_ ? minimum : maximum);
+  verdict_at_ = will_be_healthy_ ? healthy_at : watched_since_ + maximum;
 }
 
 void ModelAlloc::set_health(core::Now now, bool is_healthy) {
@@ -101,6 +134,7 @@ void ModelAlloc::crash(core::Now now) {
 }
 
 void ModelAlloc::wake(core::Now now) {
+  if (check_at_ <= now.instant) run_checks(now);
   if (verdict_at_ <= now.instant && verdict_at_ < ends_at_) set_health(now, will_be_healthy_);
   if (ends_at_ <= now.instant) end(now);
 }

@@ -2,10 +2,12 @@
 // (generated/behaviour.hpp). It has no processes; only the full simulator models those.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 
 #include "core/state/state.hpp"
+#include "io-sim/host/task_life.hpp"
 #include "simulator/drive/generated/behaviour.hpp"
 
 namespace simulator::quick {
@@ -23,8 +25,9 @@ class ModelAlloc {
   /// Stops the allocation. It ends after its shutdown delay plus its task's stop time.
   void stop(core::Now now);
   void crash(core::Now now);
+  void fail_checks(core::Now now, core::Duration lasts, core::Duration flaps_every);
   void wake(core::Now now);
-  core::Instant deadline() const { return std::min(ends_at_, verdict_at_); }
+  core::Instant deadline() const { return std::min({ends_at_, verdict_at_, check_at_}); }
 
   const core::model::Allocation& row() const { return *alloc_; }
   const core::model::TaskGroup& group() const;
@@ -37,6 +40,8 @@ class ModelAlloc {
 
  private:
   void watch_health(core::Now now);
+  void plan_verdict(core::Now now);
+  void run_checks(core::Now now);
   void set_health(core::Now now, bool is_healthy);
   void end(core::Now now);
 
@@ -48,6 +53,10 @@ class ModelAlloc {
   bool is_stopping_ = false;
   core::Instant verdict_at_ = core::Instant::never();
   bool will_be_healthy_ = false;
+  core::Instant watched_since_;
+  core::Instant started_at_;
+  io_sim::TaskLife life_;  // only its health is used
+  core::Instant check_at_ = core::Instant::never();
 };
 
 }  // namespace simulator::quick

@@ -188,4 +188,11 @@ void ModelClient::crash_task(const std::string& alloc_id) {
   look_after({});
 }
 
+void ModelClient::fail_checks(const std::string& alloc_id, core::Duration lasts, core::Duration flaps_every) {
+  const auto alloc = allocs_.find(alloc_id);
+  if (alloc == allocs_.end() || !is_up_) return;
+  alloc->second.fail_checks(agenda_.now(), lasts, flaps_every);
+  look_after({});
+}
+
 }  // namespace simulator::quick

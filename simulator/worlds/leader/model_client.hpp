@@ -28,6 +28,7 @@ class ModelClient {
   /// Restarts the client with an empty disk.
   void become_new_node();
   void crash_task(const std::string& alloc_id);
+  void fail_checks(const std::string& alloc_id, core::Duration lasts, core::Duration flaps_every);
   /// Sets or removes a node metadata key, if the client is up and connected.
   void relabel(const std::string& key, const std::optional<std::string>& value);
 

@@ -197,6 +197,10 @@ class Play final : private promises::Hosts {
 
   void carry_out(const generated::EndTask& end) { client_named(end.node_name).crash_task(end.alloc_id); }
 
+  void carry_out(const generated::CheckOutage& outage) {
+    client_named(outage.node_name).fail_checks(outage.alloc_id, outage.lasts, outage.flaps_every);
+  }
+
   void carry_out(const generated::Relabel& relabel) {
     client_named(relabel.node_name).relabel(relabel.key, relabel.value);
   }

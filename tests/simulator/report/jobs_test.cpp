@@ -66,8 +66,8 @@ until: 105s
   EXPECT_EQ(marks_of(lane, "successful"), 2);
   EXPECT_GE(marks_of(lane, "drain"), 1);
   EXPECT_EQ(marks_of(lane, "drained"), marks_of(lane, "drain"));
-  EXPECT_TRUE(std::ranges::any_of(lane.counts, [](const JobCounts& at) { return at.running == 4 && at.healthy == 3; }))
-      << "the canary runs beside the three, and is not healthy yet";
+  EXPECT_TRUE(std::ranges::any_of(lane.counts, [](const JobCounts& at) { return at.running == 4 && at.healthy == 4; }))
+      << "the canary serves beside the three";
   EXPECT_EQ(lane.counts.back().healthy, 3);
 }
 

@@ -131,7 +131,7 @@ class PageTest(InBrowser):
                          ["v0", "v1"])
         tip = self.browser.run("under(x(run.end), places.jobs[0] + 20).text")
         self.assertEqual(tip[0], "rolling")
-        self.assertRegex(tip[1], r"^6 wanted, 6 running, \d healthy$")
+        self.assertRegex(tip[1], r"^6 wanted, 6 running, \d serving$")
         self.is_quiet()
 
     def test_unproven_run_whose_job_is_named_like_markup(self):
