@@ -130,6 +130,23 @@ bool is_live(const model::Allocation& alloc) {
 bool is_canary(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->canary; }
 bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
+bool is_reported_serving(const State& state, const model::Allocation& alloc) {
+  const auto node = state.node(alloc.node_id);
+  if (!alloc.serves() || alloc.tasks_stopping || !alloc.unhealthy_checks.empty() || node == nullptr ||
+      (node->status != model::NodeStatus::ready && node->status != model::NodeStatus::initializing))
+    return false;
+  int main = 0, running = 0, finished = 0;
+  for (const model::Task& task : spec_of(alloc).tasks) {
+    if (task.lifecycle && !task.lifecycle->hook.empty()) continue;
+    ++main;
+    const auto found = alloc.task_states.find(task.name);
+    if (found == alloc.task_states.end() || found->second.failed) continue;
+    running += found->second.state == model::TaskRunState::running ? 1 : 0;
+    finished += found->second.state == model::TaskRunState::dead ? 1 : 0;
+  }
+  return running > 0 && running + finished == main;
+}
+
 bool ended_by_itself(const model::Allocation& alloc) {
   return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
     const auto state = alloc.task_states.find(task.name);

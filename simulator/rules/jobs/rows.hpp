@@ -68,6 +68,8 @@ bool has_version(const model::Deployment& deployment, const model::Job& job);
 /// Whether the allocation's node is ready, regardless of eligibility.
 bool is_on_ready_node(const State& state, const model::Allocation& alloc);
 bool is_on_draining_node(const State& state, const model::Allocation& alloc);
+/// Whether the rows say that the allocation serves. The hosts may know better (Hosts::serves).
+bool is_reported_serving(const State& state, const model::Allocation& alloc);
 /// Whether any main task exited without being killed.
 bool ended_by_itself(const model::Allocation& alloc);
 /// Whether the allocation is live on a ready node and is not marked for migration.

@@ -51,7 +51,11 @@ std::string percent_decoded(std::string text) {
 }  // namespace
 
 PromiseWatch::PromiseWatch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults, std::size_t region)
-    : cluster_(cluster), faults_(faults), region_(region), promises_(terms_of(cluster, scenario, region), *this) {}
+    : cluster_(cluster),
+      faults_(faults),
+      region_(region),
+      promises_(terms_of(cluster, scenario, region), *this),
+      known_serving_(cluster, scenario, faults, region, terms_of(cluster, scenario, region).silence) {}
 
 core::WallTime PromiseWatch::wall() const {
   return {io_sim::world_began_unix_ns + cluster_.world().now().ns + wall_offset_.count()};
@@ -162,6 +166,11 @@ std::optional<promises::Hosts::Leader> PromiseWatch::leader() const {
   return Leader{leader_->second.value, cluster_.world().clock_reading(leader_->first).wall};
 }
 
+std::optional<bool> PromiseWatch::serves(const core::model::Allocation& alloc) const {
+  constexpr core::Duration decision_time{5'000'000'000};  // from reading the state until the plan is committed
+  return known_serving_.serves(alloc, decision_time);
+}
+
 // Whether there was no fault and no leader change since the last call.
 bool PromiseWatch::has_stayed_calm() {
   const auto before = std::exchange(leader_, std::nullopt);
@@ -172,6 +181,7 @@ bool PromiseWatch::has_stayed_calm() {
 
 // A visit to all rows costs more in a larger cluster, so it is made less often there.
 void PromiseWatch::look() {
+  known_serving_.look();
   constexpr std::size_t clients_per_interval = 20;
   constexpr std::size_t max_intervals = 10;
   const auto intervals = static_cast<std::int64_t>(std::min(cluster_.clients() / clients_per_interval, max_intervals));

@@ -10,6 +10,7 @@
 
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/jobs/promises.hpp"
+#include "simulator/rules/tasks/known_serving.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 #include "simulator/worlds/cluster/fault_times.hpp"
 
@@ -36,6 +37,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   void task_ended(NodeId node, TrueTime at, const io_sim::HostTask& task) override;
 
   promises::Promises& promises() { return promises_; }
+  const KnownServing& known_serving() const { return known_serving_; }
   core::WallTime wall() const;
   bool has_seen_a_placement() const { return promises_.state().table_index(core::state::Table::allocs) > 0; }
 
@@ -46,6 +48,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   std::vector<promises::Process> processes_on(std::uint32_t host) const override;
   std::vector<promises::Process> processes_of(const std::string& alloc_id) const override;
   std::optional<Leader> leader() const override;
+  std::optional<bool> serves(const core::model::Allocation& alloc) const override;
   void asked(const std::string& target);
   bool has_stayed_calm();
   promises::Process process_of(NodeId node, const core::world::TaskKey& key) const;
@@ -54,6 +57,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   const FaultTimes& faults_;
   const std::size_t region_;
   promises::Promises promises_;
+  KnownServing known_serving_;
   core::Duration wall_offset_{};
   core::server::Origin origin_ = core::server::empty_origin;   // of the state in `promises_`
   std::set<NodeId> used_hosts_;                                // those that have started a task

@@ -11,6 +11,7 @@
 namespace simulator::checkers {
 
 class History;
+class KnownServing;
 
 struct RuleSetup {
   Cluster* cluster;
@@ -21,7 +22,9 @@ struct RuleSetup {
   const DurableLogs* disks;
   simulator::coverage::Coverage* coverage;
   std::function<void(const Commit&)> on_commit;
-  const History* history = nullptr;  // set by the row SMSAFE for the rows after it
+  const History* history = nullptr;               // set by the row SMSAFE for the rows after it
+  const KnownServing* known_serving = nullptr;    // of the region
+  const core::state::State* committed = nullptr;  // the region's state after its newest committed command
 };
 
 }  // namespace simulator::checkers

@@ -33,15 +33,16 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
   const auto make = [&](Scope scope, std::size_t region) {
     RuleSetup setup{&cluster, &scenario,   region,     cluster.servers(),
                     &health_, &disk_logs_, &coverage_, [this](const Commit& commit) { committed(commit); }};
+    setup.known_serving = &jobs(region).known_serving();
+    setup.committed = &jobs(region).promises().state();
     RuleSet out;
     for (const RuleRow& row : all_rules())
       if (auto rule = row.scope == scope ? row.make(setup) : nullptr) out.add(row.name, std::move(rule));
     return out;
   };
   for (std::size_t region = 0; region < cluster.regions().size(); ++region) {
-    of_regions_.push_back(make(Scope::region, region));
-
     jobs_.push_back(std::make_unique<PromiseWatch>(cluster, scenario, faults, region));
+    of_regions_.push_back(make(Scope::region, region));
   }
   of_all_ = make(Scope::cluster, 0);
   look_at_jobs();
