@@ -86,8 +86,9 @@ struct NoticeKinds
                          CniPluginsDetected, ServiceProbed, ServersKnown, Registered, HeartbeatAnswered, AllocsPulled,
                          AllocsListed, AllocProgressed, AllocChanged, AllocReportLost, AllocRemoved, TaskDataChanged,
                          VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said, drivers::NotStarted,
-                         drivers::NetworkHeld, world::TaskStarted, world::TaskExited, world::TaskLost,
-                         world::ProgramRan, world::SessionOutput, world::SessionEnded, world::TaskMeasured> {};
+                         drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted, world::TaskExited,
+                         world::TaskLost, world::ProgramRan, world::SessionOutput, world::SessionEnded,
+                         world::TaskMeasured> {};
 using Notice = base::Variant<NoticeKinds>;
 
 }  // namespace core::client

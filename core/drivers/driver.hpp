@@ -120,6 +120,11 @@ struct NotStarted {
   world::TaskKey key;
   Refused why;
 };
+/// The result of Driver::prefetch().
+struct Prefetched {
+  world::TaskKey key;
+  Refused why{};  // `why.error` is empty on success
+};
 /// A message for the task's events, such as "Downloading image".
 struct Said {
   world::TaskKey key;
@@ -137,7 +142,7 @@ struct Found {
 /// Events that a driver reports to the client, in addition to those that come directly from the host.
 struct NewsKinds : base::Alternatives<Found, Said, NotStarted, world::TaskStarted, world::TaskExited, world::TaskLost,
                                       world::ProgramRan, NetworkHeld, world::SessionOutput, world::SessionEnded,
-                                      world::TaskMeasured> {};
+                                      world::TaskMeasured, Prefetched> {};
 using News = base::Variant<NewsKinds, base::Copies::yes>;
 
 /// An input to an open exec session.
@@ -160,6 +165,9 @@ class Driver {
   /// True if a task with this `config` cannot start because its container engine is unreachable. The driver emits Found
   /// when the engine is reachable again.
   virtual bool is_away(const boost::json::value& /*config*/) const { return false; }
+  /// Pulls the image of a task that has not started, and keeps it until forget(). The task has no directory yet.
+  /// Results in Prefetched, unless start() or forget() is called first.
+  virtual void prefetch(Now /*now*/, const TaskOrder& order, Out& out) { out.news.emplace_back(Prefetched{order.key}); }
   /// Starts a task, resulting in TaskStarted or NotStarted. Never called while the task is starting or running.
   virtual void start(Now now, TaskOrder order, Out& out) = 0;
   /// Recovers a task after an agent restart, resulting in TaskStarted, TaskExited or TaskLost. If the agent stopped

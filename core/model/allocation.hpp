@@ -68,9 +68,11 @@ struct TaskState {
   std::vector<TaskEvent> events;
   /// Nonzero while the task waits for a RestartTurn: the lowest `max_parallel` of its changed templates. Level 4.
   std::int32_t restart_max_parallel = 0;
+  bool prefetched = false;  // it fetched its image and artifacts for a Handover without overlap; level 4
 };
 BOOST_DESCRIBE_STRUCT(TaskState, (),
-                      (state, failed, restarts, last_restart, started_at, finished_at, events, restart_max_parallel))
+                      (state, failed, restarts, last_restart, started_at, finished_at, events, restart_max_parallel,
+                       prefetched))
 
 /// The leader's answer to tasks that wait for a rolling restart.
 struct RestartTurn {
@@ -174,6 +176,18 @@ struct UnhealthyCheck {
 };
 BOOST_DESCRIBE_STRUCT(UnhealthyCheck, (), (service, check, pending))
 
+/// Marks a replacement that was placed while the old allocation keeps running (`start_before_stop`). Level 4.
+struct Handover {
+  std::string from;       // the ID of the old allocation
+  bool migrates = false;  // the cause is a migration, not an update
+  /// Why the two cannot run at the same time, or empty if they can. If they cannot, the replacement only fetches its
+  /// images and artifacts before the old allocation is stopped.
+  std::string obstacle{};
+
+  bool overlaps() const { return obstacle.empty(); }
+};
+BOOST_DESCRIBE_STRUCT(Handover, (), (from, migrates, obstacle))
+
 struct Allocation {
   std::string id;
   std::string namespace_;
@@ -212,6 +226,7 @@ struct Allocation {
   /// Why it starts without its instance's data, or with another's. Its client turns these into task events. Level 4.
   std::vector<std::string> data_warnings{};
   bool tasks_stopping = false;  // its client is about to stop or restart a main task; level 4
+  std::optional<Handover> handover{};
 
   /// It is running and should run. This ignores its checks and its node: see is_serving() in serving.hpp.
   bool serves() const { return desired_status == DesiredStatus::run && client_status == ClientStatus::running; }
@@ -237,7 +252,17 @@ BOOST_DESCRIBE_STRUCT(Allocation, (),
                        client_description, task_states, alloc_states, previous_allocation, next_allocation,
                        deployment_id, deployment_status, reschedule_tracker, followup_eval_id, preempted_allocations,
                        preempted_by_allocation, create_index, modify_index, alloc_modify_index, create_time,
-                       modify_time, services, network_status, unhealthy_checks, data_warnings, tasks_stopping))
+                       modify_time, services, network_status, unhealthy_checks, data_warnings, tasks_stopping,
+                       handover))
+
+/// Whether `next` is taking over from `old`: a plan has placed it for that, and no plan has stopped either since.
+inline bool is_taking_over(const Allocation& next, const Allocation& old) {
+  return next.handover && next.handover->from == old.id && old.next_allocation == next.id && !old.server_terminal() &&
+         !next.server_terminal();
+}
+
+/// The attribute of nodes whose clients understand Handover.
+inline constexpr const char* handover_attribute = "nomad.start_before_stop";
 
 /// "web.api[3]"
 std::string alloc_name(std::string_view job_id, std::string_view group, std::int32_t index);
@@ -252,7 +277,8 @@ struct JsonRules<model::DesiredTransition> {
 };
 template <>
 struct JsonRules<model::TaskState> {
-  static constexpr std::array rules{JsonRule{.field = "restart_max_parallel", .omit_empty = true}};
+  static constexpr std::array rules{JsonRule{.field = "restart_max_parallel", .omit_empty = true},
+                                    JsonRule{.field = "prefetched", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::AllocNetworkStatus> {
@@ -275,6 +301,7 @@ struct JsonRules<model::Allocation> {
                                     JsonRule{.field = "data_warnings", .omit_empty = true},
                                     JsonRule{.field = "previous_allocation", .omit_empty = true},
                                     JsonRule{.field = "next_allocation", .omit_empty = true},
+                                    JsonRule{.field = "handover", .omit_empty = true},
                                     JsonRule{.field = "deployment_id", .omit_empty = true},
                                     JsonRule{.field = "deployment_status", .omit_empty = true},
                                     JsonRule{.field = "reschedule_tracker", .omit_empty = true},

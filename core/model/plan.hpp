@@ -25,9 +25,13 @@ struct DesiredUpdates {
   std::uint64_t destructive_update = 0;
   std::uint64_t canary = 0;
   std::uint64_t preemptions = 0;
+  // The next two count replacements in a group with `start_before_stop`.
+  std::uint64_t start_first = 0;  // those that start while the old allocation runs
+  std::uint64_t stop_first = 0;   // those that cannot
 };
 BOOST_DESCRIBE_STRUCT(DesiredUpdates, (),
-                      (ignore, place, migrate, stop, in_place_update, destructive_update, canary, preemptions))
+                      (ignore, place, migrate, stop, in_place_update, destructive_update, canary, preemptions,
+                       start_first, stop_first))
 
 /// An allocation that is to stop: only what changes of it.
 struct AllocStop {
@@ -73,6 +77,14 @@ struct PlanResult {
 BOOST_DESCRIBE_STRUCT(PlanResult, (), (stops, placements, rejected_nodes, refresh_index, alloc_index))
 
 }  // namespace core::model
+
+namespace core::describe {
+template <>
+struct JsonRules<model::DesiredUpdates> {
+  static constexpr std::array rules{JsonRule{.field = "start_first", .omit_empty = true},
+                                    JsonRule{.field = "stop_first", .omit_empty = true}};
+};
+}  // namespace core::describe
 
 // Their tables are made once, in tables.cpp: a big one costs the compiler seconds.
 namespace core::describe {

@@ -46,6 +46,19 @@ bool writers_conflict(const Node& node, const VolumeUses& one, const VolumeUses&
   return false;
 }
 
+std::string overlap_refusal(const TaskGroup& group) {
+  if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
+    return "the ephemeral disk is passed on to the replacement";
+  for (const auto& [alias, request] : group.volumes) {
+    if (request.sticky) return "volume \"" + alias + "\" is sticky";
+    if (request.type == "csi" && request.access_mode.starts_with("single-node-"))
+      return "volume \"" + alias + "\" allows only one claim";
+    if (!request.read_only && !request.access_mode.ends_with("-multi-writer"))
+      return "volume \"" + alias + "\" is writable and has no multi-writer access_mode";
+  }
+  return {};
+}
+
 CsiClaim claim_for(const VolumeRequest& request) {
   CsiClaim out;
   out.mode = {request.attachment_mode, request.access_mode};

@@ -28,6 +28,9 @@ VolumeUses volume_uses(const Allocation& alloc, std::string_view type, const Job
 /// Whether `one` and `other` write to the same dynamic host volume, and either requires exclusive write access.
 bool writers_conflict(const Node& node, const VolumeUses& one, const VolumeUses& other);
 
+/// Returns why the group's data forbids running an allocation beside its replacement, or an empty string.
+std::string overlap_refusal(const TaskGroup& group);
+
 /// Creates a CSI claim with the request's access and attachment modes.
 CsiClaim claim_for(const VolumeRequest& request);
 /// Whether the volume cannot have both claims at the same time.

@@ -116,7 +116,7 @@ class Apply {
   void stop_alloc(const model::AllocStop& stop, const std::string& preempted_by);
   void place_alloc(model::Allocation alloc, const Ref<model::Job>& job, bool claims_by_instance);
   void update_alloc_in_place(model::Allocation alloc, const model::Allocation& before);
-  void link_previous_alloc(const model::Allocation& alloc);
+  void set_next_alloc(const std::string& alloc_id, const std::string& next_id);
   Ref<model::Job> shared_job(const Ref<model::Job>& job) const;
 
   // allocs.cpp

@@ -68,6 +68,10 @@ Apply::Error Apply::on(const ApplyPlanResult& command) {
 
 void Apply::stop_alloc(const model::AllocStop& stop, const std::string& preempted_by) {
   model::Allocation alloc = *tables_.allocs().find(stop.alloc_id)->value;
+  // If a replacement is stopped during its handover, the old allocation no longer counts as replaced.
+  if (const auto* old = alloc.handover ? tables_.allocs().find(alloc.handover->from) : nullptr;
+      old != nullptr && model::is_taking_over(alloc, *old->value))
+    set_next_alloc(alloc.handover->from, "");
   alloc.desired_status = model::DesiredStatus::stop;
   alloc.desired_description = stop.desired_description;
   if (!preempted_by.empty()) {
@@ -104,7 +108,9 @@ void Apply::place_alloc(model::Allocation alloc, const Ref<model::Job>& job, boo
   alloc.create_index = index_;
   alloc.create_time = unix_ns();
   alloc.client_status = model::ClientStatus::pending;
-  link_previous_alloc(alloc);
+  set_next_alloc(alloc.previous_allocation, alloc.id);
+  if (alloc.handover && alloc.handover->from != alloc.previous_allocation)
+    set_next_alloc(alloc.handover->from, alloc.id);
   count_placed(alloc);
   claim_sticky_volumes(alloc, claims_by_instance);
   put_alloc(std::move(alloc));
@@ -131,11 +137,11 @@ void Apply::update_alloc_in_place(model::Allocation alloc, const model::Allocati
   put_alloc(std::move(alloc));
 }
 
-void Apply::link_previous_alloc(const model::Allocation& alloc) {
-  const auto* row = tables_.allocs().find(alloc.previous_allocation);
+void Apply::set_next_alloc(const std::string& alloc_id, const std::string& next_id) {
+  const auto* row = tables_.allocs().find(alloc_id);
   if (row == nullptr) return;
   model::Allocation previous = *row->value;
-  previous.next_allocation = alloc.id;
+  previous.next_allocation = next_id;
   previous.modify_index = index_;
   previous.modify_time = unix_ns();
   put_alloc(std::move(previous));

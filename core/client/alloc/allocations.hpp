@@ -41,11 +41,12 @@ class Allocations {
   /// Kills all tasks for an agent shutdown and stops accepting allocations.
   void close(Turn& turn);
 
-  using Hooks = parts::Hooks<parts::Timer, HostKnown, ClientStarted, NodeIdsInUse, AllocsListed, AllocsPulled,
-                             DriverDetected, CniPluginsDetected, VolumesChanged, AllocProgressed, AllocChanged,
-                             TaskDataChanged, TasksTold, world::AllocDirMade, world::TaskStarted,
-                             world::TaskStartFailed, world::TaskExited, world::TaskAdjusted, world::TaskLost,
-                             world::TaskSocketFailed, drivers::Said, drivers::NotStarted, drivers::NetworkHeld>;
+  using Hooks =
+      parts::Hooks<parts::Timer, HostKnown, ClientStarted, NodeIdsInUse, AllocsListed, AllocsPulled, DriverDetected,
+                   CniPluginsDetected, VolumesChanged, AllocProgressed, AllocChanged, TaskDataChanged, TasksTold,
+                   world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited,
+                   world::TaskAdjusted, world::TaskLost, world::TaskSocketFailed, drivers::Said, drivers::NotStarted,
+                   drivers::NetworkHeld, drivers::Prefetched>;
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const NodeIdsInUse&);
@@ -68,6 +69,7 @@ class Allocations {
   void on(Turn& turn, const drivers::Said& said);
   void on(Turn& turn, const drivers::NotStarted& refused);
   void on(Turn& turn, const drivers::NetworkHeld& held);
+  void on(Turn& turn, const drivers::Prefetched& result) { on(turn, AllocProgressed{result.key.alloc_id}); }
   void wake(Turn& turn);
   Instant deadline() const;
 

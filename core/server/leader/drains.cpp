@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/scheduler/pacing.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 
 namespace core::server {
@@ -115,42 +116,14 @@ bool Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKe
   return false;
 }
 
-// At most `max_parallel` allocations of a group migrate at once, and the rest stay in service. An allocation reported
-// unhealthy still counts as in service, because it would otherwise block the drain until the deadline.
 void Drains::move_some(const JobKey& key, Moves& moves) const {
-  struct Group {
-    std::int64_t in_service = 0;
-    std::int64_t on_their_way = 0;
-    std::vector<state::Ref<model::Allocation>> movable;
+  const auto job = leader_.state().job(key.first, key.second);
+  if (job == nullptr) return;
+  const auto wish_of = [&](const model::Allocation& alloc) {
+    if (moves.command.transitions.contains(alloc.id)) return scheduler::MoveWish::moving;
+    return draining_.contains(alloc.node_id) ? scheduler::MoveWish::move : scheduler::MoveWish::stay;
   };
-  const state::State& state = leader_.state();
-  std::map<std::string, Group> groups;
-  state.allocs_of_job(key.first, key.second, [&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->terminal()) return true;
-    Group& group = groups[alloc->task_group];
-    if (is_marked_to_move(*alloc) || moves.command.transitions.contains(alloc->id)) {
-      ++group.on_their_way;
-      return true;
-    }
-    const auto& status = alloc->deployment_status;
-    if (!status || !status->healthy) {
-      const auto previous = state.alloc(alloc->previous_allocation);
-      if (previous != nullptr && is_marked_to_move(*previous)) ++group.on_their_way;
-    } else if (!status->canary && alloc->client_status != model::ClientStatus::unknown) {
-      ++group.in_service;  // canaries are excluded, because they are in addition to the group's count
-    }
-    if (draining_.contains(alloc->node_id)) group.movable.push_back(alloc);
-    return true;
-  });
-  const auto job = state.job(key.first, key.second);
-  for (const auto& [name, group] : groups) {
-    const model::TaskGroup* const wanted = job != nullptr ? job->find_group(name) : nullptr;
-    if (wanted == nullptr) continue;  // the group was removed, so the scheduler stops its allocations
-    const std::int64_t at_once = wanted->migrate ? wanted->migrate->max_parallel : 1;
-    const std::int64_t out_of_service = std::max(wanted->count.value_or(1) - group.in_service, group.on_their_way);
-    const std::int64_t may_go = std::min<std::int64_t>(at_once - out_of_service, std::ssize(group.movable));
-    for (std::int64_t i = 0; i < may_go; ++i) moves.add(*group.movable[static_cast<std::size_t>(i)]);
-  }
+  for (const auto& alloc : scheduler::next_moves(leader_.state(), *job, wish_of)) moves.add(*alloc);
 }
 
 void Drains::end_drain(Now now, const model::Node& node, bool late, Effects& effects) {

@@ -171,6 +171,8 @@ std::string text_of(const drivers::News& news) {
           return fmt::format("measured {}", what.error);
         } else if constexpr (std::same_as<T, drivers::NetworkHeld>) {
           return fmt::format("held pid={}{}{}", what.pid, what.is_new ? " new" : "", what.error);
+        } else if constexpr (std::same_as<T, drivers::Prefetched>) {
+          return fmt::format("prefetched {}{}{}", what.key.task, what.why.error.empty() ? "" : ": ", what.why.error);
         } else {
           return fmt::format("lost {}: {}", what.key.task, what.error);
         }
