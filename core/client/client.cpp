@@ -33,6 +33,7 @@
 #include "core/client/services/consul_logins.hpp"
 #include "core/client/services/consul_sockets.hpp"
 #include "core/client/services/consul_sync.hpp"
+#include "core/client/services/deregistrations.hpp"
 #include "core/client/services/health_watch.hpp"
 #include "core/client/services/vault_presence.hpp"
 #include "core/client/store.hpp"
@@ -101,6 +102,7 @@ using ClientParts = parts::Parts<
     Wired<Disconnect, Calls, Store, Allocations, Heartbeat>,
     Wired<AllocWatch, Calls, ServerLink, Registration, Allocations>,
     Wired<AllocReports, Calls, ServerLink, Registration, AllocWatch, Allocations>,
+    Wired<Deregistrations, Allocations, ConsulSync, AllocReports>,
     // cleaning up, starting and ending
     Wired<FolderGc, Config, Calls, Allocations, AllocReports>,
     Wired<CopiedNode, Calls, Store, LocalNode>,

@@ -46,7 +46,8 @@ struct Registered {
   std::uint64_t index = 0;
 };
 struct HeartbeatAnswered {
-  bool was_late = false;  // the heartbeat was so late that the servers may have marked the node down
+  bool was_late = false;       // the heartbeat was so late that the servers may have marked the node down
+  bool stores_health = false;  // all servers are new enough to store which checks fail
 };
 /// The allocations received from the servers have been applied.
 struct AllocsPulled {};

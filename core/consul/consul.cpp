@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration round_period = 15s;   // interval between full syncs, which repair state that Consul lost
 constexpr Duration idle_period = 5min;   // sync interval when there are no services to register
-constexpr Duration watched_period = 1s;  // poll interval while health or a restart depends on checks
+constexpr Duration watched_period = 1s;  // poll interval while the check results are watched
 constexpr Duration first_retry = 1s;     // initial retry delay; grows with each failure
 constexpr Duration longest_retry = 15s;  // maximum retry delay if Consul is needed or explicitly configured
 constexpr Duration longest_quiet_retry = 60s;

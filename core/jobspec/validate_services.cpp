@@ -152,6 +152,10 @@ void check_service(const model::Service& service, Errors& out) {
     out.emplace_back("Service identity must provide at least one target aud value");
   if (!is_one_of(service.kind, "", "api-gateway", "ingress-gateway", "mesh-gateway", "terminating-gateway"))
     out.push_back(fmt::format("Service {} kind must be one of consul service kind or empty", service.name));
+  if (service.only_serving && !service.connect.is_null())
+    out.push_back(fmt::format(
+        "Service {} cannot combine only_serving with connect, which needs the registration before the tasks start",
+        service.name));
   check_connect(service, out);
   for (const model::ServiceCheck& check : service.checks) {
     Errors inner;

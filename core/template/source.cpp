@@ -66,15 +66,17 @@ std::string_view place_of(const Dependency& one) {
 
 std::string Dependency::name() const {
   const auto with_region = region.empty() ? "" : "@" + region;
+  const std::string_view filter = only_serving ? "|serving" : "";
   const auto scope = fmt::format("{}@{}.{}", subject, or_else(name_space, "default"), or_else(region, "global"));
   switch (kind) {
     case Kind::file:
       return fmt::format("file({})", subject);
     case Kind::nomad_service:
-      return fmt::format("nomad.service({}{}{}{})", tag.empty() ? "" : tag + ".", subject, with_region,
+      return fmt::format("nomad.service({}{}{}{}{})", tag.empty() ? "" : tag + ".", subject, with_region, filter,
                          choose.empty() ? "" : ":" + choose);
     case Kind::nomad_services:
-      return region.empty() ? "nomad.services" : fmt::format("nomad.services({})", with_region);
+      return region.empty() && !only_serving ? "nomad.services"
+                                             : fmt::format("nomad.services({}{})", with_region, filter);
     case Kind::nomad_variable:
       return fmt::format("nomad.var.{}({})", may_be_absent ? "get" : "block", scope);
     case Kind::nomad_variables:

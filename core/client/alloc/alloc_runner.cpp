@@ -6,7 +6,9 @@
 
 #include "core/client/alloc/lifecycle.hpp"
 #include "core/client/node/drivers.hpp"
+#include "core/client/services/consul_link.hpp"
 #include "core/client/volumes/volumes.hpp"
+#include "core/model/serving.hpp"
 
 namespace core::client {
 namespace {
@@ -63,8 +65,10 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
       record_(facilities.calls, facilities.store, stored != nullptr),
       network_(turn, facilities, placement_, stored == nullptr ? std::nullopt : stored->network),
       tasks_(turn, facilities, placement_, network_, stored),
-      folder_(turn, facilities, placement_, tasks_, stored) {
+      folder_(turn, facilities, placement_, tasks_, stored),
+      awaits_checks_(stored == nullptr || stored->awaits_checks) {
   model::Allocation& own = placement_.alloc;
+  own.unhealthy_checks = stored != nullptr ? stored->unhealthy_checks : std::vector<model::UnhealthyCheck>{};
   if (folder_.is_present()) life_ = Running{};
   if (placement_.group == nullptr) life_ = Refused{};
   if (is<Refused>() && !arrived_terminal(own, stored)) {
@@ -93,6 +97,7 @@ void AllocRunner::update(Turn& turn, model::Allocation newer) {
   newer.client_description = std::move(own.client_description);
   newer.task_states = std::move(own.task_states);
   newer.network_status = std::move(own.network_status);
+  newer.unhealthy_checks = std::move(own.unhealthy_checks);
   keep_health(own, newer);
   const auto old_job = own.job;  // keep the old job alive until the tasks stop pointing into it
   if (placement_.group != nullptr) {
@@ -214,6 +219,31 @@ void AllocRunner::set_health(Turn& turn, bool is_healthy, const std::map<std::st
   advance(turn);
 }
 
+void AllocRunner::set_unhealthy_checks(Turn& turn, std::vector<model::UnhealthyCheck> checks) {
+  const bool is_same = checks == alloc().unhealthy_checks;
+  placement_.alloc.unhealthy_checks = std::move(checks);
+  const bool awaited = std::exchange(awaits_checks_, model::serving_if_reachable(alloc()) != model::Serving::serving);
+  const auto has_checks = [](const model::Service& service) {
+    return !service.checks.empty() || !service.connect.is_null();
+  };
+  if (is_same &&
+      (awaited == awaits_checks_ || placement_.group == nullptr || !has_service(*placement_.group, has_checks)))
+    return;
+  record_.tasks_changed();
+  advance(turn);
+}
+
+void AllocRunner::deregistered(Turn& turn) {
+  base::visit(
+      [&](auto& state) {
+        if constexpr (requires { state.delay; })
+          if (state.delay) state.delay->deregistered(turn.now.instant);
+      },
+      life_);
+  for (auto& [name, task] : tasks_.all()) task.feed(turn, TaskRunner::Deregistered{});
+  advance(turn);
+}
+
 void AllocRunner::remove_folder(Turn& turn) {
   check(may_remove_folder(), "an allocation directory is removed only after the terminal state is persisted");
   folder_.remove(turn);
@@ -230,10 +260,10 @@ void AllocRunner::wake(Turn& turn) {
 Instant AllocRunner::deadline() const {
   Instant earliest = std::min({record_.deadline(), folder_.deadline(), network_.deadline()});
   if (!is<Stopping>() && !ended()) earliest = std::min(earliest, run_limit_at_);
-  if (const auto* const running = base::get_if<Running>(&life_);
-      running && running->delay_ends && !running->is_delay_over)
-    earliest = std::min(earliest, *running->delay_ends);
-  if (const auto* const stopping = base::get_if<Stopping>(&life_)) earliest = std::min(earliest, stopping->delay_ends);
+  if (const auto* const running = base::get_if<Running>(&life_); running && running->delay && !running->is_delay_over)
+    earliest = std::min(earliest, running->delay->ends());
+  if (const auto* const stopping = base::get_if<Stopping>(&life_); stopping && stopping->delay)
+    earliest = std::min(earliest, stopping->delay->ends());
   for (const auto& [name, task] : tasks_.all()) earliest = std::min(earliest, task.deadline());
   return earliest;
 }
@@ -270,12 +300,14 @@ bool AllocRunner::hear_record(Turn& turn) {
 bool AllocRunner::advance_life(Turn& turn) {
   if (ended()) return false;
   if (auto* const stopping = base::get_if<Stopping>(&life_)) {
-    if (stopping->delay_ends <= turn.now.instant || skips_shutdown_delay() || !tasks_.is_any_running())
-      stopping->delay_ends = Instant::never();
-    if (stopping->delay_ends != Instant::never()) return false;
+    if (stopping->delay && stopping->delay->ends() > turn.now.instant && !skips_shutdown_delay() &&
+        tasks_.is_any_running())
+      return false;
+    stopping->delay.reset();
     if (!tasks_.have_ended())
-      return tasks_.kill_next(turn, is_destroyed_ || stopping->ran_too_long || !tasks_.has_any_started(),
-                              skips_shutdown_delay());
+      return tasks_.kill_next(
+          turn, is_destroyed_ || stopping->ran_too_long || !tasks_.has_any_started(),
+          {.no_shutdown_delay = skips_shutdown_delay(), .is_deregistered = !stopping->ran_too_long});
     folder_.stop();
     if (!network_.is_gone()) return false;
     life_ = Ended{stopping->ran_too_long};
@@ -286,9 +318,8 @@ bool AllocRunner::advance_life(Turn& turn) {
   } else if (has_run_too_long(turn)) {
     life_ = Stopping{.ran_too_long = true};
   } else if (tasks_.note_reason_to_stop(turn)) {
-    const Instant delay_ends = turn.now.instant + placement_.group->shutdown_delay.value_or(Duration{});
     const auto* const running = base::get_if<Running>(&life_);
-    life_ = Stopping{.delay_ends = running == nullptr ? delay_ends : running->delay_ends.value_or(delay_ends)};
+    life_ = Stopping{.delay = running != nullptr && running->delay ? *running->delay : group_delay(turn)};
   } else if (is<Preparing>() && folder_.is_present()) {
     life_ = Running{};
   } else if (is<Preparing>() && folder_.is_absent() && record_.exists()) {
@@ -303,16 +334,24 @@ bool AllocRunner::skips_shutdown_delay() const {
   return is_destroyed_ || alloc().desired_transition.no_shutdown_delay.value_or(false);
 }
 
+// The servers deregister the Nomad services of an allocation when they stop it, before its client knows.
+ShutdownDelay AllocRunner::group_delay(const Turn& turn) const {
+  const bool may_be_listed = has_service(*placement_.group, [&](const model::Service& service) {
+    return service.provider == "nomad" ? !alloc().server_terminal() : facilities_.consul.has_consul();
+  });
+  return {turn.now.instant, placement_.group->shutdown_delay.value_or(Duration{}),
+          may_be_listed && tasks_.is_any_running()};
+}
+
 // The group's `shutdown_delay` gives other services time to stop sending traffic before the tasks are killed.
 bool AllocRunner::may_stop_now(const Turn& turn) {
   auto* const running = base::get_if<Running>(&life_);
   if (running == nullptr) return is_told_to_stop();
-  const Duration delay = placement_.group->shutdown_delay.value_or(Duration{});
-  if (!is_told_to_stop() || delay <= Duration{} || skips_shutdown_delay() || !tasks_.has_any_started()) {
+  if (!is_told_to_stop() || skips_shutdown_delay() || !tasks_.has_any_started()) {
     *running = {};
   } else {
-    if (!running->delay_ends) running->delay_ends = turn.now.instant + delay;
-    running->is_delay_over = *running->delay_ends <= turn.now.instant;
+    if (!running->delay) running->delay = group_delay(turn);
+    running->is_delay_over = running->delay->ends() <= turn.now.instant;
     if (!running->is_delay_over) return false;
   }
   return is_told_to_stop() && !facilities_.volumes.needs_plugin_of(*placement_.group, alloc(), facilities_.is_ending);
@@ -357,8 +396,12 @@ bool AllocRunner::write(Turn& turn) {
   if (!record_.wants_write()) return false;
   const bool keeps = facilities_.store.keeps();
   if (keeps) {
-    StoredTasks stored{
-        .dir_made = folder_.was_made(), .tasks = {}, .network = network_.stored(), .boot_id = folder_.boot_id()};
+    StoredTasks stored{.dir_made = folder_.was_made(),
+                       .tasks = {},
+                       .network = network_.stored(),
+                       .boot_id = folder_.boot_id(),
+                       .unhealthy_checks = alloc().unhealthy_checks,
+                       .awaits_checks = awaits_checks_};
     for (const auto& [name, task] : tasks_.all()) stored.tasks.emplace(name, task.stored());
     record_.write(turn, alloc(), stored);
   } else {
@@ -371,6 +414,9 @@ bool AllocRunner::write(Turn& turn) {
 
 void AllocRunner::sum_up() {
   tasks_.sum_up(placement_.alloc);
+  placement_.alloc.tasks_stopping =
+      !alloc().terminal() && tasks_.is_main_task_stopping(is_destroyed_ || is<Stopping>());
+  if (model::serving_if_reachable(alloc()) != model::Serving::serving) awaits_checks_ = true;
   const bool ran_too_long = (is<Stopping>() && base::get<Stopping>(life_).ran_too_long) ||
                             (is<Ended>() && base::get<Ended>(life_).ran_too_long);
   if (!ran_too_long || !tasks_.have_ended()) return;
@@ -379,6 +425,15 @@ void AllocRunner::sum_up() {
 }
 
 // ---- accessors
+
+bool AllocRunner::awaits_deregistration() const {
+  const auto group_awaits = [](const auto* state) {
+    return state && state->delay && state->delay->awaits_deregistration();
+  };
+  return group_awaits(base::get_if<Running>(&life_)) || group_awaits(base::get_if<Stopping>(&life_)) ||
+         std::ranges::any_of(tasks_.all(),
+                             [](const auto& entry) { return entry.second.runner().awaits_deregistration(); });
+}
 
 WallTime AllocRunner::ended_at() const {
   WallTime last;

@@ -57,6 +57,10 @@ class AllocRunner {
   void check_failed(Turn& turn, const std::string& task, const std::string& check);
   /// Records the allocation's deployment health. `reasons` maps the name of each unhealthy task to an explanation.
   void set_health(Turn& turn, bool is_healthy, const std::map<std::string, std::string>& reasons);
+  /// Records the checks that do not pass. Does nothing if nothing changes.
+  void set_unhealthy_checks(Turn& turn, std::vector<model::UnhealthyCheck> checks);
+  /// Starts the shutdown delays. Call when the servers and Consul list only the services that are still offered.
+  void deregistered(Turn& turn);
   /// Advances the state machine based on the current record, network, tasks and directory.
   void advance(Turn& turn);
   void wake(Turn& turn);
@@ -80,6 +84,10 @@ class AllocRunner {
   bool ended() const { return is<Ended>() || is<Refused>(); }
   /// True if the state in alloc() is persisted.
   bool durable() const { return record_.is_current(); }
+  /// True from when the allocation stops serving until set_unhealthy_checks() finds that it serves.
+  bool awaits_checks() const { return awaits_checks_; }
+  /// True if a stop or restart is waiting for deregistered().
+  bool awaits_deregistration() const;
   WallTime ended_at() const;
   /// True if the driver of an unfinished task has not been fingerprinted yet.
   bool waits_for_drivers() const;
@@ -92,13 +100,13 @@ class AllocRunner {
   struct Preparing {  // writes the record, then creates the directory
     Predecessor predecessor;
   };
-  struct Running {                        // creates the network and runs the tasks in lifecycle order
-    std::optional<Instant> delay_ends{};  // end of the group's shutdown delay; set once a stop is requested
+  struct Running {                         // creates the network and runs the tasks in lifecycle order
+    std::optional<ShutdownDelay> delay{};  // the group's; set once a stop is requested
     bool is_delay_over = false;
   };
   struct Stopping {  // kills the tasks, runs poststop tasks and removes the network
     bool ran_too_long = false;
-    Instant delay_ends = Instant::never();  // end of the group's shutdown delay, if a task's exit caused the stop
+    std::optional<ShutdownDelay> delay{};  // the group's, while it lasts, if a task's exit caused the stop
   };
   struct Ended {
     bool ran_too_long = false;
@@ -120,6 +128,7 @@ class AllocRunner {
   bool may_stop_now(const Turn& turn);
   bool has_run_too_long(const Turn& turn);
   bool skips_shutdown_delay() const;
+  ShutdownDelay group_delay(const Turn& turn) const;
   void sum_up();
 
   const Facilities& facilities_;
@@ -129,7 +138,8 @@ class AllocRunner {
   AllocTasks tasks_;
   AllocFolder folder_;
   std::variant<Waiting, Preparing, Running, Stopping, Ended, Refused> life_;
-  bool is_destroyed_ = false;                // the client itself requested the stop
+  bool is_destroyed_ = false;  // the client itself requested the stop
+  bool awaits_checks_;
   Instant run_limit_at_ = Instant::never();  // the `max_run_duration` deadline; applies until Stopping
 };
 

@@ -123,7 +123,7 @@ bool AllocTasks::note_reason_to_stop(Turn& turn) {
   return true;
 }
 
-bool AllocTasks::kill_next(Turn& turn, bool poststop_too, bool skip_delay) {
+bool AllocTasks::kill_next(Turn& turn, bool poststop_too, TaskRunner::KillRequested request) {
   std::optional<int> rank;
   for (const auto& [name, task] : tasks_)
     if (!task.is_dead() && (poststop_too || !is_poststop(task.spec())))
@@ -131,7 +131,7 @@ bool AllocTasks::kill_next(Turn& turn, bool poststop_too, bool skip_delay) {
   bool moved = false;
   for (auto& [name, task] : tasks_) {
     if (task.is_dead() || task.runner().being_killed() || kill_order(task.spec()) != rank) continue;
-    task.feed(turn, TaskRunner::KillRequested{skip_delay});
+    task.feed(turn, request);
     moved = true;
   }
   return moved;
@@ -148,6 +148,14 @@ bool AllocTasks::has_any_started() const {
 
 bool AllocTasks::is_any_running() const {
   return std::ranges::any_of(tasks_, [](const auto& entry) { return entry.second.is_running(); });
+}
+
+bool AllocTasks::is_main_task_stopping(bool group_stops) const {
+  return std::ranges::any_of(tasks_, [&](const auto& entry) {
+    const Task& task = entry.second;
+    return task.runner().restarts_with_group() ||
+           (has_hook(task.spec(), "") && task.is_running() && (group_stops || task.runner().is_ending()));
+  });
 }
 
 bool AllocTasks::are_idle() const {

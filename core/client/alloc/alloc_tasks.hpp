@@ -34,13 +34,15 @@ class AllocTasks {
   /// with the reason to the remaining tasks.
   bool note_reason_to_stop(Turn& turn);
   /// Kills the next tasks in kill order once all earlier ones have ended. Returns true if any task changed.
-  bool kill_next(Turn& turn, bool poststop_too, bool skip_delay);
+  bool kill_next(Turn& turn, bool poststop_too, TaskRunner::KillRequested request);
 
   /// Returns the TaskPlace used to resolve group-level settings, such as group services. Requires at least one task.
   TaskPlace place_of_group() const { return group_place(tasks_.begin()->second.place()); }
   bool have_ended() const;
   bool has_any_started() const;
   bool is_any_running() const;
+  /// True if a running main task is about to be signalled, or the group restarts. `group_stops` applies to all tasks.
+  bool is_main_task_stopping(bool group_stops) const;
   bool are_idle() const;
   bool have_changes() const;
   /// Sets the task states and the client status of `alloc`.

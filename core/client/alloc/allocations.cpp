@@ -36,7 +36,8 @@ bool lacks_a_report(const model::Allocation& stored, const model::Allocation& ow
   const auto is_same_run = [](const auto& one, const auto& other) {
     return one.second.state == other.second.state && one.second.restarts == other.second.restarts;
   };
-  return stored.client_status != own.client_status ||
+  return stored.client_status != own.client_status || stored.unhealthy_checks != own.unhealthy_checks ||
+         stored.tasks_stopping != own.tasks_stopping ||
          (stored.deployment_id == own.deployment_id && has_health(own) && !has_health(stored)) ||
          !std::ranges::equal(stored.task_states, own.task_states, is_same_run);
 }

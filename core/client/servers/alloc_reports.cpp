@@ -26,6 +26,8 @@ model::Allocation report_of(const AllocRunner& runner) {
   out.task_states = alloc.task_states;
   out.services = service_instances_of(runner);
   out.network_status = alloc.network_status;
+  out.unhealthy_checks = alloc.unhealthy_checks;
+  out.tasks_stopping = alloc.tasks_stopping;
   if (const auto& known = alloc.deployment_status; known && known->healthy)
     out.deployment_status = model::AllocDeploymentStatus{.healthy = known->healthy, .timestamp = known->timestamp};
   return out;
@@ -41,6 +43,7 @@ void AllocReports::on(Turn& turn, const AllocChanged& changed) {
 void AllocReports::on(Turn&, const AllocRemoved& removed) {
   unreported_.erase(removed.alloc_id);
   acknowledged_.erase(removed.alloc_id);
+  health_dropped_.erase(removed.alloc_id);
 }
 
 void AllocReports::on(Turn& turn, const Registered& registered) {
@@ -51,8 +54,13 @@ void AllocReports::on(Turn& turn, const Registered& registered) {
   if (!unreported_.empty() && report_at_ == Instant::never()) report_at_ = turn.now.instant;
 }
 
-// A server is reachable again, so retry immediately.
-void AllocReports::on(Turn& turn, const HeartbeatAnswered&) {
+void AllocReports::on(Turn& turn, const HeartbeatAnswered& answered) {
+  if (answered.stores_health)
+    for (const std::string& id : std::exchange(health_dropped_, {})) {
+      acknowledged_.erase(id);
+      on(turn, AllocChanged{id});
+    }
+  // A server is reachable again, so retry immediately.
   if (report_at_ != Instant::never() && !unreported_.empty()) report_at_ = turn.now.instant;
 }
 
@@ -64,7 +72,8 @@ void AllocReports::on(Turn&, const NodeIdsInUse&) {
 }
 
 void AllocReports::wake(Turn& turn) {
-  if (report_at_ > turn.now.instant) return;
+  // An undelivered notice may announce a task whose checks are not pending yet.
+  if (report_at_ > turn.now.instant || !turn.notices.empty()) return;
   report_at_ = Instant::never();
   // No timer is needed here. The report is scheduled again on Registered, on AllocChanged, or when the pending call
   // completes.
@@ -93,11 +102,21 @@ void AllocReports::wake(Turn& turn) {
 
 void AllocReports::send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const Hashes& sent) {
   ++last_number_;
+  std::set<std::string> with_health;
+  for (const model::Allocation& report : update.allocs) {
+    // Even a call that fails may be applied, so the servers may no longer have the previous report.
+    acknowledged_.erase(report.id);
+    health_dropped_.erase(report.id);
+    if (!report.unhealthy_checks.empty() || report.tasks_stopping) with_health.insert(report.id);
+  }
   call_.send<wire::rpc::Done>(
       turn, std::move(update), {"a server to store the status of allocations", report_timeout},
-      [this, sent](Turn& next, const wire::rpc::Done&) {
-        for (const auto& [id, hash] : sent)
-          if (allocs_.find(id) != nullptr) acknowledged_[id] = hash;
+      [this, sent, with_health](Turn& next, const wire::rpc::Done& done) {
+        for (const auto& [id, hash] : sent) {
+          if (allocs_.find(id) == nullptr) continue;
+          acknowledged_[id] = hash;
+          if (!done.stores_health && with_health.contains(id)) health_dropped_.insert(id);
+        }
         if (!unreported_.empty() && report_at_ == Instant::never())
           report_at_ = next.now.instant + report_delay_for_batching;
       },

@@ -26,12 +26,16 @@ class AllocReports {
   void on(Turn&, const AllocReportLost& lost) { acknowledged_.erase(lost.alloc_id); }
   void on(Turn& turn, const AllocRemoved& removed);
   void on(Turn& turn, const Registered& registered);
-  void on(Turn& turn, const HeartbeatAnswered&);
+  void on(Turn& turn, const HeartbeatAnswered& answered);
   void on(Turn& turn, const NodeIdsInUse&);
   void wake(Turn& turn);
   Instant deadline() const { return report_at_; }
 
   bool is_unreported(const std::string& alloc_id) const { return unreported_.contains(alloc_id); }
+  /// True if the servers have stored the allocation's current status.
+  bool is_acknowledged(const std::string& alloc_id) const {
+    return !is_unreported(alloc_id) && acknowledged_.contains(alloc_id);
+  }
   /// True if all changes have been reported.
   bool is_idle() const { return unreported_.empty() && !call_.is_open(); }
 
@@ -47,6 +51,7 @@ class AllocReports {
   ServerCall call_;
   std::set<std::string> unreported_;
   Hashes acknowledged_;
+  std::set<std::string> health_dropped_;  // older servers stored these reports without their health
   Instant report_at_ = Instant::never();
   std::uint64_t registration_index_ = 0;  // the index in the registration response
   std::uint64_t last_number_ = 0;         // sequence number of the last report since registration

@@ -80,7 +80,8 @@ WatchedCheck watched_of(const Offering& at, const model::ServiceCheck& check, st
           .interval = check.interval,
           .restart = check.check_restart,
           .is_in_consul = true,
-          .lag = check.interval + check.timeout};
+          .lag = check.interval + check.timeout,
+          .starts_passing = check.initial_status == "passing" || check.initial_status == "warning"};
 }
 
 void leave_out(const Offering& at, const model::ServiceCheck& check) {
@@ -181,8 +182,10 @@ consul::Address tagged_address(const std::string& text, std::int32_t port) {
 
 }  // namespace
 
+std::string consul_service_prefix(const std::string& alloc_id) { return "_nomad-task-" + alloc_id + '-'; }
+
 std::string consul_service_id(const std::string& alloc_id, std::string_view workload, const model::Service& service) {
-  return fmt::format("_nomad-task-{}-{}-{}-{}", alloc_id, workload, service.name, service.port_label);
+  return fmt::format("{}{}-{}-{}", consul_service_prefix(alloc_id), workload, service.name, service.port_label);
 }
 
 void add_consul_services(const TaskPlace& place, const std::vector<model::Service>& services, std::string_view workload,

@@ -30,6 +30,8 @@ struct ConsulOffer {
   std::vector<std::string> errors;
 };
 
+/// Returns the prefix of the IDs of all the allocation's services.
+std::string consul_service_prefix(const std::string& alloc_id);
 /// Returns the service's ID in Consul. `workload` is the task name or "group-NAME". `service` must be interpolated.
 std::string consul_service_id(const std::string& alloc_id, std::string_view workload, const model::Service& service);
 

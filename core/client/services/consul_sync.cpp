@@ -38,8 +38,9 @@ CheckStatus ConsulSync::status_of(const std::string& check_id) const {
   return found->second.status == "warning" ? CheckStatus::warning : CheckStatus::critical;
 }
 
-void ConsulSync::read_often(Turn& turn, bool often) {
-  if (link_.get() != nullptr) link_.get()->watch_results(turn.now, often);
+bool ConsulSync::is_deregistering(const std::string& alloc_id) const {
+  consul::Consul* const agent = link_.get();
+  return agent != nullptr && agent->is_there() && agent->registry().is_deregistering(consul_service_prefix(alloc_id));
 }
 
 void ConsulSync::offer(Turn& turn, const std::string& alloc_id) {
@@ -64,6 +65,7 @@ void ConsulSync::offer(Turn& turn, const std::string& alloc_id) {
     checks_.erase(alloc_id);
   else
     checks_[alloc_id] = std::move(offered.checks);
+  if (agent != nullptr) agent->watch_results(turn.now, !checks_.empty());
   const std::string why = fmt::format("{}", fmt::join(offered.errors, "; "));
   if (why.empty())
     errors_.erase(alloc_id);

@@ -31,8 +31,8 @@ class ConsulSync {
   std::span<const ConsulCheck> checks_of(const std::string& alloc_id) const;
   /// Returns the status as of the last ConsulChecksRead. Without Consul, only script checks have a status.
   CheckStatus status_of(const std::string& check_id) const;
-  /// While `often` is true, check statuses are polled from Consul every second.
-  void read_often(Turn& turn, bool often);
+  /// True if Consul is reachable and may still list a service that the allocation no longer offers.
+  bool is_deregistering(const std::string& alloc_id) const;
 
  private:
   void offer(Turn& turn, const std::string& alloc_id);

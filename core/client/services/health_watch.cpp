@@ -16,7 +16,6 @@ void HealthWatch::on(Turn&, const ConsulChecksRead&) {
 void HealthWatch::wake(Turn& turn) {
   std::set<std::string> to_judge = std::exchange(changed_, {});
   for (const std::string& id : to_judge) follow(turn, id);
-  if (!to_judge.empty()) consul_.read_often(turn, acts_on_consul());
   checks_.wake(turn);
   for (const Checks::Outcome& outcome : checks_.take_outcomes()) {
     take_outcome(turn, outcome);
@@ -25,7 +24,12 @@ void HealthWatch::wake(Turn& turn) {
   if (std::exchange(has_consul_news_, false)) read_consul(turn, to_judge);
   for (const auto& [id, health] : undecided_)
     if (health.deadline() <= turn.now.instant) to_judge.insert(id);
-  for (const std::string& id : to_judge) judge_health(turn, id);
+  for (const auto& [id, due] : recovering_)
+    if (due <= turn.now.instant) to_judge.insert(id);
+  for (const std::string& id : to_judge) {
+    judge_health(turn, id);
+    report_checks(turn, id);
+  }
 }
 
 void HealthWatch::follow(Turn& turn, const std::string& alloc_id) {
@@ -38,7 +42,7 @@ void HealthWatch::follow(Turn& turn, const std::string& alloc_id) {
   for (const ConsulCheck& check : consul_.checks_of(alloc_id)) {
     if (consul_.has_consul()) {
       all.push_back(check.watched);
-    } else if (health_needs_checks(alloc_id)) {
+    } else {
       WatchedCheck& watched = all.emplace_back(check.watched);
       watched.is_in_consul = false;
       watched.restart.reset();
@@ -49,6 +53,7 @@ void HealthWatch::follow(Turn& turn, const std::string& alloc_id) {
 
   auto before = followed_.extract(alloc_id);
   if (runner == nullptr) return;
+  serving_[alloc_id].follow(turn.now.instant, *runner, all);
   for (WatchedCheck& check : all) {
     Followed& one = followed_[alloc_id][check.id];
     if (!before.empty() && before.mapped().contains(check.id)) one = before.mapped().at(check.id);
@@ -69,18 +74,6 @@ void HealthWatch::follow_health(Turn& turn, const std::string& alloc_id, const A
     undecided_.erase(alloc_id);
   else if (known == undecided_.end() || known->second.rules() != *rules)
     undecided_.insert_or_assign(alloc_id, Health(turn.now, *rules));
-}
-
-bool HealthWatch::health_needs_checks(const std::string& alloc_id) const {
-  const auto health = undecided_.find(alloc_id);
-  return health != undecided_.end() && health->second.rules().use_checks;
-}
-
-bool HealthWatch::acts_on_consul() const {
-  for (const auto& [alloc_id, checks] : followed_)
-    for (const auto& [id, one] : checks)
-      if (one.check.is_in_consul && (one.check.restarts() || health_needs_checks(alloc_id))) return true;
-  return false;
 }
 
 void HealthWatch::read_consul(Turn& turn, std::set<std::string>& to_judge) {
@@ -109,6 +102,7 @@ void HealthWatch::take_status(Turn& turn, const std::string& alloc_id, Followed&
                               Instant seen_at) {
   one.check.status = status;
   one.check.seen_at = seen_at;
+  serving_[alloc_id].take(turn.now.instant, one.check);
   if (!one.failures.add(one.check)) return;
   if (AllocRunner* const runner = allocs_.find(alloc_id)) runner->check_failed(turn, one.check.owner, one.check.name);
 }
@@ -123,12 +117,27 @@ void HealthWatch::judge_health(Turn& turn, const std::string& alloc_id) {
   const auto verdict = health->second.look(turn.now, runner->alloc(), evidence);
   if (!verdict) return;
   undecided_.erase(health);
+  // Deployments and drains stop another instance once this one is healthy, so its recovery is not held back any longer.
+  if (verdict->healthy) serving_[alloc_id].recover_until(Instant::never());
   runner->set_health(turn, verdict->healthy, verdict->reasons);
+}
+
+void HealthWatch::report_checks(Turn& turn, const std::string& alloc_id) {
+  AllocRunner* const runner = allocs_.find(alloc_id);
+  ServingChecks& checks = serving_[alloc_id];
+  checks.recover_until(turn.now.instant);
+  recovering_.erase(alloc_id);
+  if (runner != nullptr) {
+    if (checks.deadline() != Instant::never()) recovering_[alloc_id] = checks.deadline();
+    runner->set_unhealthy_checks(turn, checks.unhealthy());
+  }
+  if (runner == nullptr || checks.empty()) serving_.erase(alloc_id);
 }
 
 Instant HealthWatch::deadline() const {
   Instant earliest = changed_.empty() && !has_consul_news_ ? checks_.deadline() : at_once;
   for (const auto& [id, health] : undecided_) earliest = std::min(earliest, health.deadline());
+  for (const auto& [id, due] : recovering_) earliest = std::min(earliest, due);
   return earliest;
 }
 

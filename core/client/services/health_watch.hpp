@@ -1,8 +1,8 @@
-// Watches the service checks of all allocations. Restarts tasks whose checks fail (failure_count.hpp) and determines
-// allocation health (health.hpp).
+// Watches the service checks of all allocations. Restarts tasks whose checks fail (failure_count.hpp), determines
+// allocation health (health.hpp), and tells each allocation which checks do not pass (serving_checks.hpp).
 //
 // The client runs checks with provider "nomad" (checks.hpp) and reads the status of Consul checks from Consul. Without
-// Consul, the client also runs the Consul checks, but only until the allocation's health is decided.
+// Consul, the client also runs the Consul checks.
 #pragma once
 
 #include <map>
@@ -15,6 +15,7 @@
 #include "core/client/services/consul_sync.hpp"
 #include "core/client/services/failure_count.hpp"
 #include "core/client/services/health.hpp"
+#include "core/client/services/serving_checks.hpp"
 
 namespace core::client {
 
@@ -41,12 +42,11 @@ class HealthWatch {
 
   void follow(Turn& turn, const std::string& alloc_id);
   void follow_health(Turn& turn, const std::string& alloc_id, const AllocRunner* runner);
-  bool health_needs_checks(const std::string& alloc_id) const;
   void read_consul(Turn& turn, std::set<std::string>& to_judge);
   void take_outcome(Turn& turn, const Checks::Outcome& outcome);
   void take_status(Turn& turn, const std::string& alloc_id, Followed& one, CheckStatus status, Instant seen_at);
   void judge_health(Turn& turn, const std::string& alloc_id);
-  bool acts_on_consul() const;
+  void report_checks(Turn& turn, const std::string& alloc_id);
 
   const Config& config_;
   Allocations& allocs_;
@@ -55,6 +55,8 @@ class HealthWatch {
   std::map<std::string, std::map<std::string, Followed>> followed_;  // by allocation and check ID
   std::map<std::string, Health> undecided_;                          // the allocations whose health is not known yet
   std::set<std::string> changed_;                                    // allocations whose checks may have changed
+  std::map<std::string, ServingChecks> serving_;                     // the allocations that have checks
+  std::map<std::string, Instant> recovering_;                        // the deadlines in `serving_`
   bool had_consul_ = false;
   bool has_consul_news_ = false;
 };

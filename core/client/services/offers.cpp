@@ -4,6 +4,7 @@
 
 #include "core/client/alloc/lifecycle.hpp"
 #include "core/client/services/services.hpp"
+#include "core/model/serving.hpp"
 
 namespace core::client {
 namespace {
@@ -25,6 +26,23 @@ bool offers_group(const AllocRunner& runner) {
   return any_lives && (runner.tasks().is_any_running() || (runner.has_network() && !waits_for_servers));
 }
 
+// Consul runs the checks of registered services only, and filters by their results itself.
+bool is_withheld(const model::Service& service, const model::Allocation& alloc) {
+  if (!service.only_serving) return false;
+  const model::Serving serving = model::serving_if_reachable(alloc);
+  return service.provider == "nomad" ? serving != model::Serving::serving
+                                     : serving == model::Serving::tasks_not_running;
+}
+
+void offer_listed(const TaskPlace& place, const std::vector<model::Service>& services, const std::string& workload,
+                  Offer offer) {
+  const auto is_left_out = [&](const model::Service& service) { return is_withheld(service, place.alloc); };
+  if (std::ranges::none_of(services, is_left_out)) return offer(place, services, workload);
+  std::vector<model::Service> listed = services;
+  std::erase_if(listed, is_left_out);
+  offer(place, listed, workload);
+}
+
 }  // namespace
 
 bool is_up(const Task& task) { return task.is_running() && !task.runner().is_ending(); }
@@ -32,11 +50,11 @@ bool is_up(const Task& task) { return task.is_running() && !task.runner().is_end
 void for_each_offer(const AllocRunner& runner, Offer offer) {
   if (!offers_any(runner)) return;
   for (const auto& [name, task] : runner.tasks().all()) {
-    if (is_up(task)) offer(task.place(), task.spec().services, name);
+    if (is_up(task)) offer_listed(task.place(), task.spec().services, name, offer);
   }
   if (!offers_group(runner)) return;
   const TaskPlace place = runner.tasks().place_of_group();
-  offer(place, place.group.services, "group-" + place.group.name);
+  offer_listed(place, place.group.services, "group-" + place.group.name, offer);
 }
 
 bool offers_all(const AllocRunner& runner) {

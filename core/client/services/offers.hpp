@@ -15,7 +15,7 @@ namespace core::client {
 using Offer =
     base::FunctionRef<void(const TaskPlace&, const std::vector<model::Service>&, const std::string& workload)>;
 /// Calls `offer` for each task that is up, and for the group once its network is ready. Skips workloads that are about
-/// to stop or restart, so that they get no new traffic.
+/// to stop or restart, so that they get no new traffic, and services that `only_serving` withholds.
 void for_each_offer(const AllocRunner& runner, Offer offer);
 /// True if for_each_offer() includes the group and every task that has a process.
 bool offers_all(const AllocRunner& runner);

@@ -25,8 +25,9 @@ struct WatchedCheck {
   std::string on_update;
   Duration interval{};
   std::optional<model::CheckRestart> restart;
-  bool is_in_consul = false;  // its status is read from Consul
-  Duration lag{};             // maximum age of a status when it is read
+  bool is_in_consul = false;    // its status is read from Consul
+  Duration lag{};               // maximum age of a status when it is read
+  bool starts_passing = false;  // Consul reports it as passing before its first run
 
   CheckStatus status = CheckStatus::unknown;
   Instant seen_at{};  // when the check ran or Consul reported its status

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/client/alloc/lifecycle.hpp"
 #include "core/client/alloc/shared_cores.hpp"
 #include "core/client/network/names.hpp"
 #include "core/client/node/drivers.hpp"
@@ -48,6 +49,10 @@ TaskRunner::Config runner_config(const Config& client, const Placement& placemen
     config.kill_signal = task.kill_signal.starts_with("SIG") ? task.kill_signal : "SIG" + task.kill_signal;
   config.shutdown_delay = task.shutdown_delay;
   config.group_shutdown_delay = placement.group->shutdown_delay.value_or(Duration{});
+  config.has_services = has_any_service(*placement.group);
+  config.restart_unlists_group = std::ranges::any_of(placement.group->services, [&](const model::Service& service) {
+    return service.only_serving && (has_hook(task, "") || service.task_name == task.name);
+  });
   return config;
 }
 

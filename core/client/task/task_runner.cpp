@@ -43,7 +43,8 @@ void TaskRunner::update(Config config) {
 }
 
 Instant TaskRunner::deadline() const {
-  if (const auto* const stopping = base::get_if<Stopping>(&life_)) return stopping->next_stage_at;
+  if (const auto* const stopping = base::get_if<Stopping>(&life_))
+    return stopping->stage == Stopping::Stage::delayed ? stopping->delay.ends() : stopping->kill_at;
   const auto* const resting = base::get_if<Resting>(&life_);
   return resting == nullptr ? Instant::never() : resting->until;
 }
@@ -83,6 +84,11 @@ TaskRunner::Ending TaskRunner::ordered_restart() const {
 bool TaskRunner::is_ending() const { return being_killed() || ordered_restart().restart != StoredRestart::none; }
 
 bool TaskRunner::restarts_with_group() const { return ordered_restart().with_group; }
+
+bool TaskRunner::awaits_deregistration() const {
+  const auto* const stopping = base::get_if<Stopping>(&life_);
+  return stopping != nullptr && stopping->stage == Stopping::Stage::delayed && stopping->delay.awaits_deregistration();
+}
 
 TaskRunner::Awaited TaskRunner::awaited() const {
   if (is<Starting>()) return Awaited::start;
@@ -142,9 +148,9 @@ void TaskRunner::on(Now now, const Started& event, Effects& effects) {
     effects.push_back(Persist{});
   }
   if (wanted.kill)
-    begin_stop(now, {}, wanted.kill->no_shutdown_delay, effects);
+    begin_stop(now, {}, *wanted.kill, effects);
   else if (ordered.restart != StoredRestart::none)
-    begin_stop(now, ordered, false, effects);
+    begin_stop(now, ordered, {}, effects);
   else if (wanted.restart)
     on(now, *wanted.restart, effects);
 }
@@ -201,7 +207,7 @@ void TaskRunner::on(Now now, const KillRequested& event, Effects& effects) {
     stopping->then = {};  // turn a pending restart into a permanent stop
     if (event.no_shutdown_delay && stopping->stage == Stopping::Stage::delayed) signal(now, effects);
   } else if (is<Running>()) {
-    begin_stop(now, {}, event.no_shutdown_delay, effects);
+    begin_stop(now, {}, event, effects);
   } else if (deferred() != nullptr) {
     deferred()->kill = event;
   } else {
@@ -224,7 +230,7 @@ void TaskRunner::on(Now now, const RestartRequested& event, Effects& effects) {
     const StoredRestart restart = event.in_turn     ? StoredRestart::in_turn
                                   : event.by_policy ? StoredRestart::by_policy
                                                     : StoredRestart::at_once;
-    begin_stop(now, {restart, event.with_group}, event.no_shutdown_delay, effects);
+    begin_stop(now, {restart, event.with_group}, {event.no_shutdown_delay}, effects);
   } else if (auto* const stopping = base::get_if<Stopping>(&life_); stopping && event.in_turn && !being_killed()) {
     // Turn the pending restart into a group restart. Otherwise the task would start before the prestart tasks, which
     // also run again.
@@ -253,6 +259,10 @@ void TaskRunner::on(Now now, const Noted& event, Effects& effects) { emit(now, e
 
 void TaskRunner::on(Now, const ServersContacted&, Effects&) { waits_for_servers_ = false; }
 
+void TaskRunner::on(Now now, const Deregistered&, Effects&) {
+  if (awaits_deregistration()) base::get<Stopping>(life_).delay.deregistered(now.instant);
+}
+
 void TaskRunner::on(Now now, const Woken&, Effects& effects) {
   if (deadline() > now.instant) return;
   if (is<Resting>()) return launch(effects);
@@ -261,7 +271,7 @@ void TaskRunner::on(Now now, const Woken&, Effects& effects) {
   check(stopping.stage == Stopping::Stage::signalled,
         "a task is force-killed only once, after its kill signal was sent");
   stopping.stage = Stopping::Stage::forced;
-  stopping.next_stage_at = Instant::never();
+  stopping.kill_at = Instant::never();
   effects.push_back(KillNow{});
 }
 
@@ -317,17 +327,18 @@ void TaskRunner::wait_for_turn(Now now, Effects& effects) {
   life_ = Waiting{};
 }
 
-void TaskRunner::begin_stop(Now now, Ending then, bool no_shutdown_delay, Effects& effects) {
+void TaskRunner::begin_stop(Now now, Ending then, KillRequested how, Effects& effects) {
   check(is<Running>(), "a stop begins only in state Running");
-  life_ = Stopping{base::get<Running>(life_).handle, then};
-  const Duration delay = config_.shutdown_delay + (then.with_group ? config_.group_shutdown_delay : Duration{});
-  if (delay <= Duration{}) return signal(now, effects);
-  if (no_shutdown_delay) {
-    emit(now, task_event::skipping_shutdown_delay(delay), effects);
-    return signal(now, effects);
-  }
-  base::get<Stopping>(life_).next_stage_at = now.instant + delay;
-  emit(now, task_event::waiting_for_shutdown_delay(delay), effects);
+  const bool unlists_group = then.with_group || (config_.restart_unlists_group && then.restart != StoredRestart::none);
+  const Duration delay = config_.shutdown_delay + (unlists_group ? config_.group_shutdown_delay : Duration{});
+  life_ = Stopping{
+      base::get<Running>(life_).handle, then, {now.instant, delay, config_.has_services && !how.is_deregistered}};
+  if (delay > Duration{})
+    emit(now,
+         how.no_shutdown_delay ? task_event::skipping_shutdown_delay(delay)
+                               : task_event::waiting_for_shutdown_delay(delay),
+         effects);
+  if (how.no_shutdown_delay || deadline() <= now.instant) signal(now, effects);
 }
 
 void TaskRunner::signal(Now now, Effects& effects) {
@@ -335,7 +346,7 @@ void TaskRunner::signal(Now now, Effects& effects) {
   check(stopping != nullptr && stopping->stage == Stopping::Stage::delayed,
         "the kill signal is sent only once per run");
   stopping->stage = Stopping::Stage::signalled;
-  stopping->next_stage_at = now.instant + config_.kill_timeout;
+  stopping->kill_at = now.instant + config_.kill_timeout;
   effects.push_back(SendSignal{config_.kill_signal});
 }
 

@@ -22,6 +22,7 @@
 #include "core/client/counts.hpp"
 #include "core/client/stored.hpp"
 #include "core/client/task/restart_policy.hpp"
+#include "core/client/task/shutdown_delay.hpp"
 #include "core/client/task/task_event.hpp"
 
 namespace core::client {
@@ -34,7 +35,9 @@ class TaskRunner {
     Duration kill_timeout = 5s;  // already capped at max_kill_timeout
     std::string kill_signal = "SIGINT";
     Duration shutdown_delay{};
-    Duration group_shutdown_delay{};  // added before `shutdown_delay` when the whole group restarts
+    Duration group_shutdown_delay{};     // added before `shutdown_delay` when the whole group restarts
+    bool has_services = false;           // its group has services, so the delays begin with Deregistered
+    bool restart_unlists_group = false;  // each restart deregisters a group service, so the group's delay applies
   };
 
   /// The task directory exists and the task's lifecycle dependencies are met.
@@ -72,6 +75,7 @@ class TaskRunner {
   /// Stop the task permanently.
   struct KillRequested {
     bool no_shutdown_delay = false;
+    bool is_deregistered = false;  // the caller has already waited for that
   };
   /// Restart the task, for the reason in `event`. If `by_policy` is set, the restart policy applies; otherwise there is
   /// no restart delay. If `in_turn` is set, the task waits for Begin again, so that its group restarts in lifecycle
@@ -98,10 +102,12 @@ class TaskRunner {
   };
   /// The servers have sent the node's allocation list, so a restored task may start.
   struct ServersContacted {};
+  /// The servers and Consul no longer list the services that the stop or restart has withdrawn.
+  struct Deregistered {};
   struct Woken {};
   struct EventKinds : base::Alternatives<Begin, Persisted, PersistFailed, Started, StartFailed, Exited, Lost,
                                          KillRequested, SetupFailed, Noted, ServersContacted, Woken, Prepared,
-                                         PrepareFailed, RestartRequested, FailRequested, Postponed> {};
+                                         PrepareFailed, RestartRequested, FailRequested, Postponed, Deregistered> {};
   using Event = base::Variant<EventKinds, base::Copies::yes>;
 
   /// Write stored() to disk, then send Persisted.
@@ -163,6 +169,8 @@ class TaskRunner {
   bool is_ending() const;
   /// True if the process is being stopped for a restart of the whole group.
   bool restarts_with_group() const;
+  /// True if the shutdown delay is waiting for Deregistered. That wait has a timeout.
+  bool awaits_deregistration() const;
   /// The driver event that the task is waiting for. These waits cannot safely time out.
   enum class Awaited { nothing, start, recovery, exit };
   Awaited awaited() const;
@@ -202,8 +210,9 @@ class TaskRunner {
     };
     world::TaskHandle handle;
     Ending then;
+    ShutdownDelay delay;
     Stage stage = Stage::delayed;
-    Instant next_stage_at = Instant::never();
+    Instant kill_at = Instant::never();  // in stage `signalled`
   };
   struct Resting {  // waits for the restart delay
     Instant until;
@@ -239,13 +248,14 @@ class TaskRunner {
   void on(Now now, const RestartRequested& event, Effects& effects);
   void on(Now now, const FailRequested& event, Effects& effects);
   void on(Now now, const Postponed&, Effects& effects);
+  void on(Now now, const Deregistered&, Effects& effects);
 
   void launch(Effects& effects);
   void start_again(Now now, const std::string& reason, Duration delay, Effects& effects);
   void wait_for_turn(Now now, Effects& effects);
   void ended(Now now, const task_event::Exit& exit, bool success, Effects& effects);
   void decide(Now now, const RunEnd& end, Effects& effects);
-  void begin_stop(Now now, Ending then, bool no_shutdown_delay, Effects& effects);
+  void begin_stop(Now now, Ending then, KillRequested how, Effects& effects);
   void signal(Now now, Effects& effects);
   void die_killed(Now now, Effects& effects);
   void die(Now now, Dead how, Effects& effects);

@@ -19,12 +19,24 @@ Result file(Arguments arguments, Context& context) {
   return context.read({.kind = Dependency::Kind::file, .function = "file", .subject = std::string(path)}, Value(""));
 }
 
-/// Parses a service query of the form `[TAG.]NAME[@REGION]`.
+/// Returns a service query without its suffix `|serving`, which it notes in `wanted`.
+std::string without_serving_filter(const std::string& text, Dependency& wanted) {
+  constexpr std::string_view suffix = "|serving";
+  wanted.only_serving = text.ends_with(suffix);
+  return wanted.only_serving ? text.substr(0, text.size() - suffix.size()) : text;
+}
+
+std::string invalid_service_query(std::string_view label, const std::string& text) {
+  return fmt::format("{}: invalid format: {}{}", label, quote(text),
+                     text.contains('|') ? R"( (the only filter is "|serving", at the end))" : "");
+}
+
+/// Parses a service query of the form `[TAG.]NAME[@REGION][|serving]`.
 std::expected<Dependency, std::string> service_of(const std::string& text) {
   Dependency out{.kind = Dependency::Kind::nomad_service, .function = "nomadService"};
   static const re2::RE2 form(R"((?:([\w=:.\-]+)\.)?([\w\-]+)(?:@([\w.\-]+))?)");
-  if (!re2::RE2::FullMatch(text, form, &out.tag, &out.subject, &out.region)) {
-    return Fault("nomad.service: invalid format: " + quote(text));
+  if (!re2::RE2::FullMatch(without_serving_filter(text, out), form, &out.tag, &out.subject, &out.region)) {
+    return Fault(invalid_service_query("nomad.service", text));
   }
   return out;
 }
@@ -52,7 +64,8 @@ Result nomad_services(Arguments arguments, Context& context) {
   const auto text = joined(arguments);
   Dependency wanted{.kind = Dependency::Kind::nomad_services, .function = "nomadServices"};
   static const re2::RE2 form(R"((?:@([\w.\-]+))?)");
-  if (!re2::RE2::FullMatch(text, form, &wanted.region)) return Fault("nomad.services: invalid format: " + quote(text));
+  if (!re2::RE2::FullMatch(without_serving_filter(text, wanted), form, &wanted.region))
+    return Fault(invalid_service_query("nomad.services", text));
   return context.read(wanted, Value::zero(types::service_names));
 }
 

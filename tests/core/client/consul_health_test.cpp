@@ -7,6 +7,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/model/serving.hpp"
 #include "tests/core/client/rig.hpp"
 
 namespace tests {
@@ -69,6 +70,11 @@ struct BesideConsul : Rig {
                                                                       {"Status", status}};
       http_bodies_["/v1/agent/checks"] = boost::json::serialize(checks);
     }
+  }
+  model::Serving serving_after(const std::string& status, Duration time = 1300ms) {
+    set_status(status);
+    run(time);
+    return model::serving_if_reachable(told(listed_alloc));
   }
   std::optional<bool> healthy() const {
     const auto& status = told(listed_alloc).deployment_status;
@@ -159,19 +165,79 @@ TEST(ConsulHealth, IsLeftToAConsulThatComesLate) {
   EXPECT_EQ(rig.healthy(), true);
 }
 
-TEST(ConsulHealth, IsAskedNoMoreOnceItIsKnown) {
+TEST(ConsulServing, FollowsTheCheckForTheWholeLifeAndKeepsItsVerdictWhileConsulIsAway) {
   BesideConsul rig;
   rig.deploy(job_with_consul_check());
-  rig.set_status("passing");
-  rig.run(15s);
+  EXPECT_EQ(rig.serving_after("critical"), model::Serving::checks_pending);
+  EXPECT_EQ(rig.serving_after("passing", 20s), model::Serving::serving);
   ASSERT_EQ(rig.healthy(), true);
-  rig.effects_seen_.clear();
+  EXPECT_EQ(rig.serving_after("critical"), model::Serving::checks_failing);
+  EXPECT_EQ(rig.serving_after("warning"), model::Serving::serving);
+  rig.set_there(false);
+  EXPECT_EQ(rig.serving_after("critical", 1min), model::Serving::serving);
+}
+
+TEST(ConsulServing, CostsOneRequestASecondAndNoReport) {
+  BesideConsul rig;
+  rig.deploy(job_with_consul_check());
+  rig.serving_after("passing", 15s);
+  rig.forget_history();
   rig.run(1min);
   const auto reads_checks = [](const world::Effect& effect) {
     const auto* const call = core::base::get_if<world::CallHttp>(&effect);
     return call != nullptr && call->url.ends_with("/v1/agent/checks");
   };
-  EXPECT_LE(std::ranges::count_if(rig.effects_seen_, reads_checks), 5);
+  EXPECT_LE(std::ranges::count_if(rig.effects_seen_, reads_checks), 61);
+  EXPECT_TRUE(rig.calls<wire::rpc::AllocsUpdate>().empty());
+}
+
+TEST(ConsulServing, DistrustsAStatusThatNoProbeOfThisRunProduced) {
+  BesideConsul rig;
+  model::Job job = job_with_consul_check();
+  job.task_groups[0].services[0].checks[0].initial_status = "passing";
+  rig.deploy(job);
+  EXPECT_EQ(rig.serving_after("passing"), model::Serving::checks_pending);
+  EXPECT_EQ(rig.serving_after("passing", 3s), model::Serving::serving);
+  rig.tell(client::TasksTold{.alloc_id = listed_alloc, .task = "t"});
+  EXPECT_EQ(rig.serving_after("passing", 2s), model::Serving::checks_pending);
+  EXPECT_EQ(rig.serving_after("passing", 3s), model::Serving::serving);
+}
+
+TEST(ConsulServing, IsCheckedByTheClientWhereThereIsNoConsul) {
+  BesideConsul rig(false);
+  rig.deploy(job_with_consul_check());
+  EXPECT_EQ(rig.serving_after("", 20s), model::Serving::serving);
+  rig.http_answers_["/health"] = 500;
+  EXPECT_EQ(rig.serving_after("", 3s), model::Serving::checks_failing);
+}
+
+TEST(ConsulServices, AreDeregisteredBeforeTheSignalUnlessConsulHangs) {
+  for (const bool restarts : {false, true})
+    for (const bool hangs : {false, true}) {
+      BesideConsul rig;
+      model::Job job = job_with_consul_check();
+      job.task_groups[0].services[0].only_serving = restarts;
+      rig.deploy(job);
+      rig.http_bodies_["/v1/agent/services"] =
+          fmt::format(R"({{"_nomad-task-{}-group-front-web-8080": {{}}}})", listed_alloc);
+      std::optional<world::WorkToken> deregistration;
+      rig.intercept_ = [&](const world::Effect& effect) {
+        const auto* const call = core::base::get_if<world::CallHttp>(&effect);
+        if (call == nullptr || !call->url.contains("/deregister/")) return false;
+        deregistration = call->token;
+        return true;
+      };
+      if (restarts)
+        rig.tell(client::TasksTold{.alloc_id = listed_alloc, .task = "t"});
+      else
+        rig.stop(listed_alloc);
+      rig.run(3s);
+      ASSERT_TRUE(deregistration);
+      EXPECT_TRUE(rig.processes_.at({listed_alloc, "t"}).front().running);
+      if (!hangs) rig.tell(world::HttpAnswered{.token = *deregistration, .status = 200});
+      rig.run(hangs ? 2100ms : 10ms);
+      EXPECT_FALSE(rig.processes_.at({listed_alloc, "t"}).front().running);
+    }
 }
 
 TEST(ConsulServices, StayFlatWhileAThousandAllocationsComeAndGoForAWeek) {

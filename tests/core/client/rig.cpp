@@ -337,6 +337,7 @@ void Rig::answer_watch() {
 
 rpc::Body Rig::reply_to(const rpc::Body& body) {
   rpc::NodeHeard heard{ttl_, {"10.0.0.1:4647", "10.0.0.2:4647"}, index_, true};
+  heard.stores_health = stores_health_;
   if (const auto* registered = core::base::get_if<rpc::NodeRegister>(&body)) {
     node_known_ = true;
     node_id_ = registered->node->id;
@@ -366,8 +367,12 @@ rpc::Body Rig::reply_to(const rpc::Body& body) {
         found->second.services = alloc.services;
         found->second.network_status = alloc.network_status;
         if (alloc.deployment_status) found->second.deployment_status = alloc.deployment_status;
+        if (!stores_health_) continue;
+        found->second.unhealthy_checks = alloc.unhealthy_checks;
+        found->second.tasks_stopping = alloc.tasks_stopping;
       }
-    return rpc::Done{index_};
+    if (loses_report_replies_) return rpc::Failure{"leadership lost while committing log"};
+    return rpc::Done{index_, stores_health_};
   }
   if (core::base::holds_alternative<rpc::ApiForward>(body) && !api_body_.empty())
     return rpc::ApiReply{.body = {api_body_}};

@@ -77,6 +77,8 @@ class Rig {
   std::string server_failure_;    // what every call is answered with
   std::string api_body_;          // of the servers' answers to API requests; empty: they have no API
   bool server_silent_ = false;
+  bool stores_health_ = true;          // false: the servers are of an older release
+  bool loses_report_replies_ = false;  // reports are stored, but their calls fail
   bool engine_silent_ = false;
   bool probes_silent_ = false;  // programs have not said their versions yet
   bool node_known_ = false;

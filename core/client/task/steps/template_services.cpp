@@ -79,6 +79,7 @@ class ServicesSource final : public TemplateSource {
         "?namespace=" + base::url_escaped(wanted.name_space.empty() ? turn.place.alloc.namespace_ : wanted.name_space);
     if (!wanted.region.empty()) question += "&region=" + base::url_escaped(wanted.region);
     if (!wanted.choose.empty()) question += "&choose=" + base::url_escaped(wanted.choose);
+    if (wanted.only_serving) question += "&serving=true";
     return Query{std::move(question), [of_one, tag = wanted.tag](const json::value& got) {
                    return of_one ? instances(got.as_array(), tag) : names(got.as_array());
                  }};

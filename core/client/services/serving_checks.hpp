@@ -1,0 +1,60 @@
+// Turns the check results of one allocation into the `unhealthy_checks` that the servers get.
+//
+// - A check is pending until it passes in the current run of its tasks.
+// - A failure counts at once. A recovery is held back for longer after each failure, so a flapping check soon stays
+//   failing and causes no more reports.
+// - A warning counts as passing, as in Consul's DNS. An unknown status changes nothing.
+// - A check that appears while the allocation serves counts as passing until its first result. Otherwise an agent
+//   restart, or an in-place update of all instances, would take working instances out of service.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "core/client/alloc/alloc_runner.hpp"
+#include "core/client/services/watched_check.hpp"
+
+namespace core::client {
+
+class ServingChecks {
+ public:
+  /// Call when the allocation has changed, with all its watched checks.
+  void follow(Instant now, const AllocRunner& runner, std::span<const WatchedCheck> checks);
+  /// Call when `check` has a new status.
+  void take(Instant now, const WatchedCheck& check);
+  /// Lets the recoveries count that are held back until `time` or earlier.
+  void recover_until(Instant time);
+  /// When the next recovery counts.
+  Instant deadline() const;
+
+  bool empty() const { return entries_.empty(); }
+  std::vector<model::UnhealthyCheck> unhealthy() const;
+
+ private:
+  enum class Verdict { pending, passing, failing };
+  struct Entry {
+    std::string check_id{};
+    Verdict verdict = Verdict::pending;
+    std::optional<WallTime> run{};  // unset while its tasks are not up
+    Instant run_seen_at{};
+    bool may_be_stale = false;  // Consul may report a passing status that no probe of this run has produced
+    std::size_t failures = 0;   // since it last passed for a long time
+    Instant passes_since{};
+    Instant recovers_at = Instant::never();
+  };
+  /// Service, check, task, and a number for equal names. The ID is no key, because it changes with any setting.
+  using Key = std::tuple<std::string, std::string, std::string, int>;
+
+  static Entry first_entry(const AllocRunner& runner, const WatchedCheck& check);
+  static void take_pass(Instant now, const WatchedCheck& check, Entry& entry);
+  static void take_failure(Instant now, Entry& entry);
+
+  std::map<Key, Entry> entries_;
+};
+
+}  // namespace core::client
