@@ -49,11 +49,12 @@ server {{
 """
 
 
-def job(name, count, allocs_a_node):
+def job(name, count, allocs_a_node, **group):
     """Returns a job sized to fill 90 % of the nodes' memory, so that bin packing uses nearly all nodes."""
     task = {"Name": "main", "Driver": "raw_exec", "Config": {"command": "/bin/sleep", "args": ["86400"]},
             "Resources": {"CPU": 10, "MemoryMB": max(10, int(8192 * 0.9 / allocs_a_node))}}
-    return json.dumps({"Job": {"ID": name, "NodePool": "load", "TaskGroups": [{"Name": "g", "Count": count, "Tasks": [task]}]}})
+    group.update(Name="g", Count=count, Tasks=[task])
+    return json.dumps({"Job": {"ID": name, "NodePool": "load", "TaskGroups": [group]}})
 
 
 def usage_of(process):
@@ -216,8 +217,8 @@ class Bench:
                 raise Failed(f"{count} {what}, wanted {wanted}")
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+def main(bench=Bench, description=__doc__, **defaults):
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--clients", type=int, default=10_000)
     parser.add_argument("--allocs", type=int, help="default: 20 for each client")
     parser.add_argument("--count", type=int, default=1000, help="allocations of one job")
@@ -226,6 +227,7 @@ def main():
     parser.add_argument("--idle", type=float, default=30, help="seconds of the phase in which nothing happens")
     parser.add_argument("--patience", type=float, default=PATIENCE_SECONDS, help="seconds that each wait may take")
     parser.add_argument("--folder", help="keep the servers' logs and data here")
+    parser.set_defaults(**defaults)
     arguments = parser.parse_args()
     arguments.allocs = arguments.allocs or 20 * arguments.clients
     if not {"NOMAD_BIN", "NOMAD_SIM_BIN"} <= set(os.environ):
@@ -245,7 +247,7 @@ def main():
             agents.wait_until(servers, "a leader", lambda: all(server.ask("GET", "/v1/jobs")[0] == 200 for server in servers))
             load = Load(os.environ["NOMAD_SIM_BIN"], servers, arguments.clients)
             stack.callback(load.process.kill)
-            Bench(arguments, servers, load).run()
+            bench(arguments, servers, load).run()
         except Failed as error:
             print(f"not measured: {error}")
             return 1

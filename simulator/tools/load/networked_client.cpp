@@ -39,6 +39,11 @@ bool NetworkedClient::carry_out(const world::Effect& effect) {
     forget(found);
   } else if (const auto* const line = core::base::get_if<world::Logged>(&effect)) {
     around_.tally.note(*line);
+  } else if (const auto* const check = core::base::get_if<world::CallHttp>(&effect);
+             check != nullptr && check->url.ends_with("/flap")) {
+    if (failed_last_.erase(check->url) != 0) return false;
+    failed_last_.insert(check->url);
+    arrived_.emplace_back(world::HttpAnswered{.token = check->token, .status = 503});
   } else {
     return false;
   }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -71,6 +72,7 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
   Connections connections_;
   std::vector<core::world::Event> arrived_;  // socket events to pass to the agent in the next handle() call
   std::uint32_t watches_ = 0;                // connections with an open blocking query for allocations
+  std::set<std::string> failed_last_;        // the URLs of flapping checks whose last request failed
   bool is_registered_ = false;
 };
 
