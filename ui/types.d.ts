@@ -83,6 +83,7 @@ interface Alloc {
   EvalID: string; ClientStatus: string; ClientDescription: string; DesiredStatus: string; DesiredDescription?: string;
   CreateIndex: number; CreateTime: number; TaskStates: Dict<TaskState> | null; JobVersion?: number; Job?: Job;
   DeploymentStatus?: { Healthy: boolean | null; Canary: boolean } | null; PreviousAllocation?: string; NextAllocation?: string;
+  Serving?: string; UnhealthyChecks?: { Service: string; Check: string }[] | null;
   AllocatedResources?: {
     Tasks: Dict<{ Cpu: { CpuShares: number }; Memory: { MemoryMB: number } }>;
     Shared: { Ports: { Label: string; Value: number; HostIP: string }[] | null };

@@ -53,4 +53,10 @@ const describe::JsonShape& made_once() {
   return shape;
 }
 
+template <auto make>
+const describe::JsonShape& made_once_for(bool first, bool second) {
+  if (first) return second ? made_once<make, true, true>() : made_once<make, true, false>();
+  return second ? made_once<make, false, true>() : made_once<make, false, false>();
+}
+
 }  // namespace core::api

@@ -228,12 +228,6 @@ JsonShape make_eval_stub_shape() {
   return out;
 }
 
-template <auto make>
-const JsonShape& made_once_for(bool first, bool second) {
-  if (first) return second ? made_once<make, true, true>() : made_once<make, true, false>();
-  return second ? made_once<make, false, true>() : made_once<make, false, false>();
-}
-
 }  // namespace
 
 const JsonShape& job_shape() { return made_once<make_job_shape>(); }

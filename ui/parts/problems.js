@@ -37,7 +37,7 @@ export function checkOutput({ Status, StatusCode, Output }) {
 /** @param {Problem} problem */
 function evidence(problem) {
   if (!problem.AllocID) return undefined;
-  if (problem.Kind === 'unhealthy')
+  if (['unhealthy', 'check-failing'].includes(problem.Kind))
     return checksOf(problem.AllocID).filter(check => check.Status === 'failure').map(check =>
       code(`Check "${check.Check}" of service "${check.Service}" fails: ${checkOutput(check)}`));
   if (!['crash-loop', 'task-failed'].includes(problem.Kind) || !problem.Task ||
@@ -51,7 +51,7 @@ function evidence(problem) {
 function nextSteps({ Kind, Cause, JobID, Namespace, AllocID, Task, NodeID, NodeName }) {
   const variable = Kind === 'template-blocked' && /(?:the variable "|nomad\.var\.block\()([^@)"]+)/.exec(Cause)?.[1];
   const mayCreate = variable && capabilities()?.MayWriteVariables !== false;
-  const hasLogs = ['crash-loop', 'task-failed', 'unhealthy'].includes(Kind) && can('read-logs', Namespace);
+  const hasLogs = ['crash-loop', 'task-failed', 'unhealthy', 'check-failing'].includes(Kind) && can('read-logs', Namespace);
   return [
     mayCreate && link('Create the variable', url('/variables/new', { path: variable, namespace: Namespace })),
     AllocID && hasLogs && link('Logs', allocUrl(AllocID, 'logs', { task: Task })),

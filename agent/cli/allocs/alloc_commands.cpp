@@ -18,7 +18,8 @@ namespace agent::cli {
 namespace {
 
 int show_whole(Call& call, const std::string& id, AllocView view, bool verbose) {
-  auto alloc = call.api().get("/v1/allocation/" + url_escaped(id));
+  auto alloc =
+      call.api().get("/v1/allocation/" + url_escaped(id), call.wants_format() ? Query{} : Query{{"health", "true"}});
   if (!alloc) return call.fail("Error querying allocation: " + alloc.error().text);
   if (call.wants_format()) return call.print_formatted(with_all_alloc_fields(std::move(*alloc)));
   Json stats;

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/cli/allocs/serving_format.hpp"
 #include "agent/cli/jobs/placement.hpp"
 #include "agent/cli/volumes/format.hpp"
 
@@ -68,6 +69,7 @@ std::string format_basics(const Json& alloc, const AllocView& view, const Style&
     add("Deployment Health", health(alloc));
     if (truth(at(alloc, {"DeploymentStatus", "Canary"}))) add("Canary", "true");
   }
+  add("Serving", format_alloc_serving(alloc));
   add("Reschedule Attempts", attempts(alloc));
   add("Replacement Alloc ID", style.id(text(alloc, "NextAllocation")));
   if (const auto when = parse_time(text(view.followup, "WaitUntil")); when && *when > style.now)

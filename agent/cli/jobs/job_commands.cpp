@@ -61,7 +61,7 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   if (at(parts.job, "Periodic").is_object() || at(parts.job, "ParameterizedJob").is_object()) {
     read(parts.children, "/v1/jobs", "job children", {{"prefix", id + "/"}});
   }
-  const Query all = flags.all_allocs ? Query{{"all", "true"}} : Query{{"all", "false"}};
+  const Query all{{"all", flags.all_allocs ? "true" : "false"}, {"health", "true"}};
   read(parts.allocations, job_path(id) + "/allocations", "job allocations", all);
   read(parts.evaluations, job_path(id) + "/evaluations", "job evaluations");
   read(parts.deployment, job_path(id) + "/deployment", "latest job deployment");

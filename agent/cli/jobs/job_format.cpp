@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/cli/allocs/serving_format.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/jobs/deployment_format.hpp"
 #include "agent/cli/jobs/eval_format.hpp"
@@ -197,6 +198,7 @@ std::string format_job_parts(const JobParts& parts, bool show_evaluations, const
   }
   std::string out;
   if (parts.summary.is_object()) out += format_summary(parts.summary, style);
+  out += format_job_serving(parts.job, parts.allocations, style);
 
   const auto evaluations = newest_first(parts.evaluations);
   const Json* failed = nullptr;

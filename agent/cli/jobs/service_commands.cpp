@@ -67,11 +67,13 @@ std::string format_in_short(const std::vector<Json>& instances) {
 
 int service_list(Call& call) {
   std::string name;
+  bool serving = false;
+  call.flags.add("serving", serving, "List only services with a serving instance (not in Nomad).");
   call.flags.add("name", name, "Ignored, as in Nomad. Use `service info` to show one service.", "name");
   call.formats();
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
-  auto services = call.api().get("/v1/services");
+  auto services = call.api().get("/v1/services", serving ? Query{{"serving", "true"}} : Query{});
   if (!services) return call.fail("Error listing service registrations: " + services.error().text);
   if (items(*services).empty()) {
     call.output("No service registrations found");
@@ -84,7 +86,9 @@ int service_list(Call& call) {
 
 int service_info(Call& call) {
   bool verbose = false;
+  bool serving = false;
   ListFlags flags;
+  call.flags.add("serving", serving, "Show only serving instances (not in Nomad).");
   call.flags.add("verbose", verbose, "Show all details of each instance.");
   flags.add_to(call);
   if (!call.parse()) return call.exit();
@@ -104,8 +108,9 @@ int service_info(Call& call) {
   if (names.size() > 1)
     return call.fail("Prefix matched multiple services\n\n" +
                      format_services(*found, call.api().options().name_space == "*"));
-  auto answer =
-      call.api().get("/v1/service/" + url_escaped(names[0].second), flags.query({{"namespace", names[0].first}}));
+  Query query = flags.query({{"namespace", names[0].first}});
+  if (serving) query["serving"] = "true";
+  auto answer = call.api().get("/v1/service/" + url_escaped(names[0].second), query);
   if (!answer) return call.fail("Error listing service registrations: " + answer.error().text);
   if (call.wants_format()) return call.print_formatted(*answer);
   std::vector<Json> instances;

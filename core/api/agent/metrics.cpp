@@ -9,6 +9,7 @@
 #include "core/api/nodes/usage.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/serving.hpp"
 #include "core/telemetry/naming.hpp"
 #include "core/telemetry/prometheus.hpp"
 
@@ -34,8 +35,24 @@ void add_info_gauges(const View& view, std::vector<Metric>& out) {
   }
 }
 
+// Counts the allocations that would serve if their nodes were reachable. Keys: pair_key(job_key, group).
+std::map<std::string, std::uint64_t> unreachable_by_group(const state::State& state) {
+  std::map<std::string, std::uint64_t> out;
+  state.nodes("", [&](const state::Ref<model::Node>& node) {
+    if (model::is_reachable(node.get())) return true;
+    state.live_allocs_of_node(node->id, [&](const state::Ref<model::Allocation>& alloc) {
+      if (model::serving_if_reachable(*alloc) == model::Serving::serving)
+        ++out[state::pair_key(state::job_key(alloc->namespace_, alloc->job_id), alloc->task_group)];
+      return true;
+    });
+    return true;
+  });
+  return out;
+}
+
 void add_job_gauges(const state::State& state, const telemetry::Config& config, std::vector<Metric>& out) {
   std::map<std::string, double> by_status{{"pending", 0}, {"running", 0}, {"dead", 0}};
+  const auto unreachable = unreachable_by_group(state);
   state.scan_jobs("*", "", [&](const model::Job& job, const auto& /*owner*/) {
     ++by_status[describe::text_of(job.status)];
     const auto summary = state.job_summary(job.namespace_, job.id);
@@ -52,6 +69,9 @@ void add_job_gauges(const state::State& state, const telemetry::Config& config, 
       add("starting", count.starting);
       add("lost", count.lost);
       add("unknown", count.unknown);
+      const auto lost = unreachable.find(state::pair_key(state::job_key(job.namespace_, job.id), group));
+      add("serving", static_cast<std::int32_t>(state.serving_if_reachable(job.namespace_, job.id, group) -
+                                               (lost == unreachable.end() ? 0 : lost->second)));
     }
     return true;
   });
@@ -59,7 +79,7 @@ void add_job_gauges(const state::State& state, const telemetry::Config& config, 
 }
 
 bool spend_on_job_gauges(Call& call) {
-  constexpr base::Cost of_a_group{.steps = 4'000, .bytes = 4'096};  // the cost of one task group's seven gauges
+  constexpr base::Cost of_a_group{.steps = 4'000, .bytes = 4'096};  // the cost of one task group's gauges
   bool goes_on = true;
   if (call.view.state() != nullptr && call.view.is_leader())
     call.state().scan_jobs("*", "", [&](const model::Job& job, const auto& /*owner*/) {

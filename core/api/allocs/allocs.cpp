@@ -1,10 +1,10 @@
 // Allocations: read and stopped.
 #include <fmt/format.h>
 
+#include "core/api/allocs/alloc_health.hpp"
 #include "core/api/jobs/payload.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
-#include "core/api/shapes.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -26,8 +26,10 @@ Outcome allocations_list(Call& call) {
                    fmt::format("Failed to parse value of \"task_states\" (\"{}\") as a bool", task_states.error()));
   const bool resources = call.query.flag("resources");
   const std::string wanted = id_prefix(call);
-  return read_from_zero(call, call.state().table_index(Table::allocs), {prefix(watch::alloc(wanted))}, [&] {
-    const Page::Shapes shapes{alloc_stub_shape(resources, *task_states), alloc_shape()};
+  const AllocHealth health(call);
+  const std::uint64_t newest = health.index(call.state().table_index(Table::allocs));
+  return read_from_zero(call, newest, health.watched({prefix(watch::alloc(wanted))}), [&] {
+    const Page::Shapes shapes{health.stub(resources, *task_states), health.whole()};
     const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
     const auto scan = [&](const auto& offer) { call.state().scan_allocs(wanted, wants, offer); };
     read_ahead<model::Allocation>(scan, [&](const model::Allocation& alloc, state::Ref<model::Allocation> owner) {
@@ -43,13 +45,14 @@ Outcome allocation_read(Call& call) {
   if (alloc == nullptr)
     if (auto bad = bad_uuid("alloc", call.id)) return *bad;
   const std::uint64_t index = alloc != nullptr ? alloc->modify_index : call.state().table_index(Table::allocs);
-  return read(call, index, {watch::alloc(call.id)}, [&]() -> Answer {
+  const AllocHealth health(call);
+  return read(call, health.index(index), health.watched({watch::alloc(call.id)}), [&]() -> Answer {
     if (alloc == nullptr) return alloc_not_found();
     auto job = with_plain_payload(alloc->job);
-    if (job == alloc->job) return row_answer(call, {&alloc_shape(), alloc.get()});
+    if (job == alloc->job) return row_answer(call, {&health.whole(), alloc.get()});
     model::Allocation plain = *alloc;
     plain.job = std::move(job);
-    return row_answer(call, {&alloc_shape(), &plain});
+    return row_answer(call, {&health.whole(), &plain});
   });
 }
 

@@ -8,6 +8,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "core/api/allocs/alloc_health.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/describe/json.hpp"
@@ -122,12 +123,14 @@ Outcome deployment_read(Call& call) {
 }
 
 Outcome deployment_allocations(Call& call) {
-  return read(call, call.state().table_index(Table::allocs), {everything(Table::allocs)}, [&] {
+  const AllocHealth health(call);
+  const std::uint64_t index = health.index(call.state().table_index(Table::allocs));
+  return read(call, index, health.watched({everything(Table::allocs)}), [&] {
     JsonList out(call);
     const auto deployment = call.state().deployment(call.id);
     if (deployment == nullptr) return out.answer();
     call.state().allocs_of_job(deployment->namespace_, deployment->job_id, [&](const auto& alloc) {
-      return alloc->deployment_id != call.id || out.add({&alloc_stub_shape(false, true), alloc.get()});
+      return alloc->deployment_id != call.id || out.add({&health.stub(), alloc.get()});
     });
     return out.answer();
   });

@@ -4,6 +4,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "core/api/allocs/alloc_health.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
@@ -109,10 +110,11 @@ Outcome evaluation_read(Call& call) {
 }
 
 Outcome evaluation_allocations(Call& call) {
-  return read_from_zero(call, call.state().table_index(Table::allocs), {watch::eval_allocs(call.id)}, [&] {
+  const AllocHealth health(call);
+  const std::uint64_t index = health.index(call.state().table_index(Table::allocs));
+  return read_from_zero(call, index, health.watched({watch::eval_allocs(call.id)}), [&] {
     JsonList out(call);
-    call.state().allocs_of_eval(
-        call.id, [&](const auto& alloc) { return out.add({&alloc_stub_shape(false, true), alloc.get()}); });
+    call.state().allocs_of_eval(call.id, [&](const auto& alloc) { return out.add({&health.stub(), alloc.get()}); });
     return out.answer();
   });
 }

@@ -7,6 +7,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include "core/api/allocs/alloc_health.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shape_builder.hpp"
@@ -116,7 +117,7 @@ const void* child_statuses(const void* row, describe::JsonScratch& scratch) {
   return &scratch.items;
 }
 
-describe::JsonShape make_job_status_shape() {
+describe::JsonShape make_job_status_shape(bool shows_health) {
   using model::Job;
   describe::JsonShape job = plain_shape<Job>();
   job.member("Datacenters").null_when_empty = false;
@@ -124,7 +125,9 @@ describe::JsonShape make_job_status_shape() {
   pick_members(out, job,
                {"ID", "Namespace", "Name", "Type", "NodePool", "Datacenters", "Priority", "Version", "SubmitTime",
                 "ModifyIndex"});
-  out.add(describe::computed("Allocs", describe::pointers_to(alloc_status_shape()), allocs_for_status));
+  out.add(describe::computed(
+      "Allocs", describe::pointers_to(shows_health ? with_health(alloc_status_shape()) : alloc_status_shape()),
+      allocs_for_status));
   out.add(built_member<Job>("GroupCountSum", [](const Job& row) {
     std::int64_t count = 0;
     for (const model::TaskGroup& group : row.task_groups) count += group.count.value_or(0);
@@ -156,8 +159,11 @@ Outcome job_statuses(Call& call) {
     index = std::max(index, index_of(call, table));
     watched.push_back(everything(table));
   }
-  return read(call, index, std::move(watched), [&] {
-    const Page::Shapes shapes{made_once<make_job_status_shape>(), job_shape()};
+  const AllocHealth health(call);
+  return read(call, health.index(index), health.watched(std::move(watched)), [&] {
+    const Page::Shapes shapes{
+        health.is_wanted() ? made_once<make_job_status_shape, true>() : made_once<make_job_status_shape, false>(),
+        job_shape()};
     std::string seen;  // the last namespace checked; jobs are ordered by namespace
     bool may_read = false;
     const auto scan = [&](const auto& offer) { state.scan_jobs(wanted->namespace_, "", offer); };

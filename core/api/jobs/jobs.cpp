@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/allocs/alloc_health.hpp"
 #include "core/api/jobs/payload.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/read_ahead.hpp"
@@ -83,11 +84,13 @@ Outcome job_allocations(Call& call) {
   const state::State& state = call.state();
   const auto job = state.job(call.namespace_(), call.id);
   const bool all = call.query.flag("all");
-  return read_from_zero(call, state.table_index(Table::allocs), {watch::job_allocs(call.namespace_(), call.id)}, [&] {
+  const AllocHealth health(call);
+  const std::uint64_t index = health.index(state.table_index(Table::allocs));
+  return read_from_zero(call, index, health.watched({watch::job_allocs(call.namespace_(), call.id)}), [&] {
     state.allocs_of_job(call.namespace_(), call.id, [&](const auto& alloc) {
       const bool of_this_job = job == nullptr || alloc->job == nullptr || alloc->job->create_index == job->create_index;
       if (!all && !of_this_job) return true;
-      return page->add(*alloc, alloc->id, alloc->create_index, {alloc_stub_shape(false, true), alloc_shape()});
+      return page->add(*alloc, alloc->id, alloc->create_index, {health.stub(), health.whole()});
     });
     return page->answer(call);
   });

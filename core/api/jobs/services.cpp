@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
@@ -51,8 +52,9 @@ using AllocWalk = base::FunctionRef<void(const VisitAlloc&)>;
 // Serves a blocking query for the services of the allocations in `all`. `make` gets those that the request asks for.
 Outcome read_services(const Call& call, state::Touched listed, state::Touched serving, AllocWalk all,
                       base::FunctionRef<Answer(AllocWalk)> make) {
-  const auto only_serving = call.query.boolean("serving", false);
-  if (!only_serving) return failure(400, only_serving.error());
+  const auto only_serving = call.query.boolean("serving", call.query.has("serving"));
+  if (!only_serving)
+    return failure(400, fmt::format(R"(Failed to parse value of "serving" ("{}") as a bool)", only_serving.error()));
   const state::State& state = call.state();
   std::uint64_t index = state.table_index(Table::services);
   if (!*only_serving) return read(call, index, {std::move(listed)}, [&] { return make(all); });

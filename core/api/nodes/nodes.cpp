@@ -3,6 +3,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "core/api/allocs/alloc_health.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/server/leader/node_leave.hpp"
@@ -81,13 +82,15 @@ Outcome node_read(Call& call) {
 }
 
 Outcome node_allocations(Call& call) {
-  return read(call, call.state().table_index(Table::allocs), {watch::node_allocs(call.id)}, [&] {
+  const AllocHealth health(call);
+  const std::uint64_t index = health.index(call.state().table_index(Table::allocs));
+  return read(call, index, health.watched({watch::node_allocs(call.id)}), [&] {
     const std::string namespace_ = call.query.get("namespace");
     JsonList out(call);
     call.state().allocs_of_node(call.id, [&](const auto& alloc) {
       const bool is_wanted = namespace_.empty() || namespace_ == "*" || alloc->namespace_ == namespace_;
       if (!is_wanted || !call.may_see(alloc->namespace_)) return true;
-      return out.add({&alloc_shape(), alloc.get()});
+      return out.add({&health.whole(), alloc.get()});
     });
     return out.answer();
   });

@@ -8,6 +8,7 @@
 
 #include "core/api/overview/causes.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/serving.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::api {
@@ -15,6 +16,8 @@ namespace {
 
 /// How long after its `min_healthy_time` an allocation may take to be reported healthy.
 constexpr Duration health_report_grace = 5s;
+/// How long a task may take to pass its checks, beyond their interval, before that is a problem.
+constexpr Duration first_pass_grace = 1min;
 
 void add_problem(std::vector<Problem>& problems, Problem problem) {
   const auto same = std::ranges::find_if(
@@ -45,6 +48,36 @@ WallTime last_start(const model::Allocation& alloc) {
   WallTime last;
   for (const auto& [name, task] : alloc.task_states) last = std::max(last, task.started_at);
   return last;
+}
+
+Problem check_problem(const model::Allocation& alloc) {
+  const auto& checks = alloc.unhealthy_checks;
+  const model::UnhealthyCheck& worst = *std::ranges::min_element(checks, {}, &model::UnhealthyCheck::pending);
+  return alloc_problem(alloc, {"check-failing", "A check fails", "",
+                               fmt::format(R"(Group "{}" is running, but the check "{}" of service "{}" {}.)",
+                                           alloc.task_group, worst.check, worst.service,
+                                           worst.pending ? "has not passed since its task started" : "fails"),
+                               alloc.modify_time});
+}
+
+bool is_first_pass_overdue(const model::Allocation& alloc, WallTime now) {
+  const model::TaskGroup& group = *alloc.job->find_group(alloc.task_group);
+  Duration longest{};
+  const auto add = [&](const std::vector<model::Service>& services) {
+    for (const model::Service& service : services)
+      for (const model::ServiceCheck& check : service.checks) longest = std::max(longest, check.interval);
+  };
+  add(group.services);
+  for (const model::Task& task : group.tasks) add(task.services);
+  return now >= last_start(alloc) + longest + first_pass_grace;
+}
+
+// An allocation whose main tasks have finished does not serve either, but it is not starting.
+bool is_starting(const model::Allocation& alloc, model::Serving serving) {
+  if (serving != model::Serving::tasks_not_running) return serving != model::Serving::serving;
+  return alloc.client_status != model::ClientStatus::running || alloc.tasks_stopping ||
+         std::ranges::any_of(alloc.task_states,
+                             [](const auto& task) { return task.second.state == model::TaskRunState::pending; });
 }
 
 bool is_system_job(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
@@ -101,19 +134,24 @@ class Diagnosis {
   }
 
   void count(const model::Allocation& alloc) {
+    const model::Serving serving = model::serving_of(alloc, call_.state().node(alloc.node_id).get());
+    if (serving == model::Serving::serving) ++out_.serving;
     if (alloc.client_status == model::ClientStatus::complete) {
       ++out_.complete;
-    } else if (auto problem = problem_of(alloc)) {
+    } else if (auto problem = problem_of(alloc, serving)) {
       ++out_.failing;
       add_problem(out_.problems, std::move(*problem));
+    } else if (serving == model::Serving::checks_pending && is_first_pass_overdue(alloc, call_.now.wall)) {
+      ++out_.failing;
+      add_problem(out_.problems, check_problem(alloc));
     } else {
-      ++(alloc.client_status == model::ClientStatus::running ? out_.running : out_.starting);
+      ++(is_starting(alloc, serving) ? out_.starting : out_.running);
     }
   }
 
-  std::optional<Problem> problem_of(const model::Allocation& alloc) const {
+  std::optional<Problem> problem_of(const model::Allocation& alloc, model::Serving serving) const {
     const WallTime now = call_.now.wall;
-    if (alloc.client_status == model::ClientStatus::unknown || alloc.client_status == model::ClientStatus::lost)
+    if (serving == model::Serving::node_unreachable || alloc.client_status == model::ClientStatus::lost)
       return alloc_problem(
           alloc, {"node-unreachable", "Node is unreachable", "",
                   fmt::format("Node \"{}\" stopped sending heartbeats.", alloc.node_name), alloc.modify_time});
@@ -121,6 +159,7 @@ class Diagnosis {
     if (alloc.client_status == model::ClientStatus::failed)
       return alloc_problem(alloc,
                            {"task-failed", "Allocation failed", "", alloc.client_description, alloc.modify_time});
+    if (serving == model::Serving::checks_failing) return check_problem(alloc);
     const std::optional<bool> healthy = alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
     if (healthy == true) return std::nullopt;
     const WallTime started = last_start(alloc);
@@ -244,6 +283,7 @@ JobHealth parent_health(const Call& call, const model::Job& parent) {
     JobHealth its = job_health(call, child);
     for (Problem& problem : its.problems) add_problem(out.problems, std::move(problem));
     out.running += its.running;
+    out.serving += its.serving;
     out.starting += its.starting;
     out.failing += its.failing;
     out.unplaced += its.unplaced;

@@ -1,5 +1,4 @@
-// Computes a job's health and problems from the server state. Check results are stored only on clients, so a failing
-// check appears here only as an allocation that does not become healthy.
+// Computes a job's health and problems from the server state.
 #pragma once
 
 #include <cstdint>
@@ -42,6 +41,7 @@ struct JobHealth {
   std::int64_t unplaced = 0;
   /// One problem per kind and group. Periodic and parameterized jobs report their children's problems.
   std::vector<Problem> problems;
+  std::int64_t serving = 0;  // by model::is_serving(); overlaps with the other counts
 };
 
 /// Computes the job's health, and charges the call's budget for each row read.

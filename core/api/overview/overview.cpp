@@ -123,6 +123,7 @@ json::value job_health_json(const Call& call, const model::Job& job) {
                       {"Health", health.health},
                       {"Desired", health.desired},
                       {"Running", health.running},
+                      {"Serving", health.serving},
                       {"Starting", health.starting},
                       {"Failing", health.failing},
                       {"Complete", health.complete},

@@ -70,6 +70,18 @@ TEST(Template, ReadsFiles) {
   EXPECT_EQ(rendered.used[0].subject, "/local/a");
 }
 
+TEST(Template, ReadsServingInstancesSeparately) {
+  Known known;
+  known.values["nomad.service(web)"] = service_instances({{.name = "web"}, {.name = "web"}});
+  known.values["nomad.service(web|serving)"] = service_instances({{.name = "web"}});
+  known.values["nomad.service(v1.web@eu|serving:2|k)"] = service_instances({{.name = "web"}});
+  known.values["nomad.services(|serving)"] = service_names({{"web", {}}});
+  EXPECT_EQ(render_text(R"({{ len (nomadService "web") }}{{ len (nomadService "web|serving") }})", &known), "21");
+  EXPECT_EQ(render_text(R"({{ len (nomadService 2 "k" "v1.web@eu|serving") }})", &known), "1");
+  EXPECT_EQ(render_text(R"({{ len (nomadServices "|serving") }})", &known), "1");
+  EXPECT_TRUE(render_text(R"({{ nomadService "web|passing" }})", &known).contains("the only filter is"));
+}
+
 TEST(Template, ReadsServices) {
   Known known;
   known.values["nomad.service(web)"] =

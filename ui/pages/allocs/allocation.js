@@ -96,6 +96,8 @@ function summaryTab(alloc) {
       ['Client', nodeLink(alloc.NodeID, alloc.NodeName)], ['Job version', alloc.Job?.Version], ['Created', ago(alloc.CreateTime)],
       ['Placed by', evalLink(alloc.EvalID)], ['Replaces', alloc.PreviousAllocation && allocLink(alloc.PreviousAllocation)],
       ['Replaced by', alloc.NextAllocation && allocLink(alloc.NextAllocation)], ['Stopped because', alloc.DesiredDescription],
+      ['Checks that do not pass', alloc.Serving?.startsWith('checks') &&
+        alloc.UnhealthyChecks?.map(check => h('div', `${check.Service}: ${check.Check}`))],
       ['Ports', ports && ports.map(port => h('div', `${port.Label} `, h('code', `${port.HostIP}:${port.Value}`)))],
     ])),
     checks.length > 0 && card('Checks', table(checks, [
@@ -119,7 +121,7 @@ function tabOf(rest) {
 /** @type {Page} */
 export function allocationPage({ id, rest = '' }) {
   /** @type {Alloc} */
-  const alloc = need(path`/v1/allocation/${id}`);
+  const alloc = need(path`/v1/allocation/${id}`, { health: true });
   const { tab, task, file } = tabOf(rest);
   /** @type {[string, string, string, () => Child][]} */
   const all = [

@@ -6,11 +6,18 @@ import { ago, allocLink, badge, card, nodeLink, pageHeader } from '../../parts/b
 import { emptyState } from '../../parts/states.js';
 import { filters, listedNamespace, namespaceFilter, paged, searchFilter, selectFilter, table } from '../../parts/table.js';
 
+/** @type {Dict<[string, string]>} */
+const NOT_SERVING = {
+  checks_failing: ['check fails', 'bad'], checks_pending: ['checks pending', 'busy'],
+  node_unreachable: ['node unreachable', 'bad'], tasks_not_running: ['not serving', 'busy'],
+};
+
 /** @param {Alloc} alloc */
-export function allocBadges({ ClientStatus, DesiredStatus, DeploymentStatus }) {
+export function allocBadges({ ClientStatus, DesiredStatus, DeploymentStatus, Serving = '' }) {
   const isAlive = ['pending', 'running'].includes(ClientStatus);
   return [
     badge(ClientStatus),
+    ClientStatus === 'running' && Serving in NOT_SERVING && badge(...NOT_SERVING[Serving]),
     isAlive && DesiredStatus !== 'run' && badge('stopping'),
     isAlive && DeploymentStatus?.Canary && badge('canary'),
     isAlive && DeploymentStatus?.Healthy === false && badge('unhealthy'),
@@ -50,7 +57,7 @@ export function allocationsPage() {
   return [
     pageHeader({ title: 'Allocations' }),
     filters(searchFilter('Filter by name'), namespaceFilter(), statusFilter()),
-    card('', paged('/v1/allocations', { namespace: listedNamespace(), reverse: true, filter },
+    card('', paged('/v1/allocations', { namespace: listedNamespace(), reverse: true, filter, health: true },
       allocs => allocTable(allocs, 'all'))),
   ];
 }

@@ -63,7 +63,7 @@ function summaryTab(node) {
   const deadline = ago(node.DrainStrategy?.ForceDeadline);
   const drivers = Object.entries(node.Drivers ?? {}).sort(([, a], [, b]) => Number(b.Detected) - Number(a.Detected));
   /** @returns {Alloc[]} */
-  const allocs = () => need(path`/v1/node/${node.ID}/allocations`) ?? [];
+  const allocs = () => need(path`/v1/node/${node.ID}/allocations`, { health: true }) ?? [];
   /** @param {Alloc} alloc */
   const hasEnded = alloc => Number(['complete', 'failed', 'lost'].includes(alloc.ClientStatus));
   /** @param {Alloc} a @param {Alloc} b */

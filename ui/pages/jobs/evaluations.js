@@ -37,7 +37,7 @@ export function evaluationPage({ id }) {
       ['Blocked evaluation', one.BlockedEval && evalLink(one.BlockedEval)],
     ])),
     card('Placed allocations',
-      guard('placed', () => allocTable(need(path`/v1/evaluation/${id}/allocations`).slice(0, 200), 'job'))),
+      guard('placed', () => allocTable(need(path`/v1/evaluation/${id}/allocations`, { health: true }).slice(0, 200), 'job'))),
   ];
 }
 

@@ -25,7 +25,7 @@ function allocationsTab(job, group = query('group')) {
   const filter = allOf(equals('ClientStatus', query('status')), equals('TaskGroup', group));
   return [
     filters(statusFilter(), selectFilter('Group', 'group', [['', 'All groups'], ...job.TaskGroups.map(one => one.Name)])),
-    card('', paged(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace, filter },
+    card('', paged(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace, filter, health: true },
       allocs => allocTable(allocs, 'job'))),
   ];
 }

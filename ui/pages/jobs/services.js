@@ -36,7 +36,8 @@ export function servicesTab(job) {
         ['Service', one => one.ServiceName],
         ['Address', one => h('code', `${one.Address.includes(':') ? `[${one.Address}]` : one.Address}:${one.Port}`)],
         ['Checks', checks], ['Tags', one => tags(one.Tags), 'roomy'], ['Allocation', one => allocLink(one.AllocID), 'wide'],
-      ], emptyState('No instance is registered', 'Services are registered while their allocations run.')))),
+      ], emptyState('No instance is registered',
+        'Services are registered while their allocations run. With "only_serving", their checks must also pass.')))),
     inConsul.length > 0 && consulServices(inConsul),
   ];
 }

@@ -1,11 +1,11 @@
 // A job's first tab: problems, deployment, task groups and running allocations.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { equals, mebibytes, megahertz } from '../../lib/format.js';
+import { mebibytes, megahertz } from '../../lib/format.js';
 import { jobUrl } from '../../lib/location.js';
 import { need, peek } from '../../lib/store.js';
 import { card, externalLink, facts, link } from '../../parts/basics.js';
-import { checksOf, problemList } from '../../parts/problems.js';
+import { problemList } from '../../parts/problems.js';
 import { emptyState, guard } from '../../parts/states.js';
 import { keyValueTable, paged, table } from '../../parts/table.js';
 import { allocTable, byAge } from '../allocs/list.js';
@@ -15,7 +15,6 @@ import { allocationBar, jobTable } from './list.js';
 import { scaleButton } from './scaling.js';
 
 const MOST_ALLOCS = 200;
-const MOST_CHECKED = 8;
 
 /**
  * Some allocations of a job, newest first.
@@ -23,32 +22,14 @@ const MOST_CHECKED = 8;
  */
 export function jobAllocs(job, filter) {
   /** @type {Alloc[]} */
-  const allocs = need(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace, filter, per_page: MOST_ALLOCS });
+  const allocs = need(path`/v1/job/${job.ID}/allocations`,
+    { namespace: job.Namespace, filter, health: true, per_page: MOST_ALLOCS });
   return [...allocs].sort(byAge);
 }
 
 /** @param {Group} group */
 export function servicesOf(group) {
   return [group, ...group.Tasks].flatMap(owner => owner.Services ?? []);
-}
-
-/**
- * Servers do not know the results of checks, so the page asks the clients of some allocations.
- * @param {Job} job @returns {Problem[]}
- */
-function failingChecks(job) {
-  const checked = job.TaskGroups.filter(group => servicesOf(group).some(one => one.Provider === 'nomad' && one.Checks));
-  if (checked.length === 0) return [];
-  /** @type {Alloc[]} */
-  const running = peek(path`/v1/job/${job.ID}/allocations`,
-    { namespace: job.Namespace, filter: equals('ClientStatus', 'running'), per_page: MOST_ALLOCS }).data ?? [];
-  const failing = running.filter(alloc => checked.some(group => group.Name === alloc.TaskGroup)).slice(0, MOST_CHECKED)
-    .filter(alloc => checksOf(alloc.ID).some(check => check.Status === 'failure'));
-  return failing.slice(0, 1).map(alloc => ({
-    Kind: 'unhealthy', Title: 'A check fails', Severity: 'warning', Count: failing.length, JobID: job.ID,
-    Namespace: job.Namespace,
-    Cause: `Group "${alloc.TaskGroup}" is running, but a check fails.`, AllocID: alloc.ID,
-  }));
 }
 
 /**
@@ -105,12 +86,10 @@ function children(job, health) {
 
 /** @param {Job} job @param {JobHealth} health */
 export function summaryTab(job, health) {
-  const problems = health.Problems.some(one => one.Kind === 'unhealthy') ? health.Problems
-    : [...health.Problems, ...failingChecks(job)];
   /** @type {Deployment | undefined} */
   const deployment = peek(path`/v1/job/${job.ID}/deployment`, { namespace: job.Namespace }).data;
   return [
-    problems.length > 0 && card('', problemList(problems, job.ID)),
+    health.Problems.length > 0 && card('', problemList(health.Problems, job.ID)),
     deployment && !['successful', 'cancelled'].includes(deployment.Status) && !job.Stop && deploymentCard(deployment, job),
     about(job, health),
     groups(job),

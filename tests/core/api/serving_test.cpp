@@ -1,0 +1,161 @@
+// How the API shows whether allocations serve: services, allocations, job health, metrics and events.
+#include <gmock/gmock.h>
+
+#include "core/agent/requests/blocking.hpp"
+#include "core/api/agent/events.hpp"
+#include "core/api/agent/metrics.hpp"
+#include "tests/core/api/fixture.hpp"
+
+namespace core::api::tests {
+namespace {
+
+class ServingApi : public Api {
+ protected:
+  void SetUp() override {
+    fill();
+    ASSERT_EQ(write("PUT", "/v1/jobs", R"({"Job": {"ID": "app", "TaskGroups": [{"Name": "g", "Count": 3,
+        "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "/bin/true"}}]}]}})")
+                  .status,
+              200);
+    for (const std::string id : {"0", "1", "2"}) {
+      model::Allocation& alloc = allocs.emplace_back();
+      alloc.id = "11111111-aaaa-bbbb-cccc-00000000000" + id;
+      alloc.name = "app.g[" + id + "]";
+      alloc.task_group = "g";
+      alloc.node_id = view.own_node->id;
+      alloc.client_status = model::ClientStatus::running;
+      alloc.task_states["t"].state = model::TaskRunState::running;
+      alloc.task_states["t"].started_at = now.wall;
+      alloc.services = {{id, "api", {}, "10.0.0.1", 80}};
+    }
+    plan();
+    ASSERT_EQ(apply(state::UpdateAllocsFromClient{allocs, {}, now.wall}).error, "");
+  }
+  void plan() {
+    ASSERT_EQ(apply(state::ApplyPlanResult{.job = view.held.job("default", "app"), .placements = allocs}).error, "");
+  }
+  state::Command check_fails(std::size_t which, bool pending = false) const {
+    model::Allocation report = allocs.at(which);
+    report.unhealthy_checks = {{"api", "alive", pending}};
+    return state::UpdateAllocsFromClient{{report}, {}, now.wall};
+  }
+  state::Command node_becomes(model::NodeStatus status) const {
+    return state::UpdateNodeStatus{view.own_node->id, status, std::nullopt, {}, now.wall};
+  }
+  boost::json::value read(const std::string& target) { return boost::json::parse(get(target).body); }
+  boost::json::value health() { return read("/v1/jobs/health?job=app").at(0); }
+  std::string ids(const std::string& target) {
+    std::string out;
+    const boost::json::value list = read(target);
+    for (const auto& one : list.as_array()) out += one.at("ID").as_string();
+    return out;
+  }
+  /// Whether the command ends a blocking query. It must both wake the query and raise its index, or do neither.
+  bool ends_wait(const std::string& target, const state::Command& command) {
+    const std::string blocking = target + "&index=" + get(target).headers.at("X-Nomad-Index");
+    const Outcome waiting = ask("GET", blocking);
+    const bool is_woken = agent::reads_any(base::get<Wait>(waiting).on, apply(command).touched);
+    EXPECT_EQ(base::holds_alternative<Answer>(ask("GET", blocking)), is_woken) << target;
+    return is_woken;
+  }
+
+  std::vector<model::Allocation> allocs;
+};
+
+TEST_F(ServingApi, ServicesAreSelectedBeforePagingFilteringAndChoosing) {
+  apply(check_fails(0));
+  plan();  // an in-place update from an older copy
+  EXPECT_EQ(ids("/v1/service/api"), "012");
+  EXPECT_EQ(ids("/v1/service/api?serving=true"), "12");
+  EXPECT_EQ(ids("/v1/job/app/services?serving"), "12");
+  EXPECT_EQ(ids("/v1/service/api?serving=true&per_page=1"), "1");
+  EXPECT_EQ(ids("/v1/service/api?serving=true&filter=ID!=%221%22"), "2");
+  apply(check_fails(1));
+  for (const std::string key : {"a", "b", "c"}) EXPECT_EQ(ids("/v1/service/api?serving=true&choose=1%7C" + key), "2");
+  apply(check_fails(2));
+  EXPECT_EQ(get("/v1/services?serving=true").body, "[]");
+  EXPECT_EQ(get("/v1/services?serving=maybe").status, 400);
+}
+
+TEST_F(ServingApi, OnlyQueriesThatAskForServingWake) {
+  for (const std::string route : {"/v1/service/api", "/v1/services", "/v1/job/app/services"})
+    for (const bool asks : {false, true}) {
+      const std::string target = route + (asks ? "?serving=true" : "?serving=false");
+      EXPECT_EQ(ends_wait(target, check_fails(0)), asks);
+      EXPECT_EQ(ends_wait(target, state::UpdateAllocsFromClient{allocs, {}, now.wall}), asks);
+      EXPECT_EQ(ends_wait(target, node_becomes(model::NodeStatus::disconnected)), asks);
+      EXPECT_EQ(get(target).body == "[]", asks);
+      EXPECT_EQ(ends_wait(target, node_becomes(model::NodeStatus::ready)), asks);
+    }
+  EXPECT_FALSE(ends_wait("/v1/service/other?serving=true", check_fails(0)));
+  EXPECT_TRUE(ends_wait("/v1/service/api?serving=true", state::DeregisterNodes{.node_ids = {view.own_node->id}}));
+}
+
+TEST_F(ServingApi, AllocationsShowItOnRequest) {
+  apply(check_fails(1));
+  for (const std::string& route :
+       std::vector<std::string>{"/v1/allocations", "/v1/job/app/allocations", "/v1/jobs/statuses",
+                                "/v1/allocation/" + allocs[1].id, "/v1/node/" + view.own_node->id + "/allocations"}) {
+    EXPECT_FALSE(get(route).body.contains("\"Serving\"")) << route;
+    EXPECT_TRUE(get(route + "?health=true").body.contains(R"("Serving":"checks_failing","UnhealthyChecks":[{)"))
+        << route;
+  }
+  EXPECT_EQ(ids("/v1/allocations?health=true&filter=Serving==checks_failing"), allocs[1].id);
+  EXPECT_TRUE(ends_wait("/v1/job/app/allocations?health=true", node_becomes(model::NodeStatus::down)));
+}
+
+TEST_F(ServingApi, FailingChecksAreAProblemAndPendingOnesBecomeOne) {
+  EXPECT_EQ(health().at("Health"), "healthy");
+  apply(check_fails(0, true));
+  EXPECT_EQ(health().at("Health"), "starting");
+  apply(check_fails(1));
+  EXPECT_EQ(health().at("Health"), "degraded");
+  EXPECT_EQ(health().at("Serving"), 1);
+  EXPECT_EQ(health().at_pointer("/Problems/0/Cause"),
+            R"(Group "g" is running, but the check "alive" of service "api" fails.)");
+  apply(check_fails(2));
+  now.wall = now.wall + 1min;
+  EXPECT_EQ(health().at("Health"), "failing");
+  EXPECT_EQ(health().at("Failing"), 3);
+}
+
+TEST_F(ServingApi, GaugeFollowsChecksAndNodes) {
+  const auto gauge = [&] {
+    for (const Metric& metric : read_metrics(view).finish({}))
+      if (metric.name.ends_with("job_summary.serving") &&
+          std::ranges::any_of(metric.labels, [](const auto& label) { return label.second == "app"; }))
+        return metric.value.sum;
+    return -1.0;
+  };
+  EXPECT_EQ(gauge(), 3);
+  apply(check_fails(0));
+  EXPECT_EQ(gauge(), 2);
+  apply(node_becomes(model::NodeStatus::down));
+  EXPECT_EQ(gauge(), 0);
+}
+
+TEST_F(ServingApi, EventsReachOnlySubscribersThatNameTheTopic) {
+  const auto events = [&](const state::Command& command, const std::string& topic) {
+    server::EventLog log;
+    log.before(command, view.held);
+    const state::Applied result = apply(command);
+    log.applied(index, command, result, view.held);
+    return line_of(log.changes().back(), {.topics = {{topic, "app"}}, .namespace_ = "default"});
+  };
+  EXPECT_THAT(events(check_fails(0), "Serving"),
+              testing::HasSubstr(R"("Status":"checks_failing","PreviousStatus":"serving")"));
+  EXPECT_EQ(events(check_fails(0), "Serving"), "");
+  EXPECT_FALSE(events(check_fails(1), "*").contains("ServingChanged"));
+  EXPECT_THAT(events(node_becomes(model::NodeStatus::down), "Serving"), testing::HasSubstr("node_unreachable"));
+}
+
+TEST_F(ServingApi, OnlyServingIsRefusedWithConnect) {
+  EXPECT_THAT(write("PUT", "/v1/jobs", R"({"Job": {"ID": "mesh", "TaskGroups": [{"Name": "g",
+      "Services": [{"Name": "s", "PortLabel": "80", "TaskName": "t", "OnlyServing": true, "Connect": {"Native": true}}],
+      "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "/bin/true"}}]}]}})")
+                  .body,
+              testing::HasSubstr("Service s cannot combine only_serving with connect"));
+}
+
+}  // namespace
+}  // namespace core::api::tests
