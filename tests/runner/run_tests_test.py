@@ -155,13 +155,13 @@ class RunnerTest(unittest.TestCase):
         self.add("real", f"{FAILS_ONCE}; echo 'SKIPPED [] needs a moon'; exit 77", PROCESSES)
         self.assertIn("Retried, and failed: real", self.run_tests(passes=False))
 
-    def test_micromamba_installs_consul_and_vault_once(self) -> None:
+    def test_micromamba_installs_each_program_once(self) -> None:
         self.add_micromamba('mkdir -p "$5/bin" && touch "$5/bin/${9%=*}"')
-        self.add("uses", '[ -e "$CONSUL_BIN" ] && [ -e "$VAULT_BIN" ]')
+        self.add("uses", '[ -e "$CONSUL_BIN" ] && [ -e "$TRAEFIK_BIN" ] && [ -e "$VAULT_BIN" ]')
         self.run_tests(passes=True)
         self.run_tests(passes=True)
         calls = (self.root / "calls").read_text().splitlines()
-        self.assertEqual(len(calls), 2)
+        self.assertEqual(len(calls), 3)
         for call in calls:
             self.assertIn("--override-channels --channel conda-forge", call)
 
