@@ -14,6 +14,12 @@ job "canary" {
   group "canary" {
     count = 3
 
+    service {
+      provider    = "nomad"
+      tags        = ["live"]
+      canary_tags = ["trial"]
+    }
+
     restart {
       attempts = 5
       interval = "1m"

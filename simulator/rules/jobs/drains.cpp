@@ -134,6 +134,14 @@ class Drains final : public Promise {
   Wrong judge_node(const Change& change, const model::Node& before, const model::Node& after) const {
     if (after.drain_strategy && after.scheduling_eligibility == model::Eligibility::eligible)
       return "is draining but still eligible";
+    if (before.drain_strategy && !after.drain_strategy && after.last_drain &&
+        after.last_drain->status == model::DrainStatus::draining)
+      return "loses its drain, which was neither completed nor cancelled";
+    if (const auto& drain = after.drain_strategy;
+        drain && drain->deadline > Duration{} && after.last_drain &&
+        (!before.drain_strategy || before.drain_strategy->force_deadline != drain->force_deadline) &&
+        !may_be_over(drain->force_deadline, after.last_drain->updated_at, drain->deadline))
+      return "gets an earlier drain deadline than was requested";
     const bool is_complete = after.last_drain && after.last_drain->status == model::DrainStatus::complete;
     if (!before.drain_strategy || after.drain_strategy || !is_complete) return std::nullopt;
     const auto was_empty = [&](const State& state) {

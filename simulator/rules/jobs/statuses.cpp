@@ -32,6 +32,12 @@ class Statuses final : public Promise {
         return fmt::format("job {} is stopped, but an evaluation is still waiting to replace an allocation",
                            after->job_id);
     }
+    for (const auto& [before, after] : change.allocs)
+      if (change.after.table_index(core::state::Table::services) ==
+              change.before.table_index(core::state::Table::services) &&
+          listed(before) != listed(after))
+        return fmt::format("the services of {} change, but their index does not",
+                           title_of(after != nullptr ? *after : *before));
     return std::nullopt;
   }
 
@@ -46,6 +52,13 @@ class Statuses final : public Promise {
   }
 
  private:
+  static std::vector<model::ServiceInstance> listed(const Alloc& alloc) {
+    if (alloc == nullptr || !alloc->lists_services()) return {};
+    std::vector<model::ServiceInstance> out = alloc->services;
+    for (model::ServiceInstance& instance : out) instance.while_pending = false;  // the API does not show it
+    return out;
+  }
+
   bool leaves_follow_up(const State& state, const model::Evaluation& done) const {
     const auto job = state.job(done.namespace_, done.job_id);
     if (terms_.has_older_servers || job == nullptr || !job->stop || job->job_modify_index > done.snapshot_index)
