@@ -315,7 +315,8 @@ Outcome job_register(Call& call) {
   const bool rests_on_stored = preserved->counts || preserved->resources;
   const bool again = (rests_on_stored || stored == nullptr) && !enforced->has_value();
   if (again) *enforced = stored != nullptr ? stored->job_modify_index : 0;
-  if (rests_on_stored && stored != nullptr) preserve(*preserved, *stored, job);
+  // With index 0, the write succeeds only if the stored job has been purged by then.
+  if (rests_on_stored && stored != nullptr && *enforced != 0U) preserve(*preserved, *stored, job);
   note_submitter(call, stored.get(), job);
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
   // Periodic and parameterized jobs get no evaluation. Their children do.

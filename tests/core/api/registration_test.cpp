@@ -102,6 +102,15 @@ TEST_F(Registration, PreservedCountsAreThoseOfTheNewestJob) {
   EXPECT_TRUE(core::base::get<Write>(outcome).again_when_refused);
 }
 
+TEST_F(Registration, PreservesNothingOfAJobThatIsPurgedMeanwhile) {
+  post({{"Job", job(2)}});
+  const json::object body{{"Job", job(9)}, {"PreserveCounts", true}, {"EnforceIndex", true}, {"JobModifyIndex", 0}};
+  Outcome outcome = ask("POST", "/v1/jobs", json::serialize(body));
+  ASSERT_EQ(write("DELETE", "/v1/job/hello?purge=true", "").status, 200);
+  ASSERT_EQ(apply(core::base::get<Write>(outcome).command).error, "");
+  EXPECT_EQ(stored()->task_groups.at(0).count, 9);
+}
+
 TEST_F(Registration, GoesToTheNamespaceThatTheQueryNamesFirst) {
   auto elsewhere = job(1);
   elsewhere["Namespace"] = "other";
