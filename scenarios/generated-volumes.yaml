@@ -2,7 +2,7 @@
 name: generated-volumes
 about: >
   Claims are taken and released during updates, drains, preemptions and node failures. They must stay within their access
-  modes, none may be left behind, and a group must return to its sticky volume.
+  modes, none may be left behind, and an instance must return to its sticky volume.
 include: parts/generated.yaml
 workload: {jobs: 2..3, steps: 16..26, pause: 1s..12s, drivers: [exec, exec], with: [csi, sticky_volumes]}
 nemeses:

@@ -52,7 +52,7 @@ interface Diff {
   Objects: Diff[] | null; TaskGroups?: Diff[] | null; Tasks?: Diff[] | null;
 }
 interface Metric {
-  NodesEvaluated: number; CoalescedFailures: number;
+  NodesEvaluated: number; CoalescedFailures: number; VolumeWaits?: string[];
   ConstraintFiltered: Dict<number> | null; DimensionExhausted: Dict<number> | null;
 }
 interface Plan {

@@ -23,6 +23,16 @@ void warn_of_update(const model::TaskGroup& group, Errors& out) {
                     group.update->max_parallel, count));
 }
 
+void warn_of_sticky_canaries(const model::TaskGroup& group, Errors& out) {
+  if (!group.update || group.update->canary == 0) return;
+  for (const auto& [name, volume] : group.volumes)
+    if (volume.sticky && !volume.read_only && volume.access_mode == "single-node-single-writer")
+      out.push_back(
+          fmt::format("Group \"{}\" has canaries, but its sticky volume \"{}\" allows only one writer. A canary cannot "
+                      "start while the allocation that it replaces runs. Set canary = 0 to update this group.",
+                      group.name, name));
+}
+
 void warn_of_count(const model::Job& job, const model::TaskGroup& group, Errors& out) {
   if (std::string warning = count_warning(job, group); !warning.empty()) out.push_back(std::move(warning));
 }
@@ -106,6 +116,7 @@ void warn_of_promotion(const model::Job& job, Errors& out) {
 void warnings(const model::Job& job, Errors& out) {
   for (const model::TaskGroup& group : job.task_groups) {
     warn_of_update(group, out);
+    if (job.type == "service") warn_of_sticky_canaries(group, out);
     warn_of_count(job, group, out);
     warn_of_deprecated(group, out);
     warn_of_driver(group, out);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -226,9 +227,14 @@ class HandOver {
     for (const auto& [name, request] : group->volumes) {
       const auto volume = running_.host_volume_on(alloc.node_id, request.source);
       if (request.type != "host" || !request.sticky || volume == nullptr) continue;
-      add(state::HostVolumeClaimRecord{std::make_shared<const model::HostVolumeClaim>(
-          model::HostVolumeClaim{rng_.uuid(), alloc.namespace_, alloc.job_id, alloc.task_group, alloc.id, volume->id,
-                                 request.source, alloc.create_index, alloc.create_index})});
+      model::HostVolumeClaim claim{rng_.uuid(), alloc.namespace_, alloc.job_id,       alloc.task_group,  alloc.id,
+                                   volume->id,  request.source,   alloc.create_index, alloc.create_index};
+      // Nomad may have placed a canary on another volume than the one with its instance's data.
+      const bool is_canary = alloc.deployment_status && alloc.deployment_status->canary;
+      if (!job->type.starts_with("sys") && !is_canary && (!alloc.server_terminal() || alloc.client_terminal()))
+        claim.alloc_name = alloc.name;
+      if (claim_keys_.insert(state::HostVolumeClaims::key(claim)).second)
+        add(state::HostVolumeClaimRecord{std::make_shared<const model::HostVolumeClaim>(std::move(claim))});
     }
   }
 
@@ -296,6 +302,7 @@ class HandOver {
   Rng rng_;
   state::Restore restore_;
   std::map<std::string, Job> jobs_;  // by job key
+  std::set<std::string> claim_keys_;
   HandedOver out_;
 };
 

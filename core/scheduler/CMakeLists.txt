@@ -6,10 +6,12 @@ target_sources(core_scheduler
     batch_work.cpp canaries.cpp claims.cpp follow_ups.cpp instances.cpp progress.cpp repair.cpp repair_versions.cpp update_rule.cpp updates.cpp
     pacing.cpp
     spread.cpp system.cpp system_survey.cpp version.cpp volumes.cpp
+    disruption.cpp scale_in.cpp sticky_volumes.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     applier.hpp attempt.hpp capacity.hpp cluster.hpp constraint.hpp disconnect.hpp distinct.hpp exclusions.hpp feasibility.hpp holdings.hpp
     job_diff.hpp pass.hpp preemption.hpp property_use.hpp reconcile.hpp reschedule.hpp rollout.hpp scheduler.hpp selector.hpp spread.hpp
     batch_work.hpp canaries.hpp claims.hpp follow_ups.hpp instances.hpp progress.hpp repair.hpp repair_versions.hpp update_rule.hpp updates.hpp
     pacing.hpp
-    late_update.hpp node_view.hpp system_survey.hpp version.hpp volumes.hpp)
+    late_update.hpp node_view.hpp system_survey.hpp version.hpp volumes.hpp
+    disruption.hpp scale_in.hpp sticky_volumes.hpp)
 target_link_libraries(core_scheduler PUBLIC core_state PRIVATE PkgConfig::re2 fmt::fmt)

@@ -14,6 +14,7 @@ namespace {
 /// One node's part of a plan.
 struct Part {
   const model::Job* job = nullptr;  // of the placements that name none
+  std::uint64_t snapshot_index = 0;
   std::vector<const model::AllocStop*> stops;
   std::vector<const model::Allocation*> placements;
 };
@@ -48,6 +49,7 @@ std::string check_volumes(const state::State& state, const model::Node& node, co
       if (offered != node.host_volumes.end() && offered->second.id.empty()) continue;
       const auto volume = state.host_volume_on(node.id, name);
       if (volume == nullptr || volume->state != model::HostVolumeState::ready) return "host volume is not ready";
+      if (request->sticky && volume->create_index > part.snapshot_index) return "sticky host volume was replaced";
     }
     // A plan also lists failed allocations, to give them a follow-up evaluation.
     for (const model::Allocation* other : proposed)
@@ -131,7 +133,10 @@ model::PlanResult evaluate_plan(const state::State& state, const model::Plan& pl
   std::map<std::string_view, Part> parts;
   for (const model::AllocStop& stop : plan.stops) parts[stop.node_id].stops.push_back(&stop);
   for (const model::Allocation& placement : plan.placements) parts[placement.node_id].placements.push_back(&placement);
-  for (auto& [node_id, part] : parts) part.job = plan.job.get();
+  for (auto& [node_id, part] : parts) {
+    part.job = plan.job.get();
+    part.snapshot_index = plan.snapshot_index;
+  }
 
   model::PlanResult result;
   std::set<std::string_view> refused;

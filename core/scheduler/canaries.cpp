@@ -44,7 +44,9 @@ std::uint64_t Canaries::keep_up(std::int32_t desired, const Instances& instances
   };
   for (const std::int32_t index : vacated_) place(index);
   if (rollout_.is_paused()) return unchanged;
-  for (const std::int32_t index : outdated) place(index);
+  // The canary for an instance above the count takes a free index instead.
+  for (const std::int32_t index : outdated)
+    if (index < group_.count.value_or(1)) place(index);
   for (std::int32_t index = 0; std::ssize(used) < desired; ++index)
     if (!instances.holders().contains(index)) place(index);
   return unchanged;

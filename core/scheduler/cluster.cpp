@@ -52,7 +52,7 @@ Cluster::Use Cluster::use_of(const model::Node& node, const model::Job& job) {
 }
 
 Live Cluster::add_live(const model::Allocation& alloc) {
-  Live live{find(alloc.node_id), nullptr, alloc.task_group};
+  Live live{find(alloc.node_id), nullptr, alloc.task_group, stopped_while_leaving_.contains(alloc.id)};
   if (live.slot != no_slot) {
     live.node = slots_[live.slot].node;
     ++slots_[live.slot].job_allocs;
@@ -68,8 +68,18 @@ std::optional<Live> Cluster::forget_live(const model::Allocation& alloc) {
   if (at == live_.end()) return std::nullopt;
   const Live live = at->second;
   if (live.slot != no_slot) --slots_[live.slot].job_allocs;
+  if (live.is_leaving) stopped_while_leaving_.insert(alloc.id);
   live_.erase(at);
   return live;
+}
+
+std::optional<Live> Cluster::mark_leaving(const model::Allocation& alloc) {
+  const auto at = live_.find(alloc.id);
+  if (at == live_.end() || at->second.is_leaving) return std::nullopt;
+  const Live before = at->second;
+  at->second.is_leaving = true;
+  if (before.slot != no_slot) ++slots_[before.slot].generation;
+  return before;
 }
 
 SlotIndex Cluster::find(std::string_view node_id) const {

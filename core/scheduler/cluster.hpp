@@ -43,6 +43,7 @@ struct Live {
   SlotIndex slot = no_slot;  // no_slot: on a node that the job may not use (now)
   const model::Node* node = nullptr;
   std::string_view group;
+  bool is_leaving = false;  // it will be replaced, so scores ignore it
 };
 
 class Cluster {
@@ -80,6 +81,8 @@ class Cluster {
   void evict(const model::Allocation& alloc);
   void spare(const model::Allocation& alloc);
   bool is_stopped(const model::Allocation& alloc) const { return stopped_.contains(alloc.id); }
+  /// Sets `is_leaving` on a live allocation of the snapshot. Returns it as it was, or nullopt if nothing changed.
+  std::optional<Live> mark_leaving(const model::Allocation& alloc);
   /// The plan places an allocation. `group` must outlive this.
   void place(SlotIndex index, std::string_view alloc_id, std::string_view group,
              const model::AllocatedResources& resources);
@@ -120,6 +123,7 @@ class Cluster {
   std::int32_t nodes_in_pool_ = 0;
   std::map<std::string, Live, std::less<>> live_;
   std::set<std::string, std::less<>> stopped_;
+  std::set<std::string> stopped_while_leaving_;
   std::map<std::string_view, std::string_view> stopping_by_name_;  // to IDs
   std::map<SlotIndex, std::vector<model::AllocatedResources>> placed_;
   std::map<SlotIndex, Holdings> holdings_;

@@ -9,6 +9,9 @@
 namespace core::scheduler {
 namespace {
 
+constexpr std::size_t max_volume_waits = 10;  // listed for each group
+constexpr int max_failed_walks = 16;          // for each group whose instances need different volumes
+
 /// The nodes where the allocation that is replaced, or one before it, has failed.
 std::vector<SlotIndex> failed_on(const Cluster& cluster, const Missing& missing) {
   std::vector<SlotIndex> slots;
@@ -25,8 +28,7 @@ std::vector<SlotIndex> failed_on(const Cluster& cluster, const Missing& missing)
 
 /// A disk that is sticky, or would have to be copied, is where its last allocation was.
 SlotIndex disk_slot(const Cluster& cluster, const Missing& missing) {
-  const auto& disk = missing.group->ephemeral_disk;
-  if (missing.previous == nullptr || !disk || !(disk->sticky || disk->migrate)) return no_slot;
+  if (missing.previous == nullptr || !has_sticky_disk(*missing.group)) return no_slot;
   return cluster.find(missing.previous->node_id);
 }
 
@@ -36,28 +38,75 @@ class Placer {
   explicit Placer(Pass& pass) : pass_(pass) {}
 
   void place(const Missing& missing) {
+    pass_.cluster().look_for_volumes(*missing.group, missing.name);
     // One failure tells of all: the rest would walk every node to the same end.
-    if (const auto failed = has_candidates_.find(missing.group->name); failed != has_candidates_.end()) {
+    const auto failed = has_candidates_.find(missing.group->name);
+    if (failed != has_candidates_.end() && sticky().home().empty()) {
       pass_.fail(*missing.group);
       return leave_previous(missing, failed->second);
     }
     const bool stops_previous = !missing.stop_previous.empty();
     if (stops_previous) pass_.stop({missing.previous, missing.stop_previous, missing.stop_status});
-    const std::vector<SlotIndex> penalised = failed_on(pass_.cluster(), missing);
-    const SlotIndex preferred = disk_slot(pass_.cluster(), missing);
-    Selector& selector = pass_.selector();
-    pass_.cluster().look_for_volumes(*missing.group, missing.name);
-    if (const auto choice = selector.select(*missing.group, {.penalised = penalised, .preferred = preferred}))
-      return pass_.place(*choice, missing);
-    const model::AllocMetric why = selector.metrics();
-    if (pass_.place_on_full_node(selector, missing)) return;
-    pass_.fail(*missing.group, why);
-    has_candidates_.emplace(missing.group->name, why.nodes_exhausted > 0);
+    const auto why = sticky().is_bound() ? place_at_home(missing) : place_anywhere(missing);
+    if (!why) return;
+    fail(*missing.group, *why);
     if (stops_previous) pass_.unstop(*missing.previous);
-    leave_previous(missing, why.nodes_exhausted > 0);
+    leave_previous(missing, why->nodes_exhausted > 0);
   }
 
  private:
+  /// Why an allocation was not placed, or nullopt if it was.
+  using Failure = std::optional<model::AllocMetric>;
+
+  StickyVolumes& sticky() { return pass_.cluster().volumes().sticky(); }
+
+  Failure place_anywhere(const Missing& missing) {
+    const std::vector<SlotIndex> penalised = failed_on(pass_.cluster(), missing);
+    const std::string_view home = sticky().home();
+    const Selector::Wishes wishes{penalised,
+                                  home.empty() ? disk_slot(pass_.cluster(), missing) : pass_.cluster().find(home)};
+    Selector& selector = pass_.selector();
+    sticky().avoid_abandoned_data(true);
+    auto choice = selector.select(*missing.group, wishes);
+    sticky().avoid_abandoned_data(false);
+    if (!choice && sticky().has_abandoned_data()) choice = selector.select(*missing.group, wishes);
+    return place_or_preempt(choice, missing, no_slot);
+  }
+
+  /// Only the node with the claimed volume can run it. The group's first failure still accounts for every node.
+  Failure place_at_home(const Missing& missing) {
+    const SlotIndex home = pass_.cluster().find(sticky().home());
+    Selector& selector = pass_.selector();
+    std::optional<Choice> choice;
+    if (!pass_.has_failed(*missing.group))
+      choice = selector.select(*missing.group, {.penalised = {}, .preferred = home});
+    else if (home != no_slot)
+      choice = selector.select_on(*missing.group, home);
+    else
+      return model::AllocMetric{};
+    return place_or_preempt(choice, missing, home);
+  }
+
+  Failure place_or_preempt(const std::optional<Choice>& choice, const Missing& missing, SlotIndex only) {
+    if (choice) {
+      pass_.place(*choice, missing);
+      return std::nullopt;
+    }
+    Failure why = pass_.selector().metrics();
+    if (pass_.place_on_full_node(pass_.selector(), missing, only)) why.reset();
+    return why;
+  }
+
+  void fail(const model::TaskGroup& group, const model::AllocMetric& why) {
+    pass_.fail(group, why);
+    std::vector<std::string>& waits = pass_.out().eval.failed_tg_allocs.at(group.name).volume_waits;
+    for (std::string& wait : sticky().waits())
+      if (waits.size() < max_volume_waits) waits.push_back(std::move(wait));
+    // An instance that lacks its own volume says nothing about the others.
+    if (sticky().is_bound() || (has_per_alloc_volumes(group) && ++failed_walks_[group.name] < max_failed_walks)) return;
+    has_candidates_.emplace(group.name, why.nodes_exhausted > 0);
+  }
+
   /// It goes on until something takes its place, unless it is to leave a drained node and no other could ever run it.
   void leave_previous(const Missing& missing, bool has_candidates) {
     const bool migrates = missing.stop_previous == being_migrated;
@@ -69,6 +118,7 @@ class Placer {
   Pass& pass_;
   /// By group that found no node: whether some node could run it if it had room.
   std::map<std::string_view, bool> has_candidates_;
+  std::map<std::string_view, int> failed_walks_;  // by group
 };
 
 // Each version has its own datacenters and constraints, and may fit where another does not.
@@ -109,6 +159,8 @@ void plan_generic(Pass& pass, const state::State& snapshot, const model::Evaluat
     if (pass.cluster().find(in_place.alloc->node_id) != no_slot) pass.selector().stop(*in_place.alloc);
     pass.keep(in_place);
   }
+  if (!wanted.destructive.empty() || !wanted.missing.empty())
+    for (const model::Allocation* alloc : wanted.leaving) pass.selector().mark_leaving(*alloc);
   Placer placer(pass);
   // Updates first: what they replace makes room.
   for (const Missing& missing : wanted.destructive) placer.place(missing);

@@ -68,13 +68,42 @@ void Instances::add_loser(const Claim& loser) {
 }
 
 void Instances::limit_to(std::int32_t count) {
-  const auto drop = [&](const Claim& claim) {
-    if (claim.index >= 0 && claim.index < count) return false;
-    surplus_.push_back({claim, not_needed});
+  std::set<std::int32_t> outside;
+  for (const auto& [index, holder] : holders_)
+    if (index < 0 || index >= count) outside.insert(index);
+  drop(outside);
+}
+
+void Instances::drop(const std::set<std::int32_t>& indexes) {
+  for (const std::int32_t index : indexes) {
+    surplus_.push_back({holders_.at(index), not_needed, Surplus::Was::holder});
+    holders_.erase(index);
+  }
+  std::erase_if(standbys_, [&](const Claim& claim) {
+    if (!indexes.contains(claim.index)) return false;
+    surplus_.push_back({claim, not_needed, Surplus::Was::standby});
     return true;
-  };
-  std::erase_if(holders_, [&](const auto& entry) { return drop(entry.second); });
-  std::erase_if(standbys_, drop);
+  });
+}
+
+std::map<std::int32_t, Claim> Instances::take_back_dropped() {
+  std::map<std::int32_t, Claim> dropped;
+  std::erase_if(surplus_, [&](const Surplus& one) {
+    if (one.was == Surplus::Was::duplicate || one.claim.index < 0) return false;
+    if (one.was == Surplus::Was::holder)
+      dropped.emplace(one.claim.index, one.claim);
+    else
+      standbys_.push_back(one.claim);
+    return true;
+  });
+  return dropped;
+}
+
+std::vector<std::int32_t> Instances::empty_indexes(std::int32_t count) const {
+  std::vector<std::int32_t> out;
+  for (std::int32_t index = 0; std::ssize(holders_) + std::ssize(out) < count; ++index)
+    if (!holders_.contains(index)) out.push_back(index);
+  return out;
 }
 
 // Whether a surplus allocation may take over another instance. It must be running, and must not have been superseded by
@@ -95,8 +124,8 @@ void Instances::fill_from_surplus(std::int32_t count, const model::Job& job, con
     return true;
   });
   auto next = spares.begin();
-  for (std::int32_t index = 0; index < count && next != spares.end(); ++index)
-    if (holders_.try_emplace(index, next->claim).second) ++next;
+  for (const std::int32_t index : empty_indexes(count))
+    if (next != spares.end()) holders_.emplace(index, (next++)->claim);
   for (auto& [index, holder] : holders_) {
     // An allocation of the current version is not updated, so it would keep the wrong name.
     if (next == spares.end() || !is_older(*next->claim.alloc, job)) break;

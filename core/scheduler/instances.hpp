@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -18,6 +19,8 @@ class Instances {
   struct Surplus {
     Claim claim;
     std::string_view why;  // the `desired_description` to set when the allocation is stopped
+    enum class Was { duplicate, holder, standby };
+    Was was = Was::duplicate;  // its role before the count was applied
   };
 
   /// Assigns each index to its best claim.
@@ -25,9 +28,13 @@ class Instances {
 
   /// Marks claims with an index outside 0..count-1 as surplus.
   void limit_to(std::int32_t count);
-  /// Assigns running surplus allocations to empty or failed instances, even though their indexes differ, so that
-  /// scaling down does not stop working allocations and keep broken ones. The next update corrects the names of the
-  /// reassigned allocations.
+  /// Marks the claims with these indexes as surplus.
+  void drop(const std::set<std::int32_t>& indexes);
+  /// Takes back what limit_to() and drop() marked. Returns the former holders by index; they do not rejoin holders().
+  std::map<std::int32_t, Claim> take_back_dropped();
+  /// Returns the lowest indexes without a holder, as many as are missing for `count`.
+  std::vector<std::int32_t> empty_indexes(std::int32_t count) const;
+  /// Assigns running allocations with duplicate names to empty or failed instances. The next update corrects the names.
   void fill_from_surplus(std::int32_t count, const model::Job& job, const Rollout& rollout);
 
   /// The holders, keyed by instance index.

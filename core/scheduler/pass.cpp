@@ -4,7 +4,6 @@
 
 #include "core/base/check.hpp"
 #include "core/describe/text.hpp"
-#include "core/scheduler/preemption.hpp"
 #include "core/scheduler/reschedule.hpp"
 
 namespace core::scheduler {
@@ -15,6 +14,10 @@ bool preempts(const model::PreemptionConfig& config, std::string_view job_type) 
   if (job_type == "sysbatch") return config.sysbatch_scheduler_enabled;
   if (job_type == "batch") return config.batch_scheduler_enabled;
   return config.service_scheduler_enabled;
+}
+
+bool has_run_a_task(const model::Allocation& alloc) {
+  return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });
 }
 
 }  // namespace
@@ -128,13 +131,37 @@ void Pass::place(Selector& selector, const Choice& choice, const Missing& missin
     // One that was preempted or stopped earlier may still run, and this one must wait for it all the same.
     alloc.previous_allocation = cluster_->stopping_named(alloc.name);
   }
+  alloc.data_warnings = data_warnings(alloc, node, missing);
   selector.place(choice, alloc.id, *missing.group);
   cluster_->volumes().place(alloc.node_id, *missing.group, alloc.name);
 }
 
+std::vector<std::string> Pass::data_warnings(const model::Allocation& alloc, const model::Node& node,
+                                             const Missing& missing) {
+  std::vector<std::string> out = cluster_->volumes().sticky().warnings(node, missing.previous);
+  // The warnings of an allocation that never started apply to its replacement.
+  if (out.empty() && missing.previous != nullptr && !has_run_a_task(*missing.previous))
+    return missing.previous->data_warnings;
+  // With a previous allocation, only the client knows whether the disk is inherited.
+  if (!has_sticky_disk(*missing.group) || !alloc.previous_allocation.empty() || job_.type != "service") return out;
+  if (!started_names_) {
+    started_names_.emplace();
+    snapshot_.allocs_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Allocation>& other) {
+      if (has_run_a_task(*other)) started_names_->insert(other->name);
+      return true;
+    });
+  }
+  if (started_names_->contains(alloc.name))
+    out.emplace_back(
+        missing.canary
+            ? "Sticky ephemeral disk starts empty: a canary does not inherit data"
+            : "Sticky ephemeral disk starts empty: the instance's last allocation ended without a replacement");
+  return out;
+}
+
 bool Pass::place_on_full_node(Selector& selector, const Missing& missing, SlotIndex only) {
   if (!preempts_) return false;
-  Preemption preemption(snapshot_, *cluster_, job_);
+  Preemption& preemption = preemption_ ? *preemption_ : preemption_.emplace(snapshot_, *cluster_, job_);
   SlotIndex slot = only;
   Preemption::Victims victims;
   if (only != no_slot) {

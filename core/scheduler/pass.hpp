@@ -3,9 +3,13 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "core/scheduler/cluster.hpp"
+#include "core/scheduler/preemption.hpp"
 #include "core/scheduler/reconcile.hpp"
 #include "core/scheduler/scheduler.hpp"
 #include "core/scheduler/selector.hpp"
@@ -52,6 +56,8 @@ class Pass {
  private:
   /// Of the deployment that goes on, if it has the group; otherwise empty.
   std::string deployment_id_of(const model::TaskGroup& group) const;
+  std::vector<std::string> data_warnings(const model::Allocation& alloc, const model::Node& node,
+                                         const Missing& missing);
 
   const state::State& snapshot_;
   const NodeView& nodes_;
@@ -68,6 +74,8 @@ class Pass {
   bool switched_ = false;  // to an older version
   state::Ref<model::Deployment> deployment_;
   Scheduled out_;
+  std::optional<Preemption> preemption_;                     // made when first needed, like the next
+  std::optional<std::set<std::string_view>> started_names_;  // of the job's allocations that have run a task
 };
 
 /// An empty result for the evaluation, complete.

@@ -43,36 +43,58 @@ Preemption::Victims Preemption::candidates(const model::TaskGroup& group, SlotIn
   return out;
 }
 
+// Among the candidates of the lowest priority, returns the first one whose eviction does the least harm.
+Preemption::Victims::iterator Preemption::least_harmful(Victims& sorted) {
+  auto best = sorted.begin();
+  Harm least = disruption_.harm_of(**best);
+  for (auto one = best + 1; one != sorted.end() && priority_of(**one) == priority_of(**best); ++one) {
+    const Harm harm = disruption_.harm_of(**one);
+    if (harm >= least) continue;
+    least = harm;
+    best = one;
+  }
+  return best;
+}
+
+void Preemption::set_evicted(const model::Allocation& alloc, bool is_evicted) {
+  if (is_evicted)
+    cluster_->evict(alloc);
+  else
+    cluster_->spare(alloc);
+  disruption_.count(alloc, is_evicted ? 1 : -1);
+}
+
 void Preemption::give_back(const Victims& victims) {
-  for (const auto& alloc : victims) cluster_->spare(*alloc);
+  for (const auto& alloc : victims) set_evicted(*alloc, false);
 }
 
 void Preemption::evict(const Victims& victims) {
-  for (const auto& alloc : victims) cluster_->evict(*alloc);
+  for (const auto& alloc : victims) set_evicted(*alloc, true);
 }
 
 std::optional<Preemption::Victims> Preemption::evict_until_it_fits(Selector& selector, const model::TaskGroup& group,
                                                                    SlotIndex slot) {
+  Victims left = candidates(group, slot);
+  // Most nodes of a full cluster cannot help. Find that out before comparing victims.
+  for (const auto& alloc : left) cluster_->evict(*alloc);
+  const bool can_fit = !left.empty() && selector.select_on(group, slot).has_value();
+  for (const auto& alloc : left) cluster_->spare(*alloc);
+  if (!can_fit) return std::nullopt;
   Victims chosen;
-  bool fits = false;
-  for (const auto& alloc : candidates(group, slot)) {
-    cluster_->evict(*alloc);
-    chosen.push_back(alloc);
-    fits = selector.select_on(group, slot).has_value();
-    if (fits) break;
-  }
-  if (!fits) {
-    give_back(chosen);
-    return std::nullopt;
+  for (bool fits = false; !fits; fits = left.empty() || selector.select_on(group, slot).has_value()) {
+    const auto next = least_harmful(left);
+    set_evicted(**next, true);
+    chosen.push_back(*next);
+    left.erase(next);
   }
   // A later victim may free enough on its own. Drop unneeded victims, highest priority first.
   for (std::size_t i = chosen.size(); i-- > 0;) {
     const auto alloc = chosen[i];
-    cluster_->spare(*alloc);
+    set_evicted(*alloc, false);
     if (selector.select_on(group, slot))
       chosen.erase(chosen.begin() + static_cast<std::ptrdiff_t>(i));
     else
-      cluster_->evict(*alloc);
+      set_evicted(*alloc, true);
   }
   return chosen;
 }
@@ -90,8 +112,12 @@ std::optional<Preemption::Room> Preemption::find_room(Selector& selector, const 
   give_back(stopping);
   if (!victims) return std::nullopt;
   const bool is_free_now = stopping.empty() || selector.select_on(group, slot).has_value();
-  give_back(*victims);
-  return Room{std::move(*victims), is_free_now};
+  Harm harm;
+  for (const auto& alloc : *victims) {
+    set_evicted(*alloc, false);
+    harm += disruption_.harm_of(*alloc);
+  }
+  return Room{std::move(*victims), is_free_now, harm};
 }
 
 std::optional<Preemption::Victims> Preemption::make_room(Selector& selector, const model::TaskGroup& group,
@@ -108,7 +134,7 @@ std::optional<std::pair<SlotIndex, Preemption::Victims>> Preemption::make_room_a
   const auto harm = [](const Room& room) {
     std::int32_t highest = 0;
     for (const auto& alloc : room.victims) highest = std::max(highest, priority_of(*alloc));
-    return std::tuple(highest, room.victims.size(), !room.is_free_now);
+    return std::tuple(highest, room.harm, room.victims.size(), !room.is_free_now);
   };
   std::size_t tried = 0;
   for (SlotIndex slot = 0; slot < cluster_->size() && tried < max_nodes; ++slot) {

@@ -7,6 +7,7 @@
 #include "core/scheduler/canaries.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/repair_versions.hpp"
+#include "core/scheduler/scale_in.hpp"
 #include "core/scheduler/update_rule.hpp"
 #include "core/scheduler/updates.hpp"
 
@@ -73,17 +74,21 @@ class GroupPass {
         canaries_(snapshot, group, rollout, repair_) {}
 
   void run(const model::Evaluation& eval, UpdateRule& rule) {
-    const Instances instances = assign_instances(eval);
-    repair_.clear_away(instances);
+    Instances instances = assign_instances(eval);
     for (const Instances::Surplus& one : instances.surplus()) rule.discount(*one.claim.alloc);
     Updates updates(job_, group_, instances, rule);
     // Decided once, when the group joins a deployment, and before repair chooses a version.
     if (may_join() && !updates.outdated().empty()) part_.state.desired_canaries = group_.update->canary;
+    // A lower count is part of the new version, so it waits for the promotion too.
+    if (part_.canarying()) beyond_count_ = instances.take_back_dropped();
+    repair_.clear_away(instances);
     const std::int32_t put_off = repair(instances, updates);
     if (part_.canarying())
       out_.updates[group_.name].ignore +=
           canaries_.keep_up(part_.state.desired_canaries, instances, updates.outdated());
     updates.replace(rollout_, part_, repair_.starting(), out_);
+    renumber(instances);
+    note_leaving(instances, updates);
     report(updates, put_off);
   }
 
@@ -101,9 +106,12 @@ class GroupPass {
       (claim.standing == Standing::vacated ? vacated_ : claims).push_back(claim);
     }
     Instances instances(group_, claims);
-    instances.limit_to(count_);
-    // The index of a batch allocation says which share of the work it does.
-    if (job_.type != "batch") instances.fill_from_surplus(count_, job_, rollout_);
+    if (has_fixed_indexes(job_, group_)) {
+      instances.limit_to(count_);
+    } else {
+      instances.drop(indexes_to_drop(snapshot_, instances.holders(), count_));
+      instances.fill_from_surplus(count_, job_, rollout_);
+    }
     return instances;
   }
 
@@ -119,13 +127,81 @@ class GroupPass {
       else if (version != nullptr)
         ++put_off;
     }
-    for (std::int32_t index = 0; index < count_; ++index) {
-      if (instances.holders().contains(index)) continue;
+    empty_ = empty_indexes(instances);
+    for (const std::int32_t index : empty_) {
       const auto version = versions.of_empty(index);
       if (version) repair_.fill(index, *version, false);
       if (!version || *version != nullptr) ++put_off;
     }
+    for (const auto& [index, holder] : beyond_count_)
+      if (!repair_.mend(index, holder, versions.of_replacement(index, holder), false))
+        ++out_.updates[group_.name].ignore;
+    if (part_.canarying()) refill_beyond_count(instances);
     return put_off;
+  }
+
+  /// An instance above the count keeps its index while its allocation stops, so that the next one waits for it.
+  std::vector<std::int32_t> empty_indexes(const Instances& instances) const {
+    std::vector<std::int32_t> indexes = instances.empty_indexes(count_);
+    if (has_fixed_indexes(job_, group_)) return indexes;
+    auto last = indexes.rbegin();
+    for (const Claim& claim : vacated_) {
+      if (last == indexes.rend() || claim.index < count_ || claim.alloc->client_terminal() ||
+          is_older(*claim.alloc, job_))
+        continue;
+      if (!has_holder(instances, claim.index) && std::ranges::count(indexes, claim.index) == 0) *last++ = claim.index;
+    }
+    return indexes;
+  }
+
+  bool has_holder(const Instances& instances, std::int32_t index) const {
+    return instances.holders().contains(index) || beyond_count_.contains(index);
+  }
+
+  /// Until the promotion, the old version also gets back the instances above the new count that it has lost since.
+  void refill_beyond_count(const Instances& instances) {
+    for (const Claim& claim : vacated_) {
+      const Allocation& alloc = *claim.alloc;
+      if (alloc.job == nullptr || alloc.modify_index < job_.job_modify_index || has_holder(instances, claim.index))
+        continue;
+      const model::TaskGroup* const old = alloc.job->find_group(group_.name);
+      const auto total = std::ssize(instances.holders()) + std::ssize(beyond_count_) + std::ssize(empty_);
+      if (old == nullptr || total >= old->count.value_or(1) || std::ranges::count(empty_, claim.index) > 0) continue;
+      const auto has_its_version = [&](const auto& holder) {
+        const auto& version = holder.second.alloc->job;
+        return version != nullptr && version->job_modify_index == alloc.job->job_modify_index;
+      };
+      if (std::ranges::none_of(instances.holders(), has_its_version)) continue;
+      empty_.push_back(claim.index);
+      repair_.fill(claim.index, alloc.job, false);
+    }
+  }
+
+  /// An update that stops an allocation above the count anyway gives its replacement a free index below the count. A
+  /// sticky disk stays with its index.
+  void renumber(const Instances& instances) {
+    if (instances.holders().empty() || instances.holders().rbegin()->first < count_ || has_sticky_disk(group_)) return;
+    const std::set<std::int32_t> filled(empty_.begin(), empty_.end());
+    std::int32_t index = 0;
+    for (Missing& missing : out_.destructive) {
+      if (missing.group != &group_ || missing.stop_previous.empty() || missing.previous->index() < count_ ||
+          missing.name != missing.previous->name)
+        continue;
+      while (instances.holders().contains(index) || filled.contains(index)) ++index;
+      missing.name = model::alloc_name(job_.id, group_.name, index++);
+    }
+  }
+
+  void note_leaving(const Instances& instances, const Updates& updates) {
+    const auto is_outdated = [&](const Allocation& alloc) {
+      if (!is_older(alloc, job_) || rollout_.has_failed()) return false;
+      const auto holder = instances.holders().find(alloc.index());
+      return holder == instances.holders().end() || holder->second.alloc != &alloc ||
+             updates.outdated().contains(holder->first);
+    };
+    for (const Allocation* alloc : allocs_)
+      if (!alloc->terminal() && (alloc->desired_transition.migrate.value_or(false) || is_outdated(*alloc)))
+        out_.leaving.push_back(alloc);
   }
 
   /// Tells the deployment whether the group joins it, and whether something of it is still to be done.
@@ -156,6 +232,8 @@ class GroupPass {
   Repair repair_;
   Canaries canaries_;
   std::vector<Claim> vacated_;
+  std::map<std::int32_t, Claim> beyond_count_;  // holders that a lower count stops once the canaries are promoted
+  std::vector<std::int32_t> empty_;             // the indexes of the instances without a holder
 };
 
 }  // namespace

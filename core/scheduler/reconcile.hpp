@@ -1,7 +1,8 @@
 // What a service or batch job wants against what it has: which allocations stay, stop, change or are missing. No node
 // is chosen here.
 //
-// A group of count N has the instances 0 to N-1. Each group passes through these parts, in this order:
+// A group of count N has N instances: 0 to N-1, unless a lower count kept higher ones (scale_in.hpp). Each group passes
+// through these parts, in this order:
 //
 //   claims.hpp     what each allocation is now: running, lost, failed, done, ...
 //   canaries.hpp   takes the canaries that are not promoted; they come on top of the count
@@ -83,7 +84,8 @@ struct Reconciled {
   std::vector<const model::Allocation*> returned;        // that were away, and stay unless they are stopped
   std::map<std::string, model::DesiredUpdates> updates;  // by group
   Rollout::Result rollout;
-  bool is_held = false;  // some group's deployment is paused, has failed or awaits promotion
+  bool is_held = false;                             // some group's deployment is paused, has failed or awaits promotion
+  std::vector<const model::Allocation*> leaving{};  // live allocations that an update or a migration will replace
 };
 
 /// `job` is not stopped. The result points into `snapshot` and `job`. `deployments`: as Config says.

@@ -100,15 +100,20 @@ Selector::Group& Selector::group_of(const model::TaskGroup& group) {
   if (job_->type != "batch") made.limit = std::max(least_ranked, ceil_log2(cluster_->size()));
   if (!made.affinities.empty() || !made.spread.empty())
     made.limit = std::max(node_limit_, static_cast<std::size_t>(std::max(0, group.count.value_or(1))));
-  for (const auto& [id, live] : cluster_->live())
-    if (live.slot != no_slot && live.group == group.name) ++made.collisions[live.slot];
+  for (const auto& [id, live] : cluster_->live()) {
+    if (live.slot == no_slot || live.group != group.name) continue;
+    ++made.collisions[live.slot];
+    if (live.is_leaving) ++made.leaving[live.slot];
+  }
   return made;
 }
 
 void Selector::change(const Live& live, int by) {
   for (Group& group : groups_) {
-    if (live.slot != no_slot && live.group == group.group->name)
+    if (live.slot != no_slot && live.group == group.group->name) {
       group.collisions[live.slot] += static_cast<std::uint32_t>(by);
+      if (live.is_leaving) group.leaving[live.slot] += static_cast<std::uint32_t>(by);
+    }
     group.spread.change(live, by);
   }
   distinct_.change(live, by);
@@ -125,6 +130,14 @@ void Selector::stop(const model::Allocation& alloc) {
 
 void Selector::restore(const model::Allocation& alloc) {
   if (const auto back = cluster_->restore(alloc)) change(*back, 1);
+}
+
+void Selector::mark_leaving(const model::Allocation& alloc) {
+  auto live = cluster_->mark_leaving(alloc);
+  if (!live) return;
+  change(*live, -1);
+  live->is_leaving = true;
+  change(*live, 1);
 }
 
 void Selector::start(Group& group) {
@@ -262,7 +275,9 @@ void Selector::judge(Group& group, SlotIndex slot) {
   known.binpack = binpack(at, used);
   known.sum = known.binpack;
   known.scores = 1;
-  if (const std::uint32_t collisions = group.collisions[slot]; collisions > 0) {
+  std::uint32_t collisions = group.collisions[slot];
+  if (const auto leaving = group.leaving.find(slot); leaving != group.leaving.end()) collisions -= leaving->second;
+  if (collisions > 0) {
     known.anti_affinity = -static_cast<double>(collisions + 1) / std::max(1, group.group->count.value_or(1));
     known.sum += known.anti_affinity;
     ++known.scores;

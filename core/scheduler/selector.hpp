@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -50,6 +51,9 @@ class Selector {
   void place(const Choice& choice, std::string_view alloc_id, const model::TaskGroup& group);
   void stop(const model::Allocation& alloc);
   void restore(const model::Allocation& alloc);
+  /// Leaves an allocation that will be replaced out of the spread and anti-affinity scores. It keeps its resources, and
+  /// counts for distinct constraints, until it is stopped.
+  void mark_leaving(const model::Allocation& alloc);
 
   /// Can the node run the group at all, whatever is on it?
   bool feasible(const model::TaskGroup& group, SlotIndex slot) { return feasibility_.refuses(group, slot).empty(); }
@@ -87,6 +91,7 @@ class Selector {
     std::vector<double> affinity;            // by slot; NaN: not known yet
     std::vector<Known> known;                // by slot
     std::vector<Exclusions::Id> infeasible;  // by slot: why the node can never run the group; or none, or not_asked
+    std::map<SlotIndex, std::uint32_t> leaving{};  // the part of `collisions` that scores ignore
   };
   struct Ranked {
     SlotIndex slot = no_slot;

@@ -32,6 +32,8 @@ SpreadScorer::SpreadScorer(Cluster& cluster, const model::Job& job, const model:
   for (const auto* list : {&group.spreads, &job.spreads}) {
     for (const model::Spread& spread : *list) {
       Spread& made = spreads_.emplace_back(Spread{PropertyUse(cluster, spread.attribute, group.name)});
+      for (const auto& [id, live] : cluster.live())
+        if (live.is_leaving) made.use.change(live, -1);
       made.weight = weights == 0 ? 0 : static_cast<double>(spread.weight) / static_cast<double>(weights);
       made.even = spread.spread_target.empty();
       made.desired = desired_counts(spread, group.count.value_or(1));
@@ -40,6 +42,7 @@ SpreadScorer::SpreadScorer(Cluster& cluster, const model::Job& job, const model:
 }
 
 void SpreadScorer::change(const Live& live, int by) {
+  if (live.is_leaving) return;
   for (Spread& spread : spreads_) {
     spread.use.change(live, by);
     spread.stale = true;

@@ -25,26 +25,18 @@ bool is_in_reach(const model::CsiVolume& volume, const model::CsiNodeInfo& node)
 
 }  // namespace
 
-void VolumePlan::begin(const model::TaskGroup& group, std::string_view alloc_name, const Stopped& stopped) {
+void VolumePlan::begin(const model::TaskGroup& group, std::string_view alloc_name, const Stopped&) {
+  sticky_.begin(group, alloc_name);
   if (group.volumes.empty()) return;
-  wanted_ = {job_namespace_, group.name, model::volume_uses(group, alloc_name, "host"),
+  wanted_ = {job_namespace_, model::volume_uses(group, alloc_name, "host"),
              model::volume_uses(group, alloc_name, "csi")};
-  vacant_claims_.clear();
-  const std::string of_group =
-      state::pair_key(state::job_key(job_namespace_, job_id_), state::pair_key(group.name, ""));
-  snapshot_->rows<state::HostVolumeClaims>(of_group, [&](const auto& claim) {
-    const auto volume = snapshot_->row<state::HostVolumes>(state::pair_key(job_namespace_, claim->volume_id));
-    if (volume != nullptr &&
-        std::ranges::count(users_on(volume->node_id, stopped), wanted_.own_group, &User::own_group) == 0)
-      vacant_claims_[claim->volume_name].insert(volume->id);
-    return true;
-  });
 }
 
 void VolumePlan::place(const std::string& node_id, const model::TaskGroup& group, std::string_view alloc_name) {
   if (group.volumes.empty()) return;
-  placed_[node_id].push_back({job_namespace_, group.name, model::volume_uses(group, alloc_name, "host"),
-                              model::volume_uses(group, alloc_name, "csi")});
+  sticky_.place(node_id, group, alloc_name);
+  placed_[node_id].push_back(
+      {job_namespace_, model::volume_uses(group, alloc_name, "host"), model::volume_uses(group, alloc_name, "csi")});
 }
 
 // Other jobs' allocations count even if the plan would evict them, because volumes never cause preemption.
@@ -53,8 +45,7 @@ std::vector<VolumePlan::User> VolumePlan::users_on(const std::string& node_id, c
   if (const auto placed = placed_.find(node_id); placed != placed_.end()) out = placed->second;
   snapshot_->live_allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->terminal() || (is_own(*alloc) && stopped.contains(alloc->id))) return true;
-    out.push_back({alloc->namespace_, is_own(*alloc) ? std::string_view(alloc->task_group) : std::string_view(),
-                   model::volume_uses(*alloc, "host"), model::volume_uses(*alloc, "csi")});
+    out.push_back({alloc->namespace_, model::volume_uses(*alloc, "host"), model::volume_uses(*alloc, "csi")});
     return true;
   });
   return out;
@@ -85,8 +76,7 @@ bool VolumePlan::has_host_volume(const model::Node& node, const std::string& nam
   if (offered->second.id.empty()) return !request.sticky && (request.read_only || !offered->second.read_only);
   const auto volume = snapshot_->row<state::HostVolumes>(state::pair_key(job_namespace_, offered->second.id));
   if (volume == nullptr || volume->state != model::HostVolumeState::ready || !offers(*volume, request)) return false;
-  const auto vacant = vacant_claims_.find(name);
-  return !request.sticky || vacant == vacant_claims_.end() || vacant->second.contains(volume->id);
+  return sticky_.allows(*volume);
 }
 
 std::string VolumePlan::refuses_attachment(const model::Node& node, const model::CsiVolume& volume,

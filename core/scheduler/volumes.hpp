@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 #include "core/model/volume_use.hpp"
+#include "core/scheduler/sticky_volumes.hpp"
 #include "core/state/csi_plugins.hpp"
 
 namespace core::scheduler {
@@ -18,7 +19,7 @@ class VolumePlan {
   using Stopped = std::set<std::string, std::less<>>;  // IDs of the allocations that the plan stops
 
   VolumePlan(const state::State& snapshot, std::string_view namespace_, std::string_view job_id)
-      : snapshot_(&snapshot), job_namespace_(namespace_), job_id_(job_id) {}
+      : snapshot_(&snapshot), job_namespace_(namespace_), job_id_(job_id), sticky_(snapshot, namespace_, job_id) {}
 
   /// Selects the allocation for the following refuses() calls.
   void begin(const model::TaskGroup& group, std::string_view alloc_name, const Stopped& stopped);
@@ -28,12 +29,12 @@ class VolumePlan {
   void place(const std::string& node_id, const model::TaskGroup& group, std::string_view alloc_name);
   /// Whether the node runs the plugins for the group's CSI volumes. System jobs skip nodes that lack these plugins.
   bool has_plugins(const model::TaskGroup& group, const model::Node& node) const;
+  StickyVolumes& sticky() { return sticky_; }
 
  private:
   /// The volumes used by an existing or planned allocation on a node.
   struct User {
     std::string_view namespace_;
-    std::string_view own_group;  // empty if the allocation belongs to another job
     model::VolumeUses host;
     model::VolumeUses csi;
   };
@@ -50,8 +51,7 @@ class VolumePlan {
   std::string job_namespace_;
   std::string job_id_;
   User wanted_;
-  // The IDs of the sticky volumes that the group has claimed but none of its allocations uses, keyed by volume name.
-  std::map<std::string, std::set<std::string>> vacant_claims_;
+  StickyVolumes sticky_;
   std::map<std::string, std::vector<User>> placed_;                 // by node ID
   std::optional<std::map<std::string, state::CsiPlugin>> plugins_;  // read when first needed
 };

@@ -20,6 +20,7 @@ std::string placement_failure_text(const core::model::AllocMetric& metric) {
   if (metric.nodes_evaluated == 0) lines.emplace_back("No nodes were eligible for evaluation");
   for (const auto& [datacenter, nodes] : metric.nodes_available)
     if (nodes == 0) lines.push_back(fmt::format("No nodes are available in datacenter \"{}\"", datacenter));
+  lines.insert(lines.end(), metric.volume_waits.begin(), metric.volume_waits.end());
   for (const auto& [name, nodes] : metric.class_filtered)
     lines.push_back(fmt::format("Class \"{}\": {} nodes excluded by filter", name, nodes));
   for (const auto& [name, nodes] : metric.constraint_filtered)

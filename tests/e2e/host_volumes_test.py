@@ -153,8 +153,10 @@ class HostVolumesTest(volumes.TestCase):
         cluster.client_of(alloc).crash()
         self.state_is(agent, own, "unavailable")
         self.blocked(agent, "db", "missing compatible host volumes")
+        self.blocked(agent, "db", "waits for its sticky volume")
         self.ok(agent, "volume", "claim", "delete", "-y", claim["ID"][:8])
         self.written(Path(by_node.popitem()[1]["HostPath"]), "db")
+        self.assertIn("Data Warning", self.ok(agent, "alloc", "status", agent.running("db")[0]["ID"]))
         self.refused(agent, "without force=true", "volume", "delete", "-type", "host", own["ID"])
         self.ok(agent, "volume", "delete", "-type", "host", "-force", own["ID"])
 

@@ -54,6 +54,7 @@ export function placementFailures(failures) {
   return Object.entries(failures ?? {}).map(([group, metric]) => notice('warn',
     h('strong', `Group "${group}": ${counted(metric.CoalescedFailures + 1, 'allocation')} cannot be placed`),
     h('ul',
+      (metric.VolumeWaits ?? []).map((wait) => h('li', `${wait}.`)),
       metric.NodesEvaluated === 0 && h('li', 'No node is ready in the job\'s node pool and datacenters.'),
       Object.entries(metric.ConstraintFiltered ?? {}).map(([name, nodes]) =>
         h('li', `"${name}" excludes ${counted(nodes, 'node')}.`)),

@@ -32,6 +32,7 @@ std::string score_table(const Json& metrics) {
 std::string format_metrics(const Json& metrics, bool scores, std::string_view indent) {
   std::vector<std::string> out;
   const auto bullet = [&](std::string words) { out.push_back(fmt::format("{}* {}", indent, words)); };
+  for (const auto& wait : items(metrics, "VolumeWaits")) bullet(text(wait));
   if (number(metrics, "NodesEvaluated") == 0) bullet("No nodes were eligible for evaluation");
   for (const auto& [dc, available] : members(metrics, "NodesAvailable")) {
     if (number(*available) == 0) bullet(fmt::format("No nodes are available in datacenter {}", quoted(dc)));

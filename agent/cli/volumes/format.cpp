@@ -111,9 +111,12 @@ std::string format_external_volumes(const Json& volumes, const Style& style) {
 
 std::string format_claims(const Json& claims, const Style& style) {
   std::vector<Row> rows{{"ID", "Namespace", "Job ID", "Volume ID", "Volume Name"}};
-  for (const Json& one : items(claims))
+  if (style.verbose) rows[0].emplace_back("Instance");
+  for (const Json& one : items(claims)) {
     rows.push_back({style.id(text(one, "ID")), text(one, "Namespace"), text(one, "JobID"),
                     style.id(text(one, "VolumeID")), text(one, "VolumeName")});
+    if (style.verbose) rows.back().push_back(text(one, "AllocName"));
+  }
   return rows.size() == 1 ? "No task group host volume claims found" : format_table(rows);
 }
 

@@ -79,6 +79,22 @@ void AllocFolder::make(Turn& turn, const Predecessor& predecessor) {
   turn.out.emplace_back(std::move(effect));
   state_ = Making{{turn, facilities_.calls, "the host to create the directory of allocation " + placement_.alloc.id},
                   copies ? predecessor.id : ""};
+  warn_about_data(turn, predecessor);
+}
+
+void AllocFolder::warn_about_data(Turn& turn, const Predecessor& predecessor) {
+  std::vector<std::string> warnings = placement_.alloc.data_warnings;
+  if (is_inherited() && !predecessor.id.empty()) {
+    const std::string start = "Sticky ephemeral disk starts empty: the data of allocation " + predecessor.id;
+    if (predecessor.is_removed) warnings.push_back(start + " was garbage collected");
+    if (!predecessor.is_here && !placement_.group->ephemeral_disk->migrate)
+      warnings.push_back(start + " is not on this node");
+  }
+  for (const std::string& warning : warnings) {
+    turn.log(world::LogLevel::warn, "allocation does not start with its own data",
+             {{"alloc_id", placement_.alloc.id}, {"reason", warning}});
+    tasks_.note(turn, task_event::of_source("Data Warning", warning));
+  }
 }
 
 void AllocFolder::made(Turn& turn, const world::AllocDirMade& answer) {

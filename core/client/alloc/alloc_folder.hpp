@@ -21,8 +21,9 @@ namespace core::client {
 
 /// The previous allocation, whose data may be inherited.
 struct Predecessor {
-  std::string id;        // empty if there is no previous allocation
-  bool is_here = false;  // true if it is on this node
+  std::string id;           // empty if there is no previous allocation
+  bool is_here = false;     // true if it is on this node
+  bool is_removed = false;  // true if it is on this node, but its directory was garbage collected
 };
 
 class AllocFolder {
@@ -75,6 +76,7 @@ class AllocFolder {
   void restore(Turn& turn);
   void restored(Turn& turn, const world::AllocDirMade& answer);
   void migrate(Turn& turn, const std::string& from);
+  void warn_about_data(Turn& turn, const Predecessor& predecessor);
   void become_present(Turn& turn);
 
   const Facilities& facilities_;

@@ -211,7 +211,10 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
     if (share_a_core(alloc, other->alloc()) || std::ranges::count(alloc.preempted_allocations, id) != 0) return;
   }
   if (lacks_room(alloc)) return;
-  runner.release(turn, before.empty() ? Predecessor{} : Predecessor{before.back(), runners_.contains(before.back())});
+  if (before.empty()) return runner.release(turn, {});
+  const AllocRunner* const last = find(before.back());
+  runner.release(turn, {before.back(), last != nullptr,
+                        last != nullptr && last->folder().was_made() && !last->folder().is_present()});
 }
 
 void Allocations::wake(Turn& turn) {

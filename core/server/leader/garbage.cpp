@@ -8,6 +8,7 @@
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reschedule.hpp"
+#include "core/scheduler/sticky_volumes.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::server {
@@ -33,6 +34,7 @@ bool ends_by_itself(const model::Job& job) { return job.type == "batch" || job.t
 
 /// Whether a terminal allocation still affects scheduling, or its identities are still in use.
 bool is_needed(const state::State& state, const model::Allocation& alloc, const model::Job* job) {
+  if (scheduler::identifies_claim(state, alloc)) return true;
   if (job == nullptr || job->stop) return false;
   if (state::may_run_elsewhere(state, alloc)) return true;
   // The allocation is the only record that its work is done. Keep it until the job is collected or updated.

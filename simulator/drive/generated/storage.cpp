@@ -146,7 +146,7 @@ Drawn change_host_volume(Scene& scene) {
     return Step{"delete the host volume on " + node.name, Requests{{"DELETE", "/v1/volume/host/" + volume->id}}};
   Drawn step;
   scene.state.rows<core::state::HostVolumeClaims>("", [&](const auto& claim) {
-    if (claim->volume_id == volume->id && claim->job_id == scene.id)
+    if (!claim->released && claim->volume_id == volume->id && claim->job_id == scene.id)
       step = Step{fmt::format("delete the claim of {} on the host volume of {}", scene.id, node.name),
                   Requests{{"DELETE", "/v1/volumes/claim/" + claim->id}}};
     return !step;

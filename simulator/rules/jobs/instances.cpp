@@ -1,6 +1,7 @@
 // INSTANCES: a group of a service or batch job never has more live allocations than its count plus its canaries. It
 // eventually reaches its count, with a unique index for each allocation. Lost, disconnected and migrating allocations
 // are replaced regardless of any deployment. Batch work that was killed is run again, unless a drain ended it.
+// Until canaries are promoted, the count of the old version applies. An index above the count is only ever inherited.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -9,6 +10,7 @@
 
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -22,6 +24,8 @@ class Instances final : public Promise {
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr || is_per_node(*after->job)) continue;
       const model::Allocation& placed = *after;
+      if (!change.was_right([&](const State& state) { return may_have_its_index(state, placed); }))
+        return fmt::format("{} is placed with a new index above its group's count", title_of(placed));
       if (!judged.emplace(placed.task_group, is_canary(placed)).second) continue;
       if (!change.was_right([&](const State& state) { return is_within_count(change, state, placed); }))
         return fmt::format("{} is placed, and its group then has more live {}", title_of(placed),
@@ -40,10 +44,12 @@ class Instances final : public Promise {
         ++settled;
         if (!names.insert(alloc->name).second)
           debts.push_back(fmt::format("allocation name {} is used twice", alloc->name));
-        if (alloc->index() >= group.count() && has_version(*alloc, *group.job) && !past_.is_held(moment.state, group))
+        if (alloc->index() >= group.count() && has_fixed_indexes(*group.job, *group.spec) &&
+            has_version(*alloc, *group.job) && !past_.is_held(moment.state, group))
           debts.push_back(fmt::format("{} has an index that is too high for its group's count", title_of(*alloc)));
       }
-      if (settled > group.count()) debts.push_back(group.title() + " has more live allocations than its count");
+      if (settled > allowed_count(moment.state, group))
+        debts.push_back(group.title() + " has more live allocations than its count");
       if (settled >= group.count()) continue;
       owe_repairs(moment, group, debts);
       if (!past_.is_held(moment.state, group) && places_taken(moment, group) < group.count())
@@ -52,9 +58,24 @@ class Instances final : public Promise {
   }
 
  private:
+  static bool may_have_its_index(const State& state, const model::Allocation& placed) {
+    const model::TaskGroup* const spec = bare_group_in(state, placed).spec;
+    return is_canary(placed) || spec == nullptr || placed.index() < spec->count.value_or(1) ||
+           std::ranges::count(group_in(state, placed).allocs, placed.name, &model::Allocation::name) > 0;
+  }
+
+  std::int64_t allowed_count(const State& state, const Group& group) const {
+    std::int64_t count = group.count();
+    const auto deployment = past_.deployment_of(state, *group.job);
+    if (deployment == nullptr || !awaits_promotion(*deployment, group.spec->name)) return count;
+    for (const Alloc& alloc : group.allocs)
+      if (!alloc->server_terminal()) count = std::max<std::int64_t>(count, spec_of(*alloc).count.value_or(1));
+    return count;
+  }
+
   // Returns whether the group stays within its count, or its canary count if `placed` is a canary. It counts the live
   // allocations in `state`, plus those that the change places, minus those that the change stops.
-  static bool is_within_count(const Change& change, const State& state, const model::Allocation& placed) {
+  bool is_within_count(const Change& change, const State& state, const model::Allocation& placed) const {
     const Group group = group_in(state, placed);
     if (group.spec == nullptr) return false;
     const auto counts = [&](const model::Allocation& alloc) {
@@ -75,7 +96,9 @@ class Instances final : public Promise {
     // After a promotion, the part of a plan that stops surplus allocations may be rejected. So if the state changed
     // during planning, accept a plan that only replaces live allocations.
     if (!adds && !change.is_undisturbed_since(change.oldest_index)) return true;
-    return live <= (!is_canary(placed) ? group.count() : group.spec->update ? group.spec->update->canary : 0);
+    return live <= (!is_canary(placed)   ? std::max(allowed_count(state, group), allowed_count(change.after, group))
+                    : group.spec->update ? group.spec->update->canary
+                                         : 0);
   }
 
   // Whether `replace = false` or `stop_on_client_after` prevents replacing this allocation on an unresponsive node.

@@ -55,7 +55,14 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("CORES", make_cores, "A task with `cores` runs only on those cores."),
     job_rule("CLAIMS", make_csi_claims,
              "CSI volumes are used only where their plugin is, within their access mode, and are released afterwards."),
-    job_rule("STICKY", make_sticky_volumes, "A group returns to its sticky host volume."),
+    job_rule(
+        "STICKY", make_sticky_volumes,
+        "An instance returns to its sticky host volume, and never gets an empty one or another's without a warning."),
+    job_rule("SCALEIN", make_scale_in,
+             "A lower count stops instances that do not serve first, and none before the canaries are promoted."),
+    job_rule("VICTIMS", make_victims,
+             "Preemption spares a service that cannot lose an allocation if another victim would do."),
+    job_rule("NEWNODE", make_new_nodes, "System jobs are scheduled on a new node before other jobs."),
     job_rule("REGION", make_regions, "A job is stored and placed only in its own region."),
 };
 

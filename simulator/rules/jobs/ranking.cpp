@@ -8,6 +8,7 @@
 
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -95,7 +96,8 @@ class Ranking final : public Promise {
     if (alloc.previous_allocation.empty() && has_penalty)
       return fmt::format("but {} has a reschedule penalty although nothing failed there", node.name);
     const model::TaskGroup& group = spec_of(alloc);
-    const bool is_sticky = group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate);
+    const bool is_sticky = has_sticky_volume(group) ||
+                           (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate));
     const bool is_rescheduled = alloc.reschedule_tracker && !alloc.reschedule_tracker->events.empty() &&
                                 alloc.reschedule_tracker->events.back().prev_alloc_id == alloc.previous_allocation;
     if (has_penalty || is_sticky || !is_rescheduled || previous == nullptr) return std::nullopt;

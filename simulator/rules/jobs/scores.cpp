@@ -1,6 +1,7 @@
 // SCORES: a placement compares as many nodes as the manual specifies, and their bin packing, anti-affinity and
 // spread scores are correct. An allocation with a sticky disk stays on its node if it fits. Only plans without
-// concurrent changes are checked, because only their input state is known exactly.
+// concurrent changes are checked, because only their input state is known exactly. The anti-affinity and spread
+// scores of the current version ignore the allocations that an update or a migration will replace.
 #include <algorithm>
 #include <bit>
 #include <cmath>
@@ -28,9 +29,10 @@ double score_part(const model::NodeScore& score, const char* name) {
 /// One placement, evaluated against the cluster after the preceding placements.
 class Choice {
  public:
-  Choice(const Outlook& outlook, const model::Allocation& alloc)
+  Choice(const Outlook& outlook, const model::Allocation& alloc, std::uint64_t oldest_index)
       : outlook_(outlook), alloc_(alloc), group_(spec_of(alloc)), peers_(outlook.of_job(*alloc.job)) {
     std::erase_if(peers_, [&](const Alloc& one) { return one->terminal() || one->task_group != group_.name; });
+    forget_leaving_peers(oldest_index);
     spreads_ = alloc.job->spreads;
     std::ranges::copy(group_.spreads, std::back_inserter(spreads_));
   }
@@ -50,6 +52,24 @@ class Choice {
   }
 
  private:
+  void forget_leaving_peers(std::uint64_t oldest_index) {
+    const auto job = outlook_.state.job(alloc_.namespace_, alloc_.job_id);
+    const auto deployment = outlook_.state.latest_deployment(alloc_.namespace_, alloc_.job_id);
+    const bool has_failed = deployment != nullptr && has_version(*deployment, *alloc_.job) &&
+                            deployment->status == model::DeploymentStatus::failed;
+    const bool is_racing = job == nullptr || job->job_modify_index > oldest_index ||
+                           (has_failed && deployment->modify_index > oldest_index);
+    if (!is_racing && !has_version(alloc_, *job)) return;
+    std::erase_if(peers_, [&](const Alloc& peer) {
+      if (!is_migrating(*peer) && has_version(*peer, *alloc_.job)) return false;
+      if (is_racing) knows_peers_ = false;
+      if (is_migrating(*peer) || has_failed) return is_migrating(*peer);
+      // Constraints or a lower count decide about the others.
+      if (update_between(*peer->job, *alloc_.job, group_.name) != Update::destructive) knows_peers_ = false;
+      return true;
+    });
+  }
+
   std::optional<double> fullness(const model::Node& node) const {
     const auto pool = outlook_.state.node_pool(alloc_.job->node_pool);
     if (pool != nullptr && pool->scheduler_configuration) return std::nullopt;
@@ -66,11 +86,13 @@ class Choice {
   double count() const { return std::max(1, group_.count.value_or(1)); }
 
   std::optional<double> crowding(const model::Node& node) const {
+    if (!knows_peers_) return std::nullopt;
     const auto there = std::ranges::count_if(peers_, [&](const Alloc& one) { return one->node_id == node.id; });
     return there == 0 ? 0 : -static_cast<double>(there + 1) / count();
   }
 
   std::optional<double> spreading(const model::Node& node) const {
+    if (!knows_peers_) return std::nullopt;
     double sum = 0;
     double weights = 0;
     for (const model::Spread& spread : spreads_) weights += spread.weight;
@@ -153,7 +175,8 @@ class Choice {
   const Outlook& outlook_;
   const model::Allocation& alloc_;
   const model::TaskGroup& group_;
-  Allocs peers_;  // the group's non-terminal allocations
+  Allocs peers_;  // the group's non-terminal allocations that will remain
+  bool knows_peers_ = true;
   std::vector<model::Spread> spreads_;
 };
 
@@ -204,7 +227,7 @@ class Scores final : public Promise {
       const Alloc previous = change.before.alloc(alloc->previous_allocation);
       if (previous != nullptr && !previous->terminal() && change.after.alloc(previous->id)->server_terminal())
         next.removed.push_back(previous);
-      if (const Wrong wrong = Choice(next, *alloc).judge()) {
+      if (const Wrong wrong = Choice(next, *alloc, change.oldest_index).judge()) {
         first = fmt::format("{} is placed on {}, but {}", title_of(*alloc), alloc->node_name, *wrong);
         continue;
       }

@@ -1,11 +1,17 @@
-// STICKY: a group claims each sticky host volume that it is placed on, and returns to a claimed volume that it has left
-// before it is placed anywhere else. A claim ends only with its job or volume, or at an operator's request.
+// STICKY: an instance returns to the sticky host volume that it was placed on, and no other instance of its group gets
+// that volume. This ends only with the job or the volume, or when an operator deletes the claim. An instance that then
+// leaves its data, or gets another's, has a warning. One instance that waits does not hold back the others.
+//
+// The rule learns who owns what from the placements. It reads claims only to see which one an operator deleted.
 #include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "simulator/rules/jobs/list.hpp"
-#include "simulator/rules/jobs/volumes.hpp"
+#include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -16,72 +22,126 @@ class StickyVolumes final : public Promise {
 
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.allocs) {
-      if (before != nullptr) continue;
+      if (before != nullptr || is_per_node(*after->job)) continue;
       for (const auto& [alias, request] : spec_of(*after).volumes)
         if (request.sticky && request.type == "host")
-          if (const Wrong wrong = judge_placement(change, *after, request.source))
+          if (const Wrong wrong = take_placement(change.after, *after, request))
             return fmt::format("{} is placed on {}, {}", title_of(*after), after->node_name, *wrong);
     }
+    for (const Edit<model::Job>& edit : change.jobs)
+      if (edit.after == nullptr)
+        std::erase_if(homes_, [&](const auto& entry) {
+          return entry.first.namespace_ == edit.before->namespace_ && entry.first.job_id == edit.before->id;
+        });
+    return take_ended_claims(change);
+  }
+
+  // The placements before a restore are unknown, so the allocations stand for them.
+  void restored(const Moment& moment) override {
+    for (const Group& group : moment.groups)
+      for (const Alloc& alloc : group.allocs)
+        for (const auto& [alias, request] : spec_of(*alloc).volumes)
+          if (const auto volume = moment.state.host_volume_on(alloc->node_id, request.source); volume && request.sticky)
+            inherited_.emplace(alloc->name, volume->id);
+  }
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    if (homes_.empty()) return;
+    for (const Group& group : moment.groups) {
+      if (!group.is_wanted() || group.job->type != "service" || group.spec->volumes.size() != 1) continue;
+      const model::VolumeRequest& request = group.spec->volumes.begin()->second;
+      const auto homes = homes_.find({group.job->namespace_, group.job->id, group.spec->name, request.source});
+      if (!request.sticky || homes == homes_.end() || past_.is_held(moment.state, group)) continue;
+      for (const auto& [name, home] : homes->second) owe_return(moment, group, name, home, debts);
+    }
+  }
+
+ private:
+  using Claims = core::state::HostVolumeClaims;
+  struct Source {
+    std::string namespace_, job_id, group, volume_name;
+    friend auto operator<=>(const Source&, const Source&) = default;
+  };
+  struct Home {
+    Ref<model::DynamicHostVolume> volume;
+    std::int32_t index = 0;
+    bool is_released = false;
+  };
+
+  static bool exists(const State& state, const std::string& namespace_, const std::string& volume_id) {
+    return state.row<core::state::HostVolumes>(core::state::pair_key(namespace_, volume_id)) != nullptr;
+  }
+  static bool binds(const State& state, const Home& home) {
+    return !home.is_released && exists(state, home.volume->namespace_, home.volume->id);
+  }
+
+  Wrong take_placement(const State& state, const model::Allocation& alloc, const model::VolumeRequest& request) {
+    const auto volume = state.host_volume_on(alloc.node_id, request.source);
+    if (volume == nullptr) return std::nullopt;  // it was deleted while the plan was committed
+    auto& homes = homes_[{alloc.namespace_, alloc.job_id, alloc.task_group, request.source}];
+    const Home earlier = std::exchange(homes[alloc.name], {volume, alloc.index()});
+    const bool stays =
+        earlier.volume != nullptr ? earlier.volume->id == volume->id : inherited_.contains({alloc.name, volume->id});
+    // Warnings cannot be stored while the region has older servers.
+    const bool is_silent = alloc.data_warnings.empty() && !terms_.has_older_servers;
+    if (earlier.volume != nullptr && !stays) {
+      if (binds(state, earlier)) return "although its data is in a sticky volume on another node";
+      if (is_silent) return "without its data and without a warning";
+    }
+    if (request.read_only) return std::nullopt;
+    const std::string writer = std::exchange(writers_[volume->id], alloc.name);
+    if (request.access_mode == "single-node-multi-writer" || stays) return std::nullopt;
+    for (const auto& [name, home] : homes)
+      if (name != alloc.name && home.volume->id == volume->id && !home.is_released)
+        return "where the sticky volume belongs to " + name;
+    const bool is_of_group = writer.starts_with(fmt::format("{}.{}[", alloc.job_id, alloc.task_group));
+    if (is_silent && is_of_group && writer != alloc.name)
+      return fmt::format("with the data of {} and without a warning", writer);
+    return std::nullopt;
+  }
+
+  Wrong take_ended_claims(const Change& change) {
     constexpr auto table = core::state::Table::host_volume_claims;
     Wrong wrong;
     if (change.before.table_index(table) == change.after.table_index(table)) return wrong;
+    std::set<std::string> remaining;
+    change.after.rows<Claims>("", [&](const Ref<model::HostVolumeClaim>& claim) {
+      if (!claim->released) remaining.insert(claim->id);
+      return true;
+    });
     change.before.rows<Claims>("", [&](const Ref<model::HostVolumeClaim>& claim) {
-      if (change.after.row<Claims>(Claims::key(*claim)) == nullptr && !may_end(change.after, *claim))
+      if (claim->released || remaining.contains(claim->id) ||
+          change.after.job(claim->namespace_, claim->job_id) == nullptr ||
+          !exists(change.after, claim->namespace_, claim->volume_id))
+        return true;
+      if (!past_.was_asked("/v1/volumes/claim/" + claim->id))
         wrong = fmt::format("job {} loses its claim on volume {}", claim->job_id, claim->volume_name);
+      for (auto& [name, home] : homes_[{claim->namespace_, claim->job_id, claim->task_group_name, claim->volume_name}])
+        if (home.volume->id == claim->volume_id && (claim->alloc_name.empty() || claim->alloc_name == name))
+          home.is_released = true;
       return !wrong;
     });
     return wrong;
   }
 
- private:
-  using Claims = core::state::HostVolumeClaims;
-
-  bool may_end(const State& state, const model::HostVolumeClaim& claim) const {
-    return state.job(claim.namespace_, claim.job_id) == nullptr || past_.was_asked("/v1/volumes/claim/" + claim.id) ||
-           state.row<core::state::HostVolumes>(core::state::pair_key(claim.namespace_, claim.volume_id)) == nullptr;
+  // An instance without an allocation is owed a placement if its own volume is free and its node has room.
+  static void owe_return(const Moment& moment, const Group& group, const std::string& name, const Home& home,
+                         Debts& debts) {
+    const auto holds_it = [&](const Alloc& alloc) { return alloc->name == name && !alloc->server_terminal(); };
+    const std::vector nodes{moment.state.node(home.volume->node_id)};
+    if (home.index >= group.count() || !binds(moment.state, home) || nodes[0] == nullptr || !group.is_blocked ||
+        std::ranges::any_of(group.allocs, holds_it))
+      return;
+    const auto job = std::make_shared<model::Job>(*group.job);
+    for (model::TaskGroup& spec : job->task_groups)
+      for (auto& [alias, request] : spec.volumes) request.sticky = false;
+    owe_placement({moment.now, moment.calm_since, moment.state, moment.groups, nodes, moment.hosts},
+                  {job, group.spec, {}, true}, nullptr, name + " does not return to its sticky volume", debts);
   }
 
-  static Wrong judge_placement(const Change& change, const model::Allocation& alloc, const std::string& name) {
-    const auto volume = change.after.host_volume_on(alloc.node_id, name);
-    if (std::ranges::count(sticky_volumes(change.after, *alloc.job, alloc.task_group, name), volume) == 0)
-      return "but gets no claim on its sticky volume " + name;
-    if (is_per_node(*alloc.job) ||
-        change.was_right([&](const State& state) { return is_faithful(change, state, alloc, name); }))
-      return std::nullopt;
-    return fmt::format("although its sticky volume {} is unused on another node", name);
-  }
-
-  // Whether the allocation returns to a claimed volume, or the group still uses all its claimed volumes.
-  static bool is_faithful(const Change& change, const State& state, const model::Allocation& alloc,
-                          const std::string& name) {
-    const auto claimed = sticky_volumes(state, *alloc.job, alloc.task_group, name);
-    if (std::ranges::count(claimed, alloc.node_id, &model::DynamicHostVolume::node_id) > 0) return true;
-    const Allocs earlier = group_in(state, alloc).allocs;
-    const Allocs later = group_in(change.after, alloc).allocs;
-    return std::ranges::all_of(claimed, [&](const Ref<model::DynamicHostVolume>& volume) {
-      const auto is_there = [&](const Alloc& other) {
-        return other->node_id == volume->node_id && !other->terminal() && !is_replaced_now(change, *other, alloc);
-      };
-      return std::ranges::any_of(earlier, is_there) || std::ranges::any_of(later, is_there) ||
-             may_have_rejected(state, change.before, *volume);
-    });
-  }
-
-  static bool is_replaced_now(const Change& change, const model::Allocation& other, const model::Allocation& placed) {
-    const Alloc after = other.id == placed.previous_allocation ? change.after.alloc(other.id) : nullptr;
-    return after != nullptr && after->server_terminal() && after->alloc_modify_index == placed.create_index;
-  }
-
-  // Whether the volume's node has changed since `seen`, so that the plan's part for that node may have been rejected.
-  static bool may_have_rejected(const State& seen, const State& now, const model::DynamicHostVolume& volume) {
-    bool has_changed = seen.node(volume.node_id) != now.node(volume.node_id) ||
-                       now.host_volume_on(volume.node_id, volume.name).get() != &volume;
-    now.allocs_of_node(volume.node_id, [&](const Alloc& alloc) {
-      has_changed = has_changed || alloc->modify_index > seen.index();
-      return !has_changed;
-    });
-    return has_changed;
-  }
+  std::map<Source, std::map<std::string, Home>> homes_;      // by allocation name
+  std::map<std::string, std::string> writers_;               // by volume ID: the last allocation name
+  std::set<std::pair<std::string, std::string>> inherited_;  // allocation names with volume IDs
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "core/describe/text.hpp"
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -62,7 +63,9 @@ class Stops final : public Promise {
     const bool is_old = !has_version(*alloc, *group.job);
     if (is_old && update_between(*alloc->job, *group.job, alloc->task_group) != Update::in_place) return true;
     if (is_old && wants_distinct(*group.job, *group.spec)) return true;
-    if (!is_per_node(*group.job) && !is_canary(*alloc) && alloc->index() >= group.count()) return true;
+    if (!is_per_node(*group.job) && !is_canary(*alloc) && alloc->index() >= group.count() &&
+        has_fixed_indexes(*group.job, *group.spec))
+      return true;
     if ((is_old || is_per_node(*group.job)) && may_run_on(*group.job, *group.spec, *state.node(alloc->node_id)) != true)
       return true;
     return is_surplus(state, group_in(state, *alloc), *alloc);

@@ -41,14 +41,24 @@ bool is_csi_volume_free(const State& state, const model::Job& job, const model::
   return true;
 }
 
+// The caller does not know which instance is to be placed. STICKY judges those of larger groups one by one.
+bool suits_every_instance(const State& state, const model::Job& job, const model::TaskGroup& group,
+                          const model::DynamicHostVolume& volume) {
+  const auto claimed = sticky_volumes(state, job, group.name, volume.name);
+  if (claimed.empty()) return true;
+  const auto is_first = [](const Alloc& alloc) { return alloc->index() == 0; };
+  return claimed.size() == 1 && claimed[0]->id == volume.id && group.count == 1 &&
+         volume.last_claimed_by == model::alloc_name(job.id, group.name, 0) &&
+         std::ranges::all_of(group_in(state, job, group.name).allocs, is_first);
+}
+
 bool is_host_volume_free(const State& state, const model::Job& job, const model::TaskGroup& group,
                          const model::VolumeRequest& request, const model::Node& node) {
   const auto volume = request.per_alloc ? nullptr : state.host_volume_on(node.id, request.source);
   if (volume == nullptr || volume->namespace_ != job.namespace_ || volume->state != model::HostVolumeState::ready ||
       !has_capability(volume->requested_capabilities, request))
     return false;
-  const auto claimed = sticky_volumes(state, job, group.name, request.source);
-  if (request.sticky && !claimed.empty() && std::ranges::count(claimed, volume) == 0) return false;
+  if (request.sticky && !suits_every_instance(state, job, group, *volume)) return false;
   return std::ranges::all_of(Outlook{state}.of_node(node.id), [&](const Alloc& other) {
     return spec_of(*other).volumes.empty() && other->job_id != job.id;
   });
@@ -86,10 +96,19 @@ std::vector<Ref<model::DynamicHostVolume>> sticky_volumes(const State& state, co
   const std::string prefix = pair_key(core::state::job_key(job.namespace_, job.id), pair_key(group, ""));
   state.rows<core::state::HostVolumeClaims>(prefix, [&](const Ref<model::HostVolumeClaim>& claim) {
     const auto volume = state.row<core::state::HostVolumes>(pair_key(job.namespace_, claim->volume_id));
-    if (volume != nullptr && volume->name == name) out.push_back(volume);
+    if (!claim->released && volume != nullptr && volume->name == name) out.push_back(volume);
     return true;
   });
   return out;
+}
+
+bool has_sticky_volume(const model::TaskGroup& group) {
+  return std::ranges::any_of(group.volumes, [](const auto& entry) { return entry.second.sticky; });
+}
+
+bool has_fixed_indexes(const model::Job& job, const model::TaskGroup& group) {
+  return is_batch(job) || has_sticky_volume(group) ||
+         std::ranges::any_of(group.volumes, [](const auto& entry) { return entry.second.per_alloc; });
 }
 
 model::TaskGroup without_free_volumes(const State& state, const model::Job& job, model::TaskGroup group,

@@ -17,6 +17,9 @@ bool is_plugin_in_use(const State& state, const model::Allocation& alloc);
 /// Returns the host volumes with this name that the group has sticky claims on.
 std::vector<Ref<model::DynamicHostVolume>> sticky_volumes(const State& state, const model::Job& job,
                                                           const std::string& group, const std::string& name);
+bool has_sticky_volume(const model::TaskGroup& group);
+/// Whether the group must have exactly the indexes below its count, because they select its volumes or its work.
+bool has_fixed_indexes(const model::Job& job, const model::TaskGroup& group);
 /// Returns the group without the requests for CSI and dynamic volumes that the node can certainly satisfy.
 model::TaskGroup without_free_volumes(const State& state, const model::Job& job, model::TaskGroup group,
                                       const model::Node& node);

@@ -92,6 +92,10 @@ void LoneLeader::request(core::api::Request request, std::function<void(const co
   append({std::move(write->command), {}, std::move(applied)});
 }
 
+void LoneLeader::write(state::Command command, std::function<void(const state::Applied&)> applied) {
+  append({std::move(command), {}, std::move(applied)});
+}
+
 void LoneLeader::call(const Body& body, std::function<void(const Body&)> answered) {
   const server::Caller caller{{}, rpc::CallId{++last_token_}};
   calls_.emplace(caller.call.value, std::move(answered));

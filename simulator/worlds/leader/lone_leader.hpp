@@ -31,6 +31,8 @@ class LoneLeader final : private core::server::Leader {
   const core::state::State& state() const override { return state_; }
   /// Sends an operator request. A request that is in flight during a leader change gets no response.
   void request(core::api::Request request, std::function<void(const core::api::Answer&)> answered);
+  /// Proposes a command in an operator's name. `applied` may be null.
+  void write(core::state::Command command, std::function<void(const core::state::Applied&)> applied);
   /// Sends a client RPC. Unlike request(), it gets a response even if the leader changes.
   void call(const Body& body, std::function<void(const Body&)> answered);
   /// Simulates a leader change: stops the duties, commits some pending proposals, drops the rest and starts new duties.

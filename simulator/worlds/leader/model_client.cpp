@@ -16,6 +16,7 @@ constexpr core::Duration leave_deadline = 20s;
 std::shared_ptr<const core::model::Node> with_new_ids(core::model::Node node, core::Rng& rng) {
   node.id = rng.uuid();
   node.secret_id = rng.uuid();
+  std::erase_if(node.host_volumes, [](const auto& volume) { return !volume.second.id.empty(); });
   node.computed_class = class_of(node);
   return std::make_shared<const core::model::Node>(std::move(node));
 }
@@ -174,6 +175,17 @@ void ModelClient::relabel(const std::string& key, const std::optional<std::strin
     node.meta[key] = *value;
   else
     node.meta.erase(key);
+  change_node(std::move(node));
+}
+
+void ModelClient::offer_volume(const core::model::DynamicHostVolume& volume) {
+  if (!works()) return;
+  core::model::Node node = *node_;
+  node.host_volumes[volume.name] = {volume.name, "/srv/" + volume.id, false, volume.id};
+  change_node(std::move(node));
+}
+
+void ModelClient::change_node(core::model::Node node) {
   node.computed_class = class_of(node);
   node_ = std::make_shared<const core::model::Node>(std::move(node));
   ++connection_;

@@ -31,6 +31,8 @@ class ModelClient {
   void fail_checks(const std::string& alloc_id, core::Duration lasts, core::Duration flaps_every);
   /// Sets or removes a node metadata key, if the client is up and connected.
   void relabel(const std::string& key, const std::optional<std::string>& value);
+  /// Adds a dynamic host volume to the node, if the client is up and connected.
+  void offer_volume(const core::model::DynamicHostVolume& volume);
 
   const core::model::Node& node() const { return *node_; }
   bool works() const { return is_up_ && !is_cut_off_ && !is_leaving_; }
@@ -44,6 +46,7 @@ class ModelClient {
   template <class Answered>
   void call(const Body& body, Answered answered);
   void register_node();
+  void change_node(core::model::Node node);
   void heartbeat();
   void look_after(core::Duration delay);
   void look();

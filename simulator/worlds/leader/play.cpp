@@ -12,6 +12,7 @@
 #include "simulator/worlds/leader/history.hpp"
 #include "simulator/worlds/leader/model_client.hpp"
 #include "simulator/worlds/leader/model_node.hpp"
+#include "simulator/worlds/leader/model_volumes.hpp"
 
 namespace simulator::quick {
 namespace {
@@ -64,6 +65,18 @@ struct Setup {
   }
 };
 
+// Some histories concentrate on situations that arbitrary jobs seldom reach.
+void draw_focus(io_sim::Stream stream, generated::Mix& mix) {
+  const auto reader = [&](std::uint64_t bound) { return stream.below(bound); };
+  Dice dice(reader);
+  if (!mix.types.empty() || !dice.chance(25)) return;
+  const bool has_volumes = dice.chance(45);
+  if (has_volumes) mix.with.emplace_back("sticky_volumes");
+  if (has_volumes && dice.chance(30)) return;
+  mix.with.emplace_back("crowding");
+  if (!has_volumes && dice.chance(60)) mix.jobs = 3;
+}
+
 class Play final : private promises::Hosts {
  public:
   Play(io_sim::Choices& choices, std::size_t max_steps, generated::Mix mix, Telling telling)
@@ -76,6 +89,7 @@ class Play final : private promises::Hosts {
         leader_(agenda_, setup_.config(), rng_.fork(), setup_.slowness,
                 [this](const auto& command, const auto& result) { applied(command, result); }) {
     mix_.jobs = setup_.jobs;
+    draw_focus(choices.stream("focus"), mix_);
     for (std::size_t i = 0; i < setup_.nodes; ++i) {
       core::model::Node node = plain_node(i);
       if (setup_.nodes_differ) tell(fmt::format("{}: {}", node.name, vary(node, rng_)));
@@ -167,6 +181,7 @@ class Play final : private promises::Hosts {
       const core::WallTime sent = agenda_.now().wall;
       ++out_.requests;
       promises_.past().asked(sent, request.target);
+      if (serve_volume_request(request, leader_, clients_, sent, rng_)) continue;
       core::api::Request http;
       http.method = request.method;
       http.target = request.target;

@@ -207,6 +207,19 @@ TEST(Allocations, WaitForTheOneWhosePlaceTheyTake) {
   EXPECT_EQ(asked_for<world::MakeAllocDir>(rig).back().data_from, "a1");
 }
 
+TEST(Allocations, SayWhenTheyStartWithoutTheirData) {
+  Rig rig;
+  model::Job job = Rig::job_of({Rig::task("t")});
+  job.task_groups[0].ephemeral_disk = model::EphemeralDisk{.sticky = true};
+  rig.place_after("a1", "a2", job);
+  rig.placed("a2").data_warnings.emplace_back("from the scheduler");
+  rig.run(seconds(5));
+  EXPECT_EQ(rig.running("a2"), 1);
+  EXPECT_EQ(rig.events("a2").at(1), "Data Warning: from the scheduler");
+  EXPECT_EQ(rig.events("a2").at(2),
+            "Data Warning: Sticky ephemeral disk starts empty: the data of allocation a1 is not on this node");
+}
+
 TEST(Allocations, MayBeForbiddenToRunWithoutTheServers) {
   Rig rig;
   model::Job job = Rig::job_of({Rig::task("t")});

@@ -65,6 +65,35 @@ TEST(Preemption, IsForTheTypesOfJobsThatOperatorsName) {
   EXPECT_EQ(world.live("middle").size(), 1U);
 }
 
+TEST(Preemption, TakesOneInstanceOfEachService) {
+  for (const int nodes : {1, 4}) {
+    World world;
+    world.config.preemption.service_scheduler_enabled = true;
+    for (const std::string id : {"a", "b"}) {
+      for (int i = 0; i < 2; ++i) world.add(make_node(nodes == 1 ? "only" : id + std::to_string(i)));
+      world.run(job_of(id, 20, 2, nodes * (id == "a" ? 1000 : 950)));
+      for (const auto& alloc : world.live(id)) world.report(alloc->id, model::ClientStatus::running);
+    }
+    world.run(nodes == 1 ? job_of("urgent", 90, 1, 2000) : job_of("urgent", 90, 2, 4000));
+    EXPECT_EQ(world.live("a").size(), 1U) << nodes;
+    EXPECT_EQ(world.live("b").size(), 1U) << nodes;
+  }
+}
+
+TEST(Preemption, PrefersAnAllocationThatDoesNotServe) {
+  for (std::size_t starting = 0; starting < 4; ++starting) {
+    World world;
+    world.config.preemption.system_scheduler_enabled = true;
+    world.add(make_node("n1"));
+    world.run(job_of("web", 20, 4, 1000));
+    const auto allocs = world.live("web");
+    for (const auto& alloc : allocs)
+      if (alloc != allocs[starting]) world.report(alloc->id, model::ClientStatus::running);
+    world.run(system_job("agent", 50, 1000));
+    EXPECT_EQ(world.live("agent").at(0)->preempted_allocations, std::vector{allocs[starting]->id});
+  }
+}
+
 TEST(Preemption, FreesPorts) {
   World world;
   world.config.preemption.system_scheduler_enabled = true;

@@ -87,6 +87,13 @@ TEST(HostVolumes, AreNumberedByAllocation) {
   for (const auto& alloc : world.live("db")) EXPECT_EQ(alloc->node_id, std::to_string(alloc->index()));
 }
 
+TEST(HostVolumes, ThatOneInstanceLacksDoNotHoldBackTheNext) {
+  World world;
+  add_node_with_volume(world, "1", "data[1]");
+  world.run(job_with_volume("db", 2, {.per_alloc = true}));
+  EXPECT_EQ(world.live_names("db"), std::vector<std::string>{"db.web[1]"});
+}
+
 TEST(HostVolumes, KeepAStickyGroupOverItsVersions) {
   World world;
   for (const char* node : {"a", "b", "c", "d"}) add_node_with_volume(world, node);

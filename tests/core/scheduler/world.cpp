@@ -106,6 +106,8 @@ model::Evaluation World::process(const model::Evaluation& eval) {
     if (!submit.first.empty()) apply(state::UpdateEvals{submit.first, now});
     model::PlanResult result = scheduler::evaluate_plan(state, submit.plan);
     state::ApplyPlanResult command{eval.id, submit.plan.job, result.stops, result.placements, {}, now};
+    command.claims_by_instance =
+        names_claims && scheduler::claims_by_instance(submit.plan.job.get(), result.placements);
     command.deployment = submit.plan.deployment;
     command.deployment_changes = submit.plan.deployment_changes;
     command.deployment_sizes = submit.plan.deployment_sizes;

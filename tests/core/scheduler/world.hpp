@@ -29,6 +29,7 @@ struct World {
   core::WallTime now{1'700'000'000'000'000'000};
   std::uint64_t index = 0;
   scheduler::Config config;
+  bool names_claims = true;  // false: the region is below level 4
 
   void apply(const state::Command& command);
   void add(const model::Node& node);

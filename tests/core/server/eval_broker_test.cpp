@@ -46,6 +46,36 @@ TEST(EvalBroker, DropsADelayedEvaluationButNoOther) {
   EXPECT_EQ(broker.stats().ready, 1U);
 }
 
+TEST(EvalBroker, HoldsOthersBackUntilTheSuccessorOfAnEvaluationWithPrecedenceIsAnswered) {
+  const Clock clock;
+  EvalBroker broker({});
+  broker.enqueue(clock.now, eval("service", "web", 1, 90));
+  broker.enqueue(clock.now, eval("earlier", "logs", 2));
+  broker.enqueue(clock.now, eval("of the node", "logs", 3));
+  broker.give_precedence(clock.now, "of the node");
+  broker.enqueue(clock.now, eval("later", "logs", 4));
+  for (const char* id : {"earlier", "later", "service"}) {
+    const auto delivery = broker.dequeue(clock.now).value();
+    EXPECT_EQ(delivery.eval.id, id);
+    EXPECT_FALSE(broker.dequeue(clock.now));
+    broker.ack(clock.now, id, delivery.token);
+  }
+}
+
+TEST(EvalBroker, EndsPrecedenceAfterANackOrFiveSeconds) {
+  for (const bool is_nacked : {true, false}) {
+    Clock clock;
+    EvalBroker broker({});
+    broker.enqueue(clock.now, eval("service", "web"));
+    broker.enqueue(clock.now, eval("system", "logs", 2));
+    broker.give_precedence(clock.now, "system");
+    const auto delivery = broker.dequeue(clock.now).value();
+    EXPECT_EQ(broker.deadline(clock.now), clock.now.instant + 5s);
+    if (is_nacked) broker.nack(clock.now, "system", delivery.token);
+    EXPECT_EQ(broker.dequeue(clock.after(is_nacked ? 0s : 5s)).value().eval.id, "service");
+  }
+}
+
 TEST(EvalBroker, GivesTheMostUrgentFirstAndOneOfAJobAtATime) {
   Clock clock;
   EvalBroker broker({});

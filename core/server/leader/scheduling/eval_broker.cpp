@@ -42,9 +42,27 @@ void EvalBroker::make_ready_or_wait(const model::Evaluation& eval) {
     waiting_[job_of(eval)].push_back(eval.id);
 }
 
+void EvalBroker::give_precedence(Now now, const std::string& eval_id) {
+  const model::Evaluation& eval = known_.at(eval_id).eval;
+  if (eval.wait_until.is_set() || eval.wait > Duration{}) return;
+  if (first_.empty()) first_until_ = now.instant + config_.max_precedence;
+  first_[job_of(eval)] = eval_id;
+}
+
+std::set<EvalBroker::ReadyKey>::const_iterator EvalBroker::next_ready(Now now, const SchedulerWorkers& by) const {
+  const auto is_taken = [&](const ReadyKey& key) { return by.take(known_.at(std::get<2>(key)).eval.type); };
+  if (!has_precedence(now)) return std::ranges::find_if(ready_, is_taken);
+  auto best = ready_.end();
+  for (const auto& [job, eval_id] : first_) {
+    const auto turn = in_turn_.find(job);
+    const auto found = turn != in_turn_.end() ? ready_.find(ready_key(known_.at(turn->second).eval)) : ready_.end();
+    if (found != ready_.end() && is_taken(*found) && (best == ready_.end() || *found < *best)) best = found;
+  }
+  return best;
+}
+
 std::optional<EvalBroker::Delivery> EvalBroker::dequeue(Now now, const SchedulerWorkers& by) {
-  const auto first =
-      std::ranges::find_if(ready_, [&](const ReadyKey& key) { return by.take(known_.at(std::get<2>(key)).eval.type); });
+  const auto first = next_ready(now, by);
   if (first == ready_.end()) return std::nullopt;
   const std::string id = std::get<2>(*first);
   ready_.erase(first);
@@ -72,6 +90,7 @@ std::vector<model::Evaluation> EvalBroker::ack(Now now, const std::string& eval_
   const std::optional<model::Evaluation> again = std::move(found->second.again);
   known_.erase(found);
   in_turn_.erase(job);
+  if (const auto first = first_.find(job); first != first_.end() && first->second == eval_id) first_.erase(first);
 
   std::vector<model::Evaluation> pointless;
   if (again) enqueue(now, *again);
@@ -82,6 +101,7 @@ std::vector<model::Evaluation> EvalBroker::ack(Now now, const std::string& eval_
     return known_.at(a).eval.modify_index < known_.at(b).eval.modify_index;
   });
   const std::string kept = *newest;
+  if (const auto first = first_.find(job); first != first_.end()) first->second = kept;
   for (const std::string& id : behind->second) {
     if (id == kept) continue;
     pointless.push_back(known_.at(id).eval);
@@ -110,6 +130,7 @@ bool EvalBroker::nack(Now now, const std::string& eval_id, std::uint64_t token) 
   known.token = 0;
   if (known.again) known.eval = *std::exchange(known.again, std::nullopt);
   const JobKey job = job_of(known.eval);
+  first_.erase(job);
   if (known.deliveries >= config_.delivery_limit) {
     known_.erase(found);
     release(job);
@@ -147,7 +168,7 @@ std::vector<model::Evaluation> EvalBroker::wake(Now now) {
 }
 
 Instant EvalBroker::deadline(Now now) const {
-  Instant next = Instant::never();
+  Instant next = has_precedence(now) ? first_until_ : Instant::never();
   if (!delayed_.empty()) next = std::min(next, delayed_.begin()->first);
   if (!outstanding_.empty()) next = std::min(next, outstanding_.begin()->first);
   // The wall clock may be set; looking again within a minute bounds how late that is noticed.

@@ -26,6 +26,7 @@ class EvalBroker {
     std::uint32_t delivery_limit = 3;
     Duration first_nack_delay = 1s;
     Duration later_nack_delay = 20s;
+    Duration max_precedence = 5s;  // how long evaluations with precedence can hold back the others without a break
   };
   /// An evaluation handed out. `token` must come back with ack or nack.
   struct Delivery {
@@ -40,6 +41,13 @@ class EvalBroker {
   /// Takes an evaluation in. One that is out for delivery comes again, as it is now, when it is acknowledged; one that
   /// is known otherwise is left as it is.
   void enqueue(Now now, const model::Evaluation& eval);
+  /// Lets an enqueued evaluation go first: no other job's evaluation is handed out until it, or the one that supersedes
+  /// it, is answered. Several such evaluations run concurrently.
+  void give_precedence(Now now, const std::string& eval_id);
+  /// Whether evaluations with precedence hold this one back now.
+  bool holds_back(Now now, const model::Evaluation& eval) const {
+    return has_precedence(now) && !first_.contains(job_of(eval));
+  }
   /// Forgets an evaluation that was canceled while it waited for its time. Any other one is left as it is.
   void drop_delayed(const std::string& eval_id);
   /// The most urgent one that is ready and that these schedulers take: higher priority first, then the older.
@@ -89,6 +97,8 @@ class EvalBroker {
   void make_ready_or_wait(const model::Evaluation& eval);
   void end_wait(const std::string& eval_id);
   void release(const JobKey& job);
+  bool has_precedence(Now now) const { return !first_.empty() && now.instant < first_until_; }
+  std::set<ReadyKey>::const_iterator next_ready(Now now, const SchedulerWorkers& by) const;
 
   Config config_;
   std::map<std::string, Known> known_;
@@ -100,6 +110,8 @@ class EvalBroker {
   std::set<std::pair<Instant, std::string>> delayed_;       // after a nack, or an evaluation's own wait
   std::set<std::pair<Instant, std::string>> outstanding_;   // by when they count as nacked
   std::uint64_t last_token_ = 0;
+  std::map<JobKey, std::string> first_;  // the newest evaluation with precedence of each job
+  Instant first_until_{};
 };
 
 }  // namespace core::server

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "core/model/volume_use.hpp"
 #include "core/scheduler/applier.hpp"
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
@@ -141,10 +140,9 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
             if (stored == nullptr || !stored->client_terminal()) continue;
             capacity_changed(now, stored->node_id);
             // Its node may take nothing. But another version of the job may now fill the instance, and the allocation
-            // no longer counts for distinct_property or occupies a sticky volume.
+            // no longer counts for distinct_property.
             const auto node = leader_.state().node(stored->node_id);
-            if (stored->desired_transition.migrate == true || node == nullptr || !node->ready() ||
-                !model::volume_uses(*stored, "host").empty())
+            if (stored->desired_transition.migrate == true || node == nullptr || !node->ready())
               look_again_at_job(now, stored->namespace_, stored->job_id);
           }
         }
@@ -159,7 +157,7 @@ void Scheduling::take(Now now, const std::vector<model::Evaluation>& evals, Effe
 
 // An evaluation came into the state, or was there when this server began to lead.
 void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effects& effects) {
-  if (eval->status == model::EvalStatus::pending) return broker_.enqueue(now, *eval);
+  if (eval->status == model::EvalStatus::pending) return enqueue(now, *eval);
   if (eval->status == model::EvalStatus::canceled) return broker_.drop_delayed(eval->id);
   if (eval->status != model::EvalStatus::blocked) return;
   BlockedEvals::Blocked blocked = blocked_.block(eval);
@@ -167,6 +165,14 @@ void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effect
   if (blocked.duplicate)
     cancel(now, {*blocked.duplicate},
            fmt::format("existing blocked evaluation exists for job \"{}\"", blocked.duplicate->job_id), effects);
+}
+
+// System jobs go first on a node that becomes available, because other jobs could fill it and they can use no other.
+void Scheduling::enqueue(Now now, const model::Evaluation& eval) {
+  broker_.enqueue(now, eval);
+  if ((eval.type != "system" && eval.type != "sysbatch") || !leader_.config().schedulers.take(eval.type)) return;
+  const auto node = leader_.state().node(eval.node_id);
+  if (node != nullptr && node->ready()) broker_.give_precedence(now, eval.id);
 }
 
 // A plan and the end of a node may both be under way at once, and neither then knows of the other: the evaluations
@@ -206,8 +212,10 @@ void Scheduling::look_again_at_job(Now now, const std::string& namespace_, const
 
 void Scheduling::schedule(Now now, Effects& effects) {
   last_now_ = now;
+  for (const std::uint64_t run : std::exchange(held_runs_, {}))
+    if (runs_.contains(run)) compute_plan(now, run, effects);
   if (leader_.state().scheduler_config().pause_eval_broker) return;
-  while (runs_.size() < leader_.config().schedulers.count) {
+  while (runs_.size() < leader_.config().schedulers.count + held_runs_.size()) {
     auto delivery = broker_.dequeue(now, leader_.config().schedulers);
     if (!delivery) return;
     if (leader_.state().eval(delivery->eval.id) == nullptr) {  // an operator deleted it
@@ -223,6 +231,7 @@ void Scheduling::schedule(Now now, Effects& effects) {
 
 void Scheduling::compute_plan(Now now, std::uint64_t run, Effects& effects) {
   const scheduler::Attempt& attempt = *runs_.at(run).attempt;
+  if (broker_.holds_back(now, attempt.eval())) return held_runs_.push_back(run);
   const world::ComputeToken token = leader_.next_computation();
   const scheduler::Config config =
       scheduler_config_for(leader_.state(), attempt.eval(), leader_.knows(level_of_deployments));
@@ -327,6 +336,7 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     applying_plan_ = true;
     state::ApplyPlanResult command{plan.eval_id, plan.job, result.stops, result.placements, {}, now.wall};
     command.preemption_evals = evaluations_of_preempted(now, result.placements);
+    command.claims_by_instance = scheduler::claims_by_instance(plan.job.get(), result.placements);
     command.deployment = plan.deployment;
     command.deployment_changes = plan.deployment_changes;
     command.deployment_sizes = plan.deployment_sizes;

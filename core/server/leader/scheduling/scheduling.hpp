@@ -52,6 +52,7 @@ class Scheduling : public Duty {
   void take(Now now, const state::Ref<model::Evaluation>& eval, Effects& effects);
   void evaluate_stranded(Now now, const std::set<std::string>& node_ids, const std::vector<model::Evaluation>& chosen,
                          Effects& effects);
+  void enqueue(Now now, const model::Evaluation& eval);
   void capacity_changed(Now now, const std::string& node_id);
   void look_again_at_blocked(Now now);
   void look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id);
@@ -80,6 +81,7 @@ class Scheduling : public Duty {
   Now last_now_;
 
   std::map<std::uint64_t, Run> runs_;
+  std::vector<std::uint64_t> held_runs_;  // wait for system jobs before they plan again, and occupy no worker
   std::uint64_t last_run_ = 0;
   std::map<world::ComputeToken, std::pair<std::uint64_t, std::shared_ptr<world::Work>>> computing_;
   // The node views of finished computations are kept for reuse, newest last. Their number is limited, because each
