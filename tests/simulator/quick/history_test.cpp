@@ -41,6 +41,15 @@ TEST(Histories, KeepEveryPromiseInASeededCampaign) {
   EXPECT_GT(sum.placed, sum.requests);
 }
 
+TEST(Histories, KeepEveryPromiseOnCrowdedNodesAndWithStickyVolumes) {
+  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+    generated::Mix mix;
+    mix.with = {"crowding"};
+    if (seed % 2 == 0) mix.with.emplace_back("sticky_volumes");
+    ASSERT_EQ(failure_of(draw_history(seed, max_steps), mix), "") << "seed " << seed;
+  }
+}
+
 TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
   EXPECT_EQ(failure_of(draw_history(91000192, max_steps)), "");
 }
