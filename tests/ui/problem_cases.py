@@ -32,6 +32,7 @@ class Problems(stage.Case):
         self.addCleanup(self.api.request, "DELETE", "/v1/job/docs?purge=true")
         self.ui.go("/jobs/docs@default")
         self.ui.see("fails: HTTP status 404")
+        self.ui.see("checks pending")
 
     def test_failed_allocations_are_retried_on_request(self):
         self.stage.run(stage.job("import", "exit 1", kind="batch", group='reschedule {\n delay = "1h"\n}'))

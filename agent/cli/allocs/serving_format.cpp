@@ -25,8 +25,8 @@ bool should_serve(const Json& alloc) { return has(alloc, "Serving") && text(allo
 // No reason contains the word "running", because scripts count the lines that do.
 std::set<std::string> reasons_not_to_serve(const Json& alloc) {
   const std::string status = text(alloc, "Serving");
-  if (status == "node_unreachable") return {"node is unreachable"};
-  if (status == "tasks_not_running") return {"main tasks are not up"};
+  if (status == "node-unreachable") return {"node is unreachable"};
+  if (status == "tasks-not-running") return {"main tasks are not up"};
   std::set<std::string> out;
   for (const Json& check : items(alloc, "UnhealthyChecks"))
     out.insert(fmt::format(R"(check "{}" of service "{}" {})", text(check, "Check"), text(check, "Service"),

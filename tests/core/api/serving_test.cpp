@@ -97,10 +97,10 @@ TEST_F(ServingApi, AllocationsShowItOnRequest) {
        std::vector<std::string>{"/v1/allocations", "/v1/job/app/allocations", "/v1/jobs/statuses",
                                 "/v1/allocation/" + allocs[1].id, "/v1/node/" + view.own_node->id + "/allocations"}) {
     EXPECT_FALSE(get(route).body.contains("\"Serving\"")) << route;
-    EXPECT_TRUE(get(route + "?health=true").body.contains(R"("Serving":"checks_failing","UnhealthyChecks":[{)"))
+    EXPECT_TRUE(get(route + "?health=true").body.contains(R"("Serving":"checks-failing","UnhealthyChecks":[{)"))
         << route;
   }
-  EXPECT_EQ(ids("/v1/allocations?health=true&filter=Serving==checks_failing"), allocs[1].id);
+  EXPECT_EQ(ids("/v1/allocations?health=true&filter=Serving==%22checks-failing%22"), allocs[1].id);
   EXPECT_TRUE(ends_wait("/v1/job/app/allocations?health=true", node_becomes(model::NodeStatus::down)));
 }
 
@@ -143,10 +143,10 @@ TEST_F(ServingApi, EventsReachOnlySubscribersThatNameTheTopic) {
     return line_of(log.changes().back(), {.topics = {{topic, "app"}}, .namespace_ = "default"});
   };
   EXPECT_THAT(events(check_fails(0), "Serving"),
-              testing::HasSubstr(R"("Status":"checks_failing","PreviousStatus":"serving")"));
+              testing::HasSubstr(R"("Status":"checks-failing","PreviousStatus":"serving")"));
   EXPECT_EQ(events(check_fails(0), "Serving"), "");
   EXPECT_FALSE(events(check_fails(1), "*").contains("ServingChanged"));
-  EXPECT_THAT(events(node_becomes(model::NodeStatus::down), "Serving"), testing::HasSubstr("node_unreachable"));
+  EXPECT_THAT(events(node_becomes(model::NodeStatus::down), "Serving"), testing::HasSubstr("node-unreachable"));
 }
 
 TEST_F(ServingApi, OnlyServingIsRefusedWithConnect) {

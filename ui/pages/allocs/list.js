@@ -8,8 +8,8 @@ import { filters, listedNamespace, namespaceFilter, paged, searchFilter, selectF
 
 /** @type {Dict<[string, string]>} */
 const NOT_SERVING = {
-  checks_failing: ['check fails', 'bad'], checks_pending: ['checks pending', 'busy'],
-  node_unreachable: ['node unreachable', 'bad'], tasks_not_running: ['not serving', 'busy'],
+  'checks-failing': ['check fails', 'bad'], 'checks-pending': ['checks pending', 'busy'],
+  'node-unreachable': ['node unreachable', 'bad'], 'tasks-not-running': ['not serving', 'busy'],
 };
 
 /** @param {Alloc} alloc */
