@@ -58,8 +58,8 @@ bool fetches_for_successor(const Call& call) {
   if (call.query.path().starts_with("/v1/client/fs/") && !is_migrated(call.query.get("path"))) return false;
   return runs_any(call, [&](const model::Allocation& alloc) {
     const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
-    return alloc.previous_allocation == call.id && !alloc.terminal() && group != nullptr && group->ephemeral_disk &&
-           group->ephemeral_disk->migrate;
+    return (alloc.handover ? alloc.handover->from : alloc.previous_allocation) == call.id && !alloc.terminal() &&
+           group != nullptr && group->ephemeral_disk && group->ephemeral_disk->migrate;
   });
 }
 

@@ -15,6 +15,8 @@ void set_updates(TaskGroupDiff& group, const model::DesiredUpdates& updates) {
       {"in-place update", updates.in_place_update},
       {"create/destroy update", updates.destructive_update},
       {"canary", updates.canary},
+      {"start before stop", updates.start_first},
+      {"stop before start", updates.stop_first},
   };
   for (const auto& [name, count] : all)
     if (count > 0) group.updates[name] = count;

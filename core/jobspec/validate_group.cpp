@@ -37,6 +37,9 @@ void check_policies(const model::TaskGroup& group, const model::Job& job, Errors
       update(*group.update, out);
     else
       out.push_back(fmt::format("Job type \"{}\" does not allow update block", job.type));
+    if (job.type == "system" && group.update->start_before_stop)
+      out.emplace_back(
+          "System jobs may not set update.start_before_stop, because a node runs one allocation of each group");
   }
   if (group.migrate) {
     if (job.type == "service")

@@ -118,6 +118,8 @@ void update(const model::UpdateStrategy& update, Errors& out) {
   if (update.max_parallel < 0)
     out.push_back(fmt::format("Max parallel can not be less than zero: {} < 0", update.max_parallel));
   if (update.canary < 0) out.push_back(fmt::format("Canary count can not be less than zero: {} < 0", update.canary));
+  if (update.start_before_stop && update.max_parallel == 0)
+    out.emplace_back("update.start_before_stop requires a max_parallel greater than zero");
   if (update.canary == 0 && update.auto_promote)
     out.emplace_back("Auto Promote requires a Canary count greater than zero");
   const auto text = [](Duration d) { return duration_text(d); };

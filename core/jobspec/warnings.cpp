@@ -7,6 +7,7 @@
 #include "core/hcl/body.hpp"
 #include "core/jobspec/checks.hpp"
 #include "core/jobspec/support.hpp"
+#include "core/model/volume_use.hpp"
 #include "core/template/template.hpp"
 
 namespace core::jobspec::checks {
@@ -31,6 +32,16 @@ void warn_of_sticky_canaries(const model::TaskGroup& group, Errors& out) {
           fmt::format("Group \"{}\" has canaries, but its sticky volume \"{}\" allows only one writer. A canary cannot "
                       "start while the allocation that it replaces runs. Set canary = 0 to update this group.",
                       group.name, name));
+}
+
+void warn_of_overlap(const model::TaskGroup& group, Errors& out) {
+  const bool asks =
+      (group.update && group.update->start_before_stop) || (group.migrate && group.migrate->start_before_stop);
+  if (const std::string why = asks ? model::overlap_refusal(group) : ""; !why.empty())
+    out.push_back(
+        fmt::format("Group \"{}\" sets start_before_stop, but {}. A replacement fetches its images and artifacts "
+                    "first, and starts after the old allocation has stopped",
+                    group.name, why));
 }
 
 void warn_of_count(const model::Job& job, const model::TaskGroup& group, Errors& out) {
@@ -117,6 +128,7 @@ void warnings(const model::Job& job, Errors& out) {
   for (const model::TaskGroup& group : job.task_groups) {
     warn_of_update(group, out);
     if (job.type == "service") warn_of_sticky_canaries(group, out);
+    warn_of_overlap(group, out);
     warn_of_count(job, group, out);
     warn_of_deprecated(group, out);
     warn_of_driver(group, out);

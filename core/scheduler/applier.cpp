@@ -60,6 +60,19 @@ std::string check_volumes(const state::State& state, const model::Node& node, co
   return {};
 }
 
+/// A replacement that starts only after its old allocation has ended may use that one's resources. Removes such old
+/// allocations from `proposed`, and returns them by the ID of their replacement.
+std::map<std::string_view, const model::Allocation*> take_handed_over(std::vector<const model::Allocation*>& proposed) {
+  std::map<std::string_view, const model::Allocation*> out;
+  for (const model::Allocation* next : proposed) {
+    if (!next->handover || next->handover->overlaps() || next->terminal()) continue;
+    const auto old = std::ranges::find(proposed, next->handover->from, &model::Allocation::id);
+    if (old != proposed.end()) out.emplace(next->id, *old);
+  }
+  for (const auto& [id, old] : out) std::erase(proposed, old);
+  return out;
+}
+
 /// Everything that would live on the node fits it, and what is new also fits beside what earlier plans have stopped.
 std::string check_fit(const state::State& state, const model::Node& node, const Part& part) {
   std::set<std::string_view> replaced;
@@ -72,12 +85,31 @@ std::string check_fit(const state::State& state, const model::Node& node, const 
     (alloc->server_terminal() ? others : proposed).push_back(alloc.get());
     return true;
   });
+  const auto handed_over = take_handed_over(proposed);
   if (std::string why = check_volumes(state, node, part, proposed); !why.empty()) return why;
-  if (const auto why = fits(node, proposed); why || others.empty()) return why.value_or("");
+  if (const auto why = fits(node, proposed); why || (others.empty() && handed_over.empty())) return why.value_or("");
   std::vector<const model::Allocation*> added;
   for (const model::Allocation* alloc : proposed)
     (takes_room(*alloc, state.alloc(alloc->id).get()) ? added : others).push_back(alloc);
-  return fits_beside(node, added, others).value_or("");
+  if (added.empty()) return {};
+  for (const auto& [id, old] : handed_over)
+    if (state.alloc(id) != nullptr) others.push_back(old);
+  if (const auto why = fits_beside(node, added, others); why || handed_over.empty()) return why.value_or("");
+  // The plan's other placements must also fit while the old allocations of its handovers still run.
+  std::erase_if(added, [&](const model::Allocation* alloc) {
+    const auto old = handed_over.find(alloc->id);
+    if (old != handed_over.end()) others.push_back(old->second);
+    return old != handed_over.end();
+  });
+  return added.empty() ? "" : fits_beside(node, added, others).value_or("");
+}
+
+/// The rest of a plan relies on the handovers that it closes, and a stop needs no room.
+bool closes_handover(const state::State& state, const model::Allocation& stopped) {
+  const auto old = stopped.handover ? state.alloc(stopped.handover->from) : nullptr;
+  const auto next = state.alloc(stopped.next_allocation);
+  return (old != nullptr && model::is_taking_over(stopped, *old)) ||
+         (next != nullptr && model::is_taking_over(*next, stopped));
 }
 
 /// Why the node refuses its part; empty when it does not.
@@ -110,10 +142,10 @@ class StopRule {
         is_replaced_.emplace(placement.previous_allocation, !refused.contains(placement.node_id));
   }
 
-  bool passes(const model::AllocStop& stop, const model::Allocation& stored) const {
+  bool passes(const state::State& state, const model::AllocStop& stop, const model::Allocation& stored) const {
     const auto replaced = is_replaced_.find(stop.alloc_id);
     const bool is_node_refused = refused_.contains(stop.node_id);
-    if (replaced == is_replaced_.end()) return !is_node_refused;
+    if (replaced == is_replaced_.end()) return !is_node_refused || closes_handover(state, stored);
     if (replaced->second) return true;  // or else both would run
     // It goes on until the next plan has another place for it, unless it is lost or another placement has its room.
     if (is_node_refused || stored.client_terminal()) return false;
@@ -151,7 +183,7 @@ model::PlanResult evaluate_plan(const state::State& state, const model::Plan& pl
   if (!refused.empty() && plan.all_at_once) return result;
   const StopRule rule(plan, parts, refused);
   for (const model::AllocStop& stop : plan.stops)
-    if (const auto stored = state.alloc(stop.alloc_id); stored != nullptr && rule.passes(stop, *stored))
+    if (const auto stored = state.alloc(stop.alloc_id); stored != nullptr && rule.passes(state, stop, *stored))
       result.stops.push_back(stop);
   for (const model::Allocation& placement : plan.placements) {
     if (refused.contains(placement.node_id)) continue;

@@ -2,6 +2,7 @@
 #include <map>
 #include <utility>
 
+#include "core/model/volume_use.hpp"
 #include "core/scheduler/follow_ups.hpp"
 #include "core/scheduler/pass.hpp"
 #include "core/scheduler/update_rule.hpp"
@@ -29,13 +30,13 @@ std::vector<SlotIndex> failed_on(const Cluster& cluster, const Missing& missing)
 /// A disk that is sticky, or would have to be copied, is where its last allocation was.
 SlotIndex disk_slot(const Cluster& cluster, const Missing& missing) {
   if (missing.previous == nullptr || !has_sticky_disk(*missing.group)) return no_slot;
-  return cluster.find(missing.previous->node_id);
+  return cluster.find((missing.takes_over != nullptr ? missing.takes_over : missing.previous)->node_id);
 }
 
 /// Places the missing allocations of one version of the job.
 class Placer {
  public:
-  explicit Placer(Pass& pass) : pass_(pass) {}
+  Placer(Pass& pass, std::map<std::string, HandoverRoom> rooms) : pass_(pass), rooms_(std::move(rooms)) {}
 
   void place(const Missing& missing) {
     pass_.cluster().look_for_volumes(*missing.group, missing.name);
@@ -47,9 +48,11 @@ class Placer {
     }
     const bool stops_previous = !missing.stop_previous.empty();
     if (stops_previous) pass_.stop({missing.previous, missing.stop_previous, missing.stop_status});
-    const auto why = sticky().is_bound() ? place_at_home(missing) : place_anywhere(missing);
+    const auto why = missing.takes_over != nullptr ? place_handover(missing) : place_once(missing, true);
     if (!why) return;
-    fail(*missing.group, *why);
+    // An update that lacks room only continues later, when an earlier handover closes.
+    if (missing.takes_over == nullptr || missing.migrates || !rooms_[missing.group->name].updates)
+      fail(*missing.group, *why);
     if (stops_previous) pass_.unstop(*missing.previous);
     leave_previous(missing, why->nodes_exhausted > 0);
   }
@@ -59,6 +62,49 @@ class Placer {
   using Failure = std::optional<model::AllocMetric>;
 
   StickyVolumes& sticky() { return pass_.cluster().volumes().sticky(); }
+
+  Failure place_once(const Missing& missing, bool may_preempt) {
+    may_preempt_ = may_preempt;
+    return sticky().is_bound() ? place_at_home(missing) : place_anywhere(missing);
+  }
+
+  /// Places it beside the old allocation if possible, and otherwise as if that had stopped.
+  Failure place_handover(const Missing& missing) {
+    const model::Allocation& old = *missing.takes_over;
+    model::Handover handover{old.id, missing.migrates, model::overlap_refusal(*missing.group)};
+    if (handover.overlaps()) handover.obstacle = model::overlap_refusal(*old.job->find_group(old.task_group));
+    if (handover.overlaps()) {
+      // Other jobs are not evicted just to let the two overlap.
+      const bool may_reuse_room = pass_.cluster().find(old.node_id) != no_slot;
+      Failure why = place_once(missing, !may_reuse_room);
+      if (!why) return open(old, handover);
+      const HandoverRoom& room = rooms_[missing.group->name];
+      if (room.overlaps || room.frees_room) return why;
+      handover.obstacle = "no node can take another allocation of the group";
+    }
+    pass_.selector().stop(old);
+    const Failure why = place_once(missing, true);
+    pass_.selector().restore(old);
+    return why ? why : open(old, handover);
+  }
+
+  /// Records the handover in the last placement. An older client can neither fetch early nor start beside the previous
+  /// allocation, so it gets an ordinary replacement in those cases.
+  Failure open(const model::Allocation& old, const model::Handover& handover) {
+    model::Plan& plan = pass_.out().plan;
+    model::Allocation& placed = plan.placements.back();
+    const model::Node& node = pass_.cluster().node(pass_.cluster().find(placed.node_id));
+    if (node.attributes.contains(model::handover_attribute) || (handover.overlaps() && node.id != old.node_id)) {
+      placed.handover = handover;
+      rooms_[placed.task_group].add(handover);
+    } else {
+      placed.previous_allocation = old.id;
+      pass_.stop({&old, handover.migrates ? being_migrated : being_updated});
+    }
+    model::DesiredUpdates& counts = plan.annotations[placed.task_group];
+    ++(placed.handover && handover.overlaps() ? counts.start_first : counts.stop_first);
+    return std::nullopt;
+  }
 
   Failure place_anywhere(const Missing& missing) {
     const std::vector<SlotIndex> penalised = failed_on(pass_.cluster(), missing);
@@ -93,7 +139,7 @@ class Placer {
       return std::nullopt;
     }
     Failure why = pass_.selector().metrics();
-    if (pass_.place_on_full_node(pass_.selector(), missing, only)) why.reset();
+    if (may_preempt_ && pass_.place_on_full_node(pass_.selector(), missing, only)) why.reset();
     return why;
   }
 
@@ -116,6 +162,8 @@ class Placer {
   }
 
   Pass& pass_;
+  std::map<std::string, HandoverRoom> rooms_;  // by group
+  bool may_preempt_ = true;                    // for the current attempt
   /// By group that found no node: whether some node could run it if it had room.
   std::map<std::string_view, bool> has_candidates_;
   std::map<std::string_view, int> failed_walks_;  // by group
@@ -129,7 +177,7 @@ void place_older_versions(Pass& pass, const std::vector<Missing>& all) {
   for (auto& [version, of_version] : by_version) {
     const auto job = of_version.front().older;  // allocations of one version may hold different copies of it
     pass.switch_to(*job);
-    Placer placer(pass);
+    Placer placer(pass, {});
     for (Missing& missing : of_version) {
       missing.group = job->find_group(missing.group->name);
       missing.older = job;
@@ -161,7 +209,7 @@ void plan_generic(Pass& pass, const state::State& snapshot, const model::Evaluat
   }
   if (!wanted.destructive.empty() || !wanted.missing.empty())
     for (const model::Allocation* alloc : wanted.leaving) pass.selector().mark_leaving(*alloc);
-  Placer placer(pass);
+  Placer placer(pass, std::move(wanted.handovers));
   // Updates first: what they replace makes room.
   for (const Missing& missing : wanted.destructive) placer.place(missing);
   for (const Missing& missing : wanted.missing)

@@ -106,6 +106,13 @@ std::vector<std::int32_t> Instances::empty_indexes(std::int32_t count) const {
   return out;
 }
 
+bool Instances::replace_holder(const Claim& old, const Claim& next) {
+  const auto holder = holders_.find(next.index);
+  if (holder == holders_.end() || holder->second.alloc != old.alloc) return false;
+  holder->second = next;
+  return true;
+}
+
 // Whether a surplus allocation may take over another instance. It must be running, and must not have been superseded by
 // its replacement, its reconnected original or a promoted canary.
 bool Instances::may_stand_in(const Surplus& spare, const Rollout& rollout) const {

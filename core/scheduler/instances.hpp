@@ -36,6 +36,8 @@ class Instances {
   std::vector<std::int32_t> empty_indexes(std::int32_t count) const;
   /// Assigns running allocations with duplicate names to empty or failed instances. The next update corrects the names.
   void fill_from_surplus(std::int32_t count, const model::Job& job, const Rollout& rollout);
+  /// Gives the instance `next.index` to `next` if `old` holds it. Returns false otherwise.
+  bool replace_holder(const Claim& old, const Claim& next);
 
   /// The holders, keyed by instance index.
   const std::map<std::int32_t, Claim>& holders() const { return holders_; }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/scheduler/canaries.hpp"
+#include "core/scheduler/handovers.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/repair_versions.hpp"
 #include "core/scheduler/scale_in.hpp"
@@ -71,10 +72,13 @@ class GroupPass {
         part_(rollout.part_of(group)),
         progress_(part_.known ? rollout.current_id() : std::string_view(), allocs),
         repair_(snapshot, job, group, now, out),
-        canaries_(snapshot, group, rollout, repair_) {}
+        canaries_(snapshot, group, rollout, repair_),
+        handovers_(snapshot, job, group, now, rollout, out) {}
 
   void run(const model::Evaluation& eval, UpdateRule& rule) {
     Instances instances = assign_instances(eval);
+    handovers_.settle(instances, repair_);
+    for (const Allocation* alloc : handovers_.set_aside()) rule.discount(*alloc);
     for (const Instances::Surplus& one : instances.surplus()) rule.discount(*one.claim.alloc);
     Updates updates(job_, group_, instances, rule);
     // Decided once, when the group joins a deployment, and before repair chooses a version.
@@ -86,7 +90,9 @@ class GroupPass {
     if (part_.canarying())
       out_.updates[group_.name].ignore +=
           canaries_.keep_up(part_.state.desired_canaries, instances, updates.outdated());
-    updates.replace(rollout_, part_, repair_.starting(), out_);
+    updates.replace(rollout_, part_, repair_.starting() + handovers_.uncounted(), out_);
+    handovers_.begin(out_.destructive);
+    handovers_.begin(out_.missing);
     renumber(instances);
     note_leaving(instances, updates);
     report(updates, put_off);
@@ -99,9 +105,12 @@ class GroupPass {
 
   Instances assign_instances(const model::Evaluation& eval) {
     const Classifier classifier(snapshot_, job_, eval, now_, rollout_, progress_);
+    std::vector<Claim> all;
+    all.reserve(allocs_.size());
+    for (const Allocation* alloc : allocs_) all.push_back(classifier.claim_of(*alloc));
+    handovers_.take(all);
     std::vector<Claim> claims;
-    for (const Allocation* alloc : allocs_) {
-      const Claim claim = classifier.claim_of(*alloc);
+    for (const Claim& claim : all) {
       if (claim.standing == Standing::over || canaries_.take(claim)) continue;
       (claim.standing == Standing::vacated ? vacated_ : claims).push_back(claim);
     }
@@ -184,7 +193,7 @@ class GroupPass {
     const std::set<std::int32_t> filled(empty_.begin(), empty_.end());
     std::int32_t index = 0;
     for (Missing& missing : out_.destructive) {
-      if (missing.group != &group_ || missing.stop_previous.empty() || missing.previous->index() < count_ ||
+      if (missing.group != &group_ || missing.takes_over != nullptr || missing.previous->index() < count_ ||
           missing.name != missing.previous->name)
         continue;
       while (instances.holders().contains(index) || filled.contains(index)) ++index;
@@ -231,6 +240,7 @@ class GroupPass {
   Progress progress_;
   Repair repair_;
   Canaries canaries_;
+  Handovers handovers_;
   std::vector<Claim> vacated_;
   std::map<std::int32_t, Claim> beyond_count_;  // holders that a lower count stops once the canaries are promoted
   std::vector<std::int32_t> empty_;             // the indexes of the instances without a holder

@@ -5,6 +5,7 @@
 // through these parts, in this order:
 //
 //   claims.hpp     what each allocation is now: running, lost, failed, done, ...
+//   handovers.hpp  pairs replacements with old allocations that still run, and stops one of them when that is due
 //   canaries.hpp   takes the canaries that are not promoted; they come on top of the count
 //   instances.hpp  which allocation holds each instance; all others are surplus
 //   updates.hpp    which holders are outdated (update_rule.hpp), and how many of them are replaced now
@@ -35,6 +36,7 @@ inline constexpr std::string_view lost_with_node = "alloc is lost since its node
 inline constexpr std::string_view was_rescheduled = "alloc was rescheduled because it failed";
 inline constexpr std::string_view came_back = "alloc not needed due to disconnected client reconnect";
 inline constexpr std::string_view node_tainted = "alloc not needed as node is tainted";
+inline constexpr std::string_view handover_cancelled = "alloc not needed as its handover was cancelled";
 
 class UpdateRule;
 
@@ -49,6 +51,20 @@ struct Missing {
   bool canary = false;
   /// The version to place, if it is not the job's current one. `group` is that version's.
   std::shared_ptr<const model::Job> older{};
+  const model::Allocation* takes_over = nullptr;  // in a handover, the allocation that keeps running for now
+  bool migrates = false;                          // see model::Handover
+};
+
+/// The extra room that the handovers of one group hold. Another handover can wait for it.
+struct HandoverRoom {
+  bool updates = false;     // an update's handover is open, so an evaluation follows when it closes
+  bool overlaps = false;    // an update's handover with overlap is open
+  bool frees_room = false;  // an allocation of a closed handover with overlap is still stopping
+
+  void add(const model::Handover& handover) {
+    updates = updates || !handover.migrates;
+    overlaps = overlaps || (!handover.migrates && handover.overlaps());
+  }
 };
 
 struct Stop {
@@ -86,6 +102,7 @@ struct Reconciled {
   Rollout::Result rollout;
   bool is_held = false;                             // some group's deployment is paused, has failed or awaits promotion
   std::vector<const model::Allocation*> leaving{};  // live allocations that an update or a migration will replace
+  std::map<std::string, HandoverRoom> handovers{};  // by group
 };
 
 /// `job` is not stopped. The result points into `snapshot` and `job`. `deployments`: as Config says.

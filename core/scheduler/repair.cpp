@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/scheduler/disconnect.hpp"
+#include "core/scheduler/handovers.hpp"
 
 namespace core::scheduler {
 
@@ -70,7 +71,7 @@ Missing& Repair::place(std::int32_t index, const Version& version, bool canary) 
 void Repair::replace_migrating(const Allocation& alloc, Missing& missing) {
   const auto node = snapshot_.node(alloc.node_id);
   const bool may_wait = node->drain_strategy && !node->drain_strategy->is_over(now_);
-  if (may_wait)
+  if (may_wait || (!missing.canary && migrates_by_handover(snapshot_, group_, alloc, now_)))
     missing.stop_previous = being_migrated;
   else
     out_.stops.push_back({&alloc, being_migrated});

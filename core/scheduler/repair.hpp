@@ -28,6 +28,8 @@ class Repair {
   void clear_away(const Instances& instances);
   /// Replaces an instance's allocation if that is due, and schedules its next check. Returns true if it was replaced.
   bool mend(std::int32_t index, const Claim& holder, const Version& version, bool canary);
+  /// Schedules the next check of an allocation that is not replaced now.
+  void leave_in_place(const Claim& holder);
   /// Places an allocation for an instance that has none.
   void fill(std::int32_t index, const Version& version, bool canary);
   /// Stops an unneeded allocation, unless it is already stopped or is completed batch work.
@@ -43,7 +45,6 @@ class Repair {
   void replace_migrating(const model::Allocation& alloc, Missing& missing);
   void replace_lost(const model::Allocation& alloc, Missing& missing);
   void replace_failed(const model::Allocation& alloc, Missing& missing);
-  void leave_in_place(const Claim& holder);
 
   const state::State& snapshot_;
   const model::Job& job_;

@@ -144,7 +144,9 @@ void Fetcher::Impl::tell(world::Event event) {
 }
 
 void Fetcher::Impl::start_next() {
-  while (!waiting_.empty() && running_.size() < max_fetches) {
+  // A staged artifact takes no turn, because its allocation may wait for the downloads that are queued behind it.
+  const auto is_busy = [](const auto& entry) { return entry.second.stage != Stage::staged; };
+  while (!waiting_.empty() && std::cmp_less(std::ranges::count_if(running_, is_busy), max_fetches)) {
     const world::FetchArtifact artifact = std::move(waiting_.front());
     waiting_.pop_front();
     if (auto error = start(artifact); !error.empty())
@@ -197,6 +199,7 @@ void Fetcher::Impl::watch_report(std::uint64_t life) {
     const auto self = weak.lock();
     if (!self) return;
     if (const auto found = self->running_.find(life); found != self->running_.end()) self->on_report(found->second);
+    self->start_next();
   });
 }
 

@@ -24,7 +24,7 @@ namespace io_real::fetch {
 inline constexpr const char* fetch_argument = "__fetch";
 int fetch_main(int argc, char** argv);
 
-inline constexpr std::size_t max_fetches = 32;  // maximum concurrent staging areas; further fetches wait
+inline constexpr std::size_t max_fetches = 32;  // maximum concurrent downloads; further fetches wait
 
 class Fetcher {
  public:

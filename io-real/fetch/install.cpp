@@ -219,16 +219,22 @@ std::expected<Owner, std::string> find_owner(const std::string& name) {
 
 }  // namespace
 
-std::expected<Destination, std::string> Destination::open(const Order& order) {
+std::expected<Destination, std::string> Destination::parse(const Order& order) {
   const auto& artifact = order.artifact;
   auto path = components_of(artifact.destination);
   if (!path || !host::is_plain_name(artifact.key.alloc_id))
     return std::unexpected("artifact destination path escapes alloc directory");
   auto owner = find_owner(artifact.owner);
   if (!owner) return std::unexpected(owner.error());
-  Folder alloc = Folder::of_task(order.alloc_dir, artifact.key.alloc_id, artifact.key.task);
-  if (!alloc) return std::unexpected(errno_text(order.alloc_dir + '/' + artifact.key.alloc_id, errno));
-  return Destination{std::move(alloc), std::move(*path), *owner, order.unpacked_bytes, order.alloc_dir, artifact.key};
+  return Destination{Folder(), std::move(*path), *owner, order.unpacked_bytes, order.alloc_dir, artifact.key};
+}
+
+std::expected<Destination, std::string> Destination::open(const Order& order) {
+  auto out = parse(order);
+  if (!out) return out;
+  out->alloc = Folder::of_task(order.alloc_dir, out->key.alloc_id, out->key.task);
+  if (!out->alloc) return std::unexpected(errno_text(order.alloc_dir + '/' + out->key.alloc_id, errno));
+  return out;
 }
 
 // The artifact must be durable before the agent records it as installed.

@@ -13,7 +13,7 @@
 
 namespace io_real::fetch {
 
-/// The destination of an artifact. It is opened before the download so that errors are reported early.
+/// The destination of an artifact. It is parsed before the download so that errors are reported early.
 struct Destination {
   host::Folder alloc;             // the allocation directory, limited to the paths that the task may use
   std::vector<std::string> path;  // relative to `alloc`
@@ -23,6 +23,8 @@ struct Destination {
   core::world::TaskKey key{};
 
   static std::expected<Destination, std::string> open(const Order& order);
+  /// Like open(), but leaves `alloc` closed, because the allocation directory need not exist during the download.
+  static std::expected<Destination, std::string> parse(const Order& order);
 };
 
 /// Moves `result` from `workplace` to the destination. A directory is merged into an existing one, replacing files of

@@ -137,13 +137,14 @@ Report fetch(const Order& order) {
   const auto& artifact = order.artifact;
   const auto source = core::artifact::parse_source(artifact.source, artifact.options, artifact.mode);
   if (!source) return {source.error()};
-  const auto destination = Destination::open(order);
-  if (!destination) return {destination.error()};
+  if (const auto parsed = Destination::parse(order); !parsed) return {parsed.error()};
   const auto workplace = Workplace::make(order, *source);
   if (!workplace) return {workplace.error()};
   if (Report report = stage(order, *source, workplace->path()); !report.error.empty()) return report;
   const auto command = report_and_wait({});
   if (!command || command->kind != Command::Kind::install) return {abandoned};
+  const auto destination = Destination::open(order);
+  if (!destination) return {destination.error()};
   return {install(*destination, workplace->path(), source->result)};
 }
 

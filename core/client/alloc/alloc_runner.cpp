@@ -88,6 +88,19 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
 void AllocRunner::release(Turn& turn, Predecessor predecessor) {
   check(is<Waiting>(), "only a waiting allocation is released");
   life_ = Preparing{std::move(predecessor)};
+  for (auto& [name, task] : tasks_.all()) task.release();
+  advance(turn);
+}
+
+void AllocRunner::prefetch(Turn& turn) {
+  check(is<Waiting>(), "only a waiting allocation fetches early");
+  bool moved = false;
+  for (auto& [name, task] : tasks_.all()) moved = task.prefetch(turn) || moved;
+  if (moved) advance(turn);
+}
+
+void AllocRunner::image_prefetched(Turn& turn, const drivers::Prefetched& result) {
+  if (Task* const task = tasks_.find(result.key.task)) task->image_prefetched(turn, result.why);
   advance(turn);
 }
 

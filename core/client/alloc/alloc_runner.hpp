@@ -35,6 +35,10 @@ class AllocRunner {
 
   /// Starts the allocation. Call this once no other allocation blocks it. Requires is_waiting().
   void release(Turn& turn, Predecessor predecessor);
+  /// Lets the tasks fetch their images and artifacts (task/prefetch.hpp). Call this repeatedly while another allocation
+  /// blocks this one. Advances the state machine only if a task has changed.
+  void prefetch(Turn& turn);
+  void image_prefetched(Turn& turn, const drivers::Prefetched& result);
   /// Applies a newer version from the servers. Client-owned fields, such as task states, are kept.
   void update(Turn& turn, model::Allocation newer);
   /// Kills all tasks without delay, including poststop tasks.

@@ -176,6 +176,7 @@ void AllocTasks::sum_up(model::Allocation& alloc) const {
     running = running || state.state == model::TaskRunState::running;
     pending = pending || state.state == model::TaskRunState::pending;
     alloc.task_states[name] = state;
+    alloc.task_states[name].prefetched = task.is_prefetched();
   }
   alloc.client_status = failed    ? model::ClientStatus::failed
                         : running ? model::ClientStatus::running

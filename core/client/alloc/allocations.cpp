@@ -34,7 +34,8 @@ bool lacks_a_report(const model::Allocation& stored, const model::Allocation& ow
     return one.deployment_status && one.deployment_status->healthy.has_value();
   };
   const auto is_same_run = [](const auto& one, const auto& other) {
-    return one.second.state == other.second.state && one.second.restarts == other.second.restarts;
+    return one.second.state == other.second.state && one.second.restarts == other.second.restarts &&
+           one.second.prefetched == other.second.prefetched;
   };
   return stored.client_status != own.client_status || stored.unhealthy_checks != own.unhealthy_checks ||
          stored.tasks_stopping != own.tasks_stopping ||
@@ -168,11 +169,13 @@ void Allocations::forget_removed(Turn& turn) {
 // search continues past allocations that never had a directory, because they have no data.
 std::vector<std::string> Allocations::predecessors_of(const model::Allocation& alloc) const {
   std::vector<std::string> out;
-  for (std::string id = alloc.previous_allocation; !id.empty() && out.size() <= runners_.size();) {
+  if (alloc.handover && alloc.handover->overlaps()) return out;
+  for (std::string id = alloc.handover ? alloc.handover->from : alloc.previous_allocation;
+       !id.empty() && out.size() <= runners_.size();) {
     out.push_back(id);
     const AllocRunner* const found = find(id);
     if (found == nullptr || found->folder().was_made()) break;
-    id = found->alloc().previous_allocation;
+    id = found->alloc().handover ? found->alloc().handover->from : found->alloc().previous_allocation;
   }
   return out;
 }
@@ -220,7 +223,10 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
 void Allocations::wake(Turn& turn) {
   for (const auto& [id, runner] : runners_)
     if (runner->deadline() <= turn.now.instant) runner->wake(turn);
-  for (const auto& [id, runner] : runners_) release_if_free(turn, *runner);
+  for (const auto& [id, runner] : runners_) {
+    release_if_free(turn, *runner);
+    if (runner->is_waiting() && (admitted_.contains(id) || held_back_.contains(id))) runner->prefetch(turn);
+  }
   forget_removed(turn);
   facilities_.volumes.release_mounts([&](const std::string& id) { return find(id) == nullptr || find(id)->ended(); });
 }
@@ -270,6 +276,10 @@ void Allocations::on(Turn& turn, const world::AllocDirMade& made) {
 
 void Allocations::on(Turn& turn, const drivers::NetworkHeld& held) {
   if (AllocRunner* const runner = find(held.alloc_id)) runner->network_held(turn, held);
+}
+
+void Allocations::on(Turn& turn, const drivers::Prefetched& result) {
+  if (AllocRunner* const runner = find(result.key.alloc_id)) runner->image_prefetched(turn, result);
 }
 
 void Allocations::tell_task(Turn& turn, const world::TaskKey& key, const TaskRunner::Event& event) {

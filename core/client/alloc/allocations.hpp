@@ -7,6 +7,8 @@
 // - while its previous allocation, or an allocation that it preempted, still runs here;
 // - while another allocation holds one of its ports or cores, or has a conflicting claim on a host volume;
 // - while the node lacks the resources for it and some other allocation is stopping.
+// Meanwhile it fetches its images and artifacts. In a model::Handover with overlap, it does not wait for the old
+// allocation.
 #pragma once
 
 #include <map>
@@ -69,7 +71,7 @@ class Allocations {
   void on(Turn& turn, const drivers::Said& said);
   void on(Turn& turn, const drivers::NotStarted& refused);
   void on(Turn& turn, const drivers::NetworkHeld& held);
-  void on(Turn& turn, const drivers::Prefetched& result) { on(turn, AllocProgressed{result.key.alloc_id}); }
+  void on(Turn& turn, const drivers::Prefetched& result);
   void wake(Turn& turn);
   Instant deadline() const;
 

@@ -42,6 +42,11 @@ void Preparation::begin(StepTurn& turn) {
   go_on(turn);
 }
 
+void Preparation::prefetch(StepTurn& turn, bool is_awaited) {
+  add_missing_steps(turn);
+  for (const Entry& entry : steps_) entry.step->prefetch(turn, is_awaited);
+}
+
 void Preparation::count_step(const StepTurn& turn, bool failed) {
   StepCount& count = turn.counts[steps_[*at_].row->name];
   count.elapsed.add(turn.now.instant - std::exchange(step_began_, turn.now.instant));

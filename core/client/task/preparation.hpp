@@ -21,6 +21,8 @@ class Preparation {
 
   /// Starts the first step. `turn.prepared` must not contain output from an earlier run.
   void begin(StepTurn& turn);
+  /// Calls Step::prefetch(). Requires a task with artifacts, and that begin() has not been called.
+  void prefetch(StepTurn& turn, bool is_awaited);
   /// Call after a step has handled a response. Starts the next step if the current one is done.
   void go_on(StepTurn& turn);
   void input_changed(StepTurn& turn, StepInput input);

@@ -178,7 +178,7 @@ bool Task::waits_for_driver() const {
 }
 
 bool Task::prepare_if_possible(Turn& turn) {
-  if (!waits_to_prepare_) return false;
+  if (!waits_to_prepare_ || prefetch_.is_busy()) return false;
   if (waits_for_driver()) {
     if (driver_awaited_until_ || !facilities_.drivers.is_detected(spec_->driver)) return false;
     driver_awaited_until_ = turn.now.instant + driver_timeout;
@@ -208,13 +208,14 @@ void Task::wake(Turn& turn) {
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
   }
   if (driver_awaited_until_ && *driver_awaited_until_ <= turn.now.instant) driver_awaited_until_ = Instant::never();
+  if (prefetch_.retry_at <= turn.now.instant) prefetch_.retry_at = Instant::never();
   if (preparation_.deadline() <= turn.now.instant) with_steps(turn, [&](StepTurn& steps) { preparation_.wake(steps); });
   if (runner_.deadline() <= turn.now.instant) feed(turn, TaskRunner::Woken{});
 }
 
 Instant Task::deadline() const {
   return is_dead() ? Instant::never()
-                   : std::min({runner_.deadline(), preparation_.deadline(), assume_running_at_,
+                   : std::min({runner_.deadline(), preparation_.deadline(), prefetch_.retry_at, assume_running_at_,
                                driver_awaited_until_.value_or(Instant::never())});
 }
 
@@ -287,6 +288,10 @@ void Task::with_steps(Turn& turn, Work work) {
 }
 
 void Task::act_on(Turn& turn, StepNews& news) {
+  if (prefetch_.stage == Prefetch::Stage::artifacts) {
+    if (base::holds_alternative<StepDone>(news)) return prefetch_image(turn);
+    if (const auto* const failure = base::get_if<StepFailed>(&news)) return prefetch_failed(turn, *failure);
+  }
   base::visit(
       [&]<class T>(T& said) {
         if constexpr (std::same_as<T, StepDone>)
@@ -337,6 +342,7 @@ void Task::follow_wait(Turn& turn) {
 void Task::carry_out(Turn&, const TaskRunner::Prepare&) { waits_to_prepare_ = true; }
 
 void Task::carry_out(Turn& turn, const TaskRunner::StopPreparing&) {
+  prefetch_ = {};
   waits_to_prepare_ = false;
   driver_awaited_until_.reset();
   with_steps(turn, [&](StepTurn& steps) { preparation_.stop(steps); });

@@ -8,6 +8,7 @@
 
 #include "core/client/network/group_network.hpp"
 #include "core/client/task/placement.hpp"
+#include "core/client/task/prefetch.hpp"
 #include "core/client/task/preparation.hpp"
 #include "core/client/task/task_runner.hpp"
 
@@ -30,6 +31,13 @@ class Task final : StepHost {
   /// Starts the steps if waits_to_prepare() is true and the network and driver are ready. Requires a ready allocation
   /// directory. Returns false if nothing changed.
   bool prepare_if_possible(Turn& turn);
+  /// Begins or retries the work of prefetch.hpp. Call while the allocation waits. Returns false if nothing changed.
+  bool prefetch(Turn& turn);
+  void image_prefetched(Turn& turn, const drivers::Refused& why);
+  /// Call when the allocation stops waiting. The task is prepared once a fetch that is under way has ended.
+  void release() { prefetch_.is_awaited = false; }
+  /// True if the previous allocation may now be stopped, as far as this task is concerned.
+  bool is_prefetched() const { return prefetch_.is_awaited && prefetch_.stage == Prefetch::Stage::done; }
   /// Call when the files that the steps wrote to the task directory are lost.
   void forget_files() { preparation_.forget_stored(); }
   /// Moves a running task without reserved cores to the current shared cores.
@@ -61,6 +69,8 @@ class Task final : StepHost {
   void enter(Turn& turn, Work work) override;
   void with_steps(Turn& turn, Work work);
   void carry_out(Turn& turn, const TaskRunner::Effects& effects);
+  void prefetch_image(Turn& turn);
+  void prefetch_failed(Turn& turn, const StepFailed& failure);
   void follow_wait(Turn& turn);
   bool waits_for_driver() const;
   bool was_interrupted(const TaskRunner::Exited& exited) const;
@@ -87,6 +97,7 @@ class Task final : StepHost {
   const model::Task* spec_;  // points into the placement
   TaskRunner runner_;
   Preparation preparation_;
+  Prefetch prefetch_;
   SecretFilter secrets_;
   std::optional<Prepared> prepared_;  // the steps' output for this run
   Variables remembered_;              // see TaskPlace::remembered

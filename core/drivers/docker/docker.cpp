@@ -108,12 +108,18 @@ class Docker final : public engine::EngineDriver {
         config_error_(std::move(config_error)) {}
 
   void begin(Now now, const world::HostFingerprinted& host, Out& out) override;
+  void prefetch(Now now, const TaskOrder& order, Out& out) override {
+    pull_early(now, order.key, images_of(order), out);
+  }
   void start(Now now, TaskOrder order, Out& out) override;
   void hold_network(Now now, const NetworkOrder& order, Out& out) override;
 
  private:
   Found found() const override;
   std::expected<Containers::Plan, Refused> plan(const TaskOrder& order) const;
+  std::expected<TaskConfig, Refused> config_of(const TaskOrder& order) const;
+  std::expected<ImageWish, std::string> task_image(const TaskOrder& order, const TaskConfig& config) const;
+  std::expected<std::vector<ImageWish>, Refused> images_of(const TaskOrder& order) const;
   std::expected<ImageWish, std::string> network_image() const;
 
   PluginConfig config_;
@@ -172,39 +178,62 @@ void Docker::begin(Now now, const world::HostFingerprinted& host, Out& out) {
           false, out);
 }
 
-std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) const {
-  const auto refuse = [](std::string why, bool invalid = false) {
-    return std::unexpected(Refused{.error = std::move(why), .recoverable = false, .invalid = invalid});
-  };
-  if (!config_error_.empty()) return refuse(config_error_);
+std::expected<TaskConfig, Refused> Docker::config_of(const TaskOrder& order) const {
+  if (!config_error_.empty()) return std::unexpected(Refused{.error = config_error_});
   auto config = read_config<TaskConfig>(order.config);
-  if (!config) return refuse(config.error(), true);
-  if (!config->image) return refuse(missing_argument("image"), true);
-  std::string written = *config->image;
-  if (written.starts_with("https://")) written.erase(0, 8);
-  if (written.empty()) return refuse("image name required for docker driver");
+  if (!config || !config->image)
+    return std::unexpected(Refused{.error = config ? missing_argument("image") : config.error(), .invalid = true});
+  if (config->image->starts_with("https://")) config->image->erase(0, 8);
+  return std::move(*config);
+}
+
+std::expected<ImageWish, std::string> Docker::task_image(const TaskOrder& order, const TaskConfig& config) const {
+  const std::string& written = *config.image;
+  if (written.empty()) return std::unexpected("image name required for docker driver");
   const auto name = ImageName::parse(written);
   if (!name)
-    return refuse(
+    return std::unexpected(
         fmt::format("unable to create local docker image \"{}\": does not match registry specification", written));
+  ImageWish image{.name = *name,
+                  .fresh = config.force_pull || may_change(*name),
+                  .archive = "",
+                  .login = config.auth,
+                  .login_may_fail = config.auth_soft_fail,
+                  .pull_timeout = config.image_pull_timeout.value_or(config_.image_pull_timeout)};
+  if (config.load.empty()) return image;
+  image.archive = engine::clean_path(fmt::format("{}/local/{}", order.task.name, config.load));
+  if (image.archive.starts_with(order.task.name + '/')) return image;
+  return std::unexpected(
+      fmt::format("unable to open image archive: \"{}\" is outside the task directory", config.load));
+}
 
+std::expected<std::vector<ImageWish>, Refused> Docker::images_of(const TaskOrder& order) const {
+  const auto config = config_of(order);
+  if (!config) return std::unexpected(config.error());
+  const auto image = task_image(order, *config);
+  if (!image) return std::unexpected(Refused{.error = image.error()});
+  const auto& networks = order.group.networks;
+  if (networks.empty() || networks.front().mode.empty() || networks.front().mode == "host" ||
+      !config->network_mode.empty())
+    return std::vector{*image};
+  const auto network = network_image();
+  if (!network) return std::unexpected(Refused{.error = network.error()});
+  return std::vector{*image, *network};
+}
+
+std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) const {
+  const auto refuse = [](std::string why) { return std::unexpected(Refused{.error = std::move(why)}); };
+  const auto config = config_of(order);
+  if (!config) return std::unexpected(config.error());
+  auto image = task_image(order, *config);
+  if (!image) return refuse(image.error());
   auto creation = make_creation(order, *config, config_, host_facts());
   if (!creation)
     return refuse(
-        fmt::format("Failed to create container configuration for image \"{}\": {}", written, creation.error()));
+        fmt::format("Failed to create container configuration for image \"{}\": {}", *config->image, creation.error()));
   Containers::Plan plan;
   plan.key = order.key;
-  plan.image = {.name = *name,
-                .fresh = config->force_pull || may_change(*name),
-                .archive = "",
-                .login = config->auth,
-                .login_may_fail = config->auth_soft_fail,
-                .pull_timeout = config->image_pull_timeout.value_or(config_.image_pull_timeout)};
-  if (!config->load.empty()) {
-    plan.image.archive = engine::clean_path(fmt::format("{}/local/{}", order.task.name, config->load));
-    if (!plan.image.archive.starts_with(order.task.name + '/'))
-      return refuse(fmt::format("unable to open image archive: \"{}\" is outside the task directory", config->load));
-  }
+  plan.image = std::move(*image);
   if (creation->group_network) {
     const auto network = network_image();
     if (!network) return refuse(network.error());

@@ -29,11 +29,41 @@ void EngineDriver::connect(Now now, const world::HostFingerprinted& host, std::s
 
 void EngineDriver::launch(Now now, Containers::Plan plan, Out& out) {
   Turn turn{now, out};
+  // A second pull could fail, and the old allocation is stopped by now.
+  if (end_early_pulls(turn, plan.key) && plan.image.archive.empty()) plan.image.fresh = false;
   if (plan.key.task.empty())
     containers_.hold_network(turn, std::move(plan));
   else
     containers_.start(turn, std::move(plan));
   settle(turn);
+}
+
+void EngineDriver::pull_early(Now now, const world::TaskKey& key, std::expected<std::vector<ImageWish>, Refused> images,
+                              Out& out) {
+  if (!images) {
+    out.news.emplace_back(Prefetched{key, std::move(images.error())});
+    return;
+  }
+  std::erase_if(*images, [](const ImageWish& image) { return !image.archive.empty(); });
+  early_pulls_[key] = std::move(*images);
+  Turn turn{now, out};
+  pull_next(turn, key);
+  settle(turn);
+}
+
+void EngineDriver::pull_next(Turn& turn, const world::TaskKey& key) {
+  const std::vector<ImageWish>& missing = early_pulls_.at(key);
+  if (missing.empty())
+    turn.out.news.emplace_back(Prefetched{key});
+  else
+    images_.want(turn, key, missing.front());
+}
+
+bool EngineDriver::end_early_pulls(Turn& turn, const world::TaskKey& key) {
+  const auto missing = early_pulls_.extract(key);
+  if (!missing) return false;
+  images_.cancel(turn, key);
+  return missing.mapped().empty();
 }
 
 void EngineDriver::recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
@@ -96,6 +126,7 @@ void EngineDriver::measure(Now now, const world::MeasureTask& what, Out& out) {
 
 void EngineDriver::forget(Now now, const world::TaskKey& key, Out& out) {
   Turn turn{now, out};
+  end_early_pulls(turn, key);
   containers_.forget(turn, key);
   pins_.forget(key);
 }
@@ -147,7 +178,19 @@ Instant EngineDriver::deadline() const {
 }
 
 void EngineDriver::settle(Turn& turn) {
-  for (const Images::Result& result : images_.take_results()) containers_.on_image(turn, result);
+  for (const Images::Result& result : images_.take_results()) {
+    const auto early = early_pulls_.find(result.key);
+    if (early == early_pulls_.end()) {
+      containers_.on_image(turn, result);
+    } else if (result.refused) {
+      early_pulls_.erase(early);
+      turn.out.news.emplace_back(Prefetched{result.key, *result.refused});
+    } else {
+      early->second.erase(early->second.begin());
+      pull_next(turn, result.key);
+      settle(turn);
+    }
+  }
 }
 
 }  // namespace core::drivers::engine

@@ -5,9 +5,11 @@
 #pragma once
 
 #include <expected>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "core/drivers/driver.hpp"
 #include "core/drivers/engine/containers.hpp"
@@ -50,6 +52,8 @@ class EngineDriver : public Driver {
   /// Creates and starts the container in `plan`. If the plan's key has no task name, this is the group's network
   /// container.
   void launch(Now now, Containers::Plan plan, Out& out);
+  /// Implements prefetch(). Pulls the images in order, except those that are loaded from an archive.
+  void pull_early(Now now, const world::TaskKey& key, std::expected<std::vector<ImageWish>, Refused> images, Out& out);
   const EngineWatch& watch() const { return watch_; }
   const HostFacts& host_facts() const { return host_; }
 
@@ -61,6 +65,9 @@ class EngineDriver : public Driver {
  private:
   /// Forwards pending results between the components.
   void settle(Turn& turn);
+  void pull_next(Turn& turn, const world::TaskKey& key);
+  /// Cancels the task's early pulls. Returns true if they had all succeeded.
+  bool end_early_pulls(Turn& turn, const world::TaskKey& key);
 
   std::unique_ptr<Dialect> dialect_;
   Settings settings_;
@@ -74,6 +81,7 @@ class EngineDriver : public Driver {
   CorePins pins_;
   Execs execs_;
   Sessions sessions_;
+  std::map<world::TaskKey, std::vector<ImageWish>> early_pulls_;  // the images that are still missing
 };
 
 }  // namespace core::drivers::engine

@@ -64,6 +64,7 @@ class Podman final : public Driver {
     const auto named = find_socket(config);
     return named != sockets_.end() && (*named)->is_away(config);
   }
+  void prefetch(Now now, const TaskOrder& order, Out& out) override;
   void start(Now now, TaskOrder order, Out& out) override;
   void recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
                Out& out) override;
@@ -126,6 +127,8 @@ class Podman final : public Driver {
   void use_each(Now now, const SocketIndexes& places, Out& out, Use what);
   /// Returns true if `news` should be forwarded to the client.
   bool sift(Now now, std::size_t place, const News& news, Out& out);
+  /// Returns the socket that the task names, and remembers it for the task.
+  std::expected<Socket*, Refused> assign_socket(const TaskOrder& order);
   void emit_fingerprint(Out& out) const;
 
   std::expected<PluginConfig, std::string> config_;
@@ -168,17 +171,30 @@ Socket::All::const_iterator Podman::find_socket(const boost::json::value& config
   return name == "default" ? sockets_.begin() : std::ranges::find(sockets_, name, &Socket::name);
 }
 
-void Podman::start(Now now, TaskOrder order, Out& out) {
+std::expected<Socket*, Refused> Podman::assign_socket(const TaskOrder& order) {
   const auto named = find_socket(order.config);
   if (named == sockets_.end()) {
     const std::string why =
         config_ ? fmt::format("the podman plugin of this client has no socket named \"{}\"", socket_name(order.config))
                 : config_.error();
-    out.news.emplace_back(NotStarted{order.key, {.error = why}});
-    return;
+    return std::unexpected(Refused{.error = why});
   }
   places_[order.key] = {static_cast<std::size_t>(named - sockets_.cbegin())};
-  (*named)->start(now, std::move(order), out);
+  return named->get();
+}
+
+void Podman::prefetch(Now now, const TaskOrder& order, Out& out) {
+  if (const auto socket = assign_socket(order))
+    (*socket)->prefetch(now, order, out);
+  else
+    out.news.emplace_back(Prefetched{order.key, socket.error()});
+}
+
+void Podman::start(Now now, TaskOrder order, Out& out) {
+  if (const auto socket = assign_socket(order))
+    (*socket)->start(now, std::move(order), out);
+  else
+    out.news.emplace_back(NotStarted{order.key, socket.error()});
 }
 
 void Podman::recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,

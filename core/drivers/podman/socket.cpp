@@ -81,6 +81,12 @@ std::string endpoint_of(const std::string& path) {
   return path.starts_with(scheme) && !path.starts_with("unix://") ? "unix://" + path.substr(scheme.size()) : path;
 }
 
+std::expected<TaskConfig, Refused> task_config_of(const TaskOrder& order) {
+  auto config = read_config<TaskConfig>(order.config);
+  if (config && config->image) return std::move(*config);
+  return std::unexpected(Refused{.error = config ? missing_argument("image") : config.error(), .invalid = true});
+}
+
 }  // namespace
 
 Socket::Socket(SocketConfig config, const PluginConfig& plugin, std::string alloc_dir, const All& all)
@@ -139,9 +145,8 @@ ServiceFacts Socket::service() const {
 }
 
 std::expected<engine::Containers::Plan, Refused> Socket::plan(const TaskOrder& order) const {
-  const auto config = read_config<TaskConfig>(order.config);
-  if (!config || !config->image)
-    return std::unexpected(Refused{.error = config ? missing_argument("image") : config.error(), .invalid = true});
+  const auto config = task_config_of(order);
+  if (!config) return std::unexpected(config.error());
   engine::Containers::Plan plan;
   auto image = image_wish(*config, plugin_, {order, allows_host_paths(plugin_), plan.creation.paths});
   if (!image) return std::unexpected(Refused{.error = image.error()});
@@ -165,6 +170,15 @@ bool Socket::is_rootless() const { return !watch().facts().empty() && service().
 
 void Socket::adjust(Now now, world::AdjustTask wanted, Out& out) {
   if (!is_rootless()) EngineDriver::adjust(now, std::move(wanted), out);
+}
+
+void Socket::prefetch(Now now, const TaskOrder& order, Out& out) {
+  const auto config = task_config_of(order);
+  if (!config) return pull_early(now, order.key, std::unexpected(config.error()), out);
+  engine::Creation unused;
+  const auto image = image_wish(*config, plugin_, {order, allows_host_paths(plugin_), unused.paths});
+  if (!image) return pull_early(now, order.key, std::unexpected(Refused{.error = image.error()}), out);
+  pull_early(now, order.key, std::vector{*image}, out);
 }
 
 void Socket::start(Now now, TaskOrder order, Out& out) {

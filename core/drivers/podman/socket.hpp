@@ -28,6 +28,7 @@ class Socket final : public engine::EngineDriver {
   void set_path(std::string path) { config_.socket_path = std::move(path); }
 
   void begin(Now now, const world::HostFingerprinted& host, Out& out) override;
+  void prefetch(Now now, const TaskOrder& order, Out& out) override;
   void start(Now now, TaskOrder order, Out& out) override;
   void adjust(Now now, world::AdjustTask wanted, Out& out) override;
 

@@ -16,6 +16,7 @@
 #include "core/server/leader/deployments.hpp"
 #include "core/server/leader/drains.hpp"
 #include "core/server/leader/duty.hpp"
+#include "core/server/leader/handover_watch.hpp"
 #include "core/server/leader/keyring.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/leader/nodes.hpp"
@@ -103,8 +104,8 @@ class DutyList {
   bool established_ = false;
 };
 
-class Leadership : public DutyList<Restoring, Nodes, PeerSet, Drains, Deployments, Launches, Collection, Keyring,
-                                   VariableLocks, Replication, CsiClaims, Scheduling, MissedEvaluations> {
+class Leadership : public DutyList<Restoring, Nodes, PeerSet, Drains, HandoverWatch, Deployments, Launches, Collection,
+                                   Keyring, VariableLocks, Replication, CsiClaims, Scheduling, MissedEvaluations> {
  public:
   using DutyList::DutyList;
 

@@ -27,10 +27,16 @@ bool is_in_contact(const state::Ref<model::Node>& node) {
 }  // namespace
 
 bool waits_for_predecessor(const state::State& state, const model::Allocation& alloc) {
+  if (alloc.handover) {
+    if (alloc.handover->overlaps()) return false;
+    // Only the scheduler ends this wait, even if the old allocation has died: it may cancel the handover instead.
+    const auto old = state.alloc(alloc.handover->from);
+    if (old != nullptr && model::is_taking_over(alloc, *old)) return true;
+  }
   if (alloc.server_terminal() || alloc.client_status != model::ClientStatus::pending) return false;
   const model::Allocation* successor = &alloc;
   for (int i = 0; i < max_predecessors && !successor->previous_allocation.empty(); ++i) {
-    const auto previous = state.alloc(successor->previous_allocation);
+    const auto previous = state.alloc(successor->handover ? successor->handover->from : successor->previous_allocation);
     if (previous == nullptr) return false;
     if (previous->node_id != alloc.node_id && is_still_ending(*previous) &&
         is_in_contact(state.node(previous->node_id)))

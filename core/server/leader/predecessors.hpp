@@ -8,7 +8,8 @@
 namespace core::server {
 
 /// Whether `alloc` has not started, and tasks of an allocation that it replaces still run on another node. Allocations
-/// on down or disconnected nodes are ignored.
+/// on down or disconnected nodes are ignored. A model::Handover with overlap never waits, and one without also waits
+/// until the old allocation is told to stop.
 bool waits_for_predecessor(const state::State& state, const model::Allocation& alloc);
 
 }  // namespace core::server

@@ -117,6 +117,16 @@ json::value draw_service(const Drawing& drawing) {
   return out;
 }
 
+// Gives each build its own image, and some builds an artifact, so that replacements have something to fetch.
+void add_downloads(Dice& dice, json::object& task) {
+  const std::string build(task.at("Env").at("BUILD").as_string());
+  if (json::value* const image = task.at("Config").as_object().if_contains("image")) *image = "app:" + build;
+  if (!dice.chance(60)) return;
+  json::object artifact{{"GetterSource", "https://releases.example/" + build}, {"RelativeDest", "local/release"}};
+  if (dice.chance(30)) artifact["GetterOptions"].emplace_object()["checksum"] = "md5:" + std::string(32, '0');
+  task["Artifacts"].emplace_array().emplace_back(std::move(artifact));
+}
+
 json::value draw_tasks(const Drawing& drawing) {
   Dice& dice = drawing.dice;
   constexpr std::int64_t min_memory = 10;
@@ -125,6 +135,7 @@ json::value draw_tasks(const Drawing& drawing) {
   json::object env = draw_main_behaviour(drawing);
   env["BUILD"] = std::to_string(dice.below(1000));
   json::object main = task_of(drawing, "main", memory, std::move(env));
+  if (drawing.mix.has("handovers")) add_downloads(dice, main);
   add_secret(drawing, main);
   add_templates(drawing, main);
   if (drawing.mix.has("templates") && dice.chance(70)) add_changing_template(dice, main);
@@ -157,6 +168,10 @@ json::value draw_update(const Drawing& drawing) {
                    {"ProgressDeadline", seconds(dice.one_of({20, 45, 45, 0}))}};
   if (dice.chance(40)) out["AutoRevert"] = true;
   if (dice.chance(20)) out["HealthCheck"] = "task_states";
+  if (drawing.mix.has("handovers") && drawing.type == "service" && out.at("MaxParallel") != 0 && dice.chance(85)) {
+    out["StartBeforeStop"] = true;
+    if (dice.chance(50)) return out;  // canaries leave few allocations to replace
+  }
   if (!dice.chance(45)) return out;
   out["Canary"] = drawing.type == "system" ? dice.one_of({30, 100}) : dice.one_of({1, 1, 2, 3});
   if (dice.chance(35)) out["AutoPromote"] = true;
@@ -164,9 +179,11 @@ json::value draw_update(const Drawing& drawing) {
 }
 
 json::value draw_migrate(const Drawing& drawing) {
-  return json::object{{"MaxParallel", drawing.dice.one_of({1, 1, 2})},
-                      {"MinHealthyTime", seconds(drawing.dice.one_of({1, 4}))},
-                      {"HealthyDeadline", seconds(12)}};
+  json::object out{{"MaxParallel", drawing.dice.one_of({1, 1, 2})},
+                   {"MinHealthyTime", seconds(drawing.dice.one_of({1, 4}))},
+                   {"HealthyDeadline", seconds(12)}};
+  if (drawing.mix.has("handovers") && drawing.dice.chance(85)) out["StartBeforeStop"] = true;
+  return out;
 }
 
 json::value draw_restart(const Drawing& drawing) {
@@ -232,6 +249,7 @@ constexpr std::array blocks{
     Block{job, "Datacenters", "", 8, 4, draw_datacenters},
     Block{job, "AllAtOnce", "service batch ", 4, 0, draw_all_at_once},
     Block{job, "Meta", "", 0, 2, draw_meta},
+    Block{group, "EphemeralDisk", "service ", 25, 1, draw_disk, "handovers"},
     Block{group, "Volumes", "", 70, 8, draw_csi_request, "csi"},
     Block{group, "Volumes", "service batch ", 50, 4, draw_sticky_request, "sticky_volumes"},
     Block{group, "Networks", "service system ", 85, 0, draw_networks, "health"},

@@ -22,8 +22,8 @@ inline constexpr std::array<std::string_view, 31> step_kinds{
     "lock",       "end_task", "power_loss",   "cut",        "leave",      "return",      "purge_node", "preemption",
     "new_leader", "relabel",  "set_variable", "csi_plugin", "csi_volume", "host_volume", "fail_checks"};
 /// Features that are generated only on request. Without them, saved choices give the same steps as before they existed.
-inline constexpr std::array<std::string_view, 6> features{"corrections",    "templates", "csi",
-                                                          "sticky_volumes", "regions",   "health"};
+inline constexpr std::array<std::string_view, 7> features{"corrections", "templates", "csi",      "sticky_volumes",
+                                                          "regions",     "health",    "handovers"};
 
 struct Mix {
   std::size_t jobs = 2;

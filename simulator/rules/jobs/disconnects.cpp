@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -116,6 +117,7 @@ class Disconnects final : public Promise {
       return is_early && !change.was_right(may_be_lost) ? Wrong("is lost before lost_after has elapsed") : Wrong();
     }
     if (!group.disconnect || after.desired_status != model::DesiredStatus::stop) return std::nullopt;
+    if (outgoing_of(change.before, before) != nullptr) return std::nullopt;
     const std::string& choice = group.disconnect->reconcile;
     if (choice != "keep_original" && choice != "keep_replacement") return std::nullopt;
     const std::string& rival_id = choice == "keep_original" ? before.next_allocation : before.previous_allocation;

@@ -7,6 +7,7 @@
 
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
@@ -73,6 +74,7 @@ class Drains final : public Promise {
   static bool is_dropped(const Change& change, const model::Allocation& alloc) {
     if (alloc.desired_description != "alloc is being migrated" || is_canary(alloc) || is_per_node(*alloc.job))
       return false;
+    if (incoming_of(change.before, *change.before.alloc(alloc.id)) != nullptr) return false;
     const auto replaces = [&](const Edit<model::Allocation>& edit) {
       return edit.before == nullptr &&
              (edit.after->previous_allocation == alloc.id || edit.after->node_id == alloc.node_id);
@@ -119,6 +121,7 @@ class Drains final : public Promise {
     const auto judged = [](const Alloc& one) { return !one->terminal() && !is_migrating(*one) && health_of(*one); };
     const Alloc then = state.alloc(alloc.id);
     if (then == nullptr) return "before it was placed";
+    if (outgoing_of(state, *then) != nullptr) return std::nullopt;
     if (then->terminal() || health_of(*then) == false || !is_on_ready_node(state, *then)) return std::nullopt;
     const auto staying = std::ranges::count_if(group.allocs, [&](const Alloc& one) {
       const Alloc later = change.after.alloc(one->id);

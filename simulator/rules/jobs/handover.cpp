@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::promises {
@@ -18,15 +19,17 @@ class Handover final : public Promise {
     const Alloc alloc = heard(moment.state, process.alloc_id);
     const auto node = alloc == nullptr ? nullptr : moment.state.node(alloc->node_id);
     if (node == nullptr) return std::nullopt;
+    // OVERLAP judges whether the two may run together.
+    const std::string predecessor = alloc->handover && alloc->handover->overlaps() ? "" : predecessor_of(*alloc);
     std::int64_t memory = memory_of_task(*alloc, process.task);
     std::vector<Process> processes = moment.hosts.processes_on(process.host);
-    for (const Process& other : moment.hosts.processes_of(alloc->previous_allocation))
+    for (const Process& other : moment.hosts.processes_of(predecessor))
       if (other.host != process.host) processes.push_back(other);
     for (const Process& other : processes) {
       const Alloc owner = heard(moment.state, other.alloc_id);
       if (owner == nullptr || (other.alloc_id == process.alloc_id && other.task == process.task)) continue;
       const bool has_failed = owner->client_status == model::ClientStatus::failed;
-      if (owner->id == alloc->previous_allocation && !past_.silent_since(owner->node_id) && !has_failed)
+      if (owner->id == predecessor && !past_.silent_since(owner->node_id) && !has_failed)
         return fmt::format("{} starts on {} while its predecessor {} still runs on {}", title_of(*alloc),
                            alloc->node_name, title_of(*owner), owner->node_name);
       if (owner->node_id == alloc->node_id) memory += memory_of_task(*owner, other.task);

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/room.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
@@ -41,6 +42,7 @@ class Instances final : public Promise {
       std::int64_t settled = 0;
       for (const Alloc& alloc : group.allocs) {
         if (is_on_trial(moment.state, *alloc) || !is_settled(moment.state, *alloc)) continue;
+        if (outgoing_of(moment.state, *alloc) != nullptr) continue;
         ++settled;
         if (!names.insert(alloc->name).second)
           debts.push_back(fmt::format("allocation name {} is used twice", alloc->name));
@@ -84,11 +86,13 @@ class Instances final : public Promise {
     };
     std::int64_t live = std::ranges::count_if(group.allocs, [&](const Alloc& alloc) {
       const Alloc later = change.after.alloc(alloc->id);
-      return counts(*alloc) && is_on_ready_node(state, *alloc) && later != nullptr && is_live(*later);
+      return counts(*alloc) && is_on_ready_node(state, *alloc) && later != nullptr && is_live(*later) &&
+             outgoing_of(change.after, *later) == nullptr;
     });
     bool adds = false;
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr || after->task_group != placed.task_group || !counts(*after)) continue;
+      if (after->handover) continue;  // its instance is counted already
       ++live;
       const Alloc previous = change.before.alloc(after->previous_allocation);
       adds = adds || previous == nullptr || !is_live(*previous) || is_live(*change.after.alloc(previous->id));

@@ -38,6 +38,9 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("GARBAGE", make_garbage, "Objects are collected only when dead and old enough."),
     job_rule("LOCK", make_locks, "An abandoned lock is freed after its TTL and delay, never earlier."),
     job_rule("HANDOVER", make_handover, "Replacements wait for predecessors."),
+    job_rule("OVERLAP", make_overlap,
+             "With `start_before_stop`, the old allocation stops when its replacement is ready, and not before. Data "
+             "with one writer is never shared."),
     job_rule("RESTART", make_restarts,
              "A task restarts after its delay, at most `attempts` times per interval, and not after it has completed."),
     job_rule("KILL", make_kills, "Tasks are killed only with cause, after `kill_timeout`."),

@@ -7,6 +7,7 @@
 
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::promises {
@@ -25,6 +26,9 @@ class Placement final : public Promise {
       if (after == nullptr || (before != nullptr && capacity_of(*before).is_within(capacity_of(*after)))) continue;
       Allocs live = Outlook{change.after}.of_node(after->id);
       std::erase_if(live, [](const Alloc& alloc) { return alloc->terminal(); });
+      std::erase_if(live, [&](const Alloc& alloc) {
+        return outgoing_of(change.after, *alloc) != nullptr && !alloc->handover->overlaps();
+      });
       if (const Wrong wrong = overcommitment(*after, live))
         return fmt::format("{} registers, and its {}", after->name, *wrong);
     }
@@ -54,7 +58,9 @@ class Placement final : public Promise {
 
   static bool is_not_distinct(const State& state, const model::Allocation& alloc) {
     Allocs others = group_in(state, alloc).allocs;
-    std::erase_if(others, [&](const Alloc& other) { return other->id == alloc.id || !is_live(*other); });
+    std::erase_if(others, [&](const Alloc& other) {
+      return other->id == alloc.id || !is_live(*other) || takes_place_of(alloc, *other);
+    });
     const auto node = state.node(alloc.node_id);
     // Ignore allocations of other job versions in the same plan, because those versions may have different constraints.
     std::erase_if(others, [&](const Alloc& other) {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -122,7 +123,7 @@ class Restarts final : public Promise {
                          : other->server_terminal() && !other->client_terminal();
       return !is_room_held;
     });
-    if (is_room_held) return true;
+    if (is_room_held || (outgoing_of(moment.state, alloc) != nullptr && !alloc.handover->overlaps())) return true;
     for (Alloc previous = moment.state.alloc(alloc.previous_allocation); previous != nullptr;
          previous = moment.state.alloc(previous->previous_allocation))
       if (previous->server_terminal() && !previous->client_terminal()) return true;

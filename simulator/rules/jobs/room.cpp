@@ -8,6 +8,7 @@
 #include <re2/re2.h>
 
 #include "simulator/rules/jobs/fit.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
@@ -168,6 +169,9 @@ Allocs holders_on(const Change& change, const std::string& node_id) {
            (alloc->modify_index > change.before.index() ||
             std::ranges::count(alloc->alloc_states, "lost", &model::AllocStateChange::value) > 0);
   });
+  for (const Edit<model::Allocation>& edit : change.allocs)
+    if (edit.before == nullptr && edit.after->handover && edit.after->node_id == node_id)
+      std::erase_if(out, [&](const Alloc& alloc) { return takes_place_of(*edit.after, *alloc); });
   return out;
 }
 

@@ -12,6 +12,7 @@
 
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::promises {
@@ -141,7 +142,7 @@ class Choice {
   Wrong judge_search() const {
     std::size_t with_room = 0;
     bool can_keep_disk = false;
-    const Alloc previous = outlook_.state.alloc(alloc_.previous_allocation);
+    const Alloc previous = outlook_.state.alloc(predecessor_of(alloc_));
     const bool is_sticky = group_.ephemeral_disk && (group_.ephemeral_disk->sticky || group_.ephemeral_disk->migrate);
     outlook_.state.nodes("", [&](const Ref<model::Node>& node) {
       if (!has_room(outlook_, *alloc_.job, group_, *node)) return true;
@@ -227,7 +228,11 @@ class Scores final : public Promise {
       const Alloc previous = change.before.alloc(alloc->previous_allocation);
       if (previous != nullptr && !previous->terminal() && change.after.alloc(previous->id)->server_terminal())
         next.removed.push_back(previous);
-      if (const Wrong wrong = Choice(next, *alloc, change.oldest_index).judge()) {
+      Outlook seen = next;
+      if (const Alloc old = change.before.alloc(predecessor_of(*alloc));
+          old != nullptr && takes_place_of(*alloc, *old) && !old->terminal())
+        seen.removed.push_back(old);
+      if (const Wrong wrong = Choice(seen, *alloc, change.oldest_index).judge()) {
         first = fmt::format("{} is placed on {}, but {}", title_of(*alloc), alloc->node_name, *wrong);
         continue;
       }

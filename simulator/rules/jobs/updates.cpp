@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::promises {
@@ -48,7 +49,7 @@ class Updates final : public Promise {
       if (!group.is_wanted()) continue;
       const auto old = std::ranges::find_if(group.allocs, [&](const Alloc& alloc) {
         return !has_version(*alloc, *group.job) && is_settled(moment.state, *alloc) &&
-               moment.state.node(alloc->node_id)->ready();
+               incoming_of(moment.state, *alloc) == nullptr && moment.state.node(alloc->node_id)->ready();
       });
       if (old == group.allocs.end() || past_.is_held(moment.state, group) || waits_for_health(moment, group)) continue;
       const std::string what = fmt::format("{} is not updated to version {}", title_of(**old), group.job->version);
@@ -125,6 +126,7 @@ class Updates final : public Promise {
     if (!rolls(*group.job, *group.spec)) return false;
     return std::ranges::any_of(group.allocs, [&](const Alloc& alloc) {
       const bool is_well = health_of(*alloc) == true && alloc->client_status == model::ClientStatus::running;
+      if (outgoing_of(moment.state, *alloc) != nullptr) return true;
       if (!alloc->terminal() && !is_live(*alloc)) return true;  // a disconnected allocation counts as not healthy
       return has_version(*alloc, *group.job) && !alloc->server_terminal() && !is_well;
     });

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
@@ -87,7 +88,7 @@ std::optional<std::string> TaskVolumes::started(NodeId id, const world::StartTas
   folders.try_emplace(alloc->id, true);
   if (!keeps_data(*group)) return std::nullopt;
   // The data belongs to the most recent previous allocation that ran on this node or inherited data here.
-  const model::Allocation* before = client->alloc(alloc->previous_allocation);
+  const model::Allocation* before = client->alloc(promises::predecessor_of(*alloc));
   while (before != nullptr && !folders.contains(before->id)) before = client->alloc(before->previous_allocation);
   if (before == nullptr || !folders.at(before->id)) return std::nullopt;
   return fmt::format("{} of {} starts without the previous allocation's data", task->name, alloc->name);

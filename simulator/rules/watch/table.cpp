@@ -23,6 +23,7 @@
 #include "simulator/rules/raft/state_hash.hpp"
 #include "simulator/rules/raft/steady.hpp"
 #include "simulator/rules/raft/trust.hpp"
+#include "simulator/rules/tasks/early_fetches.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
 #include "simulator/rules/tasks/single_writer.hpp"
 #include "simulator/rules/tasks/task_checks.hpp"
@@ -133,6 +134,9 @@ constexpr RuleRow cluster_rows[] = {
      rule_from<TaskStarts, &RuleSetup::cluster, &RuleSetup::coverage>},
     {"ORDER", "Tasks start in lifecycle order."},
     {"PORTS", "Tasks start with their ports free."},
+    {"FETCHED",
+     "A replacement that reports its images and artifacts as fetched has them before its predecessor is signalled.",
+     Scope::region, [](RuleSetup& setup) { return make_early_fetches(*setup.cluster); }},
     {"VOLUMES", "Tasks start with their volumes and sticky data.", Scope::region,
      rule_from<TaskVolumes, &RuleSetup::cluster, &RuleSetup::coverage>},
     {"SECRETS", "Secrets from the provider `sim` reach the task, but not the client's log or disk.", Scope::region,

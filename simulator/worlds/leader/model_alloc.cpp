@@ -13,6 +13,10 @@ std::optional<bool> verdict_of(const model::Allocation& alloc) {
   return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
 }
 
+bool has_fetched(const model::Allocation& alloc) {
+  return !alloc.task_states.empty() && alloc.task_states.begin()->second.prefetched;
+}
+
 model::TaskEvent event_of(const char* type, core::Now now) {
   model::TaskEvent event;
   event.type = type;
@@ -31,7 +35,7 @@ ModelAlloc::ModelAlloc(Alloc alloc)
 const model::TaskGroup& ModelAlloc::group() const { return *alloc_->job->find_group(alloc_->task_group); }
 
 bool ModelAlloc::has_news() const {
-  return report_.client_status != alloc_->client_status ||
+  return report_.client_status != alloc_->client_status || has_fetched(report_) != has_fetched(*alloc_) ||
          (!alloc_->terminal() && report_.unhealthy_checks != alloc_->unhealthy_checks) ||
          (verdict_of(report_) && verdict_of(report_) != verdict_of(*alloc_));
 }
@@ -43,6 +47,11 @@ void ModelAlloc::update(core::Now now, Alloc alloc) {
   if (!joins_deployment || has_ended()) return;
   report_.deployment_status.reset();
   if (!is_waiting()) watch_health(now);
+}
+
+void ModelAlloc::prefetch(core::Now now) {
+  if (!alloc_->handover || alloc_->handover->overlaps() || has_fetched(report_)) return;
+  fetched_at_ = std::min(fetched_at_, now.instant + (group().tasks.front().artifacts.empty() ? 100ms : 4000ms));
 }
 
 void ModelAlloc::start(core::Now now) {
@@ -134,6 +143,16 @@ void ModelAlloc::crash(core::Now now) {
 }
 
 void ModelAlloc::wake(core::Now now) {
+  if (fetched_at_ <= now.instant) {
+    fetched_at_ = core::Instant::never();
+    if (!behaviour_.fails_to_start) {
+      report_.task_states["main"].prefetched = true;
+    } else if (is_waiting() && !is_stopping_) {
+      ends_well_ = false;
+      set_health(now, false);
+      end(now);
+    }
+  }
   if (check_at_ <= now.instant) run_checks(now);
   if (verdict_at_ <= now.instant && verdict_at_ < ends_at_) set_health(now, will_be_healthy_);
   if (ends_at_ <= now.instant) end(now);

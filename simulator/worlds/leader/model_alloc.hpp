@@ -20,6 +20,8 @@ class ModelAlloc {
 
   /// Applies a newer version of the allocation from the servers.
   void update(core::Now now, Alloc alloc);
+  /// Begins the downloads of a handover without overlap. They fail if the task could not start.
+  void prefetch(core::Now now);
   /// Starts the allocation, or restarts it after a power loss.
   void start(core::Now now);
   /// Stops the allocation. It ends after its shutdown delay plus its task's stop time.
@@ -27,7 +29,7 @@ class ModelAlloc {
   void crash(core::Now now);
   void fail_checks(core::Now now, core::Duration lasts, core::Duration flaps_every);
   void wake(core::Now now);
-  core::Instant deadline() const { return std::min({ends_at_, verdict_at_, check_at_}); }
+  core::Instant deadline() const { return std::min({ends_at_, fetched_at_, verdict_at_, check_at_}); }
 
   const core::model::Allocation& row() const { return *alloc_; }
   const core::model::TaskGroup& group() const;
@@ -49,6 +51,7 @@ class ModelAlloc {
   generated::Behaviour behaviour_;
   core::model::Allocation report_;
   core::Instant ends_at_ = core::Instant::never();
+  core::Instant fetched_at_ = core::Instant::never();
   bool ends_well_ = true;
   bool is_stopping_ = false;
   core::Instant verdict_at_ = core::Instant::never();

@@ -92,6 +92,7 @@ void ModelClient::look() {
       else
         next = std::min(next, stop_at);
     }
+    if (is_heard_ && alloc.is_waiting()) alloc.prefetch(now);
     alloc.wake(now);
     if (is_heard_ && alloc.is_waiting() && !must_wait(alloc.row())) alloc.start(now);
     next = std::min(next, alloc.deadline());
@@ -115,6 +116,10 @@ bool ModelClient::must_wait(const core::model::Allocation& alloc) const {
     const auto other = leader_.state().alloc(id);
     return other != nullptr && other->server_terminal() && other->client_status == core::model::ClientStatus::running;
   };
+  if (alloc.handover && !alloc.handover->overlaps()) {
+    const auto old = leader_.state().alloc(alloc.handover->from);
+    if (old != nullptr && (!old->server_terminal() || is_stopping(old->id))) return true;
+  }
   return is_stopping(alloc.previous_allocation) || std::ranges::any_of(alloc.preempted_allocations, is_stopping);
 }
 

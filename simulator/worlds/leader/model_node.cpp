@@ -29,7 +29,8 @@ core::model::Node plain_node(std::size_t number) {
                      {"driver.raw_exec", "1"},
                      {"nomad.version", "2.0.5"},
                      {"plugins.secrets.sim.version", "1.0.0"},
-                     {"nomad.service_discovery", "true"}};
+                     {"nomad.service_discovery", "true"},
+                     {"nomad.start_before_stop", "true"}};
   node.drivers["raw_exec"].detected = node.drivers["raw_exec"].healthy = true;
   node.node_resources.cpu = {4000, 4, {0, 1, 2, 3}};
   node.node_resources.memory.memory_mb = 1000;

@@ -88,6 +88,7 @@ class Play final : private promises::Hosts {
         promises_(setup_.terms(), *this),
         leader_(agenda_, setup_.config(), rng_.fork(), setup_.slowness,
                 [this](const auto& command, const auto& result) { applied(command, result); }) {
+    if (choices.stream("handovers").below(4) == 3) mix_.with.emplace_back("handovers");
     mix_.jobs = setup_.jobs;
     draw_focus(choices.stream("focus"), mix_);
     for (std::size_t i = 0; i < setup_.nodes; ++i) {

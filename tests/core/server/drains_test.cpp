@@ -17,6 +17,7 @@ struct Draining : testing::Test {
 
   void report_healthy(model::Allocation alloc) {
     alloc.client_status = model::ClientStatus::running;
+    alloc.task_states["server"].state = model::TaskRunState::running;
     alloc.deployment_status = model::AllocDeploymentStatus{.healthy = true};
     bench.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
   }
@@ -50,6 +51,33 @@ TEST_F(Draining, MovesTheNextOneWhenTheReplacementIsHealthy) {
   for (const auto& alloc : world.live("web")) report_healthy(*alloc);
   look();
   EXPECT_EQ(marked("web"), 2);
+}
+
+TEST_F(Draining, KeepsTheLastInstanceThatServes) {
+  world.add(make_node("other"));
+  model::Job job = make_job("web", 2);
+  job.constraints.push_back({"", "true", "distinct_hosts"});
+  run_healthy(job);
+  const auto live = world.live("web");
+  model::Allocation sick = *live.at(live[0]->node_id == "other" ? 0 : 1);
+  sick.unhealthy_checks = {{"web", "alive"}};
+  report_healthy(sick);
+  drain();
+  EXPECT_EQ(marked("web"), 0);
+  sick.unhealthy_checks.clear();
+  report_healthy(sick);
+  look();
+  EXPECT_EQ(marked("web"), 1);
+}
+
+TEST_F(Draining, MovesASickInstanceFirst) {
+  run_healthy(make_job("web", 3));
+  model::Allocation sick = *world.live("web").at(2);
+  sick.unhealthy_checks = {{"web", "alive"}};
+  report_healthy(sick);
+  drain();
+  EXPECT_EQ(marked("web"), 1);
+  EXPECT_EQ(world.state.alloc(sick.id)->desired_transition.migrate, true);
 }
 
 TEST_F(Draining, GoesOnWhenALowerCountAllowsIt) {

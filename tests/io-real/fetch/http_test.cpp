@@ -199,6 +199,20 @@ TEST_F(FetchTest, MoreThanTheLimitWaitForTheirTurn) {
   EXPECT_EQ(static_cast<std::size_t>(std::ranges::count(all, ' ')) + 1, max_fetches + 8);
 }
 
+TEST_F(FetchTest, StagingNeedsNeitherADirectoryNorATurn) {
+  for (std::size_t i = 0; i <= max_fetches; ++i) {
+    auto artifact = order("/text");
+    artifact.key.alloc_id = "waiting";
+    fetcher->carry_out(artifact);
+  }
+  for (std::size_t i = 0; i <= max_fetches; ++i)
+    EXPECT_EQ(core::base::get<core::world::ArtifactFetched>(next_event()).error, "");
+  fetcher.reset();
+  server.reset();
+  while (::waitpid(-1, nullptr, 0) > 0) continue;
+  EXPECT_EQ(leftovers(), 0U);
+}
+
 TEST_F(FetchTest, ItEndsWithAKilledAgent) {
   std::string program = "/proc/self/exe";
   std::string argument = agent_argument;

@@ -4,12 +4,14 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/artifact/source.hpp"
 #include "core/artifact/url.hpp"
+#include "core/client/task/prefetch.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/hash.hpp"
 
@@ -52,17 +54,46 @@ world::FetchArtifact first_attempt(const StepTurn& turn, const model::Artifact& 
   return fetch;
 }
 
+bool is_artifact_known_early(const StepTurn& turn, const model::Artifact& artifact) {
+  const auto is_known = [&](const std::string& text) {
+    return is_known_early(turn.place.task, turn.prepared.env, text);
+  };
+  const auto is_value_known = [&](const auto& entry) { return is_known(entry.second); };
+  return is_known(artifact.getter_source) && is_known(artifact.relative_dest) &&
+         std::ranges::all_of(artifact.getter_options, is_value_known) &&
+         std::ranges::all_of(artifact.getter_headers, is_value_known);
+}
+
+// Whether the content is the same whenever it is downloaded. A checksum of type "file" is itself a download.
+bool has_fixed_content(const model::Artifact& artifact) {
+  const auto checksum = artifact.getter_options.find("checksum");
+  return checksum != artifact.getter_options.end() && !checksum->second.empty() &&
+         !checksum->second.starts_with("file:");
+}
+
 class Artifacts final : public Step {
  public:
   explicit Artifacts(StoredStep fetched) : fetched_(std::move(fetched)) {}
 
   void begin(StepTurn& turn) override {
-    stop(turn);
-    failure_.reset();
-    next_ = 0;
+    start_over(turn);
     const auto& all = turn.place.task.artifacts;
     if (std::ranges::any_of(all, [&](const model::Artifact& one) { return !fetched_.contains(name_of(one)); }))
       turn.news.emplace_back(StepNoted{task_event::downloading_artifacts()});
+    go_on(turn);
+  }
+
+  void prefetch(StepTurn& turn, bool is_awaited) override {
+    start_over(turn);
+    early_.emplace();
+    const auto& all = turn.place.task.artifacts;
+    for (std::size_t index = 0; index < all.size(); ++index) {
+      if (staged_.contains(index) || (!is_awaited && !has_fixed_content(all[index]))) continue;
+      if (is_artifact_known_early(turn, all[index]))
+        early_->insert(index);
+      else if (is_awaited)
+        turn.news.emplace_back(StepNoted{not_prefetched(fmt::format("Artifact {}", index + 1))});
+    }
     go_on(turn);
   }
 
@@ -77,13 +108,9 @@ class Artifacts final : public Step {
     return earliest;
   }
 
-  // Cancelling a call discards its staging area. A download that is waiting to retry has no pending call, so its
-  // staging area is discarded explicitly.
   void stop(StepTurn& turn) override {
-    calls_.cancel_all();
-    for (const auto& [index, download] : open_)
-      if (download.retry_at != Instant::never()) turn.out.emplace_back(world::EndWork{download.fetch.resumes});
-    open_.clear();
+    start_over(turn);
+    for (const auto& [index, token] : std::exchange(staged_, {})) turn.out.emplace_back(world::EndWork{token});
   }
 
   // Omits artifacts in a memory-backed directory, because they do not survive a reboot.
@@ -103,12 +130,25 @@ class Artifacts final : public Step {
     Instant retry_at = Instant::never();  // time of the next attempt; never() while a call is pending
   };
 
+  // Cancelling a call discards its staging area. A download that is waiting to retry has no pending call, so its
+  // staging area is discarded explicitly.
+  void start_over(StepTurn& turn) {
+    calls_.cancel_all();
+    for (const auto& [index, download] : open_)
+      if (download.retry_at != Instant::never()) turn.out.emplace_back(world::EndWork{download.fetch.resumes});
+    open_.clear();
+    early_.reset();
+    failure_.reset();
+    next_ = 0;
+  }
+
   // Starts more downloads, up to the concurrency limit. After a failure no new download starts, but running ones finish
   // so that they need not be repeated.
   void go_on(StepTurn& turn) {
     const auto& all = turn.place.task.artifacts;
     while (!failure_ && open_.size() < artifacts_at_once && next_ < all.size()) {
       const std::size_t index = next_++;
+      if (early_ && !early_->contains(index)) continue;
       if (!fetched_.contains(name_of(all[index]))) start(turn, index);
     }
     if (!open_.empty()) return;
@@ -130,6 +170,7 @@ class Artifacts final : public Step {
     world::FetchArtifact fetch = first_attempt(turn, artifact, *destination);
     const Instant ends = fetch.limits.time > Duration{} ? turn.now.instant + fetch.limits.time : Instant::never();
     open_.emplace(index, Download{artifact, std::move(fetch), ends});
+    if (const auto staged = staged_.extract(index)) return install(turn, index, staged.mapped());
     attempt(turn, index);
   }
 
@@ -146,6 +187,11 @@ class Artifacts final : public Step {
   }
 
   void attempt_ended(StepTurn& turn, std::size_t index, const world::ArtifactFetched& fetched) {
+    if (fetched.error.empty() && early_) {
+      staged_.emplace(index, fetched.token);
+      open_.erase(index);
+      return go_on(turn);
+    }
     if (fetched.error.empty()) return install(turn, index, fetched.token);
     Download& download = open_.at(index);
     const Instant retry_at = turn.now.instant + download.pause;
@@ -185,8 +231,10 @@ class Artifacts final : public Step {
 
   StepCalls calls_;
   StoredStep fetched_;
-  StoredStep in_memory_;                  // artifacts in memory, which a restarted agent fetches again
-  std::map<std::size_t, Download> open_;  // by index in the task's artifact list
+  StoredStep in_memory_;                            // artifacts in memory, which a restarted agent fetches again
+  std::map<std::size_t, Download> open_;            // by index in the task's artifact list
+  std::map<std::size_t, world::WorkToken> staged_;  // downloaded by prefetch(), and not installed yet
+  std::optional<std::set<std::size_t>> early_;      // during prefetch(), the artifacts to download
   std::size_t next_ = 0;
   std::optional<StepFailed> failure_;
 };

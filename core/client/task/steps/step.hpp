@@ -163,6 +163,9 @@ class Step {
  public:
   virtual ~Step() = default;
   virtual void begin(StepTurn& turn) = 0;
+  /// May be called before the task has a directory (task/prefetch.hpp). Only the artifacts step acts on it, and emits
+  /// StepDone or StepFailed.
+  virtual void prefetch(StepTurn& /*turn*/, bool /*is_awaited*/) {}
   virtual void input_changed(StepTurn& /*turn*/, StepInput /*input*/) {}
   virtual void wake(StepTurn& /*turn*/) {}
   virtual Instant deadline() const { return Instant::never(); }
