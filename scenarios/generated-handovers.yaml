@@ -5,12 +5,10 @@ about: >
   artifacts. Updates, drains, scaling and failures arrive in the middle of that, and every pair must still end.
 include: parts/generated.yaml
 workload: {jobs: 1..2, steps: 12..22, types: [service], drivers: [docker], with: [handovers, health]}
-tasks:
-  gen-*: {fetches_in: 0s..4s}
 nemeses:
   - {rate: 1/m, crash: 1 random client, for: 100ms..5s, from: 25s}
   - {rate: 1/m, crash: leader, for: 100ms..5s, from: 25s}
   - {rate: 1/m, trouble: registry, fails: 30%..100%, for: 1s..15s, from: 40s}
-  - {rate: 1/m, trouble: artifacts, fails: 30%..100%, for: 1s..15s, from: 40s}
+  - {rate: 2/m, trouble: artifacts, takes: 0s..4s, fails: 0%..100%, for: 1s..15s, from: 40s}
 swarm: {nemeses: 50%}
 require: [an artifact was fetched]
