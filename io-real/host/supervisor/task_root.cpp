@@ -421,7 +421,10 @@ bool TaskRoot::add_volumes() {
     begin("mount " + spec_.mounts[i].source + " at " + spec_.mounts[i].target);
     const std::string target = within_root(spec_.mounts[i].target);
     if (target.empty() || target == ".") return errno = EINVAL, false;
-    if (!put(volumes_[i].mount, target, volumes_[i].is_folder)) return false;
+    // The host's resolv.conf is often a symlink to a file that the task's root lacks, so cover the link itself.
+    const Fd resolver = target == "etc/resolv.conf" ? root_.open_as_root(target, O_PATH | O_NOFOLLOW) : Fd();
+    const Volume& volume = volumes_[i];
+    if (resolver ? !put_mount(volume.mount, resolver) : !put(volume.mount, target, volume.is_folder)) return false;
   }
   return true;
 }
