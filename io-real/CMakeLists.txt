@@ -2,7 +2,7 @@
 add_subdirectory(thread)
 add_subdirectory(net)
 if(NOMAD_PROGRAMS)
-  foreach(part disk host fetch outgoing engine volumes telemetry loop)
+  foreach(part disk host dns fetch outgoing engine volumes telemetry loop)
     add_subdirectory(${part})
   endforeach()
 endif()

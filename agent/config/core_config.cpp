@@ -9,6 +9,7 @@
 #include <boost/url/grammar/ci_string.hpp>
 
 #include "agent/config/byte_size.hpp"
+#include "agent/config/dns.hpp"
 #include "agent/config/nomads_names.hpp"
 #include "agent/config/telemetry.hpp"
 #include "agent/config/tls.hpp"
@@ -211,6 +212,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   for (const auto& [name, volume] : config.client.host_volume)
     out.host_volumes[name] = {.name = name, .path = volume.path, .read_only = volume.read_only};
   out.volumes = volume_settings(config, alloc_dir);
+  out.dns = dns_settings(config.client.dns, config.acl.enabled);
   out.vaults = vaults_of_client(config);
   out.artifacts = fetch_limits(config.client.artifact);
   out.artifact_git_timeout = config.client.artifact.git_timeout;

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "agent/config/byte_size.hpp"
+#include "agent/config/dns.hpp"
 #include "agent/config/host_values.hpp"
 #include "agent/config/telemetry.hpp"
 #include "agent/config/tls.hpp"
@@ -227,6 +228,7 @@ void check_artifact(const ArtifactConfig& artifact, Texts& out) {
 void check_client(const ClientConfig& client, Texts& out) {
   if (!client.enabled) return;
   check_artifact(client.artifact, out);
+  check_dns(client.dns, out);
   if (client.node_max_allocs < 0)
     out.push_back(fmt::format("client.node_max_allocs must not be negative; got {}", client.node_max_allocs));
   if (client.min_dynamic_port < 0 || client.max_dynamic_port > highest_port ||

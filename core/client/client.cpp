@@ -8,6 +8,7 @@
 
 #include "core/client/alloc/allocations.hpp"
 #include "core/client/calls.hpp"
+#include "core/client/dns/server.hpp"
 #include "core/client/network/cni_host.hpp"
 #include "core/client/network/stray_networks.hpp"
 #include "core/client/node/copied_node.hpp"
@@ -103,6 +104,13 @@ using ClientParts = parts::Parts<
     Wired<AllocWatch, Calls, ServerLink, Registration, Allocations>,
     Wired<AllocReports, Calls, ServerLink, Registration, AllocWatch, Allocations>,
     Wired<Deregistrations, Allocations, ConsulSync, AllocReports>,
+    // DNS
+    Wired<DnsListeners, Config, Calls, LocalNode, Allocations>,
+    Wired<DnsAskers, Config, Allocations>,
+    Wired<DnsReads, Config, Calls, ServerLink, Allocations>,
+    Wired<DnsCatalog, Config, Calls, Store, Allocations, DnsReads>,
+    Wired<DnsForwarder, Config, Calls, DnsListeners>,
+    Wired<DnsServer, Config, DnsAskers, DnsCatalog, DnsForwarder>,
     // cleaning up, starting and ending
     Wired<FolderGc, Config, Calls, Allocations, AllocReports>,
     Wired<CopiedNode, Calls, Store, LocalNode>,
@@ -162,7 +170,8 @@ std::span<const StepRow> step_rows() {
               [](const model::TaskGroup&, const model::Task& task) { return !task.templates.empty(); },
               &make_templates_step},
       // After the templates, whose variables `dns` and `extra_hosts` may name.
-      StepRow{"names", StepSpan::before_start, &wants_name_files, &make_name_files_step},
+      StepRow{"names", StepSpan::before_start, &wants_name_files, &make_name_files_step,
+              [](const Config& config) { return config.dns.enabled; }},
       StepRow{"envoy_bootstrap", StepSpan::whole_run, &wants_envoy_bootstrap, &make_envoy_bootstrap_step},
   };
   return rows;
@@ -196,6 +205,11 @@ class Client::Machine {
     Turn turn{now, rng_, effects};
     if (!std::exchange(has_begun_, true)) get<Startup>().begin(turn);
     base::visit([&](const auto& what) { dispatch(turn, what); }, event);
+    // DNS queries are frequent and change only these deadlines, so they must not cost a visit to every allocation.
+    if (base::holds_alternative<world::DnsQueried>(event)) {
+      deadline_ = std::min({deadline_, get<DnsCatalog>().deadline(), get<DnsServer>().deadline(), calls_.deadline()});
+      if (deadline_ > now.instant) return;
+    }
     settle(turn);
   }
 
@@ -231,7 +245,6 @@ class Client::Machine {
     calls_.deliver(turn, {answer.call.value}, EngineAnswer{answer}, answer.more);
   }
   void dispatch(Turn&, const world::Woken&) {}
-  void dispatch(Turn&, const world::DnsQueried&) {}
 
   bool tell_notices(Turn& turn) {
     const bool any = !turn.notices.empty();
@@ -304,6 +317,7 @@ const std::string& Client::identity() const { return machine_->get<NodeIdentity>
 const std::string& Client::credential() const { return machine_->get<NodeIdentity>().credential(); }
 const Metadata& Client::metadata() const { return machine_->get<NodeMetadata>().get(); }
 const StepCounts& Client::step_counts() const { return machine_->get<Allocations>().step_counts(); }
+DnsCounts Client::dns_counts() const { return machine_->get<DnsServer>().counts(); }
 
 AllocCounts Client::counts(const std::string& alloc_id) const {
   return machine_->get<Allocations>().all().at(alloc_id)->counts();

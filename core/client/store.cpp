@@ -18,6 +18,7 @@ constexpr const char* metadata_file = "node-meta";
 constexpr const char* volumes_file = "volumes";
 constexpr const char* consul_tokens_file = "consul-tokens";
 constexpr const char* service_attributes_file = "service-attributes";
+constexpr const char* dns_services_file = "dns-services";
 constexpr const char* heartbeat_file = "heartbeat-due";  // Unix nanoseconds, in decimal
 constexpr std::string_view unfinished = ".new";
 
@@ -62,6 +63,8 @@ StoredState load_state(const world::DirectoryRead& read) {
       out.consul_tokens = file.bytes;
     else if (file.name == service_attributes_file)
       out.service_attributes = file.bytes;
+    else if (file.name == dns_services_file)
+      out.dns_services = file.bytes;
     else if (file.name == heartbeat_file)
       std::from_chars(file.bytes.data(), file.bytes.data() + file.bytes.size(), out.heartbeat_due.unix_ns);
     else if (file.name == metadata_file)
@@ -147,6 +150,12 @@ StoreChange Store::put_consul_tokens(std::string tokens) const {
   std::vector<world::DiskOp> ops;
   replace(ops, consul_tokens_file, std::move(tokens));
   return {"the Consul tokens", std::move(ops)};
+}
+
+StoreChange Store::put_dns_services(std::string services) const {
+  std::vector<world::DiskOp> ops;
+  replace(ops, dns_services_file, std::move(services));
+  return {"the services for DNS", std::move(ops)};
 }
 
 StoreChange Store::put_service_attributes(std::string attributes) const {

@@ -1,37 +1,11 @@
 #include "io-real/fetch/libraries.hpp"
 
-#include <dlfcn.h>
-
-#include <initializer_list>
+#include "io-real/host/system/library.hpp"
 
 namespace io_real::fetch {
-namespace {
-
-// Loads the first available library from a list of names and resolves its symbols. Only the first error is reported.
-class Library {
- public:
-  Library(std::initializer_list<const char*> names, const char* package) : package_(package) {
-    for (const char* const name : names)
-      if (handle_ == nullptr) handle_ = ::dlopen(name, RTLD_NOW | RTLD_LOCAL);
-    if (handle_ == nullptr) error_ = std::string(*names.begin()) + " cannot be loaded; install " + package_;
-  }
-  template <class Function>
-  void find(Function& function, const char* name) {
-    function = handle_ == nullptr ? nullptr : reinterpret_cast<Function>(::dlsym(handle_, name));
-    if (function == nullptr && error_.empty()) error_ = std::string(package_) + " is too old: missing symbol " + name;
-  }
-  const std::string& error() const { return error_; }
-
- private:
-  void* handle_ = nullptr;
-  const char* package_;
-  std::string error_;
-};
-
-}  // namespace
 
 std::expected<Curl, std::string> load_curl() {
-  Library library({"libcurl.so.4", "libcurl-gnutls.so.4"}, "libcurl4");
+  host::Library library({"libcurl.so.4", "libcurl-gnutls.so.4"}, "libcurl4");
   Curl curl{};
   library.find(curl.global_init, "curl_global_init");
   library.find(curl.easy_init, "curl_easy_init");
@@ -55,7 +29,7 @@ std::expected<Curl, std::string> load_curl() {
 }
 
 std::expected<Archive, std::string> load_archive() {
-  Library library({"libarchive.so.13"}, "libarchive13");
+  host::Library library({"libarchive.so.13"}, "libarchive13");
   Archive archive{};
   library.find(archive.read_new, "archive_read_new");
   library.find(archive.read_free, "archive_read_free");

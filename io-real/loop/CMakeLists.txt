@@ -6,4 +6,4 @@ target_sources(io_real_loop
     FILES ../clock/clock.hpp carrier.hpp log_file.hpp log_line.hpp log_sink.hpp loop.hpp memory.hpp relay_sockets.hpp service_notifier.hpp slow_events.hpp workers.hpp)
 target_link_libraries(io_real_loop
   PUBLIC io_real_disk io_real_net io_real_http
-  PRIVATE io_real_asio io_real_telemetry io_real_thread spdlog::spdlog fmt::fmt)
+  PRIVATE io_real_asio io_real_dns io_real_telemetry io_real_thread spdlog::spdlog fmt::fmt)

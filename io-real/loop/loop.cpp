@@ -19,6 +19,7 @@
 #include "io-real/clock/clock.hpp"
 #include "io-real/disk/file_disk.hpp"
 #include "io-real/disk/memory_disk.hpp"
+#include "io-real/dns/server.hpp"
 #include "io-real/loop/log_line.hpp"
 #include "io-real/loop/relay_sockets.hpp"
 #include "io-real/loop/slow_events.hpp"
@@ -101,10 +102,10 @@ struct Loop::Impl {
     relays.close(effect);
     if (host) host->remove({effect.key, effect.path});
   }
-  void on(world::ListenDns&) {}
-  void on(world::CloseDns&) {}
-  void on(world::AnswerDns&) {}
-  void on(world::ForwardDns&) {}
+  void on(world::ListenDns& effect) { name_server.carry_out(effect); }
+  void on(world::CloseDns& effect) { name_server.carry_out(effect); }
+  void on(world::AnswerDns& effect) { name_server.carry_out(effect); }
+  void on(world::ForwardDns& effect) { name_server.carry_out(effect); }
   void on(world::Logged& effect) { log->write(now.wall, effect); }
   void on(world::Exited& effect) {
     exit_code = effect.code;
@@ -159,6 +160,7 @@ struct Loop::Impl {
   std::unique_ptr<net::http::HttpServer> http;
   std::unique_ptr<net::Resolver> resolver;
   RelaySockets relays{context};
+  dns::Server name_server{context, [this](world::Event event) { post(std::move(event)); }};
   std::array<std::unique_ptr<Workers>, 4> workers;  // by world::Pool
   std::unique_ptr<telemetry::Inspector> inspector;
   telemetry::MetricSender metrics{[this](const world::Logged& line) { log->write(now.wall, line); }};
@@ -406,6 +408,7 @@ void Loop::Impl::begin_end() {
   streams->stop();
   http->stop();
   relays.close_all();
+  name_server.stop();
   intake->open();  // for streams that wait with their last bytes
 }
 

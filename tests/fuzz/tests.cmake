@@ -47,7 +47,7 @@ foreach(what packet stream tags snapshot)
   nomad_fuzzer(${what} gossip/${what}_fuzz.cpp LIBRARIES core_gossip core_wire_serf BELOW fuzzed_gossip)
 endforeach()
 
-# What comes to the other ports: HTTP heads, JSON web tokens and their keys, ACL policies, RPC frames, TLS.
+# What comes to the other ports: HTTP heads, JSON web tokens and their keys, ACL policies, RPC frames, DNS, TLS.
 nomad_fuzzer(http network/http_fuzz.cpp LIBRARIES io_real_http
   INSTRUMENT io-real/net/http/request_reader.cpp io-real/net/http/response_reader.cpp
   OPTIONS -DBOOST_DISABLE_ASSERTS)  # as io_real_http is compiled
@@ -60,6 +60,9 @@ nomad_fuzzer(policy network/policy_fuzz.cpp LIBRARIES core_acl
 nomad_fuzzer(frame network/frame_fuzz.cpp LIBRARIES core_wire_rpc
   INSTRUMENT core/wire/rpc/framing.cpp core/wire/rpc/tables.cpp
   BELOW core_wire_protobuf core_model core_raft)
+nomad_fuzzer(dns network/dns_fuzz.cpp LIBRARIES core_client io_real_dns
+  INSTRUMENT core/client/dns/zone.cpp io-real/dns/parser.cpp io-real/dns/response.cpp
+  BELOW ${CMAKE_DL_LIBS})
 nomad_fuzzer(tls network/tls_fuzz.cpp LIBRARIES io_real_net OpenSSL::SSL
   INSTRUMENT io-real/net/tls_channel.cpp
   BELOW OpenSSL::SSL)

@@ -80,6 +80,19 @@ void add_hook_metrics(const client::Client& client, std::vector<base::Metric>& o
   }
 }
 
+void add_dns_metrics(const client::Client& client, std::vector<base::Metric>& out) {
+  const client::DnsCounts counts = client.dns_counts();
+  if (!counts.enabled) return;
+  base::Metric::Labels labels = api::node_labels(client.node());
+  out.push_back(base::Metric::counter_of("client.dns.stale_answers", counts.stale_answers, labels));
+  out.push_back(base::Metric::gauge_of("client.dns.services", static_cast<double>(counts.known_services), labels));
+  out.push_back(base::Metric::gauge_of("client.dns.watches", static_cast<double>(counts.watched_services), labels));
+  for (const auto& [result, count] : counts.queries) {
+    labels["result"] = result;
+    out.push_back(base::Metric::counter_of("client.dns.queries", count, labels));
+  }
+}
+
 }  // namespace
 
 std::vector<base::Metric> client_metrics(const client::Client& client, const telemetry::Config& config) {
@@ -93,6 +106,7 @@ std::vector<base::Metric> client_metrics(const client::Client& client, const tel
     for (const auto& [task, of_task] : counts.tasks)
       add_task_counters(of_task, api::task_labels(*alloc, task, config), out);
   }
+  add_dns_metrics(client, out);
   if (config.hooks) add_hook_metrics(client, out);
   return out;
 }

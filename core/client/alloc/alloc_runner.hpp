@@ -83,6 +83,8 @@ class AllocRunner {
   bool is_running() const { return is<Running>(); }
   /// True if the group network is ready or the group does not need one.
   bool has_network() const { return network_.is_ready() && !network_.waits_for_plugins(); }
+  /// Returns the path of the group's network namespace, or "" unless it is up.
+  std::string network_namespace() const { return network_.is_ready() ? network_.path() : ""; }
   bool is_told_to_stop() const { return is_destroyed_ || alloc().server_terminal(); }
   /// True if all tasks have ended permanently and the network is removed.
   bool ended() const { return is<Ended>() || is<Refused>(); }

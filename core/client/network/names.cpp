@@ -130,6 +130,10 @@ std::optional<model::DnsConfig> dns_of(const TaskPlace& place, const TaskEnv& en
   return place.alloc.network_status ? place.alloc.network_status->dns : std::nullopt;
 }
 
+world::RunProgram read_resolv_conf(const char* path) {
+  return {.argv = {"cat", path}, .timeout = 10s, .output_limit = std::uint64_t{64} * 1024};
+}
+
 model::DnsConfig parse_resolv_conf(std::string_view text) {
   model::DnsConfig out;
   while (!text.empty()) {

@@ -26,6 +26,9 @@ std::expected<std::optional<std::string>, std::string> hosts_file(const TaskPlac
 /// Returns the DNS settings from the job or the CNI plugins, or nullopt to keep those of the host or container engine.
 std::optional<model::DnsConfig> dns_of(const TaskPlace& place, const TaskEnv& env,
                                        const drivers::NetworkOptions& options);
+inline constexpr const char* host_resolv_conf = "/etc/resolv.conf";
+/// Returns the effect whose output is that file of the host.
+world::RunProgram read_resolv_conf(const char* path);
 model::DnsConfig parse_resolv_conf(std::string_view text);
 /// Returns the contents of resolv.conf. Lists that are empty in `wanted` default to the host's values.
 std::string resolv_conf(model::DnsConfig wanted, const model::DnsConfig& of_host);

@@ -45,6 +45,20 @@ Instant renewal_of(Now now, const json::value& tokens) {
 
 }  // namespace
 
+wire::rpc::ApiForward identities_request(const world::TaskKey& who, const std::string& node_secret) {
+  wire::rpc::ApiForward out;
+  out.method = "PUT";
+  out.target = "/v1/allocation/" + who.alloc_id + "/identities";
+  out.headers = {{"x-nomad-node-secret", node_secret}, {"x-nomad-task", who.task}};
+  return out;
+}
+
+std::string default_identity_in(const json::value& response) {
+  boost::system::error_code missing;
+  const json::value* const token = response.find_pointer("/Tokens/default", missing);
+  return token != nullptr && token->is_string() ? std::string(token->get_string()) : "";
+}
+
 Catalogue::Answer Catalogue::identities(const world::TaskKey& who) {
   const std::string question = identities_question(who);
   asked_as_[question] = who;
@@ -74,10 +88,7 @@ void Catalogue::forget_as(const std::string& question, const world::TaskKey& who
 std::string Catalogue::token_of(const world::TaskKey& who) const {
   const auto found = questions_.find(identities_question(who));
   if (found == questions_.end() || found->second.answer == nullptr) return "";
-  const json::value* const tokens = found->second.answer->as_object().if_contains("Tokens");
-  const json::value* const token =
-      tokens != nullptr && tokens->is_object() ? tokens->get_object().if_contains("default") : nullptr;
-  return token != nullptr && token->is_string() ? std::string(token->get_string()) : "";
+  return default_identity_in(*found->second.answer);
 }
 
 std::optional<std::pair<std::string, wire::rpc::ApiForward>> Catalogue::take_due(Now now,
@@ -89,10 +100,7 @@ std::optional<std::pair<std::string, wire::rpc::ApiForward>> Catalogue::take_due
     wire::rpc::ApiForward body{.method = "GET", .target = {}, .headers = {}, .body = {}, .node_id = {}};
     const auto owner = asked_as_.find(text);
     if (text.starts_with(identities_prefix)) {
-      body.method = "PUT";
-      body.target = "/v1/allocation/" + owner->second.alloc_id + "/identities";
-      body.headers["x-nomad-node-secret"] = node_secret;
-      body.headers["x-nomad-task"] = owner->second.task;
+      body = identities_request(owner->second, node_secret);
     } else if (owner != asked_as_.end()) {
       const std::string token = token_of(owner->second);
       if (token.empty()) {

@@ -17,6 +17,11 @@
 
 namespace core::client {
 
+/// Returns the request that signs a task's identities. `node_secret` authenticates the client.
+wire::rpc::ApiForward identities_request(const world::TaskKey& who, const std::string& node_secret);
+/// Returns the token of the default identity in the response to that request, or "".
+std::string default_identity_in(const boost::json::value& response);
+
 class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
  public:
   /// A query with no response is retried after this timeout.

@@ -22,7 +22,8 @@ void Preparation::add_missing_steps(const StepTurn& turn) {
       ++next;
       continue;
     }
-    if (!row.wanted(turn.place.group, turn.place.task)) continue;
+    const bool is_for_all = row.wanted_by_all != nullptr && row.wanted_by_all(turn.config);
+    if (!is_for_all && !row.wanted(turn.place.group, turn.place.task)) continue;
     const std::string prefix = fmt::format("{}:", row.name);
     StoredStep own;
     for (const std::string& one : stored_)

@@ -6,6 +6,7 @@
 
 #include "core/client/alloc/lifecycle.hpp"
 #include "core/client/alloc/shared_cores.hpp"
+#include "core/client/dns/task_resolver.hpp"
 #include "core/client/network/names.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/options.hpp"
@@ -232,6 +233,7 @@ TaskPlace Task::place() const {
   if (prepared_) out.added = &prepared_->env.added();
   out.remembered = &remembered_;
   if (is_running()) out.handle = &handle_;
+  out.has_network_namespace = !network_.path().empty();
   return out;
 }
 
@@ -260,6 +262,7 @@ void Task::enter(Turn& turn, Work work) {
 
 void Task::with_steps(Turn& turn, Work work) {
   TaskPlace of_run = place_of(facilities_, placement_, *spec_);  // excludes values from earlier runs
+  of_run.has_network_namespace = !network_.path().empty();
   const drivers::Row* const row = drivers::find_row(spec_->driver);
   consul::Consul* const consul_agent = facilities_.consul.get();
   if (!prepared_) prepared_.emplace(Prepared{.env = TaskEnv(of_run), .mounts = {}});
@@ -373,6 +376,8 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
     return fail(fmt::format("failed to parse config: the task's secrets have no value for {}", unknown), false, true);
   boost::json::value config = env.interpolate(spec_->config);
   const model::DnsConfig dns = dns_of(place(), env, {}).value_or(model::DnsConfig{});
+  const std::string name_server =
+      facilities_.config.dns.enabled ? client_name_server(place(), network_options(place(), env)) : "";
   if (env.has_overflowed())
     return fail(fmt::format("the values of the task's ${{...}} references exceed the total limit of {} bytes",
                             max_expansion_bytes),
@@ -396,7 +401,8 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
                   .network_namespace = network_.path(),
                   .hostname = hostname_of(place()),
                   .dns = dns,
-                  .stop = stop()},
+                  .stop = stop(),
+                  .name_server = name_server},
                  out);
   });
 }

@@ -48,6 +48,7 @@ struct TaskPlace {
   /// keyed by their reference, including the braces.
   const Variables* remembered = nullptr;
   const world::TaskHandle* handle = nullptr;  // set while the task runs
+  bool has_network_namespace = false;         // the client has created one for the group
 
   bool is_group() const { return task.name.empty(); }
 };

@@ -201,10 +201,9 @@ std::string set_names(Parts& parts) {
   const TaskConfig& config = parts.config;
   parts.host_config["ExtraHosts"] =
       engine::is_mounted(parts.order, "/etc/hosts") ? json::array{} : as_list(config.extra_hosts);
-  const model::DnsConfig dns =
-      engine::is_mounted(parts.order, "/etc/resolv.conf")
-          ? model::DnsConfig{}
-          : model::DnsConfig{config.dns_servers, config.dns_search_domains, config.dns_options};
+  model::DnsConfig dns{config.dns_servers, config.dns_search_domains, config.dns_options};
+  if (dns.servers.empty() && !parts.order.name_server.empty()) dns.servers = {parts.order.name_server};
+  if (engine::is_mounted(parts.order, "/etc/resolv.conf")) dns = {};
   for (const std::string& server : dns.servers)
     if (!engine::is_address(server)) return fmt::format("invalid ip address for container dns server: \"{}\"", server);
   parts.host_config["Dns"] = as_list(dns.servers);

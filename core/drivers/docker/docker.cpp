@@ -293,7 +293,8 @@ NetworkOptions network_options(const boost::json::value& config) {
           .extra_hosts = read->extra_hosts,
           .dns = {read->dns_servers, read->dns_search_domains, read->dns_options},
           .port_map = read->port_map,
-          .advertises_ipv6 = read->advertise_ipv6_address};
+          .advertises_ipv6 = read->advertise_ipv6_address,
+          .network_mode = read->network_mode};
 }
 
 }  // namespace core::drivers::docker

@@ -120,8 +120,10 @@ std::string set_names(Spec& spec) {
     if (!entry.contains(':') || entry.starts_with(':') || entry.find(':') + 1 == entry.size())
       return fmt::format("cannot use \"{}\" as extra_hosts (must be host:ip)", entry);
   if (!engine::is_mounted(spec.order, "/etc/hosts")) spec.body["hostadd"] = engine::as_list(config.extra_hosts);
-  if (!engine::is_mounted(spec.order, "/etc/resolv.conf"))
-    spec.body["dns_server"] = engine::as_list(spec.plugin.dns_servers);
+  Words servers = spec.plugin.dns_servers;
+  // The client's DNS server cannot tell a rootless container from other processes of its user.
+  if (servers.empty() && !spec.order.name_server.empty() && !spec.service.rootless) servers = {spec.order.name_server};
+  if (!engine::is_mounted(spec.order, "/etc/resolv.conf")) spec.body["dns_server"] = engine::as_list(servers);
   return "";
 }
 

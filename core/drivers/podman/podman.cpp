@@ -279,7 +279,8 @@ NetworkOptions network_options(const boost::json::value& config) {
   return {.hostname = read->hostname,
           .extra_hosts = read->extra_hosts,
           .port_map = read->port_map,
-          .names_of_host = {"host.containers.internal", "host.docker.internal"}};
+          .names_of_host = {"host.containers.internal", "host.docker.internal"},
+          .network_mode = read->network_mode};
 }
 
 }  // namespace core::drivers::podman

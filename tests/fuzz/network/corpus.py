@@ -19,7 +19,14 @@ def frame(body: bytes) -> bytes:
     return struct.pack(">I", len(body)) + body
 
 
+def dns_query(name: bytes, kind: int, opt: bytes = b"") -> bytes:
+    labels = b"".join(bytes([len(label)]) + label for label in name.split(b"."))
+    return struct.pack(">6H", 100, 0x100, 1, 0, 0, bool(opt)) + labels + struct.pack(">BHH", 0, kind, 1) + opt
+
+
 CORPUS = {
+    "dns": [dns_query(b"a.Web.service.team.nomad", 28), dns_query(b"0a000001.addr.nomad", 1), dns_query(b"nomad", 6),
+            dns_query(b"_web._tcp.service.nomad", 33, struct.pack(">BHHIH", 0, 41, 4096, 0x8000, 0))],
     "http": [b"\x00" + HEAD + b"Content-Length: 5\r\n\r\nhello",
              b"\x00" + HEAD + b"Transfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n"
              b"5;a=\"b\"\r\nhello\r\n0\r\nx: y\r\n\r\n",

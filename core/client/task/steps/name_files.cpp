@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/client/dns/task_resolver.hpp"
 #include "core/client/network/names.hpp"
 #include "core/client/task/interpolation.hpp"
 #include "core/client/task/task_event.hpp"
@@ -13,9 +14,6 @@
 namespace core::client {
 namespace {
 
-constexpr Duration lookup_timeout = 10s;
-constexpr std::uint64_t longest_file = std::uint64_t{64} * 1024;
-constexpr const char* host_resolver = "/etc/resolv.conf";
 // systemd-resolved listens on the host's loopback address, which other namespaces cannot reach, so use its upstream
 // servers.
 constexpr const char* resolved_address = "127.0.0.53";
@@ -32,8 +30,15 @@ class NameFiles final : public Step {
       turn.news.emplace_back(StepFailed{task_event::setup_failure(why, false), false});
       return;
     }
-    if (*hosts) write_hosts(turn, **hosts);
-    if (const auto dns = dns_of(turn.place, turn.prepared.env, options)) read_resolver(turn, *dns, std::nullopt);
+    const drivers::Files files = turn.place.files;
+    if (*hosts && files != drivers::Files::host) write_hosts(turn, **hosts);
+    const auto dns = dns_of(turn.place, turn.prepared.env, options);
+    const bool is_in_group_network = own_network(turn.place.group) != nullptr && !options.leaves_group_network;
+    // Otherwise the container engine writes the file, from drivers::TaskOrder::name_server.
+    const bool writes_file = dns || is_in_group_network || files != drivers::Files::image;
+    name_server_ = writes_file && (!dns || dns->servers.empty()) ? client_name_server(turn.place, options) : "";
+    if (!name_server_.empty() || (dns && files != drivers::Files::host))
+      read_resolver(turn, dns.value_or(model::DnsConfig{}), std::nullopt);
     if (!calls_.has_open()) turn.news.emplace_back(StepDone{});
   }
 
@@ -54,19 +59,28 @@ class NameFiles final : public Step {
   // upstream servers is then read instead.
   void read_resolver(StepTurn& turn, const model::DnsConfig& wanted, const std::optional<model::DnsConfig>& stub) {
     calls_.send<world::ProgramRan>(
-        turn,
-        world::RunProgram{.argv = {"cat", stub ? resolved_upstreams : host_resolver},
-                          .timeout = lookup_timeout,
-                          .output_limit = longest_file},
-        "the host's resolv.conf", [this, wanted, stub](StepTurn& next, const world::ProgramRan& ran) {
+        turn, read_resolv_conf(stub ? resolved_upstreams : host_resolv_conf), "the host's resolv.conf",
+        [this, wanted, stub](StepTurn& next, const world::ProgramRan& ran) {
           const model::DnsConfig found = parse_resolv_conf(ran.output);
           if (!stub && found.servers == std::vector<std::string>{resolved_address})
             return read_resolver(next, wanted, found);
           const std::string path = next.place.task.name + "/resolv.conf";
-          const std::string text = resolv_conf(wanted, stub && found.servers.empty() ? *stub : found);
+          const std::string text =
+              resolv_conf(wanted, with_own_server(next, stub && found.servers.empty() ? *stub : found));
           write(next, world::WriteTaskFile{.key = next.key(), .path = path, .bytes = text}, path,
                 {.target = "/etc/resolv.conf", .read_only = true});
         });
+  }
+
+  // The host's servers stay as a fallback for when the agent is down. Containers get no fallback, because musl asks all
+  // servers at once and would accept their NXDOMAIN for a service.
+  model::DnsConfig with_own_server(const StepTurn& turn, model::DnsConfig host) const {
+    if (name_server_.empty()) return host;
+    if (turn.place.files == drivers::Files::image) host.servers.clear();
+    std::erase(host.servers, name_server_);
+    host.servers.insert(host.servers.begin(), name_server_);
+    std::erase(host.options, "rotate");
+    return host;
   }
 
   template <class Effect>
@@ -91,6 +105,7 @@ class NameFiles final : public Step {
   }
 
   StepCalls calls_;
+  std::string name_server_;  // the client's DNS server, if the task uses it
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Writes and mounts a task's /etc/hosts and /etc/resolv.conf (network/names.hpp). Applies only to tasks with their own
-// root filesystem; other tasks use the host's files.
+// Writes and mounts a task's /etc/hosts and /etc/resolv.conf (network/names.hpp). A task without its own root
+// filesystem keeps the host's files, except for a resolv.conf that names the client's DNS server.
 #pragma once
 
 #include "core/client/task/steps/step.hpp"

@@ -188,6 +188,7 @@ struct StepRow {
   StepSpan span;
   bool (*wanted)(const model::TaskGroup& group, const model::Task& task);
   std::unique_ptr<Step> (*make)(const StoredStep& stored);
+  bool (*wanted_by_all)(const Config& config) = nullptr;  // if true, `wanted` does not matter
 };
 /// Returns the steps in execution order.
 std::span<const StepRow> step_rows();

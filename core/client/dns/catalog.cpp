@@ -1,0 +1,301 @@
+#include "core/client/dns/catalog.hpp"
+
+#include <algorithm>
+
+#include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "core/base/url.hpp"
+#include "core/model/namespace.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr std::size_t max_dns_listed = 10'000;
+constexpr std::size_t max_dns_services = 2 * max_dns_listed;
+constexpr std::size_t max_dns_guesses = 256;  // limits the reads that random names cause
+constexpr std::size_t max_dns_watches = 256;
+constexpr std::size_t max_dns_lists = 256;
+constexpr Duration dns_watch_idle = 10min;      // a watch ends if no query has used it for this long
+constexpr Duration dns_watch_interval = 250ms;  // between two reads of a watch
+constexpr Duration dns_read_lifetime = 1s;      // how long a result without a watch counts as current
+constexpr Duration dns_read_delay = 1s;         // how long queries wait for a read; twice that if there is no copy
+constexpr Duration dns_retry_delay = 1s;        // up to three times that
+constexpr Duration dns_retry_idle = 10s;        // retries without a watch end this long after the last query
+constexpr Duration dns_first_read_interval = 20ms;
+constexpr Duration dns_refresh_interval = 1s;
+// A list costs the servers more the longer it is, so the pause after it grows with it.
+constexpr Duration dns_list_interval = 1s;
+constexpr Duration dns_list_interval_per_name = 100ms;
+constexpr Duration dns_save_delay = 5s;
+
+const boost::json::value& dns_member(const boost::json::value& object, std::string_view name) {
+  static const boost::json::value none;
+  const boost::json::value* const found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
+  return found != nullptr ? *found : none;
+}
+
+std::string dns_text(const boost::json::value& value) {
+  return value.is_string() ? std::string(value.get_string()) : "";
+}
+
+std::span<const boost::json::value> dns_items(const boost::json::value& value) {
+  if (!value.is_array()) return {};
+  return {value.get_array().data(), value.get_array().size()};
+}
+
+std::vector<DnsInstance> dns_instances_of(std::span<const boost::json::value> rows) {
+  std::vector<DnsInstance> out;
+  for (const boost::json::value& row : rows) {
+    DnsInstance& instance = out.emplace_back();
+    boost::system::error_code no_port;
+    instance.host = dns_text(dns_member(row, "Address"));
+    instance.address = dns_address(instance.host, dns_member(row, "Port").to_number<std::uint16_t>(no_port));
+    for (const boost::json::value& tag : dns_items(dns_member(row, "Tags")))
+      instance.tags.push_back(dns_lower(dns_text(tag)));
+  }
+  return out;
+}
+
+Instant dns_retry_time(Turn& turn) { return turn.now.instant + turn.rng.between(dns_retry_delay, 3 * dns_retry_delay); }
+
+}  // namespace
+
+DnsCatalog::Key DnsCatalog::key_of(const std::string& namespace_, const std::string& name) {
+  return {dns_lower(namespace_ + '/' + name), namespace_, name};
+}
+
+DnsCatalog::Found DnsCatalog::find(Instant now, const std::string& namespace_, const std::string& name) {
+  const Key first{key_of(namespace_, name).folded, "", ""};
+  auto entry = services_.lower_bound(first);
+  const auto matches = [&] { return entry != services_.end() && entry->first.folded == first.folded; };
+  if (!matches() && guessed_.size() < max_dns_guesses) {
+    // The API is case-sensitive, and no list has shown the spelling yet.
+    for (const Key& key : {key_of(namespace_, name), key_of(dns_lower(namespace_), dns_lower(name))})
+      if (add(key) != nullptr) guessed_.insert(key);
+    entry = services_.lower_bound(first);
+  }
+  Found out;
+  for (; matches(); ++entry) {
+    Service& service = entry->second;
+    service.asked_at = now;
+    if (service.current_until <= now) {
+      if (!service.wait_until) {
+        service.wait_until = now + (service.instances ? dns_read_delay : 2 * dns_read_delay);
+        if (!service.is_reading) schedule(entry->first, service, now);
+      }
+      out.is_stale = true;
+      out.wait_until = std::max(out.wait_until, *service.wait_until);
+    }
+    if (!service.instances) continue;
+    out.is_known = true;
+    for (const DnsInstance& instance : *service.instances) out.instances.push_back(&instance);
+  }
+  return out;
+}
+
+DnsCatalog::Service* DnsCatalog::add(const Key& key) {
+  return services_.size() < max_dns_services || services_.contains(key) ? &services_[key] : nullptr;
+}
+
+void DnsCatalog::remove(const Key& key) {
+  for (std::set<Key>* const keys : {&guessed_, &unread_, &outdated_}) keys->erase(key);
+  services_.erase(key);
+}
+
+void DnsCatalog::schedule(const Key& key, Service& service, Instant due) {
+  schedule_.erase({service.due, key});
+  service.due = due;
+  if (due != Instant::never()) schedule_.emplace(due, key);
+}
+
+void DnsCatalog::set_watched(Service& service, bool is_watched) {
+  if (service.is_watched == is_watched) return;
+  service.is_watched = is_watched;
+  watches_ = is_watched ? watches_ + 1 : watches_ - 1;
+}
+
+void DnsCatalog::advance(Turn& turn, const Key& key) {
+  Service& service = services_.at(key);
+  schedule(key, service, Instant::never());
+  const Duration idle = service.is_watched ? dns_watch_idle : dns_retry_idle;
+  if ((service.is_watched || service.wait_until) && turn.now.instant < *service.asked_at + idle)
+    return read(turn, key, service);
+  set_watched(service, false);
+  service.wait_until.reset();
+  service.index = 0;
+  service.current_until = {};
+  if (!service.is_listed && (!service.instances || service.instances->empty())) remove(key);
+}
+
+void DnsCatalog::read(Turn& turn, const Key& key, Service& service) {
+  check(!service.is_reading, "a service has at most one read in flight");
+  if (!reads_.is_ready()) {
+    service.current_until = {};
+    service.index = 0;
+    return schedule(key, service, turn.now.instant + dns_watch_interval);
+  }
+  schedule(key, service, Instant::never());
+  service.is_reading = true;
+  reads_.get(turn, "/v1/service/" + base::url_escaped(key.name), key.namespace_, service.index,
+             [this, key](Turn& next, const std::optional<DnsReads::Result>& result) { take(next, key, result); });
+}
+
+void DnsCatalog::take(Turn& turn, const Key& key, const std::optional<DnsReads::Result>& result) {
+  const Instant now = turn.now.instant;
+  Service& service = services_.at(key);
+  service.is_reading = false;
+  ++version_;
+  if (!result) {
+    service.index = 0;
+    service.current_until = {};
+    if (service.wait_until) service.wait_until = now;
+    if (service.is_listed) outdated_.insert(key);
+    return schedule(key, service, dns_retry_time(turn));
+  }
+  std::vector<DnsInstance> instances = dns_instances_of({result->rows.data(), result->rows.size()});
+  if (service.instances ? *service.instances != instances : !instances.empty()) save_soon(now);
+  if (!instances.empty()) {
+    guessed_.erase(key);
+    list(key.namespace_);
+    if (service.wait_until && watches_ < max_dns_watches) set_watched(service, true);
+  }
+  service.instances = std::move(instances);
+  service.wait_until.reset();
+  service.index = service.is_watched ? std::max<std::uint64_t>(result->index, 1) : 0;
+  service.current_until = service.is_watched ? Instant::never() : now + dns_read_lifetime;
+  schedule(key, service, now + (service.is_watched ? dns_watch_interval : dns_read_lifetime));
+}
+
+// A workload identity can list the services of a namespace that it names, but it cannot list the namespaces.
+void DnsCatalog::list(const std::string& namespace_) {
+  if (lists_.size() < max_dns_lists && lists_.try_emplace(settings_.acl_enabled ? namespace_ : "*").second)
+    lists_due_ = at_once;
+}
+
+void DnsCatalog::read_lists(Turn& turn) {
+  lists_due_ = Instant::never();
+  for (auto& entry : lists_) {
+    if (entry.second.due > turn.now.instant) {
+      lists_due_ = std::min(lists_due_, entry.second.due);
+      continue;
+    }
+    entry.second.due = Instant::never();
+    reads_.get(turn, "/v1/services", entry.first, entry.second.index,
+               [this, namespace_ = entry.first](Turn& next, const std::optional<DnsReads::Result>& result) {
+                 List& state = lists_.at(namespace_);
+                 const std::uint64_t index = result ? std::max<std::uint64_t>(result->index, 1) : 0;
+                 state.due = result ? next.now.instant + dns_list_interval : dns_retry_time(next);
+                 if (std::exchange(state.index, index) != index && result)
+                   state.due = state.due + dns_list_interval_per_name *
+                                               static_cast<std::int64_t>(take_list(next, namespace_, result->rows));
+                 lists_due_ = std::min(lists_due_, state.due);
+               });
+  }
+}
+
+// Returns the number of names. The list does not show which services have changed, so all of them are read again.
+std::size_t DnsCatalog::take_list(Turn& turn, const std::string& namespace_, const boost::json::array& rows) {
+  std::set<Key> listed;
+  for (const boost::json::value& row : rows)
+    for (const boost::json::value& one : dns_items(dns_member(row, "Services")))
+      listed.insert(key_of(dns_text(dns_member(row, "Namespace")), dns_text(dns_member(one, "ServiceName"))));
+  for (const Key& key : listed)
+    if (services_.size() < max_dns_listed) add(key);
+  for (auto& [key, service] : services_) {
+    if (namespace_ != "*" && key.namespace_ != namespace_) continue;
+    service.is_listed = listed.contains(key);
+    if (service.is_listed) guessed_.erase(key);
+    if (service.is_watched) continue;
+    if (service.is_listed) {
+      (service.instances ? outdated_ : unread_).insert(key);
+    } else if (service.is_reading || service.due != Instant::never()) {
+      outdated_.insert(key);  // its own read may be newer than the list
+    } else {
+      service.instances.emplace();
+      schedule(key, service, turn.now.instant);
+      save_soon(turn.now.instant);
+    }
+  }
+  return listed.size();
+}
+
+void DnsCatalog::refresh_next(Turn& turn) {
+  const bool is_first = !unread_.empty();
+  std::set<Key>& keys = is_first ? unread_ : outdated_;
+  const auto next = keys.upper_bound(last_refreshed_);
+  const Key key = std::move(keys.extract(next == keys.end() ? keys.begin() : next).value());
+  if (!is_first) last_refreshed_ = key;
+  Service& service = services_.at(key);
+  if (service.is_watched) return;
+  refresh_at_ = turn.now.instant + (is_first ? dns_first_read_interval : dns_refresh_interval);
+  if (service.is_reading)
+    outdated_.insert(key);
+  else
+    read(turn, key, service);
+}
+
+void DnsCatalog::on(Turn&, const ClientStarted& started) {
+  if (!settings_.enabled) return;
+  list(std::string(model::default_namespace));
+  boost::system::error_code ignored;  // a damaged file gives an empty copy
+  const boost::json::value stored = boost::json::parse(started.stored->dns_services, ignored);
+  for (const boost::json::value& row : dns_items(stored)) {
+    const Key key = key_of(dns_text(dns_member(row, "Namespace")), dns_text(dns_member(row, "ServiceName")));
+    if (Service* const service = add(key))
+      service->instances = dns_instances_of(dns_items(dns_member(row, "Instances")));
+    list(key.namespace_);
+  }
+}
+
+void DnsCatalog::on(Turn&, const AllocChanged& changed) {
+  if (!settings_.enabled) return;
+  if (const AllocRunner* const runner = allocations_.find(changed.alloc_id)) list(runner->alloc().namespace_);
+}
+
+void DnsCatalog::save_soon(Instant now) {
+  if (store_.keeps()) save_at_ = std::min(save_at_, now + dns_save_delay);
+}
+
+void DnsCatalog::save(Turn& turn) {
+  save_at_ = Instant::never();
+  if (writes_.has_open()) return save_soon(turn.now.instant);
+  boost::json::array all;
+  for (const auto& [key, service] : services_) {
+    if (!service.instances || service.instances->empty()) continue;
+    boost::json::array instances;
+    for (const DnsInstance& one : *service.instances)
+      instances.push_back(boost::json::object{{"Address", one.host},
+                                              {"Port", one.address.port},
+                                              {"Tags", boost::json::array(one.tags.begin(), one.tags.end())}});
+    all.push_back(boost::json::object{
+        {"Namespace", key.namespace_}, {"ServiceName", key.name}, {"Instances", std::move(instances)}});
+  }
+  store_.write(turn, writes_, store_.put_dns_services(boost::json::serialize(all)),
+               [this](Turn& next, const std::string& error) {
+                 if (error.empty()) return;
+                 next.log(world::LogLevel::warn, "failed to store services, retrying", {{"error", error}},
+                          "client.dns");
+                 save_soon(next.now.instant);
+               });
+}
+
+void DnsCatalog::wake(Turn& turn) {
+  const Instant now = turn.now.instant;
+  if (deadline() > now) return;
+  while (!schedule_.empty() && schedule_.begin()->first <= now) advance(turn, Key(schedule_.begin()->second));
+  if (save_at_ <= now) save(turn);
+  if (!reads_.is_ready()) return;
+  if (lists_due_ <= now) read_lists(turn);
+  while (refresh_at_ <= now && !(unread_.empty() && outdated_.empty())) refresh_next(turn);
+}
+
+Instant DnsCatalog::deadline() const {
+  if (!settings_.enabled) return Instant::never();
+  const Instant own = std::min(save_at_, schedule_.empty() ? Instant::never() : schedule_.begin()->first);
+  if (!reads_.is_ready()) return own;
+  return std::min({own, lists_due_, unread_.empty() && outdated_.empty() ? Instant::never() : refresh_at_});
+}
+
+}  // namespace core::client

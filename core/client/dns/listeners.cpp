@@ -1,0 +1,88 @@
+#include "core/client/dns/listeners.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/subnet.hpp"
+#include "core/client/dns/task_resolver.hpp"
+#include "core/client/dns/zone.hpp"
+#include "core/client/node/node.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr Duration dns_listen_retry = 2s;
+
+// Containers cannot reach a loopback address, which is the node's address in dev mode.
+Address default_dns_address(const model::Node& node, const world::HostFingerprinted& host, std::uint16_t port) {
+  const auto own = node.attributes.find("unique.network.ip-address");
+  Address address = dns_address(own != node.attributes.end() ? own->second : "127.0.0.1", port);
+  if (!address.is_loopback()) return address;
+  for (const world::NetworkInterface& interface : host.interfaces)
+    if (interface.device == host.default_interface && !interface.addresses.empty())
+      if (const auto subnet = base::Subnet::parse(interface.addresses.front())) return {subnet->address.ip, port};
+  return address;
+}
+
+}  // namespace
+
+void DnsListeners::on(Turn& turn, const HostKnown& known) {
+  if (!settings_.enabled || address_.is_set()) return;
+  address_ = settings_.address.empty() ? default_dns_address(node_.get(), *known.host, settings_.port)
+                                       : dns_address(settings_.address, settings_.port);
+  on(turn, NodeChanged{});
+  send<world::DnsListening>(turn, calls_, world::ListenDns{{}, "", "", address_}, "the DNS server to listen",
+                            [this](Turn& next, const world::DnsListening& listening) {
+                              if (listening.error.empty())
+                                next.log(world::LogLevel::info, "listening", {{"address", address_.text()}},
+                                         "client.dns");
+                              else
+                                next.effects.broken = "failed to start the DNS server (client.dns): " + listening.error;
+                            });
+}
+
+void DnsListeners::on(Turn& turn, const NodeChanged&) {
+  if (!address_.is_set() || node_.get().attributes.contains(dns_address_attribute)) return;
+  node_.change(turn, [this](model::Node& node) {
+    add_attributes(node, {{dns_address_attribute, address_.ip_text()},
+                          {dns_port_attribute, std::to_string(address_.port)},
+                          {"dns.domain", settings_.domain}});
+  });
+}
+
+void DnsListeners::follow(Turn& turn, const std::string& alloc_id) {
+  if (!settings_.enabled) return;
+  const AllocRunner* const runner = allocations_.find(alloc_id);
+  const std::string path = runner != nullptr ? runner->network_namespace() : "";
+  if (path.empty()) {
+    // An open socket would keep the namespace alive.
+    if (groups_.erase(alloc_id) > 0) turn.out.emplace_back(world::CloseDns{alloc_id});
+  } else if (!groups_.contains(alloc_id) && has_group_dns(runner->tasks().place_of_group().group)) {
+    listen(turn, alloc_id, groups_[alloc_id] = Group{path});
+  }
+}
+
+void DnsListeners::listen(Turn& turn, const std::string& alloc_id, const Group& group) {
+  send<world::DnsListening>(
+      turn, calls_,
+      world::ListenDns{{}, alloc_id, group.network_namespace, dns_address(group_dns_ip, standard_dns_port)},
+      "the DNS server to listen for allocation " + alloc_id,
+      [this, alloc_id](Turn& next, const world::DnsListening& listening) {
+        const auto found = groups_.find(alloc_id);
+        if (listening.error.empty() || found == groups_.end()) return;
+        found->second.needs_retry = true;
+        retry_at_ = std::min(retry_at_, next.now.instant + dns_listen_retry);
+        if (std::exchange(found->second.last_error, listening.error) != listening.error)
+          next.log(world::LogLevel::warn, "failed to listen in a group network, retrying",
+                   {{"alloc_id", alloc_id}, {"error", listening.error}}, "client.dns");
+      });
+}
+
+void DnsListeners::wake(Turn& turn) {
+  if (retry_at_ > turn.now.instant) return;
+  retry_at_ = Instant::never();
+  for (auto& [alloc_id, group] : groups_)
+    if (std::exchange(group.needs_retry, false)) listen(turn, alloc_id, group);
+}
+
+}  // namespace core::client

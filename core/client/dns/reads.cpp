@@ -1,0 +1,115 @@
+#include "core/client/dns/reads.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/parse.hpp>
+
+#include "core/base/url.hpp"
+
+namespace core::client {
+namespace {
+
+constexpr Duration dns_read_wait = 60s;
+constexpr Duration dns_read_timeout = 10s;  // in addition to the wait
+constexpr Duration dns_sign_retry = 2s;
+constexpr Duration dns_warning_interval = 1min;
+
+// Returns null unless the request succeeded.
+boost::json::value dns_reply_json(const wire::rpc::Body& body) {
+  const auto* const reply = base::get_if<wire::rpc::ApiReply>(&body);
+  if (reply == nullptr || reply->status != 200 || reply->more) return nullptr;
+  boost::system::error_code ignored;
+  return boost::json::parse(reply->body.data, ignored);
+}
+
+}  // namespace
+
+void DnsReads::get(Turn& turn, const std::string& path, const std::string& namespace_, std::uint64_t index, Then then) {
+  check(is_ready(), "a DNS read needs a server, and with ACLs an identity");
+  wire::rpc::ApiForward request;
+  request.method = "GET";
+  request.target = fmt::format("{}?namespace={}&serving=true&index={}&wait={}s", path, base::url_escaped(namespace_),
+                               index, dns_read_wait / 1s);
+  if (!token_.empty()) request.headers["x-nomad-token"] = token_;
+  const std::uint64_t id = ++last_read_;
+  const parts::Ticket ticket =
+      link_.send(turn, calls_, std::move(request),
+                 {"a server to list services for DNS", dns_read_timeout + (index == 0 ? Duration{} : dns_read_wait)},
+                 [this, id](Turn& next, const wire::rpc::Body& body) {
+                   open_.extract(id).mapped().then(next, result_of(next, body));
+                 });
+  open_.emplace(id, Open{ticket, link_.current(), std::move(then)});
+}
+
+std::optional<DnsReads::Result> DnsReads::result_of(Turn& turn, const wire::rpc::Body& body) {
+  const auto* const reply = base::get_if<wire::rpc::ApiReply>(&body);
+  if (boost::json::value rows = dns_reply_json(body); reply != nullptr && rows.is_array()) {
+    Result out{std::move(rows.get_array())};
+    if (const auto index = reply->headers.find("X-Nomad-Index"); index != reply->headers.end())
+      std::from_chars(index->second.data(), index->second.data() + index->second.size(), out.index);
+    return out;
+  }
+  if (reply != nullptr && reply->status == 403 && settings_.acl_enabled) {
+    // An identity ends with its allocation. The delay lets the other reads that used it fail first.
+    if (!signing_.has_open()) sign_at_ = std::min(sign_at_, turn.now.instant + 100ms);
+  } else if (warn_at_ <= turn.now.instant) {
+    warn_at_ = turn.now.instant + dns_warning_interval;
+    const auto* const failure = base::get_if<wire::rpc::Failure>(&body);
+    const std::string error =
+        failure != nullptr ? failure->message : fmt::format("HTTP status {}", reply != nullptr ? reply->status : 0);
+    turn.log(world::LogLevel::warn, "failed to read services, answering from the last known state", {{"error", error}},
+             "client.dns");
+  }
+  return std::nullopt;
+}
+
+// A server that has lost power leaves blocking queries open. The heartbeat notices it first and changes the server.
+void DnsReads::on(Turn& turn, const HeartbeatAnswered&) {
+  for (auto read = open_.begin(); read != open_.end();) {
+    const auto one = read++;
+    if (one->second.server == link_.current()) continue;
+    calls_.cancel(one->second.ticket);
+    open_.extract(one).mapped().then(turn, std::nullopt);
+  }
+}
+
+void DnsReads::on(Turn& turn, const AllocChanged& changed) {
+  if (!settings_.enabled || !settings_.acl_enabled) return;
+  const AllocRunner* const signer = allocations_.find(signer_);
+  const AllocRunner* const runner = allocations_.find(changed.alloc_id);
+  const bool needs_another = signer == nullptr || !signer->is_running();
+  if (needs_another && runner != nullptr && (runner == signer || runner->is_running())) sign_at_ = turn.now.instant;
+}
+
+// Allocations take turns, so one that the servers reject does not block the others. Stopping ones come last.
+const AllocRunner* DnsReads::next_signer() const {
+  const AllocRunner* best = nullptr;
+  const auto rank = [&](const AllocRunner& one) { return std::pair(!one.is_running(), one.alloc().id <= signer_); };
+  for (const auto& [id, runner] : allocations_.all())
+    if (!runner->ended() && !runner->tasks().all().empty() && (best == nullptr || rank(*runner) < rank(*best)))
+      best = runner.get();
+  return best;
+}
+
+void DnsReads::wake(Turn& turn) {
+  if (deadline() > turn.now.instant) return;
+  sign_at_ = Instant::never();
+  const AllocRunner* const signer = next_signer();
+  if (signer == nullptr) return token_.clear();
+  signer_ = signer->alloc().id;
+  // This does not use Catalogue::identities, because a renewal there can restart the task.
+  wire::rpc::ApiForward request =
+      identities_request({signer_, signer->tasks().all().begin()->first}, link_.credential());
+  link_.send(turn, signing_, std::move(request), {"a server to sign an identity for DNS", dns_read_timeout},
+             [this](Turn& next, const wire::rpc::Body& body) {
+               if (std::string token = default_identity_in(dns_reply_json(body)); !token.empty())
+                 token_ = std::move(token);
+               else
+                 sign_at_ = std::min(sign_at_, next.now.instant + dns_sign_retry);
+             });
+}
+
+}  // namespace core::client

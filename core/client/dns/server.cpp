@@ -1,0 +1,78 @@
+#include "core/client/dns/server.hpp"
+#include "core/model/namespace.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace core::client {
+namespace {
+
+constexpr std::size_t max_held_dns_queries = 1024;
+constexpr std::size_t max_held_for_unknown_senders = 256;  // so that strangers cannot take all places
+constexpr Duration dns_sender_delay = 2s;
+
+}  // namespace
+
+void DnsServer::serve(Turn& turn, const world::DnsQueried& query, Instant since) {
+  const auto hold = [&](Instant until, std::size_t limit) {
+    if (until <= turn.now.instant || held_.size() >= limit) return false;
+    held_.push_back({query, since});
+    release_at_ = std::min(release_at_, until);
+    return true;
+  };
+  const DnsAskers::Asker asker = askers_.identify(query);
+  if (asker.alloc == nullptr && askers_.may_be_new_task(query) &&
+      hold(since + dns_sender_delay, max_held_for_unknown_senders))
+    return;
+  DnsName name = parse_dns_name(query.labels, settings_.domain);
+  const bool is_ours = name.kind != DnsName::Kind::outside;
+  if (!is_ours && asker.may_forward)
+    return forwarder_.forward(turn, query.query, asker.alloc != nullptr ? asker.alloc->id : "");
+  world::AnswerDns answer{.query = {}, .code = world::DnsCode::refused};
+  if (is_ours && asker.may_resolve) {
+    DnsCatalog::Found found;
+    if (name.kind == DnsName::Kind::service && askers_.has_started()) {
+      if (name.namespace_.empty())
+        name.namespace_ = asker.alloc != nullptr ? asker.alloc->namespace_ : std::string(model::default_namespace);
+      found = catalog_.find(turn.now.instant, name.namespace_, name.service);
+      if (hold(found.wait_until, max_held_dns_queries)) return;
+    }
+    answer = records_for(turn, name, query.type, std::move(found));
+  }
+  answer.query = query.query;
+  answer.ttl_seconds = static_cast<std::uint32_t>(settings_.ttl / 1s);
+  answer.recursion_available = asker.may_forward;
+  ++answers_.at(static_cast<std::size_t>(answer.code));
+  turn.out.emplace_back(std::move(answer));
+}
+
+world::AnswerDns DnsServer::records_for(Turn& turn, const DnsName& name, std::uint16_t type, DnsCatalog::Found found) {
+  if (name.kind == DnsName::Kind::service && !found.is_known)
+    return {.query = {}, .code = world::DnsCode::server_failure};
+  if (found.is_stale) ++stale_answers_;
+  return dns_records(name, type, std::move(found.instances), settings_.domain, turn.rng);
+}
+
+void DnsServer::wake(Turn& turn) {
+  if (deadline() > turn.now.instant) return;
+  seen_version_ = version();
+  release_at_ = Instant::never();
+  for (const Held& held : std::exchange(held_, {})) serve(turn, held.query, held.since);
+}
+
+DnsCounts DnsServer::counts() const {
+  if (!settings_.enabled) return {};
+  const auto count = [&](world::DnsCode code) { return answers_.at(static_cast<std::size_t>(code)); };
+  return {.enabled = true,
+          .queries = {{"noerror", count(world::DnsCode::no_error)},
+                      {"nxdomain", count(world::DnsCode::no_such_name)},
+                      {"servfail", count(world::DnsCode::server_failure)},
+                      {"refused", count(world::DnsCode::refused)},
+                      {"forwarded", forwarder_.successes()},
+                      {"forward_failed", forwarder_.failures()}},
+          .stale_answers = stale_answers_,
+          .known_services = catalog_.size(),
+          .watched_services = catalog_.watches()};
+}
+
+}  // namespace core::client

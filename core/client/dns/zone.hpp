@@ -1,0 +1,55 @@
+// The names in the cluster's DNS domain, and the records that answer them.
+//
+//   [TAG.]SERVICE.service[.NAMESPACE].DOMAIN
+//   _SERVICE._TAG.service[.NAMESPACE].DOMAIN    RFC 2782; the tags "tcp" and "udp" select all instances
+//   HEX.addr.DOMAIN                             the target of an SRV record
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/rng.hpp"
+#include "core/world/dns.hpp"
+
+namespace core::client {
+
+struct DnsInstance {
+  std::string host;               // as registered: an IP address or a host name
+  Address address;                // `ip` is empty for a host name
+  std::vector<std::string> tags;  // in lower case
+  friend bool operator==(const DnsInstance&, const DnsInstance&) = default;
+};
+
+struct DnsName {
+  enum class Kind {
+    outside,  // not in the domain
+    apex,     // the domain itself
+    branch,   // has no records, but names below it may. NXDOMAIN would deny those too (RFC 8020).
+    missing,
+    address,
+    service,
+  };
+  Kind kind = Kind::outside;
+  std::string service{};
+  std::string namespace_{};  // empty for the asker's
+  std::string tag{};         // in lower case; empty for all instances
+  Address address{};
+};
+
+/// This many SRV records still fit in a TCP message.
+inline constexpr std::size_t max_dns_records = 500;
+
+/// DNS ignores the case of ASCII letters only (RFC 4343).
+std::string dns_lower(std::string_view text);
+/// Parses an IPv4 or IPv6 address without brackets. The result has no `ip` if `text` is neither.
+Address dns_address(const std::string& text, std::uint16_t port);
+DnsName parse_dns_name(std::span<const std::string> labels, std::string_view domain);
+/// Returns the code and the records for a name in the domain. `instances` are all that serve `name.service`. The
+/// records start at a random one, which spreads the clients that use only the first.
+world::AnswerDns dns_records(const DnsName& name, std::uint16_t type, std::vector<const DnsInstance*> instances,
+                             const std::string& domain, Rng& rng);
+
+}  // namespace core::client

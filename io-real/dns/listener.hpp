@@ -1,0 +1,64 @@
+// A UDP socket and a TCP socket at one address, in the host's network or in an allocation's.
+#pragma once
+
+#include <expected>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/udp.hpp>
+
+#include "core/world/dns.hpp"
+#include "io-real/dns/connection.hpp"
+
+namespace io_real::dns {
+
+class Listener;
+
+/// Where a query came from.
+struct Sender {
+  std::shared_ptr<Listener> listener;
+  std::shared_ptr<Connection> connection;  // null for UDP
+  core::Address address;
+
+  void reply(std::string_view message) const;
+};
+
+class Listener : public std::enable_shared_from_this<Listener> {
+ public:
+  using Received = std::function<void(Sender, std::string_view message)>;
+
+  Listener(boost::asio::io_context& context, core::world::ListenDns wanted, Received received);
+  /// Starts to listen. Returns the error, or "".
+  std::string open();
+  /// Closes the sockets and all connections. `received` is not called again.
+  void close();
+  void send_datagram(const core::Address& to, std::string_view message);
+
+  const core::world::ListenDns& wanted() const { return wanted_; }
+  /// Whether a message from this address comes from a socket in the host's network.
+  bool is_local(const core::Address& from) const;
+
+ private:
+  struct Peer {
+    std::string ip;
+    std::weak_ptr<Connection> connection;
+  };
+  std::string bind();
+  void receive();
+  void accept();
+  void admit(boost::asio::ip::tcp::socket socket);
+
+  core::world::ListenDns wanted_;
+  Received received_;
+  boost::asio::ip::udp::socket udp_;
+  boost::asio::ip::tcp::acceptor tcp_;
+  boost::asio::steady_timer accept_pause_;
+  std::string local_source_;  // the IP address from which this host sends to the listener
+  std::vector<Peer> peers_;   // oldest first
+};
+
+}  // namespace io_real::dns

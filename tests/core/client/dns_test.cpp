@@ -1,0 +1,101 @@
+// The limits and the rare senders of the DNS server. tests/e2e/dns_test.py and the rule DNS cover its usual work.
+#include <algorithm>
+
+#include <gtest/gtest.h>
+
+#include "tests/core/client/rig.hpp"
+
+namespace tests {
+namespace {
+
+class ClientDns : public testing::Test {
+ protected:
+  using Code = core::world::DnsCode;
+  using Labels = std::vector<std::string>;
+
+  static core::client::Config config() {
+    core::client::Config out = Rig::default_config();
+    out.dns = {.enabled = true, .address = "10.0.0.9", .domain = "lan.test"};
+    return out;
+  }
+
+  void SetUp() override {
+    rig.api_body_ = R"([{"Address": "10.1.0.1", "Port": 80}, {"Address": "10.1.0.1", "Port": 81},
+                        {"Address": "10.1.0.2", "Port": 80}])";
+    rig.program_output_ = "nameserver 10.0.0.9\nnameserver 10.0.0.53\n";
+    rig.intercept_ = [this](const core::world::Effect& effect) {
+      if (const auto* const answer = core::base::get_if<core::world::AnswerDns>(&effect)) answers.push_back(*answer);
+      if (const auto* const forward = core::base::get_if<core::world::ForwardDns>(&effect))
+        forwards.push_back(*forward);
+      return false;
+    };
+    rig.run(std::chrono::seconds(1));
+    rig.place("a");
+    rig.place("b");
+    rig.run(std::chrono::seconds(30));
+    ASSERT_EQ(rig.running("a"), 1);
+  }
+
+  void ask(Labels labels, std::string cgroup = "/nomad.slice/a.t.scope") {
+    rig.tell(core::world::DnsQueried{++last, "", *core::Address::parse("10.0.0.9:999"), true, std::move(cgroup),
+                                     std::move(labels)});
+    rig.run(std::chrono::microseconds(100));
+  }
+
+  Rig rig{config()};
+  core::world::DnsQueryId last;
+  std::vector<core::world::AnswerDns> answers;
+  std::vector<core::world::ForwardDns> forwards;
+};
+
+TEST_F(ClientDns, QueriesShareAWatchThatEndsWhenItIsUnused) {
+  const std::size_t reads = rig.calls<core::wire::rpc::ApiForward>().size();
+  for (int i = 0; i < 50; ++i) ask({"web", "service", "default", "LAN", "test"});
+  ASSERT_EQ(answers.size(), 50U);
+  std::set<core::Address> first;
+  for (const auto& answer : answers) {
+    ASSERT_EQ(answer.answers.size(), 2U);
+    first.insert(answer.answers.front().address);
+  }
+  EXPECT_EQ(first.size(), 2U);
+  EXPECT_LE(rig.calls<core::wire::rpc::ApiForward>().size(), reads + 2);
+  EXPECT_EQ(rig.client_->dns_counts().watched_services, 1U);
+  rig.run(std::chrono::minutes(11));
+  EXPECT_EQ(rig.client_->dns_counts().watched_services, 0U);
+}
+
+TEST_F(ClientDns, RandomNamesAreLimitedAndForgottenAndKnownOnesStillResolve) {
+  ask({"web", "service", "default", "lan", "test"});
+  rig.server_silent_ = true;
+  for (int i = 0; i < 400; ++i) ask({"s" + std::to_string(i), "service", "default", "lan", "test"});
+  EXPECT_EQ(rig.client_->dns_counts().known_services, 257U);
+  rig.run(std::chrono::seconds(2));
+  EXPECT_EQ(std::ranges::count(answers, Code::server_failure, &core::world::AnswerDns::code), 400);
+  rig.run(std::chrono::minutes(2));
+  EXPECT_EQ(rig.client_->dns_counts().known_services, 1U);
+  ask({"web", "service", "default", "lan", "test"});
+  rig.run(std::chrono::seconds(1));
+  EXPECT_EQ(answers.back().answers.size(), 2U);
+  EXPECT_EQ(rig.client_->dns_counts().stale_answers, 1U);
+}
+
+TEST_F(ClientDns, OneAllocationCannotUseUpForwarding) {
+  for (int i = 0; i < 300; ++i) ask({"example", "test"}, "/nomad.slice/a.t.scope/b.t.scope");
+  ask({"example", "test"}, "/nomad.slice/b.t.scope");
+  EXPECT_EQ(answers.size(), 44U);
+  ASSERT_EQ(forwards.size(), 257U);
+  EXPECT_EQ(forwards.front().to.text(), "10.0.0.53:53") << "the server must not forward to itself";
+}
+
+TEST_F(ClientDns, ForwardsForAnUnknownCgroupButNotForAnEndedAllocation) {
+  rig.stop("a");
+  rig.run(std::chrono::seconds(30));
+  ask({"example", "test"});
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_EQ(answers.back().code, Code::refused);
+  ask({"example", "test"}, "");
+  EXPECT_EQ(forwards.size(), 1U);
+}
+
+}  // namespace
+}  // namespace tests
