@@ -33,6 +33,7 @@ json::object host_config_of(const json::object& spec) {
       mounts.push_back(json::object{{"Source", mount.at("source")}, {"Target", mount.at("destination")}});
   json::object out{
       {"NetworkMode", network_mode_of(spec)}, {"PortBindings", std::move(bindings)}, {"Mounts", std::move(mounts)}};
+  if (spec.contains("dns_server")) out["Dns"] = spec.at("dns_server");
   out["CpusetCpus"] = spec.at("resource_limits").at("cpu").at("cpus");
   if (const auto* const limit = spec.at("resource_limits").at("memory").as_object().if_contains("limit"))
     out["Memory"] = *limit;

@@ -13,6 +13,7 @@
 #include "simulator/drive/expect/expectations.hpp"
 #include "simulator/drive/faults/director.hpp"
 #include "simulator/drive/workload/api_users.hpp"
+#include "simulator/drive/workload/dns_queries.hpp"
 #include "simulator/drive/workload/generated.hpp"
 #include "simulator/drive/workload/registers.hpp"
 #include "simulator/report/narrator.hpp"
@@ -402,6 +403,7 @@ class Run {
   Happenings happenings_;
   Expectations expectations_;
   Scripts scripts_{cluster_, scenario_, choices_};
+  DnsQueries dns_queries_{cluster_, choices_};
   std::optional<Director> director_;
   std::optional<ApiWorkload> api_users_;
   std::optional<Registers> registers_;

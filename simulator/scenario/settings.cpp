@@ -37,7 +37,8 @@ constexpr std::array<std::string_view, 2> blocks{"server", "client"};
 bool is_taken(std::string_view key) { return std::find(taken.begin(), taken.end(), key) != taken.end(); }
 // Whether a server or a client it is, the cluster says; whether it asks for tokens, it does not.
 bool is_taken(const Type& type, std::string_view key) {
-  return is_taken(key) && &type != &core::describe::type_of<agent::config::AclConfig>();
+  return is_taken(key) && &type != &core::describe::type_of<agent::config::AclConfig>() &&
+         &type != &core::describe::type_of<agent::config::ClientDns>();
 }
 
 std::string_view key_of(const Field& field) {

@@ -23,6 +23,7 @@
 #include "simulator/rules/raft/state_hash.hpp"
 #include "simulator/rules/raft/steady.hpp"
 #include "simulator/rules/raft/trust.hpp"
+#include "simulator/rules/tasks/dns_answers.hpp"
 #include "simulator/rules/tasks/early_fetches.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
 #include "simulator/rules/tasks/single_writer.hpp"
@@ -75,6 +76,12 @@ std::unique_ptr<Rule> make_task_checks(RuleSetup& setup) {
   });
   if (!checks_can_fail && !scenario.cluster.consul && !scenario.cluster.mesh) return nullptr;
   return std::make_unique<TaskChecks>(*setup.cluster, *setup.coverage, true);
+}
+
+std::unique_ptr<Rule> make_dns_answers(RuleSetup& setup) {
+  auto rule = std::make_unique<DnsAnswers>(*setup.cluster, setup.region, *setup.known_serving, *setup.committed,
+                                           *setup.coverage);
+  return rule->has_clients() ? std::move(rule) : nullptr;
 }
 
 constexpr RuleRow cluster_rows[] = {
@@ -150,6 +157,8 @@ constexpr RuleRow cluster_rows[] = {
     {"CHECKS", "`check_restart` respects `limit`, `grace` and `shutdown_delay`.", Scope::region, make_task_checks},
     {"HEALTHY", "Allocation health follows the checks."},
     {"LISTED", "Consul lists services, with their ports and tags, while they run."},
+    {"DNS", "Clients answer each DNS query once, only for senders that may ask, and with the instances that serve.",
+     Scope::region, make_dns_answers},
     {"TASKAPI", "Exactly the running tasks have API sockets.", Scope::region,
      rule_from<TaskSockets, &RuleSetup::cluster, &RuleSetup::region>},
     {"MESH", "Tasks and proxies have their Consul tokens, sockets and bootstrap files.", Scope::region,

@@ -1,0 +1,233 @@
+#include "simulator/rules/tasks/dns_answers.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/describe/text.hpp"
+#include "simulator/rules/jobs/rows.hpp"
+#include "simulator/worlds/cluster/dns_route.hpp"
+
+namespace simulator::checkers {
+namespace {
+
+constexpr core::Duration dns_lag = std::chrono::seconds(2);  // behind the committed state
+constexpr core::Duration dns_answer_time = std::chrono::seconds(15);
+constexpr core::Duration dns_lost_read_time = std::chrono::seconds(35);  // beyond the 40 s of KnownServing
+constexpr core::Duration dns_copy_time = std::chrono::seconds(10);
+constexpr core::Duration dns_copy_time_per_name = std::chrono::milliseconds(1200);
+
+std::string dns_folded(std::string text) {
+  for (char& c : text)
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  return text;
+}
+
+bool dns_record_names(const core::world::DnsRecord& record, const core::Address& address) {
+  return record.address.ip == address.ip &&
+         (record.type != core::world::dns_type::srv || record.address.port == address.port);
+}
+
+}  // namespace
+
+DnsAnswers::DnsAnswers(const Cluster& cluster, std::size_t region, const KnownServing& known,
+                       const core::state::State& committed, coverage::Coverage& coverage)
+    : cluster_(cluster), known_(known), committed_(committed), coverage_(coverage) {
+  for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node)
+    if (cluster.region_of(node) == region && cluster.plan(node).config->client.dns.enabled) clients_.try_emplace(node);
+}
+
+std::optional<Violation> DnsAnswers::server_handled(const Handled& /*step*/) {
+  read_state();
+  return std::nullopt;
+}
+
+void DnsAnswers::read_state() {
+  const std::uint64_t index =
+      committed_.table_index(core::state::Table::allocs) + committed_.table_index(core::state::Table::nodes);
+  if (std::exchange(read_index_, index) == index) return;
+  const TrueTime now = cluster_.world().now();
+  for (auto& [name, instances] : services_)
+    for (auto& [instance, period] : instances) period.to = std::min(period.to, now);
+  committed_.allocs("", [&](const promises::Alloc& alloc) {
+    if (!promises::is_reported_serving(committed_, *alloc)) return true;
+    for (const core::model::ServiceInstance& instance : alloc->services) {
+      const std::string host = instance.address.contains(':') ? '[' + instance.address + ']' : instance.address;
+      const core::Address address{core::Address::parse(host + ":1").value_or(core::Address{}).ip,
+                                  static_cast<std::uint16_t>(instance.port)};
+      std::vector<std::string> tags = instance.tags;
+      tags.emplace_back();
+      for (const std::string& tag : tags) {
+        Instances& known = services_[{dns_folded(alloc->namespace_), dns_folded(instance.name), dns_folded(tag)}];
+        Period& period = known.try_emplace({address, alloc->id}, Period{now}).first->second;
+        period = {period.to < now ? now : period.from};
+      }
+    }
+    return true;
+  });
+}
+
+DnsAnswers::Client& DnsAnswers::client_of(NodeId node) {
+  Client& client = clients_.at(node);
+  const std::uint64_t life = cluster_.world().life(node);
+  if (std::exchange(client.life, life) != life) client.open.clear();
+  return client;
+}
+
+DnsAnswers::Query DnsAnswers::understand(NodeId node, const core::world::DnsQueried& event) const {
+  const io_sim::World& world = cluster_.world();
+  Query out{event, world.now(), event.is_local ? event.cgroup == login_cgroup : world.node_at(event.from).has_value()};
+  for (const auto& [key, task] : world.host(node).tasks())
+    if (const auto route = dns_route(world, node, key); route && route->query.alloc_id == event.alloc_id &&
+                                                        route->query.from == event.from &&
+                                                        route->query.cgroup == event.cgroup)
+      out.task = key;
+  if (event.labels.size() == 2) return out;
+  const std::string& domain = cluster_.plan(node).config->client.dns.domain;
+  auto end = event.labels.end() - 1 - std::count(domain.begin(), domain.end() - 1, '.');
+  const auto asker = out.task ? committed_.alloc(out.task->alloc_id) : nullptr;
+  std::string namespace_ = out.is_stranger ? "default" : asker != nullptr ? asker->namespace_ : "";
+  if (dns_folded(end[-1]) != "service") namespace_ = *--end;
+  const bool has_tag = end - event.labels.begin() > 2;
+  out.name = {dns_folded(namespace_), dns_folded(end[-2]), has_tag ? dns_folded(event.labels.front()) : ""};
+  return out;
+}
+
+std::optional<Violation> DnsAnswers::client_handled(const Handled& step) {
+  if (!clients_.contains(step.node)) return std::nullopt;
+  auto& open = client_of(step.node).open;
+  if (const auto* const event = core::base::get_if<core::world::DnsQueried>(&step.event))
+    open.emplace(event->query, understand(step.node, *event));
+  if (const auto* const done = core::base::get_if<core::world::DnsForwarded>(&step.event); done && done->error.empty())
+    coverage_.reached("a DNS query was forwarded",
+                      std::erase_if(open, [&](const auto& one) { return one.second.forward == done->token; }));
+  for (const core::world::Effect& effect : step.effects) {
+    const auto* const answer = core::base::get_if<core::world::AnswerDns>(&effect);
+    const auto* const forward = core::base::get_if<core::world::ForwardDns>(&effect);
+    if (answer == nullptr && forward == nullptr) continue;
+    const auto found = open.find(answer != nullptr ? answer->query : forward->query);
+    if (found == open.end()) return Violation{"DNS", step.at, "a query is answered twice", step.node};
+    Query& query = found->second;
+    const bool is_refused = answer != nullptr && answer->code == core::world::DnsCode::refused;
+    if (is_refused) coverage_.reached("a DNS query was refused");
+    Wrong wrong = judge_rights(step.node, query, is_refused);
+    if (!wrong && query.name && !is_refused)
+      wrong = answer != nullptr ? judge_records(step.node, query, *answer) : "forwards it";
+    if (wrong)
+      return Violation{"DNS", step.at,
+                       fmt::format("{} is asked for {} and {}", cluster_.name(step.node),
+                                   fmt::join(query.event.labels, "."), *wrong),
+                       step.node};
+    if (answer != nullptr)
+      open.erase(found);
+    else
+      query.forward = forward->token;
+  }
+  return std::nullopt;
+}
+
+Rule::Wrong DnsAnswers::judge_rights(NodeId node, const Query& query, bool is_refused) const {
+  const agent::config::AgentConfig& config = *cluster_.plan(node).config;
+  if (query.is_stranger) {
+    const bool may_ask = query.name && query.event.is_local && !config.acl.enabled;
+    if (!query.name && !query.event.is_local && !is_refused) return "forwards it for another machine";
+    if (!config.client.dns.allow_from.empty() || may_ask != is_refused) return std::nullopt;
+    return is_refused ? "refuses a local process, although ACLs are off" : "serves a sender that is not its task";
+  }
+  const auto asker = query.task ? committed_.alloc(query.task->alloc_id) : nullptr;
+  if (asker == nullptr) return std::nullopt;
+  const auto& networks = promises::spec_of(*asker).networks;
+  if (!query.name && !query.event.alloc_id.empty() && networks.front().mode == "none")
+    return is_refused ? Wrong{} : "forwards it for a group without a network";
+  const auto& tasks = cluster_.world().host(node).tasks();
+  const auto task = tasks.find(*query.task);
+  if (is_refused && task != tasks.end() && !task->second.ended && known_.is_undisturbed(node, {}) &&
+      task->second.runs_since + task->second.life.starts_in <= query.at)
+    return fmt::format("refuses task {} of {}", query.task->task, asker->name);
+  return std::nullopt;
+}
+
+// With ACLs, a client can read services only while it has a task with a valid identity.
+bool DnsAnswers::is_connected(NodeId node, core::Duration span) const {
+  if (!known_.is_undisturbed(node, std::max(span, dns_lost_read_time))) return false;
+  return !cluster_.plan(node).config->acl.enabled ||
+         std::ranges::any_of(cluster_.world().host(node).tasks(), [&](const auto& task) {
+           const auto alloc = committed_.alloc(task.first.alloc_id);
+           return alloc != nullptr && !alloc->terminal() && !task.second.ended &&
+                  task.second.runs_since + span <= cluster_.world().now();
+         });
+}
+
+std::optional<bool> DnsAnswers::serves(const std::string& alloc_id) const {
+  const auto alloc = committed_.alloc(alloc_id);
+  return alloc != nullptr ? known_.serves(*alloc, dns_lag) : std::nullopt;
+}
+
+Rule::Wrong DnsAnswers::judge_records(NodeId node, const Query& query, const core::world::AnswerDns& answer) {
+  const std::string& namespace_ = std::get<0>(*query.name);
+  if (namespace_.empty()) return std::nullopt;
+  read_state();
+  const Instances none;
+  const Instances& instances = services_.contains(*query.name) ? services_.at(*query.name) : none;
+  const TrueTime recently = cluster_.world().now() - dns_lag;
+  const bool is_current = is_connected(node, dns_lag);
+  if (is_current && answer.code == core::world::DnsCode::server_failure) return "fails, although the servers respond";
+  for (const core::world::DnsRecord& record : answer.answers) {
+    const auto is_named = [&](const auto& one) { return dns_record_names(record, one.first.first); };
+    const auto is_fresh = [&](const auto& one) {
+      return is_named(one) && one.second.to >= recently && serves(one.first.second).value_or(true);
+    };
+    if (std::ranges::none_of(instances, is_named))
+      return fmt::format("names {}, which never served under that name", record.address.text());
+    if (is_current && std::ranges::none_of(instances, is_fresh))
+      return fmt::format("names {}, which stopped serving too long ago", record.address.text());
+    if (is_current) coverage_.reached("a DNS answer named an instance");
+  }
+  const Client& client = clients_.at(node);
+  const core::client::Client& running = *cluster_.agent(node)->client();
+  const bool has_copy = running.has_started() && running.node().id == client.node_id &&
+                        (!cluster_.plan(node).config->acl.enabled || namespace_ == "default");
+  if (!is_current && !has_copy) return std::nullopt;
+  for (const auto& [instance, period] : instances) {
+    if (period.to != TrueTime::never() || period.from >= (is_current ? recently : client.has_copy_of)) continue;
+    const core::Address& address = instance.first;
+    const bool has_record = query.event.type == core::world::dns_type::srv ||
+                            address.ip.size() == (query.event.type == core::world::dns_type::a ? 4U : 16U);
+    const auto names_it = [&](const auto& record) { return dns_record_names(record, address); };
+    if (answer.code != core::world::DnsCode::no_error || (has_record && std::ranges::none_of(answer.answers, names_it)))
+      return fmt::format("answers {} without {}, which has served for {}", core::describe::text_of(answer.code),
+                         address.text(), core::describe::duration_text(cluster_.world().now() - period.from));
+    if (!cluster_.leader(cluster_.region_of(node)))
+      coverage_.reached("a DNS query was answered while the servers were away");
+  }
+  return std::nullopt;
+}
+
+Rule::Wrong DnsAnswers::at_intervals(const Round& round) {
+  const io_sim::World& world = cluster_.world();
+  const core::Duration copy_time = dns_copy_time + dns_copy_time_per_name * std::ssize(services_);
+  for (const auto& entry : clients_) {
+    const NodeId node = entry.first;
+    Client& client = client_of(node);
+    if (!known_.is_undisturbed(node, {})) continue;
+    if (is_connected(node, copy_time)) {
+      client.node_id = cluster_.agent(node)->client()->node().id;
+      client.has_copy_of = round.at - copy_time;
+    }
+    if (!client.open.empty() && client.open.begin()->second.at + dns_answer_time < round.at)
+      return fmt::format("{} does not answer a query for {}", cluster_.name(node),
+                         fmt::join(client.open.begin()->second.event.labels, "."));
+    const io_sim::Host& host = world.host(node);
+    for (const auto& [key, task] : host.tasks())
+      if (const auto route = dns_route(world, node, key);
+          route && route->to.ip_text() == "127.0.0.153" && !host.dns().listeners().contains(key.alloc_id))
+        return fmt::format("{} does not listen in the network of allocation {}", cluster_.name(node), key.alloc_id);
+    for (const auto& [alloc_id, address] : host.dns().listeners())
+      if (!alloc_id.empty() && !host.networks().contains(alloc_id))
+        return fmt::format("{} keeps a socket in the removed network of allocation {}", cluster_.name(node), alloc_id);
+  }
+  return std::nullopt;
+}
+
+}  // namespace simulator::checkers

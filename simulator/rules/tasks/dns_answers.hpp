@@ -1,0 +1,69 @@
+// DNS: a client answers each query once, serves only those who may ask, and names the instances that serve.
+//
+// It understands the names that drive/workload/dns_queries.hpp generates.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "simulator/rules/checker.hpp"
+#include "simulator/rules/coverage/coverage.hpp"
+#include "simulator/rules/tasks/known_serving.hpp"
+
+namespace simulator::checkers {
+
+class DnsAnswers final : public Rule {
+ public:
+  DnsAnswers(const Cluster& cluster, std::size_t region, const KnownServing& known, const core::state::State& committed,
+             coverage::Coverage& coverage);
+
+  bool has_clients() const { return !clients_.empty(); }
+  std::optional<Violation> server_handled(const Handled& step) override;
+  std::optional<Violation> client_handled(const Handled& step) override;
+  Wrong at_intervals(const Round& round) override;
+
+ private:
+  using Name = std::tuple<std::string, std::string, std::string>;  // namespace, service and tag, in lower case
+  /// The last period in which the committed state had an instance as serving.
+  struct Period {
+    TrueTime from;
+    TrueTime to = TrueTime::never();
+  };
+  using Instances = std::map<std::pair<core::Address, std::string>, Period>;  // by address and allocation ID
+  struct Query {
+    core::world::DnsQueried event;
+    TrueTime at;
+    bool is_stranger = false;
+    std::optional<core::world::TaskKey> task{};  // unset also if the task has exited since
+    std::optional<Name> name{};                  // unset outside the domain; the namespace is empty if unknown
+    core::world::WorkToken forward{};
+  };
+  struct Client {
+    std::uint64_t life = 0;
+    std::map<core::world::DnsQueryId, Query> open;
+    std::string node_id;
+    TrueTime has_copy_of{};  // the client must have stored all instances that served at this time
+  };
+
+  void read_state();
+  Client& client_of(NodeId node);
+  Query understand(NodeId node, const core::world::DnsQueried& event) const;
+  Wrong judge_rights(NodeId node, const Query& query, bool is_refused) const;
+  Wrong judge_records(NodeId node, const Query& query, const core::world::AnswerDns& answer);
+  bool is_connected(NodeId node, core::Duration span) const;
+  std::optional<bool> serves(const std::string& alloc_id) const;
+
+  const Cluster& cluster_;
+  const KnownServing& known_;
+  const core::state::State& committed_;
+  coverage::Coverage& coverage_;
+  std::map<NodeId, Client> clients_;  // those with DNS
+  std::map<Name, Instances> services_;
+  std::uint64_t read_index_ = 0;
+};
+
+}  // namespace simulator::checkers
