@@ -5,7 +5,7 @@
 
 namespace simulator::generated {
 
-/// Registers the scene's job if it is missing, and sometimes changes its count. Otherwise returns nullopt.
+/// Registers the first missing job, or sometimes disturbs or scales the scene's job. Otherwise returns nullopt.
 Drawn crowd(Scene& scene);
 
 }  // namespace simulator::generated

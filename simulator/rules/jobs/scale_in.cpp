@@ -40,16 +40,19 @@ class ScaleIn final : public Promise {
     return alloc.desired_description == "alloc not needed due to job update";
   }
 
+  static bool awaits_rescheduling(const State& state, const model::Allocation& alloc) {
+    const auto follow_up = state.eval(alloc.followup_eval_id);
+    return alloc.client_status == model::ClientStatus::failed && alloc.next_allocation.empty() &&
+           follow_up != nullptr && !follow_up->terminal();
+  }
+
   static std::map<std::string_view, Instance> instances_of(const Change& change, const State& state,
                                                            const Group& group) {
     std::map<std::string_view, Instance> out;
     for (const Alloc& alloc : group.allocs) {
       const Alloc later = change.after.alloc(alloc->id);
       if (later == nullptr || alloc->server_terminal() || is_on_trial(state, *alloc)) continue;
-      // A failed allocation holds its instance while it waits to be rescheduled.
-      if (alloc->terminal() &&
-          (!alloc->next_allocation.empty() || alloc->followup_eval_id.empty() || !has_version(*alloc, *group.job)))
-        continue;
+      if (alloc->terminal() && !awaits_rescheduling(state, *alloc)) continue;
       const auto [place, is_first] = out.try_emplace(alloc->name);
       place->second = {is_reported_serving(state, *alloc), !later->server_terminal() || !later->next_allocation.empty(),
                        !alloc->terminal() && is_unneeded(*later), !is_first};

@@ -1,6 +1,7 @@
 // VICTIMS: preemption does not take a service's last serving allocation, or more than `migrate.max_parallel`, if
 // evicting another allocation of the same priority on that node would do and would harm no service.
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 
@@ -14,29 +15,30 @@ class Victims final : public Promise {
  public:
   using Promise::Promise;
 
-  // Judges only plans that preempt for one placement, because the state does not record the order of several.
   Wrong changed(const Change& change) override {
-    Alloc winner;
-    for (const auto& [before, after] : change.allocs) {
-      if (before != nullptr || after->preempted_allocations.empty()) continue;
-      if (winner != nullptr) return std::nullopt;
-      winner = after;
-    }
-    if (winner == nullptr || !spec_of(*winner).networks.empty() || !change.is_undisturbed_since(change.oldest_index) ||
+    std::map<std::string_view, Allocs> winners;  // by node ID
+    for (const auto& [before, after] : change.allocs)
+      if (before == nullptr && !after->preempted_allocations.empty()) winners[after->node_id].push_back(after);
+    if (winners.empty() || !change.is_undisturbed_since(change.oldest_index) ||
         change.before.table_index(core::state::Table::jobs) > change.oldest_index)
       return std::nullopt;
-    for (const std::string& id : winner->preempted_allocations)
-      if (Wrong wrong = judge(change, *change.before.alloc(id), *winner)) return wrong;
+    for (const auto& [node_id, there] : winners) {
+      if (there.size() > 1 || !spec_of(*there[0]).networks.empty()) continue;
+      for (const std::string& id : there[0]->preempted_allocations)
+        if (Wrong wrong = judge(change, *change.before.alloc(id), *there[0])) return wrong;
+    }
     return std::nullopt;
   }
 
  private:
-  // Whether the allocation served, and too few of its group serve without it and the change's victims.
-  static bool is_missed(const Change& change, const model::Allocation& alloc) {
+  // Whether the allocation served, and too few of its group serve without it and the change's victims. The order of a
+  // plan's placements is unknown, so only the victims on its own node certainly count.
+  static bool is_missed(const Change& change, const model::Allocation& alloc, bool certainly) {
     if (alloc.job->type != "service" || !is_reported_serving(change.before, alloc)) return false;
-    const Group group = group_in(change.after, alloc);
+    const Group group = group_in(change.before, alloc);
     const auto left = std::ranges::count_if(group.allocs, [&](const Alloc& other) {
-      return other->id != alloc.id && is_reported_serving(change.after, *other);
+      const State& state = certainly && other->node_id != alloc.node_id ? change.before : change.after;
+      return other->id != alloc.id && is_reported_serving(state, *state.alloc(other->id));
     });
     return left == 0 || (group.spec != nullptr &&
                          left < group.count() - (group.spec->migrate ? group.spec->migrate->max_parallel : 1));
@@ -50,7 +52,7 @@ class Victims final : public Promise {
   }
 
   static Wrong judge(const Change& change, const model::Allocation& victim, const model::Allocation& winner) {
-    if (!is_missed(change, victim) || !has_one_version(change.before, victim)) return std::nullopt;
+    if (!is_missed(change, victim, true) || !has_one_version(change.before, victim)) return std::nullopt;
     Outlook outlook{change.before};
     for (const auto& [before, after] : change.allocs)
       if (before == nullptr && after->id != winner.id) outlook.added.push_back(after);
@@ -60,7 +62,7 @@ class Victims final : public Promise {
       if (other->terminal() || other->job_id == winner.job_id || other->job_id == victim.job_id ||
           other->job->priority != victim.job->priority)
         continue;
-      if (is_missed(change, *other) || !has_one_version(change.before, *other)) continue;
+      if (is_missed(change, *other, false) || !has_one_version(change.before, *other)) continue;
       Outlook swapped = outlook;
       swapped.removed.push_back(other);
       if (has_room(swapped, *winner.job, spec_of(winner), *change.before.node(victim.node_id)))

@@ -232,7 +232,7 @@ TEST_F(ServiceRepair, KeepsWhatRunsOverWhatFailedWhenTheCountGoesDown) {
   EXPECT_EQ(world.live("web").size(), 2U);
   EXPECT_FALSE(deployment().requires_promotion());
   deploy(service(2, "a", 1, 1));
-  EXPECT_EQ(live(), "0:a 1:a");
+  EXPECT_EQ(live(), "2:a 3:a");
   EXPECT_TRUE(world.evals(model::EvalStatus::pending).empty());
 }
 

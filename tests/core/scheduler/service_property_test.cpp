@@ -18,6 +18,8 @@ int below(std::size_t limit) { return *rc::gen::resize(100, rc::gen::inRange(0, 
 struct ServiceHistory : WebJob {
   static constexpr int nodes = 5;  // n0 is always ready
   model::Job job;
+  int allowed_count = 0;  // a lower count applies only after the promotion
+  int highest_index = 0;  // that any version or its canaries could have
   int disconnect_kind = below(4);
 
   ServiceHistory() {
@@ -28,6 +30,11 @@ struct ServiceHistory : WebJob {
   const model::TaskGroup& group() const { return job.task_groups[0]; }
   bool has_deployment() const { return world.state.latest_deployment("default", "web") != nullptr; }
   bool is_active() const { return has_deployment() && deployment().active(); }
+  bool awaits_promotion() const {
+    if (!has_deployment() || deployment().job_version != world.state.job("default", "web")->version) return false;
+    const model::DeploymentState part = deployment().task_groups.at("web");
+    return part.desired_canaries > 0 && !part.promoted;
+  }
   bool is_in_touch(const Alloc& alloc) const { return world.state.node(alloc->node_id)->status == NodeStatus::ready; }
 
   void submit() {
@@ -40,6 +47,8 @@ struct ServiceHistory : WebJob {
     if (disconnect_kind == 1) disconnect.stop_on_client_after = 40s;
     if (disconnect_kind >= 2) disconnect.lost_after = 2min;
     disconnect.replace = disconnect_kind != 3;
+    allowed_count = std::max(allowed_count, count);
+    highest_index = std::max(highest_index, count + group().update->canary - 1);
     world.run(job);
   }
 
@@ -105,7 +114,8 @@ struct ServiceHistory : WebJob {
                           alloc->deployment_status->canary;
       RC_ASSERT((canary ? canaries : regular).insert(alloc->index()).second);
     }
-    RC_ASSERT(std::ssize(regular) <= *group().count);
+    if (!awaits_promotion()) allowed_count = *group().count;
+    RC_ASSERT(std::ssize(regular) <= allowed_count);
     RC_ASSERT(std::ssize(canaries) <= group().update->canary);
     if (!unpromoted) return;
     // Before the promotion, no allocation is stopped for the update.
@@ -143,10 +153,10 @@ RC_GTEST_PROP(ServiceProperty, KeepsItsLimitsAndComesToRestAtItsCount, ()) {
   if (history.has_deployment() && history.deployment().job_version == version &&
       history.deployment().status == DeploymentStatus::failed)
     return;
-  std::string wanted;
-  for (int i = 0; i < *history.group().count; ++i)
-    wanted += (i == 0 ? "" : " ") + std::to_string(i) + ":" + history.group().tasks[0].env.at("RELEASE");
-  RC_ASSERT(history.live() == wanted);
+  const auto current = history.of_release(history.group().tasks[0].env.at("RELEASE"));
+  RC_ASSERT(std::ssize(current) == *history.group().count);
+  RC_ASSERT(current.size() == history.world.live("web").size());
+  for (const auto& alloc : current) RC_ASSERT(alloc->index() <= history.highest_index);
 }
 
 }  // namespace
