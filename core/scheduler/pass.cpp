@@ -151,7 +151,8 @@ std::vector<std::string> Pass::data_warnings(const model::Allocation& alloc, con
       return true;
     });
   }
-  if (started_names_->contains(alloc.name))
+  // The canary for an instance above the count has another name.
+  if (missing.canary ? !started_names_->empty() : started_names_->contains(alloc.name))
     out.emplace_back(
         missing.canary
             ? "Sticky ephemeral disk starts empty: a canary does not inherit data"

@@ -9,6 +9,7 @@
 
 #include "core/describe/text.hpp"
 #include "simulator/rules/cluster/room.hpp"
+#include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/tasks/leftovers.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
 #include "simulator/scenario/own_jobs.hpp"
@@ -59,6 +60,13 @@ std::size_t waiting_canaries(const state::State& now, const model::Job& job, con
   const auto found = deployment->task_groups.find(group);
   if (found == deployment->task_groups.end() || found->second.promoted) return 0;
   return static_cast<std::size_t>(found->second.desired_canaries);
+}
+
+// Whether the job's version has canaries for the group that were not promoted. They may have failed.
+bool is_unpromoted(const state::State& now, const model::Job& job, const std::string& group) {
+  const auto deployment = now.latest_deployment(job.namespace_, job.id);
+  return !job.stop && deployment && promises::has_version(*deployment, job) &&
+         promises::awaits_promotion(*deployment, group);
 }
 
 class Ending {
@@ -204,6 +212,7 @@ class Ending {
     const std::size_t done = ended_well.size();
     std::int32_t regular = job.stop ? 0 : group.count.value_or(1);
     if (canaries > 0 && old_count > 0) regular = std::min(regular, old_count);  // a higher count awaits the promotion
+    if (is_unpromoted(now, job, group.name)) regular = std::max(regular, old_count);  // and so does a lower one
     const std::size_t wanted = static_cast<std::size_t>(regular) + canaries;
     const bool enough = blocked ? running + done <= wanted : running + done == wanted;
     const bool more = !job.stop && names.size() + done > wanted;
