@@ -209,6 +209,7 @@ TEST(Allocations, WaitForTheOneWhosePlaceTheyTake) {
 
 TEST(Allocations, SayWhenTheyStartWithoutTheirData) {
   Rig rig;
+  rig.run(seconds(2));
   model::Job job = Rig::job_of({Rig::task("t")});
   job.task_groups[0].ephemeral_disk = model::EphemeralDisk{.sticky = true};
   rig.place_after("a1", "a2", job);
