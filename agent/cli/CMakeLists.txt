@@ -20,7 +20,7 @@ target_sources(agent_cli
     nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
     operator/autopilot_commands.cpp operator/client_state.cpp operator/debug_bundle.cpp operator/debug_services.cpp operator/keyring_commands.cpp
     operator/operator_api.cpp operator/operator_debug.cpp operator/raft_commands.cpp operator/rehearse.cpp operator/root_keyring_commands.cpp
-    operator/nomad_archive.cpp operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
+    operator/nomad_archive.cpp operator/rebalance.cpp operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
     output/columns.cpp output/go_data.cpp output/times.cpp
     setup/completion.cpp setup/completion_install.cpp setup/setup_consul.cpp setup/setup_vault.cpp setup/tls_commands.cpp
     variables/var_commands.cpp variables/var_format.cpp variables/var_lock.cpp variables/var_put.cpp variables/var_spec.cpp

@@ -11,7 +11,7 @@ target_sources(core_api
     jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/parsed_job.cpp jobs/scaling.cpp jobs/services.cpp jobs/spec.cpp
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
-    operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
+    operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/rebalance.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
     overview/activity.cpp overview/caller.cpp overview/causes.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
     search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp

@@ -165,6 +165,10 @@ Outcome raft_configuration(Call& call);
 Outcome raft_remove_peer(Call& call);
 Outcome scheduler_configuration(Call& call);
 Outcome scheduler_configure(Call& call);
+Outcome rebalance_plan(Call& call);
+Outcome rebalance_start(Call& call);
+Outcome rebalance_status(Call& call);
+Outcome rebalance_cancel(Call& call);
 
 // namespaces.cpp
 Outcome namespaces_list(Call& call);

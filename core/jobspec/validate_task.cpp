@@ -103,6 +103,16 @@ void check_template(const model::Template& written, Errors& out) {
     out.emplace_back("wait min is greater than wait max");
 }
 
+void check_rolling_restart(const model::Template& written, const model::Job& job, Errors& out) {
+  if (written.max_parallel < 0)
+    out.push_back(fmt::format("max_parallel must not be negative; got {}", written.max_parallel));
+  if (written.max_parallel <= 0) return;
+  if (written.change_mode != "restart")
+    out.push_back(fmt::format("max_parallel requires change_mode \"restart\"; got \"{}\"", written.change_mode));
+  if (written.once) out.emplace_back("max_parallel cannot be used with once, which never restarts the task");
+  if (job.type == "batch" || job.type == "sysbatch") out.emplace_back("max_parallel requires a service or system job");
+}
+
 void check_artifact(const model::Artifact& artifact, Errors& out) {
   static constexpr std::string_view modes[] = {"any", "file", "dir"};
   if (artifact.getter_source.empty()) out.emplace_back("source must be specified");
@@ -158,11 +168,12 @@ void check_kill_timeout(const model::Task& task, const model::TaskGroup& group, 
                               describe::duration_text(*task.kill_timeout), describe::duration_text(deadline)));
 }
 
-void check_templates(const model::Task& task, Errors& out) {
+void check_templates(const model::Task& task, const model::Job& job, Errors& out) {
   std::map<std::string, std::size_t> destinations;
   for (std::size_t i = 0; i < task.templates.size(); ++i) {
     Errors inner;
     check_template(task.templates[i], inner);
+    check_rolling_restart(task.templates[i], job, inner);
     nest(out, fmt::format("Template {}", i + 1), inner);
     const auto [other, fresh] = destinations.emplace(task.templates[i].dest_path, i + 1);
     if (!fresh) out.push_back(fmt::format("Template {} has same destination as {}", i + 1, other->second));
@@ -190,7 +201,7 @@ void task(const model::Task& task, const model::TaskGroup& group, const model::J
     out.emplace_back("System jobs may not have an affinity block");
   // How often a task may restart is not held against its interval, as the group's policy is.
   if (task.restart_policy) restart_mode(*task.restart_policy, out);
-  check_templates(task, out);
+  check_templates(task, job, out);
   for (std::size_t i = 0; i < task.artifacts.size(); ++i) {
     Errors inner;
     check_artifact(task.artifacts[i], inner);

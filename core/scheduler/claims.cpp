@@ -48,6 +48,9 @@ void Classifier::classify_live(Claim& claim) const {
   } else {
     claim.standing = alloc.client_status == ClientStatus::unknown ? Standing::unheard : Standing::running;
   }
+  // A rebalance has planned its move for a running allocation of the current version.
+  if (!alloc.desired_transition.migrate_to.empty() && (claim.standing != Standing::running || is_older(alloc, job_)))
+    return;
   if (alloc.desired_transition.migrate.value_or(false)) classify_migrating(claim, *node);
 }
 

@@ -40,6 +40,7 @@ class Placer {
 
   void place(const Missing& missing) {
     pass_.cluster().look_for_volumes(*missing.group, missing.name);
+    if (!missing.only_on.empty()) return place_as_planned(missing);
     // One failure tells of all: the rest would walk every node to the same end.
     const auto failed = has_candidates_.find(missing.group->name);
     if (failed != has_candidates_.end() && sticky().home().empty()) {
@@ -66,6 +67,21 @@ class Placer {
   Failure place_once(const Missing& missing, bool may_preempt) {
     may_preempt_ = may_preempt;
     return sticky().is_bound() ? place_at_home(missing) : place_anywhere(missing);
+  }
+
+  /// A rebalance's move is optional: if its node cannot take it, nothing is stopped, preempted or queued.
+  void place_as_planned(const Missing& missing) {
+    const SlotIndex slot = pass_.cluster().find(missing.only_on);
+    if (slot == no_slot) return;
+    const model::Allocation& old = *missing.previous;
+    const bool overlaps = missing.takes_over != nullptr;
+    if (!overlaps) pass_.stop({&old, being_migrated});
+    if (const auto choice = pass_.selector().select_on(*missing.group, slot)) {
+      pass_.place(*choice, missing);
+      if (overlaps) open(old, {.from = old.id, .migrates = true});
+    } else if (!overlaps) {
+      pass_.unstop(old);
+    }
   }
 
   /// Places it beside the old allocation if possible, and otherwise as if that had stopped.

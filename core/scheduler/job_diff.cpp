@@ -83,13 +83,21 @@ bool same_default_identity(const model::Task& before, const model::Task& after) 
   return equal(before.identity, after.identity) || equal(in_effect(before), in_effect(after));
 }
 
+// A running task follows a change of `max_parallel`.
+bool same_template(const model::Template& before, const model::Template& after) {
+  if (before.max_parallel == after.max_parallel) return equal(before, after);
+  model::Template adjusted = before;
+  adjusted.max_parallel = after.max_parallel;
+  return equal(adjusted, after);
+}
+
 bool same_task(const model::Task& before, const model::Task& after) {
   return before.driver == after.driver && before.user == after.user && before.config == after.config &&
          before.env == after.env && equal(before.artifacts, after.artifacts) && equal(before.vault, after.vault) &&
-         equal(before.templates, after.templates) && equal(before.volume_mounts, after.volume_mounts) &&
-         same_default_identity(before, after) && equal(before.identities, after.identities) &&
-         equal(before.consul, after.consul) && equal(before.secrets, after.secrets) &&
-         equal(before.csi_plugin_config, after.csi_plugin_config) &&
+         std::ranges::equal(before.templates, after.templates, same_template) &&
+         equal(before.volume_mounts, after.volume_mounts) && same_default_identity(before, after) &&
+         equal(before.identities, after.identities) && equal(before.consul, after.consul) &&
+         equal(before.secrets, after.secrets) && equal(before.csi_plugin_config, after.csi_plugin_config) &&
          same_resources(before.resources, after.resources) && same_connect(before.services, after.services) &&
          renders_templates(before.restart_policy) == renders_templates(after.restart_policy) &&
          logs_disabled(before) == logs_disabled(after);

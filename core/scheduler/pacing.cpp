@@ -54,6 +54,7 @@ class GroupPace {
  private:
   // With `health_check = "task_states"`, the job asks that migrations ignore its checks.
   model::Serving serving_of(const model::Allocation& alloc) const {
+    if (alloc.desired_transition.has_restart_turn()) return model::Serving::tasks_not_running;
     const model::Serving serving = model::serving_of(alloc, state_.node(alloc.node_id).get());
     const bool by_checks = serving == model::Serving::checks_pending || serving == model::Serving::checks_failing;
     return by_checks && group_.migrate && group_.migrate->health_check == "task_states" ? model::Serving::serving

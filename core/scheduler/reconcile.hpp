@@ -53,6 +53,7 @@ struct Missing {
   std::shared_ptr<const model::Job> older{};
   const model::Allocation* takes_over = nullptr;  // in a handover, the allocation that keeps running for now
   bool migrates = false;                          // see model::Handover
+  std::string_view only_on{};                     // the node that a rebalance has planned
 };
 
 /// The extra room that the handovers of one group hold. Another handover can wait for it.

@@ -70,7 +70,8 @@ Missing& Repair::place(std::int32_t index, const Version& version, bool canary) 
 // Before the drain deadline, the allocation keeps running until a replacement can be placed.
 void Repair::replace_migrating(const Allocation& alloc, Missing& missing) {
   const auto node = snapshot_.node(alloc.node_id);
-  const bool may_wait = node->drain_strategy && !node->drain_strategy->is_over(now_);
+  missing.only_on = alloc.desired_transition.migrate_to;
+  const bool may_wait = !missing.only_on.empty() || (node->drain_strategy && !node->drain_strategy->is_over(now_));
   if (may_wait || (!missing.canary && migrates_by_handover(snapshot_, group_, alloc, now_)))
     missing.stop_previous = being_migrated;
   else

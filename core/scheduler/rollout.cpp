@@ -22,6 +22,7 @@ model::DeploymentChange end_of(const model::Deployment& complete) {
 }  // namespace
 
 bool is_well(const model::Allocation& alloc) {
+  if (alloc.desired_transition.has_restart_turn()) return false;
   if (alloc.client_status != model::ClientStatus::running) return false;
   if (alloc.deployment_status && alloc.deployment_status->healthy) return *alloc.deployment_status->healthy;
   return alloc.deployment_id.empty();

@@ -39,7 +39,10 @@ Apply::Error Apply::on(const UpdateRebalance& command) {
   rebalance.status_description = command.description;
   if (!rebalance.is_running())
     for (model::RebalanceMove& move : rebalance.moves)
-      change_move(move, {.status = model::MoveStatus::skipped, .description = "the rebalance has ended"});
+      change_move(move,
+                  {.status = model::MoveStatus::skipped,
+                   .description = move.status == model::MoveStatus::moving ? "the rebalance ended during this move"
+                                                                           : "the rebalance has ended"});
   put_row<Rebalances>(std::move(rebalance));
   put_evals(command.evals);
   return {};
@@ -53,7 +56,7 @@ void Apply::change_move(model::RebalanceMove& move, const MoveChange& change) {
   if (begins) move.alloc_id = change.alloc_id;
   const auto* const row = tables_.allocs().find(move.alloc_id);
   if (row == nullptr || row->value->terminal()) return;
-  if (!begins && (row->value->desired_transition.migrate_to.empty() || !row->value->next_allocation.empty())) return;
+  if (!begins && row->value->desired_transition.migrate_to.empty()) return;
   model::DesiredTransition mark;
   mark.migrate = begins;
   if (begins) mark.migrate_to = move.to_node_id;

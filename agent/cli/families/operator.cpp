@@ -28,6 +28,7 @@ int raft_peers_json(Call& call);
 int raft_remove_peer(Call& call);
 int raft_state(Call& call);
 int raft_transfer_leadership(Call& call);
+int operator_rebalance(Call& call);
 int scheduler_get_config(Call& call);
 int scheduler_set_config(Call& call);
 int snapshot_inspect(Call& call);
@@ -193,6 +194,16 @@ constexpr Command operator_commands[] = {
      .examples = "nomad operator rehearse -kill meta.rack=r3 -expect recovered\n"
                  "nomad operator rehearse -run web.nomad -fails\n"
                  "nomad operator rehearse -survey"},
+    {.name = "operator rebalance",
+     .arguments = "[options] [<job>...]",
+     .synopsis = "Move allocations to restore spread and affinities",
+     .help =
+         "Shows which allocations should move to restore spread and affinities, and why others stay (not in Nomad).\n"
+         "Without arguments, it covers all service jobs of the namespace. With -apply, the servers make the moves\n"
+         "at the pace of each group's migrate block. Allocations with data never move.\n\n"
+         "Exits with 2 if -apply could not complete every move.",
+     .run = operator_rebalance,
+     .examples = "nomad operator rebalance -namespace='*'\nnomad operator rebalance -apply web"},
     family("operator root", "Manage root encryption keys"),
     family("operator root keyring", "Manage the keys that encrypt variables and sign workload identities"),
     {.name = "operator root keyring list",

@@ -66,7 +66,7 @@ Outcome allocation_stop(Call& call) {
   if (job == nullptr) job = alloc->job;
   if (job == nullptr) return failure(404, "job not found");
   const model::Evaluation eval = new_eval(call, *job, model::EvalTrigger::alloc_stop);
-  model::DesiredTransition transition = alloc->desired_transition;
+  model::DesiredTransition transition;
   transition.migrate = true;
   if (call.query.flag("no_shutdown_delay")) transition.no_shutdown_delay = true;
   if (call.query.flag("reschedule")) transition.reschedule = true;

@@ -96,7 +96,7 @@ Outcome job_evaluate(Call& call) {
   call.state().allocs_of_job(job->namespace_, job->id, [&](const auto& alloc) {
     if (scheduler::counts_as_failed(*alloc) && !alloc->server_terminal() && alloc->next_allocation.empty() &&
         allows_rescheduling(job->find_group(alloc->task_group))) {
-      model::DesiredTransition transition = alloc->desired_transition;
+      model::DesiredTransition transition;
       transition.force_reschedule = true;
       command.transitions.emplace(alloc->id, transition);
     }

@@ -122,8 +122,11 @@ void AllocRunner::update(Turn& turn, model::Allocation newer) {
       newer.task_group = own.task_group;
     }
   }
+  const auto old_restart_turn = own.desired_transition.restart_turn;
   own = std::move(newer);
   for (auto& [name, task] : tasks_.all()) task.update(*placement_.group->find_task(name));
+  if (!is_told_to_stop())
+    for (auto& [name, task] : tasks_.all()) task.follow_restart_turn(turn, old_restart_turn.get());
   record_.alloc_changed();
   advance(turn);
 }

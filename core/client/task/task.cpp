@@ -173,6 +173,21 @@ void Task::input_changed(Turn& turn, StepInput input) {
   with_steps(turn, [&](StepTurn& steps) { preparation_.input_changed(steps, input); });
 }
 
+void Task::follow_restart_turn(Turn& turn, const model::RestartTurn* before) {
+  if (runner_.state().restart_max_parallel == 0) return;
+  const auto& given = placement_.alloc.desired_transition.restart_turn;
+  if (given != nullptr && !given->halted.empty() && (before == nullptr || before->halted != given->halted))
+    note(turn, task_event::of_source("Template", "Rolling restart halted: " + given->halted));
+  input_changed(turn, StepInput::restart_turn);
+}
+
+bool Task::has_restart_turn() const {
+  const auto& given = placement_.alloc.desired_transition.restart_turn;
+  if (given == nullptr) return false;
+  const auto own = given->tasks.find(spec_->name);
+  return own != given->tasks.end() && own->second == runner_.state().restarts;
+}
+
 bool Task::waits_for_driver() const {
   const bool is_time_over = driver_awaited_until_ == Instant::never();
   return !facilities_.drivers.is_detected(spec_->driver) || (!is_time_over && facilities_.drivers.is_away(*spec_));
@@ -282,7 +297,8 @@ void Task::with_steps(Turn& turn, Work work) {
                  .volumes = facilities_.volumes,
                  .counts = facilities_.step_counts,
                  .secrets = secrets_,
-                 .is_running = is_running()};
+                 .is_running = is_running(),
+                 .has_restart_turn = has_restart_turn()};
   const StoredStep before = preparation_.stored();
   work(steps);
   // A step's stored state can change without a task event.
@@ -305,6 +321,8 @@ void Task::act_on(Turn& turn, StepNews& news) {
           note(turn, std::move(said.event));
         else if constexpr (std::same_as<T, RestartWanted>)
           feed(turn, TaskRunner::RestartRequested{std::move(said.event), said.by_policy});
+        else if constexpr (std::same_as<T, RestartTurnWanted>)
+          feed(turn, TaskRunner::RestartTurnRequested{said.max_parallel});
         else if constexpr (std::same_as<T, FailWanted>)
           feed(turn, TaskRunner::FailRequested{std::move(said.event)});
         else if constexpr (std::same_as<T, SignalWanted>)

@@ -28,6 +28,8 @@ class Task final : StepHost {
   /// Switches to this task's definition in a newer job version.
   void update(const model::Task& spec);
   void input_changed(Turn& turn, StepInput input);
+  /// Call when the servers have changed the allocation. `before` is its previous turn, or null.
+  void follow_restart_turn(Turn& turn, const model::RestartTurn* before);
   /// Starts the steps if waits_to_prepare() is true and the network and driver are ready. Requires a ready allocation
   /// directory. Returns false if nothing changed.
   bool prepare_if_possible(Turn& turn);
@@ -73,6 +75,7 @@ class Task final : StepHost {
   void prefetch_failed(Turn& turn, const StepFailed& failure);
   void follow_wait(Turn& turn);
   bool waits_for_driver() const;
+  bool has_restart_turn() const;
   bool was_interrupted(const TaskRunner::Exited& exited) const;
   world::TaskLimits limits() const;
   world::TaskStop stop() const;

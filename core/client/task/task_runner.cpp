@@ -35,6 +35,7 @@ TaskRunner::Effects TaskRunner::first_effects() const {
 
 void TaskRunner::handle(Now now, const Event& event, Effects& effects) {
   base::visit([&](const auto& what) { on(now, what, effects); }, event);
+  if (state_.state != TaskRunState::running) state_.restart_max_parallel = 0;
 }
 
 void TaskRunner::update(Config config) {
@@ -256,6 +257,14 @@ void TaskRunner::on(Now now, const SetupFailed& event, Effects& effects) {
 }
 
 void TaskRunner::on(Now now, const Noted& event, Effects& effects) { emit(now, event.event, effects); }
+
+void TaskRunner::on(Now now, const RestartTurnRequested& event, Effects& effects) {
+  if (state_.state != TaskRunState::running || is_ending() || state_.restart_max_parallel == event.max_parallel) return;
+  if (std::exchange(state_.restart_max_parallel, event.max_parallel) == 0)
+    emit(now, task_event::of_source("Template", "Waiting for a turn to restart"), effects);
+  else
+    effects.push_back(Persist{});
+}
 
 void TaskRunner::on(Now, const ServersContacted&, Effects&) { waits_for_servers_ = false; }
 

@@ -105,9 +105,14 @@ class TaskRunner {
   /// The servers and Consul no longer list the services that the stop or restart has withdrawn.
   struct Deregistered {};
   struct Woken {};
-  struct EventKinds : base::Alternatives<Begin, Persisted, PersistFailed, Started, StartFailed, Exited, Lost,
-                                         KillRequested, SetupFailed, Noted, ServersContacted, Woken, Prepared,
-                                         PrepareFailed, RestartRequested, FailRequested, Postponed, Deregistered> {};
+  /// Sets TaskState::restart_max_parallel until this run ends.
+  struct RestartTurnRequested {
+    std::int32_t max_parallel = 0;
+  };
+  struct EventKinds
+      : base::Alternatives<Begin, Persisted, PersistFailed, Started, StartFailed, Exited, Lost, KillRequested,
+                           SetupFailed, Noted, ServersContacted, Woken, Prepared, PrepareFailed, RestartRequested,
+                           FailRequested, Postponed, Deregistered, RestartTurnRequested> {};
   using Event = base::Variant<EventKinds, base::Copies::yes>;
 
   /// Write stored() to disk, then send Persisted.
@@ -241,6 +246,7 @@ class TaskRunner {
   void on(Now now, const KillRequested& event, Effects& effects);
   void on(Now now, const SetupFailed& event, Effects& effects);
   void on(Now now, const Noted& event, Effects& effects);
+  void on(Now now, const RestartTurnRequested& event, Effects& effects);
   void on(Now now, const ServersContacted&, Effects& effects);
   void on(Now now, const Woken&, Effects& effects);
   void on(Now now, const Prepared&, Effects& effects);

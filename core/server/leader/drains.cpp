@@ -8,6 +8,8 @@
 namespace core::server {
 namespace {
 
+constexpr std::uint32_t level_of_restart_turns = 4;
+
 bool is_marked_to_move(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
 /// Whether the job runs a CSI plugin. Such jobs are drained last, because other allocations need the plugin to release
@@ -69,6 +71,11 @@ void Drains::wake(Now now, Effects& effects) {
     if (auto node = leader_.state().node(id); node && node->drain_strategy && look(now, *node, moves, services))
       drained.push_back(std::move(node));
   for (const JobKey& job : services) move_some(job, moves);
+  // A rolling restart or a rebalance may have a proposal in flight. Neither exists below their level, and a drain that
+  // ends now could not repeat a move that was passed over.
+  if (leader_.state().level().level >= level_of_restart_turns && leader_.knows(level_of_restart_turns) &&
+      drained.empty())
+    moves.command.chosen_at_index = leader_.state().index();
   // Propose the migrations first, because a new leader ignores nodes whose drain has completed.
   propose_moves(now, std::move(moves), effects);
   for (const auto& node : drained) end_drain(now, *node, node->drain_strategy->is_over(now.wall), effects);

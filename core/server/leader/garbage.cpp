@@ -39,6 +39,10 @@ bool is_needed(const state::State& state, const model::Allocation& alloc, const 
   if (state::may_run_elsewhere(state, alloc)) return true;
   // The allocation is the only record that its work is done. Keep it until the job is collected or updated.
   if (ends_by_itself(*job) && !scheduler::is_older(alloc, *job)) return true;
+  // A system job has no count, so only this allocation shows that its rolling restart must stay halted.
+  if (job->type == "system" && alloc.desired_transition.has_restart_turn() && !alloc.server_terminal() &&
+      alloc.next_allocation.empty() && !scheduler::is_older(alloc, *job))
+    return true;
   const auto deployment = state.deployment(alloc.deployment_id);
   return deployment != nullptr && deployment->active();
 }

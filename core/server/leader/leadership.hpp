@@ -20,7 +20,9 @@
 #include "core/server/leader/keyring.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/leader/nodes.hpp"
+#include "core/server/leader/rebalancing.hpp"
 #include "core/server/leader/replication.hpp"
+#include "core/server/leader/rolling_restarts.hpp"
 #include "core/server/leader/scheduling/missed_evaluations.hpp"
 #include "core/server/leader/scheduling/scheduling.hpp"
 #include "core/server/leader/variable_locks.hpp"
@@ -105,7 +107,8 @@ class DutyList {
 };
 
 class Leadership : public DutyList<Restoring, Nodes, PeerSet, Drains, HandoverWatch, Deployments, Launches, Collection,
-                                   Keyring, VariableLocks, Replication, CsiClaims, Scheduling, MissedEvaluations> {
+                                   Keyring, VariableLocks, Replication, CsiClaims, RollingRestarts, Rebalancing,
+                                   Scheduling, MissedEvaluations> {
  public:
   using DutyList::DutyList;
 

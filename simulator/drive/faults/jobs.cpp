@@ -111,9 +111,10 @@ void Director::act(const Doing& doing, const RebalanceJobs& rebalance) {
   const bool is_for_all = rebalance.job == "all";
   tell(fmt::format("an operator rebalances {}", is_for_all ? "all jobs" : rebalance.job));
   const std::string path = "/v1/operator/rebalance";
+  json::object body;
+  if (!is_for_all) body["Jobs"].emplace_array().emplace_back(rebalance.job);
   operator_.request(
-      "PUT", path + (is_for_all ? "?namespace=*" : "?job=" + rebalance.job), "", [](const auto&) {},
-      cluster_.region(""));
+      "PUT", path + (is_for_all ? "?namespace=*" : ""), json::serialize(body), [](const auto&) {}, cluster_.region(""));
   undo(doing, [this, path] { operator_.request("DELETE", path, "", [](const auto&) {}, cluster_.region("")); });
 }
 

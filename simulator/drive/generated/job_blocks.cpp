@@ -84,13 +84,18 @@ void add_templates(const Drawing& drawing, json::object& task) {
 }
 
 // Adds a template that reads the variable which the step `set_variable` writes.
-void add_changing_template(Dice& dice, json::object& task) {
+void add_changing_template(const Drawing& drawing, json::object& task) {
+  Dice& dice = drawing.dice;
   json::object block{
       {"DestPath", "local/setting"},
       {"EmbeddedTmpl",
        R"({{ if nomadVarExists "nomad/jobs" }}{{ with nomadVar "nomad/jobs" }}{{ .setting }}{{ end }}{{ end }})"},
       {"ChangeMode", dice.one_of({"signal", "signal", "restart", "noop"})},
       {"Splay", seconds(dice.one_of({0, 3}))}};
+  if (drawing.mix.has("rolling_restarts") && !ends(drawing) && dice.chance(85)) {
+    block["ChangeMode"] = "restart";
+    block["MaxParallel"] = dice.one_of({1, 1, 2});
+  }
   if (block.at("ChangeMode") == "signal") block["ChangeSignal"] = dice.one_of({"SIGHUP", "SIGUSR1"});
   if (!task.contains("Templates")) task["Templates"].emplace_array();
   task.at("Templates").as_array().push_back(std::move(block));
@@ -138,7 +143,7 @@ json::value draw_tasks(const Drawing& drawing) {
   if (drawing.mix.has("handovers")) add_downloads(dice, main);
   add_secret(drawing, main);
   add_templates(drawing, main);
-  if (drawing.mix.has("templates") && dice.chance(70)) add_changing_template(dice, main);
+  if (drawing.mix.has("templates") && dice.chance(70)) add_changing_template(drawing, main);
   if (drawing.mix.has("health") && dice.chance(40)) add_serving_template(main);
   draw_task_placement(drawing, main);
   if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
@@ -254,6 +259,7 @@ constexpr std::array blocks{
     Block{group, "Volumes", "service batch ", 50, 4, draw_sticky_request, "sticky_volumes"},
     Block{group, "Networks", "service system ", 85, 0, draw_networks, "health"},
     Block{group, "Services", "service system ", 100, 4, draw_service, "health"},
+    Block{group, "Spreads", "service ", 50, 8, draw_spreads, "rebalance"},
 };
 
 }  // namespace

@@ -16,14 +16,16 @@ inline constexpr std::string_view job_prefix = "gen-";
 inline constexpr std::array<std::string_view, 6> job_types{"service",  "batch",    "system",
                                                            "sysbatch", "periodic", "parameterized"};
 inline constexpr std::array<std::string_view, 4> task_drivers{"raw_exec", "exec", "docker", "podman"};
-inline constexpr std::array<std::string_view, 31> step_kinds{
-    "change",     "scale",    "promote",      "pause",      "fail",       "revert",      "stop",       "start",
-    "purge",      "dispatch", "drain",        "undrain",    "exclude",    "stop_alloc",  "evaluate",   "collect",
-    "lock",       "end_task", "power_loss",   "cut",        "leave",      "return",      "purge_node", "preemption",
-    "new_leader", "relabel",  "set_variable", "csi_plugin", "csi_volume", "host_volume", "fail_checks"};
+inline constexpr std::array<std::string_view, 33> step_kinds{
+    "change",     "scale",       "promote",     "pause",      "fail",       "revert",       "stop",
+    "start",      "purge",       "dispatch",    "drain",      "undrain",    "exclude",      "stop_alloc",
+    "evaluate",   "collect",     "lock",        "end_task",   "power_loss", "cut",          "leave",
+    "return",     "purge_node",  "preemption",  "new_leader", "relabel",    "set_variable", "csi_plugin",
+    "csi_volume", "host_volume", "fail_checks", "rebalance",  "favour"};
 /// Features that are generated only on request. Without them, saved choices give the same steps as before they existed.
-inline constexpr std::array<std::string_view, 7> features{"corrections", "templates", "csi",      "sticky_volumes",
-                                                          "regions",     "health",    "handovers"};
+inline constexpr std::array<std::string_view, 9> features{"corrections",    "templates",        "csi",
+                                                          "sticky_volumes", "regions",          "health",
+                                                          "handovers",      "rolling_restarts", "rebalance"};
 
 struct Mix {
   std::size_t jobs = 2;

@@ -293,6 +293,27 @@ Drawn set_variable(Scene& scene) {
              {{"Items", json::object{{"setting", std::to_string(value)}}}});
 }
 
+Drawn rebalance(Scene& scene) {
+  if (scene.job == nullptr) return std::nullopt;
+  const std::string path = "/v1/operator/rebalance";
+  const auto latest = scene.state.row<core::state::Rebalances>(core::state::Rebalances::latest);
+  if (latest != nullptr && latest->is_running())
+    return scene.dice.chance(30) ? Drawn(Step{"cancel the rebalance", Requests{{"DELETE", path}}}) : std::nullopt;
+  if (!scene.dice.chance(25)) return put("rebalance all jobs", path);
+  return put("rebalance " + scene.id, path, {{"Jobs", json::array(1, json::value(scene.id))}});
+}
+
+// A new affinity is an in-place update, so it leaves work for a rebalance.
+Drawn favour(Scene& scene) {
+  const auto file = scene.desk.files.find(scene.id);
+  if (file == scene.desk.files.end() || file->second.at("Type") != "service") return std::nullopt;
+  const std::string& node = scene.dice.pick(scene.nodes)->name;
+  const char* const operand = scene.dice.one_of({"=", "!="});
+  file->second["Affinities"].emplace_array().emplace_back(
+      json::object{{"LTarget", "${node.unique.name}"}, {"Operand", operand}, {"RTarget", node}, {"Weight", 100}});
+  return submit(scene, fmt::format("change {}: prefer nodes with a name {} {}", scene.id, operand, node), file->second);
+}
+
 // A run in which nothing is placed proves nothing. After two steps without a placement, the operator removes one
 // obstacle with each step.
 Drawn correct(Scene& scene) {
@@ -351,6 +372,8 @@ constexpr std::array kinds_of_steps{
     StepKind{"csi_volume", 7, change_csi_volume, "csi"},
     StepKind{"host_volume", 7, change_host_volume, "sticky_volumes"},
     StepKind{"fail_checks", 36, fail_checks, "health"},
+    StepKind{"rebalance", 40, rebalance, "rebalance"},
+    StepKind{"favour", 20, favour, "rebalance"},
 };
 static_assert(std::ranges::equal(kinds_of_steps, step_kinds, {}, &StepKind::name));
 

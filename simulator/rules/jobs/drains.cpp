@@ -21,6 +21,7 @@ class Drains final : public Promise {
     for (const auto& [before, after] : change.allocs) {
       if (before == nullptr || after == nullptr || is_migrating(*before) || !is_migrating(*after)) continue;
       if (past_.was_asked("/v1/allocation/" + after->id + "/stop") || past_.has_left(after->node_id)) continue;
+      if (!after->desired_transition.migrate_to.empty()) continue;  // see REBALANCE
       const model::Allocation& alloc = *after;
       Wrong wrong;
       const auto may_move = [&](const State& state) {
@@ -174,7 +175,9 @@ class Drains final : public Promise {
 
   static bool is_all_healthy(const State& state, const model::Allocation& alloc) {
     const Group group = group_in(state, alloc);
-    const auto is_well = [&](const Alloc& one) { return is_settled(state, *one) && health_of(*one) == true; };
+    const auto is_well = [&](const Alloc& one) {
+      return is_settled(state, *one) && health_of(*one) == true && !one->desired_transition.has_restart_turn();
+    };
     const auto is_in_service = [&](const Alloc& one) { return is_well(one) && !is_canary(*one); };
     return group.is_wanted() && std::ranges::count_if(group.allocs, is_in_service) >= group.count() &&
            std::ranges::all_of(group.allocs, [&](const Alloc& one) { return one->terminal() || is_well(one); });

@@ -53,6 +53,11 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("RESOURCES", make_resources, "Allocations get the requested resources, with free cores and ports."),
     job_rule("REASON", make_reasons, "Placements fail only without capacity, and report consistent numbers."),
     job_rule("EVENTS", make_task_events, "Task events, states and exit codes match the processes."),
+    job_rule(
+        "ROLL", make_rolling_restarts,
+        "A rolling restart respects `max_parallel` and `min_healthy_time`, and either finishes or reports its halt."),
+    job_rule("REBALANCE", make_rebalances,
+             "A rebalance moves no data, makes only the planned moves, ends, and leaves nothing for a second one."),
     job_rule("HELD", make_holds, "Held jobs are not launched or placed."),
     job_rule("INTERRUPTED", make_interruptions, "Host shutdowns neither complete nor fail tasks."),
     job_rule("CORES", make_cores, "A task with `cores` runs only on those cores."),

@@ -55,10 +55,14 @@ model::TaskGroup without_in_place_settings(model::TaskGroup group) {
 }
 
 bool runs_the_same(const model::Task& old, const model::Task& task) {
+  const auto is_same_template = [](model::Template one, const model::Template& other) {
+    one.max_parallel = other.max_parallel;
+    return core::describe::equal(one, other);
+  };
   const auto logs = [](const model::Task& one) { return !one.log_config || !one.log_config->disabled; };
   return old.driver == task.driver && old.config == task.config && old.env == task.env && old.user == task.user &&
          logs(old) == logs(task) && core::describe::equal(old.resources, task.resources) &&
-         core::describe::equal(old.templates, task.templates);
+         std::ranges::equal(old.templates, task.templates, is_same_template);
 }
 
 // Returns the metadata that a task sees in NOMAD_META_*.

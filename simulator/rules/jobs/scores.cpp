@@ -143,6 +143,7 @@ class Choice {
     std::size_t with_room = 0;
     bool can_keep_disk = false;
     const Alloc previous = outlook_.state.alloc(predecessor_of(alloc_));
+    if (previous != nullptr && previous->desired_transition.migrate_to == alloc_.node_id) return std::nullopt;
     const bool is_sticky = group_.ephemeral_disk && (group_.ephemeral_disk->sticky || group_.ephemeral_disk->migrate);
     outlook_.state.nodes("", [&](const Ref<model::Node>& node) {
       if (!has_room(outlook_, *alloc_.job, group_, *node)) return true;

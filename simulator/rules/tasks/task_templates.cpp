@@ -47,6 +47,18 @@ std::string log_field(const core::world::Logged& logged, std::string_view name) 
   return found == logged.fields.end() ? "" : found->value;
 }
 
+bool may_use_turn(const core::model::Allocation& alloc, const std::string& task) {
+  const auto& turn = alloc.desired_transition.restart_turn;
+  return turn != nullptr && turn->tasks.contains(task) && turn->tasks.at(task) == alloc.task_states.at(task).restarts;
+}
+
+// `max_parallel` changes in place, so it is read from the client's current copy of the job.
+bool needs_turn(const core::model::Allocation* alloc, const std::string& task, const std::string& destination) {
+  if (alloc == nullptr || may_use_turn(*alloc, task)) return false;
+  return std::ranges::any_of(alloc->job->find_group(alloc->task_group)->find_task(task)->templates,
+                             [&](const auto& one) { return one.dest_path == destination && one.max_parallel > 0; });
+}
+
 }  // namespace
 
 void TaskTemplates::note_write(NodeId node, const core::world::WriteTaskFile& write) {
@@ -82,7 +94,7 @@ std::optional<std::string> TaskTemplates::note_action(NodeId node, const core::w
   for (auto at = files.lower_bound({key, ""}); at != files.end() && at->first.first == key; ++at) {
     ++followed;
     const core::model::Template& spec = at->second.spec;
-    if (is_restart ? spec.change_mode == "restart"
+    if (is_restart ? spec.change_mode == "restart" && !needs_turn(alloc, key.task, spec.dest_path)
                    : spec.change_mode == "signal" && message.contains(spec.change_signal))
       is_allowed = std::exchange(at->second.allows_action, false) || is_allowed;
   }
@@ -92,7 +104,8 @@ std::optional<std::string> TaskTemplates::note_action(NodeId node, const core::w
       followed != alloc->job->find_group(alloc->task_group)->find_task(key.task)->templates.size())
     return std::nullopt;
   return fmt::format(
-      "{} of {} got the event \"{}\", but no template with that change mode has changed since the previous such event",
+      "{} of {} got the event \"{}\", but no template with that change mode has changed since the previous such event, "
+      "or it has no turn to restart",
       key.task, alloc->name, message);
 }
 
@@ -112,6 +125,15 @@ void TaskTemplates::look_at_host(NodeId node, TrueTime at, const FileKey& key, F
   file.text = found->second;
   const bool acts = file.spec.change_mode == "restart" || file.spec.change_mode == "signal";
   if (acts && run != 0 && !is_new_run && file.text == file.sent && !file.untold_since) file.untold_since = at;
+}
+
+// The time limit stands still while the task waits for its turn. ROLL checks that the turn comes.
+void TaskTemplates::follow_turn(NodeId node, TrueTime at, const core::world::TaskKey& key, File& file) const {
+  if (!file.untold_since) return;
+  const core::model::Allocation* const alloc = cluster_.agent(node)->client()->alloc(key.alloc_id);
+  const bool waits =
+      needs_turn(alloc, key.task, file.spec.dest_path) && alloc->task_states.at(key.task).restart_max_parallel > 0;
+  if (std::exchange(file.awaits_turn, waits) || waits) file.untold_since = at;
 }
 
 void TaskTemplates::follow_keys(TrueTime at, File& file) const {
@@ -166,6 +188,7 @@ std::optional<Violation> TaskTemplates::saw(NodeId node, TrueTime at, const core
     std::erase_if(own->second.files, [&](const auto& entry) { return !folders.contains(entry.first.first.alloc_id); });
     for (auto& [key, file] : own->second.files) {
       look_at_host(node, at, key, file);
+      follow_turn(node, at, key.first, file);
       if (const auto wrong = overdue(node, at, file))
         return violation(fmt::format("{} of allocation {} {}", key.second, key.first.alloc_id, *wrong));
     }

@@ -5,6 +5,7 @@
 // - After a file changes on the host, its task is restarted or signalled according to the change mode, even across
 //   agent restarts.
 // - A template whose file has not changed causes no restart or signal. A restarted agent may repeat the last one.
+// - A template with `max_parallel` restarts its task only in a turn that the leader has given for this run.
 #pragma once
 
 #include <map>
@@ -57,6 +58,7 @@ class TaskTemplates : public Rule {
     bool was_right = false;                 // whether the file has matched `expected`
     bool uses_deleted_key = false;
     TrueTime expected_since{};
+    bool awaits_turn = false;
   };
   using FileKey = std::pair<core::world::TaskKey, std::string>;  // task, and path in the allocation directory
   struct Node {
@@ -67,6 +69,7 @@ class TaskTemplates : public Rule {
   void note_write(NodeId node, const core::world::WriteTaskFile& write);
   std::optional<std::string> note_action(NodeId node, const core::world::Logged& logged);
   void look_at_host(NodeId node, TrueTime at, const FileKey& key, File& file);
+  void follow_turn(NodeId node, TrueTime at, const core::world::TaskKey& key, File& file) const;
   void follow_keys(TrueTime at, File& file) const;
   std::optional<std::string> overdue(NodeId node, TrueTime at, File& file);
 

@@ -435,6 +435,25 @@ std::string Rights::table() {
   return out;
 }
 
+TEST_F(Rights, ARebalanceCoversOnlyJobsThatTheCallerMayRead) {
+  write("PUT", "/v1/acl/policy/both",
+        {{"Name", "both"}, {"Rules", R"(operator { policy = "read" } namespace "other" { policy = "read" })"}});
+  const std::string secret(write("PUT", "/v1/acl/token", {{"Type", "client"}, {"Policies", json::array(1, "both")}})
+                               .at("SecretID")
+                               .as_string());
+  view.held.apply(view.held.log_index() + 1,
+                  state::StartRebalance{{.id = "r", .moves = {{.namespace_ = "default"}}}, now.wall});
+  const auto answer = [&](const std::string& as, const std::string& method, const std::string& rest) {
+    return core::base::get<Answer>(ask(as, method, {"/v1/operator/rebalance" + rest}));
+  };
+  for (const auto& [method, rest] : {std::pair("PUT", "/plan?namespace=*"), std::pair("GET", "")}) {
+    EXPECT_TRUE(answer(root, method, rest).body.contains("default"));
+    EXPECT_EQ(answer(secret, method, rest).status, 200);
+    EXPECT_FALSE(answer(secret, method, rest).body.contains("default"));
+  }
+  EXPECT_EQ(answer(secret, "PUT", "?namespace=other").status, 403);
+}
+
 TEST_F(Rights, AreThoseOfTheTable) {
   const std::string found = table();
   if (std::getenv("UPDATE_SCRIPTS") != nullptr) {

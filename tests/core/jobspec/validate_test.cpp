@@ -40,6 +40,18 @@ TEST(Validate, ANativeServiceBelongsToTheOnlyTask) {
       errors_of(small_job("", service + "task \"u\" { driver = \"exec\" }")).contains("requires setting the task"));
 }
 
+TEST(Validate, MaxParallelNeedsATemplateThatRestartsAService) {
+  const auto errors_with = [](const std::string& keys, const std::string& of_job = "") {
+    return errors_of(small_job(of_job, "", "template {\ndata = \"a\"\ndestination = \"a\"\n" + keys + "\n}"));
+  };
+  EXPECT_EQ(errors_with("max_parallel = 2"), "");
+  EXPECT_EQ(errors_with("max_parallel = 2", "type = \"system\""), "");
+  EXPECT_TRUE(errors_with("max_parallel = -1").contains("must not be negative"));
+  EXPECT_TRUE(errors_with("max_parallel = 1\nchange_mode = \"noop\"").contains("requires change_mode"));
+  EXPECT_TRUE(errors_with("max_parallel = 1\nonce = true").contains("cannot be used with once"));
+  EXPECT_TRUE(errors_with("max_parallel = 1", "type = \"batch\"").contains("requires a service or system job"));
+}
+
 TEST(Validate, ZeroMeansTheDefaultWhereItDoesInNomad) {
   Job job = parse_good(small_job("", "service {\nweights { passing = 0 }\n}", "kill_timeout = \"0s\""));
   core::jobspec::canonicalize(job);

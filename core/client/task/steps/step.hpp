@@ -46,6 +46,11 @@ struct RestartWanted {
   model::TaskEvent event;
   bool by_policy = false;  // the restart counts as a failure
 };
+/// Asks the leader for a turn to restart (model::RestartTurn). The request ends with the task's run, or with a
+/// `max_parallel` of 0.
+struct RestartTurnWanted {
+  std::int32_t max_parallel = 0;
+};
 struct SignalWanted {
   std::string signal;
   model::TaskEvent event;
@@ -61,13 +66,14 @@ struct RunWanted {
 /// The step changed the credentials in Prepared. All steps are notified with StepInput::credentials.
 struct CredentialsChanged {};
 using StepNews = std::variant<StepDone, StepFailed, StepNoted, RestartWanted, SignalWanted, FailWanted, RunWanted,
-                              CredentialsChanged>;
+                              CredentialsChanged, RestartTurnWanted>;
 
 /// An input that steps read without making a call themselves.
 enum class StepInput {
-  queries,      // the task's queries to the servers or Consul
-  volumes,      // the group's volumes
-  credentials,  // Prepared::credentials
+  queries,       // the task's queries to the servers or Consul
+  volumes,       // the group's volumes
+  credentials,   // Prepared::credentials
+  restart_turn,  // StepTurn::has_restart_turn, or the `max_parallel` of a template
 };
 
 /// A task's credential for an external service, for use by later steps.
@@ -120,6 +126,8 @@ struct StepTurn {
   Now now = client.now;
   Rng& rng = client.rng;
   world::Effects& out = client.out;
+  /// True if the leader allows this run of the task to restart.
+  bool has_restart_turn = false;
 
   world::TaskKey key() const { return {place.alloc.id, place.task.name}; }
 };

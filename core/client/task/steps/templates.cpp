@@ -96,6 +96,7 @@ class Templates final : public Step {
     if (all_.empty()) return;  // this step has not started yet
     if (input == StepInput::queries) refresh(turn);
     if (input == StepInput::credentials) inputs_.ask(turn);
+    if (input == StepInput::restart_turn && may_act()) act(turn);
   }
 
   void wake(StepTurn& turn) override {
@@ -151,6 +152,7 @@ class Templates final : public Step {
     std::vector<std::string> missing{};              // inputs missing in the last rendering
     std::map<std::string, std::string> variables{};  // environment variables, if `env` is set
     std::string written_version{};                   // version of the last output that was completely written
+    bool awaits_turn = false;                        // its restart is due, and waits for a turn
 
     const model::Template& spec(const StepTurn& turn) const { return turn.place.task.templates[index]; }
   };
@@ -258,6 +260,7 @@ class Templates final : public Step {
   void let_task_start(StepTurn& turn) {
     task_waits_ = false;
     for (One& one : all_) one.state.task_starts();
+    for (One& one : all_) one.awaits_turn = false;
     add_variables(turn);
     turn.news.emplace_back(StepDone{});
   }
@@ -385,11 +388,20 @@ class Templates final : public Step {
       // No action is needed between runs, because the next run starts with the current file.
       holds_actions_ = !turn.is_running;
       if (holds_actions_) return;
+      if (one.restarts && one.spec(turn).max_parallel > 0) {
+        one.awaits_turn = true;
+        one.state.acting();
+        continue;
+      }
       if (one.restarts) return restart(turn);
       if (runs_script(one.spec(turn)))
         scripted.push_back(&one);
       else
         signals.insert(signal_of(one.spec(turn)));
+    }
+    if (const auto limit = lowest_max_parallel(turn); limit && turn.is_running) {
+      turn.news.emplace_back(RestartTurnWanted{*limit});
+      if (turn.has_restart_turn || *limit == 0) return restart(turn);
     }
     for (One& one : all_)
       if (one.state.is_pending() && signals.contains(signal_of(one.spec(turn)))) one.state.acted();
@@ -399,6 +411,14 @@ class Templates final : public Step {
       one->state.acted();
       scripts_.run(turn, *one->spec(turn).change_script);
     }
+  }
+
+  // Returns nullopt if no template waits for a turn, and 0 if a job update has removed the limit of one that waits.
+  std::optional<std::int32_t> lowest_max_parallel(const StepTurn& turn) const {
+    std::optional<std::int32_t> lowest;
+    for (const One& one : all_)
+      if (one.awaits_turn && (!lowest || one.spec(turn).max_parallel < *lowest)) lowest = one.spec(turn).max_parallel;
+    return lowest;
   }
 
   void restart(StepTurn& turn) {
@@ -421,6 +441,8 @@ class Templates final : public Step {
     for (const One& one : all_) missing.insert(one.missing.begin(), one.missing.end());
     const std::string text = missing_text(missing);
     if (std::exchange(told_missing_, text) == text || text.empty()) return;
+    // A restored task cannot restart before its templates have rendered, so it must not hold up its group.
+    if (!all_have_rendered()) turn.news.emplace_back(RestartTurnWanted{0});
     if (all_have_rendered())
       log(turn, "template is waiting for missing dependencies", {"missing", text});
     else

@@ -2,7 +2,8 @@
 //
 // Each template has its own wait times, missing inputs and pending action (template_state.hpp), so templates do not
 // block each other. The task starts when all are written. One restart covers all pending changes, and identical signals
-// are sent only once.
+// are sent only once. A restart for a template with `max_parallel` waits for a turn from the leader
+// (core/server/leader/rolling_restarts.hpp); signals and scripts continue meanwhile.
 #pragma once
 
 #include <memory>

@@ -50,6 +50,15 @@ std::optional<model::EvalTrigger> trigger_of(const state::State& state, const mo
 
 }  // namespace
 
+bool has_due_evaluation(const state::State& state, const model::Job& job) {
+  bool found = false;
+  state.evals_of_job(job.namespace_, job.id, [&](const state::Ref<model::Evaluation>& eval) {
+    found = eval->status == model::EvalStatus::pending && !eval->wait_until.is_set();
+    return !found;
+  });
+  return found;
+}
+
 bool follows_nodes(const model::Job& job) {
   if (!is_on_all_nodes(job) || job.stop || job.is_periodic() || job.is_parameterized()) return false;
   return job.type == "system" || job.status != model::JobStatus::dead;
@@ -111,6 +120,27 @@ std::vector<model::Evaluation> evaluations_of_updates(const state::State& state,
       out.push_back(evaluation_of(*of, *trigger, now, rng));
   }
   return out;
+}
+
+std::vector<model::Evaluation> evaluations_of_rebalance(const state::State& state,
+                                                        const state::UpdateRebalance& command, Now now, Rng& rng) {
+  using model::MoveStatus;
+  const auto rebalance = state.row<state::Rebalances>(state::Rebalances::latest);
+  std::set<std::string> jobs;
+  for (const state::MoveChange& change : command.moves) {
+    const model::RebalanceMove& move = rebalance->moves.at(change.move);
+    if (change.status == MoveStatus::moving ||
+        (move.status == MoveStatus::moving && change.status != MoveStatus::complete))
+      jobs.insert(state::job_key(move.namespace_, move.job_id));
+  }
+  if (command.status != model::RebalanceStatus::running)
+    for (const model::RebalanceMove& move : rebalance->moves)
+      if (move.status == MoveStatus::moving) jobs.insert(state::job_key(move.namespace_, move.job_id));
+  std::vector<model::Evaluation> evals;
+  for (const std::string& key : jobs)
+    if (const auto job = state.row<state::Jobs>(key); job != nullptr && job->type == "service")
+      evals.push_back(evaluation_of(*job, model::EvalTrigger::alloc_stop, now, rng));
+  return evals;
 }
 
 bool needs_evaluation(const model::Node& before, const model::Node& after) {

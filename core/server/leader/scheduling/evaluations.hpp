@@ -12,6 +12,9 @@ namespace core::server {
 /// A pending evaluation of the job.
 model::Evaluation evaluation_of(const model::Job& job, model::EvalTrigger trigger, Now now, Rng& rng);
 
+/// Whether the job has a pending evaluation that does not wait for a time.
+bool has_due_evaluation(const state::State& state, const model::Job& job);
+
 /// Whether a node that joins or changes is to get the job: a system job that runs, or a sysbatch job until it is dead.
 bool follows_nodes(const model::Job& job);
 
@@ -23,6 +26,10 @@ std::vector<model::Evaluation> evaluations_of_node(const state::State& state, co
 /// One for each job at most.
 std::vector<model::Evaluation> evaluations_of_updates(const state::State& state,
                                                       const std::vector<model::Allocation>& updates, Now now, Rng& rng);
+
+/// Returns an evaluation for each job in which the command adds or removes a migration mark.
+std::vector<model::Evaluation> evaluations_of_rebalance(const state::State& state,
+                                                        const state::UpdateRebalance& command, Now now, Rng& rng);
 
 /// Did a registration change what schedulers look at?
 bool needs_evaluation(const model::Node& before, const model::Node& after);

@@ -97,6 +97,7 @@ const std::map<std::string, std::string, std::less<>> routes_without_body{
     {"DELETE /v1/node/pool/:id", ""},
     {"DELETE /v1/service/:id", ""},
     {"DELETE /v1/operator/raft/peer", "id=id-2"},
+    {"DELETE /v1/operator/rebalance", ""},
     {"DELETE /v1/namespace/:id", ""},
     {"DELETE /v1/var/:id", ""},
     {"DELETE /v1/operator/keyring/key/:uuid", "force=true"},
@@ -121,6 +122,9 @@ const std::map<std::string_view, std::string_view> refusals_of_routes{
     {"GET /v1/client/allocation/:uuid/pause", "Enterprise only"},
     {"PUT /v1/client/allocation/:uuid/pause", "Enterprise only"},
     {"PUT /v1/operator/license", "Enterprise only"},
+    // The cluster has nothing to rebalance.
+    {"GET /v1/operator/rebalance", "no rebalance"},
+    {"DELETE /v1/operator/rebalance", "no rebalance"},
     // These routes need something that the cluster lacks: a WebSocket, a client caller, a canary, a claim or a CSI
     // controller.
     {"GET /v1/job/:id/action", "websocket"},
@@ -266,6 +270,8 @@ std::vector<Input> listed_inputs() {
       {"PUT /v1/operator/snapshot", "bytes", "<<archive >>"},
       {"PUT /v1/operator/autopilot/configuration", "blanks", R"({"CleanupDeadServers": true<< >>})"},
       {"PUT /v1/operator/scheduler/configuration", "members", R"({"SchedulerAlgorithm": "spread", )" + unread},
+      {"PUT /v1/operator/rebalance/plan", "blanks", "{<< >>}"},
+      {"PUT /v1/operator/rebalance", "jobs", R"({"Jobs": [<<,"web">>]})"},
       {"PUT /v1/search", "prefix", R"({"Context": "all", "Prefix": "<<j>>"})", "", 3},
       {"PUT /v1/search/fuzzy", "text", R"({"Context": "all", "Text": "<<0>>"})", "", 3},
       {"PUT /v1/namespaces", "meta", named_other},

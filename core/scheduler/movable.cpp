@@ -1,0 +1,99 @@
+#include "core/scheduler/movable.hpp"
+
+#include <algorithm>
+#include <span>
+
+#include <fmt/format.h>
+
+#include "core/model/serving.hpp"
+#include "core/scheduler/balance.hpp"
+#include "core/scheduler/job_diff.hpp"
+
+namespace core::scheduler {
+namespace {
+
+// A block that appears once may be written without a list.
+std::span<const boost::json::value> config_values(const boost::json::value& config, std::string_view key) {
+  const boost::json::value* const found = config.is_object() ? config.get_object().if_contains(key) : nullptr;
+  if (found == nullptr || found->is_null()) return {};
+  if (!found->is_array()) return {found, 1};
+  return {found->get_array().data(), found->get_array().size()};
+}
+
+std::string_view config_text(const boost::json::value& config, std::string_view key) {
+  const auto values = config_values(config, key);
+  return values.size() == 1 && values[0].is_string() ? std::string_view(values[0].get_string()) : "";
+}
+
+// Whether the path is certainly in the allocation directory, which a replacement creates anew.
+bool is_ephemeral_path(std::string_view path) {
+  if (path.starts_with("./")) path.remove_prefix(2);
+  if (path.starts_with("../alloc")) path.remove_prefix(3);
+  const std::string_view first = path.substr(0, path.find_first_of("/:"));
+  return !path.contains("..") && (first == "local" || first == "secrets" || first == "alloc" || first == "tmp");
+}
+
+bool mounts_host_data(const model::Task& task) {
+  const auto is_ephemeral_volume = [](const boost::json::value& volume) {
+    return volume.is_string() && is_ephemeral_path(volume.get_string());
+  };
+  const auto is_ephemeral_mount = [](const boost::json::value& mount) {
+    const std::string_view type = config_text(mount, "type");
+    return type == "tmpfs" || (type == "bind" && is_ephemeral_path(config_text(mount, "source")));
+  };
+  const std::string_view disk_image = config_text(task.config, "image_path");
+  return !std::ranges::all_of(config_values(task.config, "volumes"), is_ephemeral_volume) ||
+         !std::ranges::all_of(config_values(task.config, "mount"), is_ephemeral_mount) ||
+         !std::ranges::all_of(config_values(task.config, "mounts"), is_ephemeral_mount) ||
+         !config_text(task.config, "volume_driver").empty() || !config_values(task.config, "devices").empty() ||
+         (!disk_image.empty() && !is_ephemeral_path(disk_image));
+}
+
+std::string data_kept_by(const model::TaskGroup& group) {
+  if (!group.volumes.empty()) return fmt::format("it uses the volume \"{}\"", group.volumes.begin()->first);
+  if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
+    return "its ephemeral disk is sticky";
+  for (const model::Task& task : group.tasks) {
+    if (task.csi_plugin_config) return fmt::format("task \"{}\" is a CSI plugin", task.name);
+    if (mounts_host_data(task)) return fmt::format("task \"{}\" mounts data from its node", task.name);
+  }
+  return "";
+}
+
+std::string_view change_under_way(const state::State& state, const model::Job& job, const model::Allocation& alloc) {
+  const auto node = state.node(alloc.node_id);
+  if (!model::is_serving(alloc, node.get())) return "does not serve";
+  if (node->drain_strategy || alloc.desired_transition.migrate.value_or(false)) return "is being migrated";
+  return is_older(alloc, job) ? "has an older job version" : "";
+}
+
+}  // namespace
+
+std::string reason_to_stay(const state::State& state, const model::Job& job, const model::TaskGroup& group) {
+  if (job.type != "service") return fmt::format("it belongs to a {} job", job.type);
+  if (job.stop) return "its job is stopped";
+  if (job.spreads.empty() && group.spreads.empty() && affinities_in(job, group).empty())
+    return "it has no spread or affinity";
+  if (std::string data = data_kept_by(group); !data.empty()) return data;
+  if (group.migrate && group.migrate->max_parallel < 1) return "its migrate.max_parallel is 0";
+  if (const auto deployment = state.latest_deployment(job.namespace_, job.id)) {
+    if (deployment->active()) return "a deployment is in progress";
+    // A replacement might get an earlier version (RepairVersions).
+    if (deployment->status == model::DeploymentStatus::failed && deployment->job_version == job.version &&
+        deployment->job_create_index == job.create_index)
+      return "its deployment has failed";
+  }
+  std::string reason;
+  std::int64_t live = 0;
+  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->terminal() || alloc->task_group != group.name) return true;
+    ++live;
+    if (const std::string_view what = change_under_way(state, job, *alloc); !what.empty())
+      reason = fmt::format("{} {}", alloc->name, what);
+    return reason.empty();
+  });
+  if (!reason.empty() || live == group.count.value_or(1)) return reason;
+  return fmt::format("it has {} of {} allocations", live, group.count.value_or(1));
+}
+
+}  // namespace core::scheduler

@@ -1,0 +1,144 @@
+// ROLL: a serving allocation gets a turn to restart for a template only while fewer than `max_parallel` others are out
+// of service, and keeps it until it has served for `min_healthy_time`. In a group that serves, the roll goes on.
+// Otherwise the waiting tasks are told that it has halted. TEMPLATES checks that clients wait for their turns.
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "simulator/rules/jobs/kill_causes.hpp"
+#include "simulator/rules/jobs/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+class RollingRestarts final : public Promise {
+ public:
+  using Promise::Promise;
+
+  Wrong changed(const Change& change) override {
+    for (const auto& [before, after] : change.allocs) {
+      if (before == nullptr) continue;
+      if (after == nullptr || after->terminal()) waiting_since_.erase(before->id);
+      if (after == nullptr || after->terminal()) continue;
+      if (!waits(*before) && waits(*after)) waiting_since_[after->id] = change.now;
+      if (has_turn(*before) == has_turn(*after)) continue;
+      for (const Alloc& one : group_in(change.after, *after).allocs)
+        if (!one->terminal()) waiting_since_[one->id] = change.now;
+      const model::Allocation& alloc = *after;
+      if (has_turn(alloc) && !change.was_right([&](const State& state) { return may_get_turn(change, state, alloc); }))
+        return fmt::format("{} gets a turn to restart, although max_parallel others are out of service",
+                           title_of(alloc));
+      if (!has_turn(alloc) && !change.was_right([&](const State& state) { return is_back(change.now, state, alloc); }))
+        return fmt::format("the turn of {} ends before it has served for min_healthy_time", title_of(alloc));
+    }
+    return std::nullopt;
+  }
+
+  void owed(const Moment& moment, Debts& debts) const override {
+    for (const Group& group : moment.groups) {
+      if (!group.is_wanted()) continue;
+      for (const Alloc& alloc : group.allocs) {
+        if (!waits(*alloc) && !has_turn(*alloc)) continue;
+        if (!is_live(*alloc) || !is_on_ready_node(moment.state, *alloc) ||
+            !moment.hosts.works(*moment.state.node(alloc->node_id)))
+          continue;
+        if (const Wrong owes = owed_to(moment, group, *alloc))
+          debts.push_back(fmt::format("{} {}", title_of(*alloc), *owes));
+      }
+    }
+  }
+
+ private:
+  static bool has_turn(const model::Allocation& alloc) { return alloc.desired_transition.has_restart_turn(); }
+  static bool waits(const model::Allocation& alloc) {
+    return std::ranges::any_of(alloc.task_states,
+                               [](const auto& task) { return task.second.restart_max_parallel > 0; });
+  }
+  static model::UpdateStrategy timing_of(const Group& group) {
+    if (group.spec->update && group.spec->update->healthy_deadline > 0s) return *group.spec->update;
+    return {.min_healthy_time = 10s, .healthy_deadline = 5min};
+  }
+  static WallTime last_start(const model::Allocation& alloc) {
+    WallTime last{0};
+    for (const model::Task& task : spec_of(alloc).tasks)
+      if (!task.lifecycle) last = std::max(last, alloc.task_states.at(task.name).started_at);
+    return last;
+  }
+
+  static bool may_get_turn(const Change& change, const State& state, const model::Allocation& alloc) {
+    const Alloc then = state.alloc(alloc.id);
+    const Group group = group_in(state, alloc);
+    if (then == nullptr || !waits(*then) || !group.is_wanted()) return false;
+    if (!is_reported_serving(state, *then)) return true;
+    std::int64_t limit = 0;
+    for (const auto& [name, task] : then->task_states) limit = std::max<std::int64_t>(limit, task.restart_max_parallel);
+    const auto stays = [&](const Alloc& one) {
+      const Alloc later = change.after.alloc(one->id);
+      return is_reported_serving(state, *one) && (later == nullptr || (!has_turn(*later) && !is_migrating(*later)));
+    };
+    const auto is_present = [&](const Alloc& one) { return is_live(*one) && is_on_ready_node(state, *one); };
+    const std::int64_t wanted =
+        is_per_node(*group.job) ? std::ranges::count_if(group.allocs, is_present) : group.count();
+    return std::ranges::count_if(group.allocs, stays) >= wanted - limit;
+  }
+
+  bool is_back(WallTime now, const State& state, const model::Allocation& alloc) const {
+    const Alloc then = state.alloc(alloc.id);
+    const Group group = bare_group_in(state, alloc);
+    if (then == nullptr || !has_turn(*then) || !group.is_wanted()) return false;
+    if (!is_live(*then) || !is_on_ready_node(state, *then)) return true;
+    return is_reported_serving(state, *then) && may_be_over(now, last_start(*then), timing_of(group).min_healthy_time);
+  }
+
+  Wrong owed_to(const Moment& moment, const Group& group, const model::Allocation& alloc) const {
+    const model::UpdateStrategy timing = timing_of(group);
+    const auto is_steady = [&](const model::Allocation& one) {
+      return is_reported_serving(moment.state, one) &&
+             is_over(moment.now, std::max(WallTime{one.modify_time}, moment.calm_since), timing.min_healthy_time) &&
+             std::ranges::none_of(one.task_states, [](const auto& task) {
+               return task.second.restarts > 0 && task.second.state == model::TaskRunState::pending;
+             });
+    };
+    if (waits(alloc) && !is_reported_serving(moment.state, alloc))
+      return fmt::format("does not serve, but has waited for its restart since index {}", alloc.modify_index);
+    if (has_turn(alloc)) return is_steady(alloc) ? Wrong("serves, but keeps its turn to restart") : Wrong();
+    const auto is_in_service = [&](const Alloc& one) {
+      return is_steady(*one) && !is_migrating(*one) && !is_on_draining_node(moment.state, *one) && !is_canary(*one) &&
+             one->next_allocation.empty();
+    };
+    const auto deployment = moment.state.latest_deployment(alloc.namespace_, alloc.job_id);
+    if ((deployment == nullptr || !deployment->active()) &&
+        std::ranges::count_if(group.allocs, is_in_service) >= group.count() &&
+        std::ranges::all_of(group.allocs,
+                            [&](const Alloc& one) { return one->server_terminal() || is_in_service(one); }))
+      return "gets no turn to restart, although its whole group serves";
+    const auto since = waiting_since_.find(alloc.id);
+    if (since == waiting_since_.end() || is_told_of_halt(alloc) ||
+        !is_over(moment.now, std::max(since->second, moment.calm_since),
+                 timing.min_healthy_time + timing.healthy_deadline))
+      return std::nullopt;
+    return "is not told that its rolling restart has halted";
+  }
+
+  // A task keeps only its last ten events.
+  static bool is_told_of_halt(const model::Allocation& alloc) {
+    constexpr std::size_t kept_events = 10;
+    return std::ranges::any_of(alloc.task_states, [](const auto& task) {
+      const auto events = events_of_last_run(task.second);
+      return events.size() >= kept_events || std::ranges::any_of(events, [](const model::TaskEvent& event) {
+               return event.display_message.starts_with("Rolling restart halted");
+             });
+    });
+  }
+
+  std::map<std::string, WallTime> waiting_since_;  // by allocation ID: its request, or the last turn in its group
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_rolling_restarts(const Terms& terms, const Past& past) {
+  return std::make_unique<RollingRestarts>(terms, past);
+}
+
+}  // namespace simulator::promises
