@@ -13,20 +13,18 @@ tasks:
   gen-*: {starts_in: 100ms..1s, stops_in: 0s..2s, healthy_after: 0s..3s}
 workload: {steps: 0, rest: 0s}
 timeline:
-  - {at: 15s, drain: [client-2, client-3], for: 20s}
+  - {at: 15s, drain: client-2 + client-3, for: 20s}
   - {at: 20s, run: jobs/balanced.nomad}
+  - {at: 20s, run: jobs/balanced-single.nomad}
   - {at: 40s, consul_key: shop/fault, value: checks}
-  - {at: 50s, operator: operator rebalance -apply, exit: 2}
+  - {at: 50s, operator: operator rebalance -apply gen-even, exit: 2}
   - {at: 95s, operator: operator rebalance -status, says: is halted}
   - {at: 96s, operator: operator rebalance, says: does not serve}
-  - {at: 100s, consul_key: shop/fault, value: corrected}
-  - {at: 100s, run: jobs/balanced-single.nomad}
-  - {at: 115s, drain: client-3, deadline: 15s, for: 25s}
-  - {at: 150s, rebalance: single, for: 100ms..2s}
-  - {at: 170s, operator: operator rebalance -status, says: is cancelled}
-until: 260s
+  - {at: 100s, rebalance: single, for: 100ms..2s}
+  - {at: 120s, operator: operator rebalance -status, says: is cancelled}
+until: 130s
 expect:
   - {always: job gen-even serving >= 2, from: 45s}
-  - {always: job single serving >= 1, from: 145s}
+  - {always: job single serving >= 1, from: 45s}
   - {job: single, running: 1}
 require: [a rebalance halted]

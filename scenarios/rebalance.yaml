@@ -13,7 +13,7 @@ tasks:
   gen-*: {starts_in: 100ms..1s, stops_in: 0s..2s, healthy_after: 0s..3s}
 workload: {steps: 0, rest: 0s}
 timeline:
-  - {at: 15s, drain: [client-2, client-3], for: 20s}
+  - {at: 15s, drain: client-2 + client-3, for: 20s}
   - {at: 20s, run: jobs/balanced.nomad}
   - {at: 20s, run: jobs/balanced-single.nomad}
   - {at: 20s, run: jobs/balanced-sticky.nomad}

@@ -39,8 +39,8 @@ class Placer {
   Placer(Pass& pass, std::map<std::string, HandoverRoom> rooms) : pass_(pass), rooms_(std::move(rooms)) {}
 
   void place(const Missing& missing) {
-    pass_.cluster().look_for_volumes(*missing.group, missing.name);
     if (!missing.only_on.empty()) return place_as_planned(missing);
+    pass_.cluster().look_for_volumes(*missing.group, missing.name);
     // One failure tells of all: the rest would walk every node to the same end.
     const auto failed = has_candidates_.find(missing.group->name);
     if (failed != has_candidates_.end() && sticky().home().empty()) {
