@@ -91,6 +91,7 @@ class Drains final : public Promise {
   static bool has_other_node(const State& state, const model::Allocation& alloc) {
     const Group group = bare_group_in(state, alloc);
     if (group.spec == nullptr || wants_distinct(*group.job, *group.spec)) return false;
+    if (wants_distinct(*alloc.job, spec_of(alloc))) return false;  // a replacement may keep the old version
     // A node does not count if its driver is unhealthy, or if the volume is taken or is tied to another node.
     const auto may_take = [&](const model::Job& job, const model::TaskGroup& spec, const model::Node& node) {
       return may_run_on(job, without_free_volumes(state, job, spec, node), node) == true;
