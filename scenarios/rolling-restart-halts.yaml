@@ -10,22 +10,23 @@ cluster:
 network: {latency: 200us..5ms}
 consul_keys: {shop/colour: red, shop/fault: none}
 tasks:
+  gen-turns/proxy: {starts_in: 100ms..1s, stops_in: 0s..2s}
   gen-*: {starts_in: 100ms..1s, stops_in: 0s..2s, healthy_after: 0s..3s}
 workload: {steps: 0, rest: 0s}
 timeline:
-  - {at: 15s, run: jobs/in-turns.nomad}
-  - {at: 15s, run: jobs/in-turns-everywhere.nomad}
-  - {at: 40s, consul_key: shop/fault, value: checks}
-  - {at: 50s..90s, crash: leader, for: 2s}
-  - {at: 50s..90s, crash: clients, for: 500ms}
-  - {at: 220s, consul_key: shop/fault, value: corrected}
-  - {at: 280s, consul_key: shop/colour}
-  - {at: 285s..300s, power_loss: 1 random client, for: 40s}
-until: 450s
+  - {at: 45s, run: jobs/in-turns.nomad}
+  - {at: 45s, run: jobs/in-turns-everywhere.nomad}
+  - {at: 70s, consul_key: shop/fault, value: checks}
+  - {at: 80s..120s, crash: leader, for: 2s}
+  - {at: 80s..120s, crash: clients, for: 500ms}
+  - {at: 250s, consul_key: shop/fault, value: corrected}
+  - {at: 310s, consul_key: shop/colour}
+  - {at: 315s..330s, power_loss: 1 random client, for: 40s}
+until: 480s
 expect:
-  - {always: job gen-turns serving >= 2 and job gen-edge serving >= 2, from: 40s, to: 280s}
-  - {always: job gen-turns serving = 2 and job gen-edge serving = 2, from: 90s, to: 220s}
-  - {eventually: job gen-turns serving = 3 and job gen-edge serving = 3, from: 220s, within: 30s}
+  - {always: job gen-turns serving >= 2 and job gen-edge serving >= 2, from: 70s, to: 310s}
+  - {always: job gen-turns serving = 2 and job gen-edge serving = 2, from: 120s, to: 250s}
+  - {eventually: job gen-turns serving = 3 and job gen-edge serving = 3, from: 250s, within: 30s}
   - {logs: rolling restart halted}
   - {job: gen-turns, serving: 3}
 require: [a rolling restart halted]

@@ -10,21 +10,22 @@ cluster:
 network: {latency: 200us..5ms}
 consul_keys: {shop/colour: red, shop/fault: none}
 tasks:
+  gen-turns/proxy: {starts_in: 100ms..1s, stops_in: 0s..2s}
   gen-*: {starts_in: 100ms..1s, stops_in: 0s..2s, healthy_after: 0s..3s}
 workload: {steps: 0, rest: 0s}
 timeline:
-  - {at: 15s, run: jobs/in-turns.nomad}
-  - {at: 15s, run: jobs/in-turns-everywhere.nomad}
-  - {every: 10s..40s, from: 40s, to: 130s, consul_key: shop/colour}
-  - {at: 50s..110s, run: jobs/in-turns.nomad, memory_mb: 200, chance: 50%}
-  - {at: 160s, consul_key: shop/colour}
-  - {at: 163s..180s, drain: 1 random client, deadline: 10m, for: 50s}
-  - {every: 15s..40s, from: 45s, to: 200s, crash: leader, for: 500ms..4s}
-  - {every: 10s..30s, from: 45s, to: 200s, crash: 1 random client, for: 100ms..1s}
-until: 330s
+  - {at: 45s, run: jobs/in-turns.nomad}
+  - {at: 45s, run: jobs/in-turns-everywhere.nomad}
+  - {every: 10s..40s, from: 70s, to: 160s, consul_key: shop/colour}
+  - {at: 80s..140s, run: jobs/in-turns.nomad, memory_mb: 200, chance: 50%}
+  - {at: 190s, consul_key: shop/colour}
+  - {at: 193s..210s, drain: 1 random client, deadline: 10m, for: 50s}
+  - {every: 15s..40s, from: 75s, to: 230s, crash: leader, for: 500ms..4s}
+  - {every: 10s..30s, from: 75s, to: 230s, crash: 1 random client, for: 100ms..1s}
+until: 360s
 expect:
-  - {always: job gen-turns serving >= 2, from: 40s}
-  - {always: job gen-edge serving >= 2, from: 40s, to: 160s}
+  - {always: job gen-turns serving >= 2, from: 70s}
+  - {always: job gen-edge serving >= 2, from: 70s, to: 190s}
   - {job: gen-turns, serving: 3}
   - {job: gen-edge, serving: 3}
 require: [an allocation got its turn to restart, a leader died]

@@ -4,7 +4,7 @@ job "gen-edge" {
 
   group "web" {
     update {
-      min_healthy_time  = "3s"
+      min_healthy_time  = "6s"
       healthy_deadline  = "20s"
       progress_deadline = "3m"
     }
