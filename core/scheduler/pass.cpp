@@ -163,6 +163,7 @@ std::vector<std::string> Pass::data_warnings(const model::Allocation& alloc, con
 bool Pass::place_on_full_node(Selector& selector, const Missing& missing, SlotIndex only) {
   if (!preempts_) return false;
   Preemption& preemption = preemption_ ? *preemption_ : preemption_.emplace(snapshot_, *cluster_, job_);
+  preemption.switch_to(missing.older != nullptr ? *missing.older : job_);
   SlotIndex slot = only;
   Preemption::Victims victims;
   if (only != no_slot) {

@@ -21,6 +21,9 @@ class Preemption {
   Preemption(const state::State& snapshot, Cluster& cluster, const model::Job& job)
       : snapshot_(&snapshot), cluster_(&cluster), job_(&job), disruption_(snapshot) {}
 
+  /// From now on, makes room for this version of the job, which may have another priority.
+  void switch_to(const model::Job& job) { job_ = &job; }
+
   using Victims = std::vector<state::Ref<model::Allocation>>;
 
   /// Returns the allocations to evict from this node and marks them as stopped in the cluster. Returns nullopt if

@@ -39,6 +39,23 @@ TEST(Preemption, ASystemJobEndsTheLeastImportantThatAreEnough) {
   EXPECT_EQ(gone->desired_description, "Preempted by alloc ID " + placed->id);
 }
 
+TEST(Preemption, UsesThePriorityOfTheVersionThatIsPlaced) {
+  World world;
+  world.config.preemption.service_scheduler_enabled = true;
+  world.add(make_node("n1"));
+  model::Job job = job_of("web", 20, 1, 3000);
+  job.task_groups[0].update = model::UpdateStrategy{.max_parallel = 1, .canary = 1};
+  world.run(job);
+  world.add(make_node("n2"));
+  world.run(job_of("equal", 20, 1, 3000));
+  job.priority = 80;
+  job.task_groups[0].tasks[0].resources->cpu = 100;
+  world.run(job);
+  world.set_status("n1", model::NodeStatus::down);
+  world.process(world.new_eval("web", model::EvalTrigger::node_update));
+  EXPECT_EQ(world.live("equal").size(), 1U);
+}
+
 TEST(Preemption, LeavesThoseOfAboutTheSamePriorityAndAllWhereItDoesNotHelp) {
   World world;
   world.config.preemption.system_scheduler_enabled = true;
