@@ -31,7 +31,7 @@ class GroupPace {
     const auto& status = alloc->deployment_status;
     if (!status || !status->healthy) {
       if (previous != nullptr && previous->desired_transition.migrate.value_or(false)) ++migrating_;
-    } else if (!status->canary && serving == model::Serving::serving) {
+    } else if (!status->canary && serving == model::Serving::serving && !awaits_stop(state_, *alloc)) {
       ++serving_;
     }
     // An allocation on an unreachable node may still serve.
@@ -71,6 +71,11 @@ class GroupPace {
 };
 
 }  // namespace
+
+bool awaits_stop(const state::State& state, const model::Allocation& alloc) {
+  const auto next = state.alloc(alloc.next_allocation);
+  return next != nullptr && model::is_taking_over(*next, alloc) && !next->handover->overlaps();
+}
 
 std::vector<state::Ref<model::Allocation>> next_moves(const state::State& state, const model::Job& job,
                                                       base::FunctionRef<MoveWish(const model::Allocation&)> wish_of) {

@@ -8,6 +8,10 @@
 
 namespace core::scheduler {
 
+/// Whether the allocation will be stopped as soon as its replacement has fetched what it needs. Nothing may count on
+/// it.
+bool awaits_stop(const state::State& state, const model::Allocation& alloc);
+
 enum class MoveWish {
   stay,
   move,    // the caller wants to mark the allocation for migration

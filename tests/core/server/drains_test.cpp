@@ -18,6 +18,7 @@ struct Draining : testing::Test {
   void report_healthy(model::Allocation alloc) {
     alloc.client_status = model::ClientStatus::running;
     alloc.task_states["server"].state = model::TaskRunState::running;
+    alloc.task_states["server"].started_at = world.now;
     alloc.deployment_status = model::AllocDeploymentStatus{.healthy = true};
     bench.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
   }
@@ -68,6 +69,26 @@ TEST_F(Draining, KeepsTheLastInstanceThatServes) {
   report_healthy(sick);
   look();
   EXPECT_EQ(marked("web"), 1);
+}
+
+TEST_F(Draining, DoesNotCountAnInstanceThatAnUpdateIsAboutToStop) {
+  for (const char* const id : {"n0", "other"}) {
+    model::Node node = make_node(id);
+    node.attributes[model::handover_attribute] = "true";
+    world.add(node);
+  }
+  model::Job job = make_job("web", 2);
+  job.constraints.push_back({"", "true", "distinct_hosts"});
+  job.task_groups[0].update = model::UpdateStrategy{.max_parallel = 1, .start_before_stop = true};
+  run_healthy(job);
+  job.task_groups[0].tasks[0].env["RELEASE"] = "2";
+  world.run(job);
+  ASSERT_EQ(world.live("web").size(), 3U);
+  for (const auto& alloc : world.live("web"))
+    if (!alloc->handover && alloc->next_allocation.empty())
+      bench.apply(state::DrainNode{.node_id = alloc->node_id, .drain = model::DrainStrategy{}, .meta = {}});
+  look();
+  EXPECT_EQ(marked("web"), 0);
 }
 
 TEST_F(Draining, MovesASickInstanceFirst) {
