@@ -4,7 +4,8 @@ about: >
   An old allocation runs until its replacement serves or, if the two cannot run together, has fetched its image and
   artifacts. Updates, drains, scaling and failures arrive in the middle of that, and every pair must still end.
 include: parts/generated.yaml
-workload: {jobs: 1..2, steps: 12..22, types: [service], drivers: [docker], with: [handovers, health]}
+cluster: {config: {plugin: {nomad-driver-podman: {config: {gc: {container: true}}}}}}
+workload: {jobs: 1..2, steps: 12..22, types: [service], drivers: [docker, podman, podman], with: [handovers, health]}
 nemeses:
   - {rate: 1/m, crash: 1 random client, for: 100ms..5s, from: 25s}
   - {rate: 1/m, crash: leader, for: 100ms..5s, from: 25s}
