@@ -109,6 +109,7 @@ void add_serving_template(json::object& task) {
       .push_back(
           json::object{{"DestPath", "local/serving"},
                        {"EmbeddedTmpl", R"(serving: {{ range nomadService "gen-1|serving" }}{{ .AllocID }} {{ end }})"},
+                       {"Wait", json::object{{"Min", seconds(1)}, {"Max", seconds(1)}}},
                        {"ChangeMode", "noop"}});
 }
 

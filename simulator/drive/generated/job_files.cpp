@@ -40,6 +40,7 @@ void join_mesh(json::object& group) {
       json::object{{"DestinationName", "gen-1"}, {"LocalBindPort", 9191}});
   json::object& service = group.at("Services").as_array().front().as_object();
   service["Provider"] = "consul";
+  service.erase("OnlyServing");  // not allowed with Connect
   service["Connect"] = std::move(connect);
 }
 

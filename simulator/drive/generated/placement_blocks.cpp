@@ -125,7 +125,8 @@ json::value draw_networks(const Drawing& drawing) {
   }
   json::object network;
   // A group in bridge mode joins the service mesh (job_files.cpp).
-  if (drawing.nodes.front()->attributes.contains("consul.connect.proxies") && dice.chance(85))
+  if (drawing.nodes.front()->attributes.contains("consul.connect.proxies") &&
+      dice.chance(drawing.mix.has("health") ? 15 : 85))
     network["Mode"] = "bridge";
   if (!fixed.empty()) network["ReservedPorts"] = std::move(fixed);
   if (!dynamic.empty()) network["DynamicPorts"] = std::move(dynamic);

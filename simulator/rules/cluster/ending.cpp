@@ -13,6 +13,7 @@
 #include "simulator/rules/tasks/leftovers.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
 #include "simulator/scenario/own_jobs.hpp"
+#include "simulator/worlds/cluster/serving.hpp"
 
 namespace simulator::checkers {
 namespace {
@@ -265,7 +266,9 @@ class Ending {
           if ((service.provider == "nomad") != of_nomad || lacks_address(*alloc, service) ||
               !seen.emplace(service.name, service.port_label).second)
             continue;
-          Offered& offered = must ? offers.must : offers.may;
+          // SERVING and LISTED check that such a service is withheld in time.
+          const bool may_be_withheld = service.only_serving && !serving_truth(cluster_, node, *alloc).serves();
+          Offered& offered = must && !may_be_withheld ? offers.must : offers.may;
           offered.emplace(alloc->id, service.name);
           if (!of_nomad && sidecar_port(*group, service)) offered.emplace(alloc->id, service.name + "-sidecar-proxy");
         }

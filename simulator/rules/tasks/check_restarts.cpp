@@ -35,6 +35,9 @@ std::optional<std::string> objection_to(const AllocSight& sight, const JobCheck&
   if (!truth || sight.at - one.lag() < one.calm(sight)) return std::nullopt;
   const io_sim::HostTask* const only =
       sight.group.tasks.size() == 1 ? sight.process(sight.group.tasks[0].name) : nullptr;
+  // The client samples a check, so it may have missed the passing periods between injected failures.
+  if (only != nullptr && only->life.check_failure && (!truth->passes || sight.at - truth->since <= one.lag() + failing))
+    return std::nullopt;
   const bool began_healthy = only != nullptr && only->life.healthy_after == core::Duration{};
   if (truth->passes && (began_healthy || sight.at - truth->since > one.lag() + failing)) return "the check passes";
   if (!truth->passes && began_healthy && sight.at - truth->since < at_least(failing))

@@ -70,7 +70,9 @@ std::optional<std::string> why_not_healthy(const AllocSight& sight, const Health
     if (!truth->passes && sight.at - late > std::max(truth->since, sight.agent_calm))
       return fmt::format("its check {} has failed for {} s", one.check.name,
                          (sight.at - truth->since).count() / 1'000'000'000);
-    if (truth->passes && only != nullptr && sight.at - truth->since < at_least(terms.min_healthy_time))
+    // The client samples a check, so it may have missed an injected failure.
+    if (truth->passes && only != nullptr &&
+        sight.at - (only->runs_since + only->life.healthy_after) < at_least(terms.min_healthy_time))
       return fmt::format("its check {} has not passed for min_healthy_time", one.check.name);
   }
   return std::nullopt;

@@ -12,6 +12,7 @@ using namespace std::chrono_literals;
 constexpr core::Duration health_report_time = 1s;  // from a check's result or a task's exit until the commit
 constexpr core::Duration longest_hold_back = 60s;  // of a recovery
 constexpr core::Duration consul_poll_time = 3s;
+constexpr core::Duration sidecar_check_time = 15s;
 constexpr core::Duration reconnect_time = 40s;  // after a fault, a report may time out and then wait for its retry
 
 // Whether the scenario has no permanent source of long delays, and no server of a release that ignores checks.
@@ -40,7 +41,8 @@ bool allows_deadlines(const Scenario& scenario) {
 
 // Returns how long the client may need to see a new result of every check, or nullopt if a check's target is unclear.
 std::optional<core::Duration> time_to_check(const AllocSight& sight) {
-  core::Duration out{};
+  const auto has_sidecar = [&](const auto& service) { return sidecar_port(sight.group, service).has_value(); };
+  core::Duration out = std::ranges::any_of(sight.group.services, has_sidecar) ? sidecar_check_time : 0s;
   for (const JobCheck& one : checks_in(sight.group)) {
     if (one.check.type != "script" && !truth_of(sight, one)) return std::nullopt;
     const std::int32_t rounds = std::max({1, one.check.failures_before_critical, one.check.success_before_passing});
@@ -50,14 +52,25 @@ std::optional<core::Duration> time_to_check(const AllocSight& sight) {
   return out;
 }
 
+// Whether a check may have failed after it had passed. Consul reports each check as critical when it is registered
+// again.
+bool may_have_failed(const AllocSight& sight) {
+  const io_sim::HostTask* const only =
+      sight.group.tasks.size() == 1 ? sight.process(sight.group.tasks[0].name) : nullptr;
+  return only == nullptr || only->life.check_failure ||
+         std::ranges::any_of(checks_in(sight.group), &JobCheck::is_consuls);
+}
+
 // Returns the time by which a connected client must have reported the truth, counted from `truth.since`.
 std::optional<core::Duration> time_to_report(const AllocSight& sight, const ServingTruth& truth) {
   core::Duration stopping{};
   for (const core::model::Task& task : sight.group.tasks) {
     const auto run = sight.host.tasks().find({sight.alloc.id, task.name});
+    const bool is_long_lived = !task.lifecycle || task.lifecycle->sidecar;
+    if (run == sight.host.tasks().end() && truth.serves() && (is_long_lived || !task.services.empty()))
+      return std::nullopt;
     if (run == sight.host.tasks().end()) continue;
     // A client unlists a task before it stops it, and may restart one that has finished successfully.
-    const bool is_long_lived = !task.lifecycle || task.lifecycle->sidecar;
     if (truth.serves() && (sight.is_ending(task.name) || (is_long_lived && run->second.ended))) return std::nullopt;
     // A client cannot know that a signal from a user or a template is fatal, or that a container is still starting.
     if (run->second.stops_since <= sight.at)
@@ -66,8 +79,12 @@ std::optional<core::Duration> time_to_report(const AllocSight& sight, const Serv
   }
   if (truth.status == ServingTruth::Status::not_running) return stopping + health_report_time;
   const auto checking = time_to_check(sight);
-  if (!checking || (truth.serves() && sight.alloc.terminal())) return std::nullopt;
-  return *checking + health_report_time + (truth.serves() ? at_most(longest_hold_back) : 0s);
+  const bool is_over = sight.alloc.terminal() || std::ranges::any_of(sight.alloc.task_states, [&](const auto& task) {
+                         return task.second.failed || (task.second.state == core::model::TaskRunState::dead &&
+                                                       sight.group.find_task(task.first)->leader);
+                       });
+  if (!checking || (truth.serves() && is_over)) return std::nullopt;
+  return *checking + health_report_time + (truth.serves() && may_have_failed(sight) ? longest_hold_back : 0s);
 }
 
 }  // namespace
@@ -124,11 +141,9 @@ std::optional<bool> KnownServing::serves(const core::model::Allocation& alloc, c
                           !cluster_.has_left(host) && is_calm_since(host, from);
     return is_known ? std::optional(false) : std::nullopt;
   }
-  const core::model::Allocation* const own = cluster_.agent(host)->client()->alloc(alloc.id);
-  if (own == nullptr || own->job->version != alloc.job->version || cluster_.has_left(host)) return std::nullopt;
-  const AllocSight sight{
-      *own, *own->job->find_group(own->task_group), world.host(host), world.consul(host), world.now(), {}, {}, {}};
-  const auto takes = time_to_report(sight, truth);
+  const auto sight = sight_on_client(cluster_, host, alloc.id);
+  if (!sight || sight->alloc.job->version != alloc.job->version || cluster_.has_left(host)) return std::nullopt;
+  const auto takes = time_to_report(*sight, truth);
   if (!takes || std::max(truth.since, updated_at(alloc)) > by - *takes || !is_calm_since(host, by - *takes))
     return std::nullopt;
   return truth.serves();

@@ -43,6 +43,16 @@ Listing listing_of_group(const AllocSight& sight) {
   return any_runs || (is_set_up && !has_own_network) ? Listing::wanted : Listing::unclear;
 }
 
+// With `only_serving`, a service also needs the main tasks. Consul filters by the checks itself.
+bool is_withheld(const AllocSight& sight, const core::model::Service& service) {
+  return service.only_serving && std::ranges::any_of(sight.group.tasks, [&](const core::model::Task& task) {
+           const auto state = sight.alloc.task_states.find(task.name);
+           return !task.lifecycle &&
+                  (state == sight.alloc.task_states.end() ||
+                   state->second.state == core::model::TaskRunState::pending || sight.is_ending(task.name));
+         });
+}
+
 // Whether the client is stopping the whole allocation on its own, or may be about to.
 bool may_be_ending(const AllocSight& sight) {
   return std::ranges::any_of(sight.group.tasks, [&](const core::model::Task& task) {
@@ -96,7 +106,8 @@ std::optional<std::string> Listings::look(const AllocSight& sight) {
   if (sight.consul == nullptr || sight.at < sight.consul_calm) return std::nullopt;
   const auto compare = [&](const auto& services, const std::string& workload, Listing listing) {
     for (const core::model::Service& service : services)
-      if (const auto fault = fault_of(sight, service, workload, listing)) {
+      if (const auto fault =
+              fault_of(sight, service, workload, is_withheld(sight, service) ? Listing::unwanted : listing)) {
         std::string text = fmt::format("the service {} of {} {} in Consul", service.name, sight.alloc.name, *fault);
         const auto known = before.find(text);
         faults_.emplace(std::move(text), known == before.end() ? sight.at : known->second);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "simulator/worlds/cluster/cluster.hpp"
+
 namespace simulator::checkers {
 namespace {
 
@@ -50,6 +52,16 @@ bool AllocSight::is_only_run() const {
          std::ranges::count(events, "Started", &core::model::TaskEvent::type) == 1;
 }
 
+std::optional<AllocSight> sight_on_client(const Cluster& cluster, NodeId node, const std::string& alloc_id) {
+  const core::agent::Agent* const agent = cluster.agent(node);
+  const auto* const alloc = agent == nullptr ? nullptr : agent->client()->alloc(alloc_id);
+  const auto* const group = alloc != nullptr && alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
+  if (group == nullptr) return std::nullopt;
+  const io_sim::World& world = cluster.world();
+  return AllocSight{*alloc, *group, world.host(node), world.consul(node), world.now(), world.clock_reading(node).wall,
+                    {},     {}};
+}
+
 core::Duration JobCheck::lag() const { return at_most(check.interval + check.timeout) + std::chrono::seconds(3); }
 
 std::vector<JobCheck> checks_in(const core::model::TaskGroup& group) {
@@ -85,12 +97,8 @@ std::optional<CheckTruth> truth_of(const AllocSight& sight, const JobCheck& one)
   for (const core::model::Task& task : sight.group.tasks) {
     const io_sim::HostTask* const run = sight.process(task.name);
     if (run == nullptr || !run->listens(sight.at, static_cast<std::uint16_t>(port->value))) continue;
-    if (!run->is_healthy(sight.at)) {
-      const bool has_turned = run->life.healthy_for && *run->life.healthy_for > run->life.healthy_after &&
-                              sight.at - run->runs_since >= *run->life.healthy_for;
-      return CheckTruth{false, run->runs_since + (has_turned ? *run->life.healthy_for : core::Duration{})};
-    }
-    const io_sim::TrueTime since = run->runs_since + run->life.healthy_after;
+    const io_sim::TrueTime since = run->health_since(sight.at);
+    if (!run->is_healthy(sight.at)) return CheckTruth{false, since};
     out = CheckTruth{true, out ? std::max(out->since, since) : since};
   }
   return out;

@@ -8,6 +8,10 @@
 #include "core/model/allocation.hpp"
 #include "io-sim/world.hpp"
 
+namespace simulator {
+class Cluster;
+}
+
 namespace simulator::checkers {
 
 /// A view of one allocation on its host, taken after its client has handled an event.
@@ -32,6 +36,9 @@ struct AllocSight {
   /// Whether the group has a single task that is in its first run.
   bool is_only_run() const;
 };
+
+/// Returns nullopt if the agent is down or does not have the allocation. The two calm times are not set.
+std::optional<AllocSight> sight_on_client(const Cluster& cluster, io_sim::NodeId node, const std::string& alloc_id);
 
 /// A service check defined in the job file.
 struct JobCheck {

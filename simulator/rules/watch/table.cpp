@@ -26,6 +26,8 @@
 #include "simulator/rules/tasks/dns_answers.hpp"
 #include "simulator/rules/tasks/early_fetches.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
+#include "simulator/rules/tasks/serving_lists.hpp"
+#include "simulator/rules/tasks/serving_reports.hpp"
 #include "simulator/rules/tasks/single_writer.hpp"
 #include "simulator/rules/tasks/task_checks.hpp"
 #include "simulator/rules/tasks/task_environment.hpp"
@@ -74,7 +76,10 @@ std::unique_ptr<Rule> make_task_checks(RuleSetup& setup) {
   const bool checks_can_fail = std::ranges::any_of(scenario.tasks, [](const auto& task) {
     return task.second.turns_unhealthy.high > 0 || task.second.never_healthy;
   });
-  if (!checks_can_fail && !scenario.cluster.consul && !scenario.cluster.mesh) return nullptr;
+  const auto fails_checks = [](const auto& entry) { return core::base::holds_alternative<FailChecks>(entry.action); };
+  const bool injects_failures =
+      std::ranges::any_of(scenario.timeline, fails_checks) || std::ranges::any_of(scenario.nemeses, fails_checks);
+  if (!checks_can_fail && !injects_failures && !scenario.cluster.consul && !scenario.cluster.mesh) return nullptr;
   return std::make_unique<TaskChecks>(*setup.cluster, *setup.coverage, true);
 }
 
@@ -159,6 +164,13 @@ constexpr RuleRow cluster_rows[] = {
     {"LISTED", "Consul lists services, with their ports and tags, while they run."},
     {"DNS", "Clients answer each DNS query once, only for senders that may ask, and with the instances that serve.",
      Scope::region, make_dns_answers},
+    {"SERVING", "Lists of serving instances follow the hosts in time.", Scope::region,
+     rule_from<ServingLists, &RuleSetup::cluster, &RuleSetup::known_serving, &RuleSetup::committed,
+               &RuleSetup::coverage>},
+    {"SERVING", "Clients report checks in time, damp those that flap, and unlist an instance before they signal it.",
+     Scope::region,
+     rule_from<ServingReports, &RuleSetup::cluster, &RuleSetup::known_serving, &RuleSetup::committed,
+               &RuleSetup::coverage>},
     {"TASKAPI", "Exactly the running tasks have API sockets.", Scope::region,
      rule_from<TaskSockets, &RuleSetup::cluster, &RuleSetup::region>},
     {"MESH", "Tasks and proxies have their Consul tokens, sockets and bootstrap files.", Scope::region,

@@ -66,16 +66,27 @@ class AllocProcesses {
   }
 
   void read_checks(const std::vector<core::model::Service>& services, const std::string& owner) {
-    for (const core::model::Service& service : services)
+    for (const core::model::Service& service : services) {
+      if (has_sidecar_check(service)) read_port();
       for (const core::model::ServiceCheck& check : service.checks) {
-        if (check.type == "script") {
+        if (check.type == "script")
           read_script(check, !check.task_name.empty() ? check.task_name : owner.empty() ? service.task_name : owner);
-          continue;
-        }
-        // Every simulated task listens on all ports of its group.
-        for (const core::model::Task& task : group_.tasks)
-          if (const io_sim::HostTask* const run = running(task.name)) note_result(*run, run->is_healthy(now_));
+        else
+          read_port();
       }
+    }
+  }
+
+  bool has_sidecar_check(const core::model::Service& service) const {
+    return !service.connect.is_null() &&
+           std::ranges::count(group_.tasks, "connect-proxy:" + service.name, &core::model::Task::kind) > 0 &&
+           service.connect.at("SidecarService").at("DisableDefaultTCPCheck") != true;
+  }
+
+  // Every simulated task listens on all ports of its group.
+  void read_port() {
+    for (const core::model::Task& task : group_.tasks)
+      if (const io_sim::HostTask* const run = running(task.name)) note_result(*run, run->is_healthy(now_));
   }
 
   void read_script(const core::model::ServiceCheck& check, const std::string& task) {

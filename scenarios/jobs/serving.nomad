@@ -1,0 +1,64 @@
+# A service with a check, whose instances have a template that lists their serving peers.
+variable "provider" {
+  default = "nomad"
+}
+
+variable "build" {
+  default = "1"
+}
+
+job "front" {
+  update {
+    min_healthy_time = "2s"
+  }
+
+  group "web" {
+    count = 3
+
+    migrate {
+      min_healthy_time = "2s"
+    }
+
+    network {
+      port "http" {}
+    }
+
+    service {
+      name         = "web"
+      port         = "http"
+      provider     = var.provider
+      only_serving = true
+
+      check {
+        type     = "http"
+        path     = "/health"
+        interval = "1s"
+        timeout  = "1s"
+      }
+    }
+
+    service {
+      name     = "web-all"
+      port     = "http"
+      provider = var.provider
+    }
+
+    task "web" {
+      driver = "docker"
+      config {
+        image = "shop/web:${var.build}"
+        ports = ["http"]
+      }
+
+      template {
+        destination = "local/peers"
+        data        = "peers: {{ range nomadService \"web-all|serving\" }}{{ .AllocID }} {{ end }}"
+        change_mode = "noop"
+        wait {
+          min = "500ms"
+          max = "1s"
+        }
+      }
+    }
+  }
+}
