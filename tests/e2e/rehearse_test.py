@@ -3,6 +3,7 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 import unittest
 
 import support
@@ -151,6 +152,26 @@ class Stories(Rehearsing):
             page = file.read()
         self.assertIn("small loses power", page)
         self.assertNotIn(SECRET, page + said)
+
+
+class FailingChecks(Rehearsing):
+    def test_an_instance_that_fails_its_check_does_not_count(self):
+        self.server = self.agent("dev", dev=True).start().answers()
+        self.server.node_is("dev", "ready")
+        # Only instance 0 listens.
+        script = f'[ $NOMAD_ALLOC_INDEX = 0 ] && exec {sys.executable} -m http.server -b $NOMAD_IP_http $NOMAD_PORT_http; exec sleep 3600'
+        group = ('update {\n max_parallel = 0\n }\n network {\n port "http" {}\n }\n'
+                 'service {\n provider = "nomad"\n name = "web"\n port = "http"\n'
+                 ' check {\n type = "tcp"\n interval = "1s"\n timeout = "1s"\n }\n }')
+        self.run_job(self.server, "web", support.job("web", script, count=2, group=group).replace("memory = 10", "memory = 64"))
+        self.server.running("web", 2)
+        support.wait_until(lambda: self.server.read("/v1/service/web?serving=true"), "instance 0 serves")
+        said = self.rehearse(1, "-add", "1", "-like", "dev", "-for", "10s", "-expect", "web >= 2")
+        self.assertIn("web.work drops to an instance count of 1", said)
+        self.assertIn("Instances of web.work that fail their checks keep failing", said)
+        outcome, groups = self.outcome("-drain", "dev", "-add", "1", "-like", "dev", "-expect", "web >= 1")
+        self.assertEqual([groups["web"][key] for key in ("Before", "Lowest", "After")], [1, 1, 2])
+        self.assertEqual(min(outcome["Moves"], key=lambda move: move["UpAt"])["Name"], "web.work[1]")
 
 
 class BadInput(Rehearsing):
