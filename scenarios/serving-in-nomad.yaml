@@ -6,6 +6,8 @@ about: >
 include: parts/serving.yaml
 timeline:
   - {at: 15s, run: jobs/serving.nomad}
+  # Without only_serving, a failing check changes no registration, and must still wake the templates.
+  - {at: 72s, chance: 40%, operator: job run -var only_serving=false jobs/serving.nomad, exit: 0}
   - {every: 1s..3s, from: 40s, look_up: web}
   - {every: 1s..3s, from: 40s, look_up: web-all, on: 1 random client}
 require:

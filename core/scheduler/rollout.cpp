@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "core/scheduler/in_service.hpp"
+
 namespace core::scheduler {
 namespace {
 
@@ -24,6 +26,7 @@ model::DeploymentChange end_of(const model::Deployment& complete) {
 bool is_well(const model::Allocation& alloc) {
   if (alloc.desired_transition.has_restart_turn()) return false;
   if (alloc.client_status != model::ClientStatus::running) return false;
+  if (alloc.tasks_stopping || fails_update_checks(alloc)) return false;
   if (alloc.deployment_status && alloc.deployment_status->healthy) return *alloc.deployment_status->healthy;
   return alloc.deployment_id.empty();
 }
@@ -100,7 +103,13 @@ std::size_t Rollout::first_to_go(const model::TaskGroup& group, const std::vecto
   const auto unwell_kept = std::ranges::count_if(
       kept, [](const model::Allocation* alloc) { return !alloc->terminal() && !is_well(*alloc); });
   const auto spare = std::max<std::ptrdiff_t>(0, group.update->max_parallel - unwell_kept - unwell);
-  return std::min(maximum, static_cast<std::size_t>(unwell + spare));
+  // An allocation may serve without being healthy, and an instance that has failed is missing too.
+  const auto is_out = [](const model::Allocation* alloc) { return !is_in_service(*alloc); };
+  const auto serving = std::ranges::stable_partition(replaced, is_out);
+  const auto left = std::ssize(serving) + std::ssize(kept) - std::ranges::count_if(kept, is_out);
+  const auto dispensable = std::max<std::ptrdiff_t>(0, left - (group.count.value_or(1) - group.update->max_parallel));
+  const auto limit = std::min(unwell + spare, std::ssize(replaced) - std::ssize(serving) + dispensable);
+  return std::min(maximum, static_cast<std::size_t>(limit));
 }
 
 void Rollout::settle(const model::TaskGroup& group, Part part, bool begins, bool open) {

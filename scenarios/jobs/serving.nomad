@@ -7,8 +7,17 @@ variable "build" {
   default = "1"
 }
 
+variable "only_serving" {
+  default = true
+}
+
+variable "canary" {
+  default = 0
+}
+
 job "front" {
   update {
+    canary           = var.canary
     min_healthy_time = "2s"
   }
 
@@ -27,7 +36,7 @@ job "front" {
       name         = "web"
       port         = "http"
       provider     = var.provider
-      only_serving = true
+      only_serving = var.only_serving
 
       check {
         type     = "http"

@@ -1,4 +1,5 @@
 // Routes that read and update deployments.
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -12,6 +13,8 @@
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/describe/json.hpp"
+#include "core/scheduler/in_service.hpp"
+#include "core/scheduler/progress.hpp"
 #include "core/server/leader/rollback.hpp"
 #include "core/state/watch.hpp"
 
@@ -169,6 +172,15 @@ Outcome deployment_promote(Call& call) {
   if (!groups) return groups.error();
   if (!*all && groups->empty()) return failure(400, "specify the groups to promote, or set All");
   if (*all) groups->clear();
+  for (const auto& [name, group] : what->deployment->task_groups) {
+    if (group.promoted || (!*all && std::ranges::count(*groups, name) == 0)) continue;
+    for (const std::string& id : group.placed_canaries)
+      if (const auto canary = call.state().alloc(id); canary != nullptr && !canary->terminal() &&
+                                                      scheduler::was_healthy(*canary) &&
+                                                      scheduler::fails_update_checks(*canary))
+        return failure(
+            400, fmt::format("can't promote task group \"{}\": the checks of canary {:.8} do not pass", name, id));
+  }
   state::PromoteDeployment command{what->deployment->id, std::move(*groups),
                                    server::evaluation_of(*what->deployment, *what->job, call.now, call.rng),
                                    call.now.wall};

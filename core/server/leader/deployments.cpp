@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/scheduler/in_service.hpp"
 #include "core/scheduler/progress.hpp"
 #include "core/scheduler/reschedule.hpp"
 #include "core/server/leader/rollback.hpp"
@@ -23,6 +24,14 @@ std::optional<bool> health_of(const model::Allocation& alloc) {
 
 bool has_restarted(const model::Allocation& alloc) {
   return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.restarts > 0; });
+}
+
+bool has_service_checks(const model::TaskGroup* group) {
+  const auto has_any = [](const std::vector<model::Service>& services) {
+    return std::ranges::any_of(services, [](const auto& one) { return !one.checks.empty() || !one.connect.is_null(); });
+  };
+  return group != nullptr &&
+         (has_any(group->services) || std::ranges::any_of(group->tasks, has_any, &model::Task::services));
 }
 
 /// Returns the groups that are complete or whose canaries are ready for promotion.
@@ -144,7 +153,8 @@ void Deployments::look(Now now, const model::Deployment& deployment, Effects& ef
   const bool all_canaries = std::ranges::all_of(deployment.task_groups, [&](const auto& group) {
     const auto healthy = std::ranges::count_if(group.second.placed_canaries, [&](const std::string& id) {
       const auto alloc = leader_.state().alloc(id);
-      return alloc != nullptr && alloc->serves() && scheduler::was_healthy(*alloc);
+      return alloc != nullptr && alloc->serves() && scheduler::was_healthy(*alloc) &&
+             !scheduler::fails_update_checks(*alloc);
     });
     return healthy >= group.second.desired_canaries;
   });
@@ -190,6 +200,9 @@ Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deplo
       // The scheduler replaces fewer allocations while a task waits to restart, so it needs an evaluation after the
       // restart.
       if (alloc->serves() && has_restarted(*alloc))
+        sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
+      // The same holds for a check that may have recovered.
+      if (scheduler::is_in_service(*alloc) && has_service_checks(job.find_group(alloc->task_group)))
         sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
       return true;
     }

@@ -1,6 +1,6 @@
-// DRAIN: before its deadline, a drain migrates `migrate.max_parallel` service allocations at a time, lets batch jobs
-// finish and stops system jobs last. It stops no service that has no replacement. It completes when the node is empty,
-// and stops all remaining allocations at the deadline. A node's eligibility matches what operators requested.
+// DRAIN: before its deadline, a drain lets batch jobs finish and stops system jobs last. It stops no service that has
+// no replacement; AVAILABLE checks its pace. It completes when the node is empty, and stops all remaining allocations
+// at the deadline. A node's eligibility matches what operators requested.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -117,23 +117,7 @@ class Drains final : public Promise {
       const bool is_last = std::ranges::all_of(others, [](const Alloc& other) { return other->server_terminal(); });
       return is_last ? Wrong() : Wrong("before the other jobs have left the node");
     }
-    const Group group = group_in(state, alloc);
-    if (!group.is_wanted()) return std::nullopt;
-    // Migrating an allocation that is not healthy does not reduce availability.
-    const auto judged = [](const Alloc& one) { return !one->terminal() && !is_migrating(*one) && health_of(*one); };
-    const Alloc then = state.alloc(alloc.id);
-    if (then == nullptr) return "before it was placed";
-    if (outgoing_of(state, *then) != nullptr) return std::nullopt;
-    if (then->terminal() || health_of(*then) == false || !is_on_ready_node(state, *then)) return std::nullopt;
-    const auto staying = std::ranges::count_if(group.allocs, [&](const Alloc& one) {
-      const Alloc later = change.after.alloc(one->id);
-      const bool is_stopped_by_hand = past_.was_asked("/v1/allocation/" + one->id + "/stop");
-      return judged(one) && (later == nullptr || !is_migrating(*later) || is_stopped_by_hand);
-    });
-    const std::int64_t at_once = group.spec->migrate ? group.spec->migrate->max_parallel : 1;
-    if (staying >= group.count() - at_once || !judged(then)) return std::nullopt;
-    return fmt::format("and leaves only {} of {} allocations healthy, but migrate.max_parallel is {}", staying,
-                       group.count(), at_once);
+    return std::nullopt;
   }
 
   Wrong judge_node(const Change& change, const model::Node& before, const model::Node& after) const {
@@ -177,7 +161,8 @@ class Drains final : public Promise {
   static bool is_all_healthy(const State& state, const model::Allocation& alloc) {
     const Group group = group_in(state, alloc);
     const auto is_well = [&](const Alloc& one) {
-      return is_settled(state, *one) && health_of(*one) == true && !one->desired_transition.has_restart_turn();
+      return is_settled(state, *one) && health_of(*one) == true && is_reported_serving(state, *one) &&
+             !one->desired_transition.has_restart_turn();
     };
     const auto is_in_service = [&](const Alloc& one) { return is_well(one) && !is_canary(*one); };
     return group.is_wanted() && std::ranges::count_if(group.allocs, is_in_service) >= group.count() &&

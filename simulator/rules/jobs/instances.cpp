@@ -70,8 +70,12 @@ class Instances final : public Promise {
     std::int64_t count = group.count();
     const auto deployment = past_.deployment_of(state, *group.job);
     if (deployment == nullptr || !awaits_promotion(*deployment, group.spec->name)) return count;
-    for (const Alloc& alloc : group.allocs)
-      if (!alloc->server_terminal()) count = std::max<std::int64_t>(count, spec_of(*alloc).count.value_or(1));
+    for (const Alloc& alloc : group.allocs) {
+      if (alloc->server_terminal()) continue;
+      count = std::max<std::int64_t>(count, spec_of(*alloc).count.value_or(1));
+      // After a failed deployment, an older version fills the failed version's count.
+      if (alloc->create_index < group.job->job_modify_index) count = std::max<std::int64_t>(count, alloc->index() + 1);
+    }
     return count;
   }
 

@@ -22,8 +22,7 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("ONCE", make_once, "Completed batch work does not run again."),
     job_rule("RESCHEDULE", make_rescheduling,
              "A failed allocation is replaced exactly as often and as soon as its policy says."),
-    job_rule("DRAIN", make_drains,
-             "Drains respect `max_parallel`, let batch jobs finish, stop system jobs last, and complete."),
+    job_rule("DRAIN", make_drains, "Drains let batch jobs finish, stop system jobs last, and complete."),
     job_rule("DISCONNECT", make_disconnects,
              "Allocations on an unresponsive node are not lost before `lost_after`, or replaced against `replace` or "
              "`stop_on_client_after`."),
@@ -53,9 +52,8 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("RESOURCES", make_resources, "Allocations get the requested resources, with free cores and ports."),
     job_rule("REASON", make_reasons, "Placements fail only without capacity, and report consistent numbers."),
     job_rule("EVENTS", make_task_events, "Task events, states and exit codes match the processes."),
-    job_rule(
-        "ROLL", make_rolling_restarts,
-        "A rolling restart respects `max_parallel` and `min_healthy_time`, and either finishes or reports its halt."),
+    job_rule("ROLL", make_rolling_restarts,
+             "A rolling restart respects `min_healthy_time`, and either finishes or reports its halt."),
     job_rule("REBALANCE", make_rebalances,
              "A rebalance moves no data, makes only the planned moves, ends, and leaves nothing for a second one."),
     job_rule("HELD", make_holds, "Held jobs are not launched or placed."),
@@ -71,6 +69,9 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("VICTIMS", make_victims,
              "Preemption spares a service that cannot lose an allocation if another victim would do."),
     job_rule("NEWNODE", make_new_nodes, "System jobs are scheduled on a new node before other jobs."),
+    job_rule("AVAILABLE", make_availability,
+             "No drain, rebalance, update, promotion, rolling restart or lower count leaves fewer serving instances "
+             "than the job allows."),
     job_rule("REGION", make_regions, "A job is stored and placed only in its own region."),
 };
 

@@ -58,15 +58,6 @@ class Overlap final : public Promise {
            });
   }
 
-  static bool is_up(const State& state, const model::Allocation& alloc) {
-    return alloc.serves() && alloc.unhealthy_checks.empty() && !alloc.tasks_stopping && is_reached(state, alloc) &&
-           std::ranges::all_of(spec_of(alloc).tasks, [&](const model::Task& task) {
-             const auto found = alloc.task_states.find(task.name);
-             return task.lifecycle ||
-                    (found != alloc.task_states.end() && found->second.state == model::TaskRunState::running);
-           });
-  }
-
   static bool is_reached(const State& state, const model::Allocation& alloc) {
     const auto node = state.node(alloc.node_id);
     return node != nullptr &&
@@ -77,7 +68,7 @@ class Overlap final : public Promise {
     if (!next.handover->overlaps())
       return !next.terminal() && !next.task_states.empty() &&
              std::ranges::all_of(next.task_states, [](const auto& task) { return task.second.prefetched; });
-    if (!is_up(state, next) || health_of(next) == true) return is_up(state, next);
+    if (!is_reported_serving(state, next) || health_of(next) == true) return is_reported_serving(state, next);
     const model::TaskGroup& group = spec_of(next);
     const auto deployment = state.deployment(next.deployment_id);
     const Duration needed =
@@ -101,7 +92,7 @@ class Overlap final : public Promise {
     if (!is_migrating(*old)) return false;
     const auto drain = state.node(old->node_id)->drain_strategy;
     return (drain && drain->is_over(now + terms_.clock_error)) || old->desired_transition.no_shutdown_delay == true ||
-           (next != nullptr && health_of(*next) == false && !is_up(state, *old));
+           (next != nullptr && health_of(*next) == false && !is_reported_serving(state, *old));
   }
 
   static Wrong judge_placement(const Change& change, const model::Allocation& next) {

@@ -1,6 +1,6 @@
-// ROLL: a serving allocation gets a turn to restart for a template only while fewer than `max_parallel` others are out
-// of service, and keeps it until it has served for `min_healthy_time`. In a group that serves, the roll goes on.
-// Otherwise the waiting tasks are told that it has halted. TEMPLATES checks that clients wait for their turns.
+// ROLL: an allocation gets a turn to restart for a template only if it waits for one, and keeps it until it has served
+// for `min_healthy_time`. In a group that serves, the roll goes on. Otherwise the waiting tasks are told that it has
+// halted. AVAILABLE checks the pace, and TEMPLATES that clients wait for their turns.
 #include <algorithm>
 #include <map>
 
@@ -26,9 +26,8 @@ class RollingRestarts final : public Promise {
       for (const Alloc& one : group_in(change.after, *after).allocs)
         if (!one->terminal()) waiting_since_[one->id] = change.now;
       const model::Allocation& alloc = *after;
-      if (has_turn(alloc) && !change.was_right([&](const State& state) { return may_get_turn(change, state, alloc); }))
-        return fmt::format("{} gets a turn to restart, although max_parallel others are out of service",
-                           title_of(alloc));
+      if (has_turn(alloc) && !change.was_right([&](const State& state) { return may_get_turn(state, alloc); }))
+        return fmt::format("{} gets a turn to restart, although it does not wait for one", title_of(alloc));
       if (!has_turn(alloc) && !change.was_right([&](const State& state) { return is_back(change.now, state, alloc); }))
         return fmt::format("the turn of {} ends before it has served for min_healthy_time", title_of(alloc));
     }
@@ -66,21 +65,9 @@ class RollingRestarts final : public Promise {
     return last;
   }
 
-  static bool may_get_turn(const Change& change, const State& state, const model::Allocation& alloc) {
+  static bool may_get_turn(const State& state, const model::Allocation& alloc) {
     const Alloc then = state.alloc(alloc.id);
-    const Group group = group_in(state, alloc);
-    if (then == nullptr || !waits(*then) || !group.is_wanted()) return false;
-    if (!is_reported_serving(state, *then)) return true;
-    std::int64_t limit = 0;
-    for (const auto& [name, task] : then->task_states) limit = std::max<std::int64_t>(limit, task.restart_max_parallel);
-    const auto stays = [&](const Alloc& one) {
-      const Alloc later = change.after.alloc(one->id);
-      return is_reported_serving(state, *one) && (later == nullptr || (!has_turn(*later) && !is_migrating(*later)));
-    };
-    const auto is_present = [&](const Alloc& one) { return is_live(*one) && is_on_ready_node(state, *one); };
-    const std::int64_t wanted =
-        is_per_node(*group.job) ? std::ranges::count_if(group.allocs, is_present) : group.count();
-    return std::ranges::count_if(group.allocs, stays) >= wanted - limit;
+    return then != nullptr && waits(*then) && bare_group_in(state, alloc).is_wanted();
   }
 
   bool is_back(WallTime now, const State& state, const model::Allocation& alloc) const {

@@ -66,6 +66,7 @@ bool is_complete(const State& state, const model::Deployment& deployment, const 
   if (awaits_promotion(deployment, group))
     return std::ranges::count_if(allocs_in(state, deployment, group), [&](const Alloc& alloc) {
              return is_canary(*alloc) && alloc->serves() && is_on_ready_node(state, *alloc) &&
+                    (alloc->unhealthy_checks.empty() || spec_of(*alloc).update->health_check != "checks") &&
                     health_of(*alloc) == true;
            }) >= deployment.task_groups.at(group).desired_canaries;
   return is_all_in_order(state, group_in(state, *state.job(deployment.namespace_, deployment.job_id), group));
@@ -108,6 +109,16 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
     if (!is_per_node(*job) && std::ranges::count_if(group.allocs, is_good) >= group.count()) return true;
     return std::ranges::none_of(group.allocs, is_behind);
   });
+}
+
+bool updates_heed_checks(const model::TaskGroup& group) {
+  const auto ignores_any = [](const std::vector<model::Service>& services) {
+    return std::ranges::any_of(services, [](const model::Service& service) {
+      return std::ranges::count(service.checks, "ignore", &model::ServiceCheck::on_update) > 0;
+    });
+  };
+  return (!group.update || group.update->health_check == "checks") && !ignores_any(group.services) &&
+         std::ranges::none_of(group.tasks, ignores_any, &model::Task::services);
 }
 
 }  // namespace simulator::promises

@@ -23,4 +23,7 @@ bool may_succeed(const State& state, const model::Deployment& deployment);
 /// Whether a system job's deployment has no nodes left to wait for.
 bool has_lost_its_nodes(const State& state, const model::Deployment& deployment);
 
+/// Whether every check of the group counts for its deployments.
+bool updates_heed_checks(const model::TaskGroup& group);
+
 }  // namespace simulator::promises

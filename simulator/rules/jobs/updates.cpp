@@ -10,6 +10,7 @@
 
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
+#include "simulator/rules/jobs/rollouts.hpp"
 #include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::promises {
@@ -65,6 +66,10 @@ class Updates final : public Promise {
     return alloc.desired_description == "alloc is being updated due to job update";
   }
 
+  static bool is_in_service(const model::Allocation& alloc) {
+    return alloc.unhealthy_checks.empty() && !alloc.tasks_stopping && !alloc.desired_transition.has_restart_turn();
+  }
+
   static Wrong judge_stops(const Change& change) {
     std::set<std::string_view> judged;
     for (const Edit<model::Allocation>& edit : change.allocs) {
@@ -100,8 +105,8 @@ class Updates final : public Promise {
       // A canary of a system job replaces an allocation. It does not wait for allocations on nodes that had none.
       const Alloc next = is_stopped ? change.after.alloc(later->next_allocation) : nullptr;
       const bool is_for_canary = is_per_node(*group.job) && next != nullptr && is_canary(*next);
-      healthy_stopped += is_stopped && is_healthy && !is_for_canary ? 1 : 0;
-      not_healthy += is_healthy ? 0 : 1;
+      healthy_stopped += is_stopped && is_healthy && is_in_service(*alloc) && !is_for_canary ? 1 : 0;
+      not_healthy += is_healthy && (alloc->unhealthy_checks.empty() || !updates_heed_checks(spec_of(*alloc))) ? 0 : 1;
     }
     const std::int32_t limit = group.spec->update->max_parallel;
     if (stopped <= limit && (healthy_stopped == 0 || healthy_stopped + not_healthy <= limit)) return std::nullopt;
@@ -125,9 +130,15 @@ class Updates final : public Promise {
     if (!is_per_node(*group.job) && (deployment == nullptr || !deployment->active())) return false;
     if (!rolls(*group.job, *group.spec)) return false;
     return std::ranges::any_of(group.allocs, [&](const Alloc& alloc) {
-      const bool is_well = health_of(*alloc) == true && alloc->client_status == model::ClientStatus::running;
+      const bool is_well =
+          health_of(*alloc) == true && is_in_service(*alloc) && is_reported_serving(moment.state, *alloc);
       if (outgoing_of(moment.state, *alloc) != nullptr) return true;
       if (!alloc->terminal() && !is_live(*alloc)) return true;  // a disconnected allocation counts as not healthy
+      // The update does not replace a failed allocation that already had the new tasks, so its instance stays missing.
+      if (!is_per_node(*group.job) && alloc->client_terminal() && !alloc->server_terminal() &&
+          alloc->next_allocation.empty() &&
+          update_between(*alloc->job, *group.job, alloc->task_group) != Update::destructive)
+        return true;
       return has_version(*alloc, *group.job) && !alloc->server_terminal() && !is_well;
     });
   }

@@ -77,6 +77,17 @@ void draw_focus(io_sim::Stream stream, generated::Mix& mix) {
   if (!has_volumes && dice.chance(60)) mix.jobs = 3;
 }
 
+// Checks fail in some histories. Half of those have one service, and mostly steps that take its instances away.
+void draw_health(io_sim::Stream stream, generated::Mix& mix) {
+  const std::uint64_t kind = stream.below(8);
+  if (kind >= 6) mix.with.emplace_back("health");
+  if (kind < 7 || !mix.types.empty()) return;
+  mix.types = {"service"};
+  mix.jobs = 1;
+  for (const char* const step : {"stop", "purge", "collect", "lock", "preemption", "relabel", "pause", "fail"})
+    mix.without.emplace_back(step);
+}
+
 class Play final : private promises::Hosts {
  public:
   Play(io_sim::Choices& choices, std::size_t max_steps, generated::Mix mix, Telling telling)
@@ -90,6 +101,7 @@ class Play final : private promises::Hosts {
                 [this](const auto& command, const auto& result) { applied(command, result); }) {
     if (choices.stream("handovers").below(4) == 3) mix_.with.emplace_back("handovers");
     mix_.jobs = setup_.jobs;
+    draw_health(choices.stream("focus", "health"), mix_);
     draw_focus(choices.stream("focus"), mix_);
     for (std::size_t i = 0; i < setup_.nodes; ++i) {
       core::model::Node node = plain_node(i);

@@ -1,0 +1,13 @@
+// What "serving" means to a deployment. A job can ask that its updates ignore some or all of its checks.
+#pragma once
+
+#include "core/model/allocation.hpp"
+
+namespace core::scheduler {
+
+/// Whether a check does not pass, unless `update.health_check` or its `on_update` tells deployments to ignore it.
+bool fails_update_checks(const model::Allocation& alloc);
+/// Whether the allocation serves, apart from ignored checks, and is not about to restart. Its node is not considered.
+bool is_in_service(const model::Allocation& alloc);
+
+}  // namespace core::scheduler
