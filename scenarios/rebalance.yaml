@@ -17,7 +17,7 @@ timeline:
   - {at: 50s, run: jobs/balanced.nomad}
   - {at: 50s, run: jobs/balanced-single.nomad}
   - {at: 50s, run: jobs/balanced-sticky.nomad}
-  - {at: 75s, operator: operator rebalance gen-even, says: client-2}
+  - {at: 75s, operator: operator rebalance gen-even, says: spread}
   # REBALANCE judges a second run only if the first was planned after more than a minute without changes.
   - {at: 150s, rebalance: all}
   - {every: 5s..20s, from: 151s, to: 180s, crash: leader, for: 500ms..4s}

@@ -98,7 +98,8 @@ class Rebalances final : public Promise {
   }
 
   Wrong judge_start(const Change& change, const model::Rebalance* earlier, const model::Rebalance& latest) {
-    const bool was_undisturbed = std::exchange(is_undisturbed_, change.is_undisturbed_since(change.oldest_index));
+    const State& oldest = change.earlier.empty() ? change.before : change.earlier.front().state;
+    const bool was_undisturbed = std::exchange(is_undisturbed_, change.is_undisturbed_since(oldest.index()));
     if (earlier == nullptr || !was_undisturbed || earlier->moves.size() >= moves_of_a_partial_plan) return std::nullopt;
     // The first move cannot owe its room to another move, which the earlier rebalance might not have covered.
     const model::RebalanceMove& first = latest.moves.front();

@@ -28,7 +28,7 @@ class RollingRestarts final : public Promise {
       const model::Allocation& alloc = *after;
       if (has_turn(alloc) && !change.was_right([&](const State& state) { return may_get_turn(state, alloc); }))
         return fmt::format("{} gets a turn to restart, although it does not wait for one", title_of(alloc));
-      if (!has_turn(alloc) && !change.was_right([&](const State& state) { return is_back(change.now, state, alloc); }))
+      if (!has_turn(alloc) && !change.was_right([&](const State& state) { return is_back(change, state, alloc); }))
         return fmt::format("the turn of {} ends before it has served for min_healthy_time", title_of(alloc));
     }
     return std::nullopt;
@@ -70,12 +70,18 @@ class RollingRestarts final : public Promise {
     return then != nullptr && waits(*then) && bare_group_in(state, alloc).is_wanted();
   }
 
-  bool is_back(WallTime now, const State& state, const model::Allocation& alloc) const {
+  bool is_back(const Change& change, const State& state, const model::Allocation& alloc) const {
     const Alloc then = state.alloc(alloc.id);
     const Group group = bare_group_in(state, alloc);
     if (then == nullptr || !has_turn(*then) || !group.is_wanted()) return false;
+    if (then->alloc_modify_index != change.before.alloc(alloc.id)->alloc_modify_index) return false;  // another turn
     if (!is_live(*then) || !is_on_ready_node(state, *then)) return true;
-    return is_reported_serving(state, *then) && may_be_over(now, last_start(*then), timing_of(group).min_healthy_time);
+    for (const auto& [name, restarts] : then->desired_transition.restart_turn->tasks)
+      if (const model::TaskState& task = then->task_states.at(name);
+          task.restart_max_parallel > 0 && task.restarts == restarts)
+        return false;
+    return is_reported_serving(state, *then) &&
+           may_be_over(change.now, last_start(*then), timing_of(group).min_healthy_time);
   }
 
   Wrong owed_to(const Moment& moment, const Group& group, const model::Allocation& alloc) const {

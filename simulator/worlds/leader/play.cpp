@@ -100,6 +100,7 @@ class Play final : private promises::Hosts {
         leader_(agenda_, setup_.config(), rng_.fork(), setup_.slowness,
                 [this](const auto& command, const auto& result) { applied(command, result); }) {
     if (choices.stream("handovers").below(4) == 3) mix_.with.emplace_back("handovers");
+    if (choices.stream("rebalance").below(6) == 5) mix_.with.emplace_back("rebalance");
     mix_.jobs = setup_.jobs;
     draw_health(choices.stream("focus", "health"), mix_);
     draw_focus(choices.stream("focus"), mix_);
