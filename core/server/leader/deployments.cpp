@@ -26,14 +26,6 @@ bool has_restarted(const model::Allocation& alloc) {
   return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.restarts > 0; });
 }
 
-bool has_service_checks(const model::TaskGroup* group) {
-  const auto has_any = [](const std::vector<model::Service>& services) {
-    return std::ranges::any_of(services, [](const auto& one) { return !one.checks.empty() || !one.connect.is_null(); });
-  };
-  return group != nullptr &&
-         (has_any(group->services) || std::ranges::any_of(group->tasks, has_any, &model::Task::services));
-}
-
 /// Returns the groups that are complete or whose canaries are ready for promotion.
 std::set<std::string> done_groups(const state::State& state, const model::Deployment& deployment,
                                   const model::Job& job) {
@@ -201,9 +193,8 @@ Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deplo
       // restart.
       if (alloc->serves() && has_restarted(*alloc))
         sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
-      // The same holds for a check that may have recovered.
-      if (scheduler::is_in_service(*alloc) && has_service_checks(job.find_group(alloc->task_group)))
-        sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
+      // The same holds after a check has recovered, and after a reboot, which does not count as a restart.
+      if (scheduler::is_in_service(*alloc)) sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
       return true;
     }
     if (alloc->server_terminal()) return true;  // the allocation is already being stopped
