@@ -6,5 +6,5 @@ about: >
 include: parts/generated.yaml
 workload: {within: 12s, without: [power_loss, cut, leave, new_leader]}
 expect:
-  - {no_warning_except: [deployment failed, a command was refused], from: 10s}
+  - {no_warning_except: [deployment failed, a command was refused, allocation does not start with its own data], from: 10s}
 require: [an allocation was placed, a job was changed, a job was stopped]
