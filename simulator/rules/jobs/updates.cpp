@@ -35,7 +35,7 @@ class Updates final : public Promise {
     for (const auto& entry : successors) {
       Wrong wrong;
       const auto is_allowed = [&](const State& state) {
-        const Wrong found = judge_pace(state, entry.second);
+        const Wrong found = judge_pace(change, state, entry.second);
         if (!wrong) wrong = found;
         return !found;
       };
@@ -162,7 +162,16 @@ class Updates final : public Promise {
                        is_old ? "outdated" : "not promoted");
   }
 
-  Wrong judge_pace(const State& state, const Allocs& successors) const {
+  // Its old allocation keeps running, so the plan that cancels it may begin another update instead.
+  static bool is_cancelled_handover(const State& state, const std::string& id) {
+    const Alloc alloc = state.alloc(id);
+    if (alloc == nullptr || !alloc->handover || !alloc->server_terminal() || !alloc->next_allocation.empty())
+      return false;
+    const Alloc old = state.alloc(alloc->handover->from);
+    return old != nullptr && !old->server_terminal();
+  }
+
+  Wrong judge_pace(const Change& change, const State& state, const Allocs& successors) const {
     const model::Allocation& first = *successors.front();
     Allocs updates;  // the successors that replace a live allocation that is not a canary
     for (const Alloc& successor : successors) {
@@ -186,6 +195,7 @@ class Updates final : public Promise {
                                  update_between(*previous->job, *update.job, update.task_group) == Update::in_place;
     if (!is_proven && needs_promotion && !is_canary(update) && !is_only_renamed) return "before canaries are promoted";
     const auto under_way = std::ranges::count_if(group_in(state, first).allocs, [&](const Alloc& alloc) {
+      if (is_cancelled_handover(change.after, alloc->id)) return false;
       return deployment != nullptr && deployment->active() && alloc->deployment_id == deployment->id &&
              is_settled(state, *alloc) && is_canary(*alloc) == is_canary(update) && health_of(*alloc) != true;
     });
