@@ -120,12 +120,13 @@ constexpr IgnoredField ignored_rows[] = {
     {"Resources", "numa", "numa blocks have no effect"},
 };
 
-// Our own keys, which HashiCorp's Nomad ignores in a stored job.
+// What HashiCorp's Nomad does not support in a stored job.
 constexpr IgnoredField extension_rows[] = {
     {"Service", "only_serving", "service.only_serving"},
     {"UpdateStrategy", "start_before_stop", "update.start_before_stop"},
     {"MigrateStrategy", "start_before_stop", "migrate.start_before_stop"},
     {"Template", "max_parallel", "template.max_parallel"},
+    {"Template", "embedded_tmpl", "the template filter |serving"},
 };
 
 const IgnoredField* row_in(std::span<const IgnoredField> rows, const Type& type, const Field& field) {
@@ -228,6 +229,7 @@ class IgnoredFinder {
     if (describe::is_zero(field.type(), field.in(at))) return false;
     if (field.name == "stagger")
       return static_cast<const model::UpdateStrategy*>(at)->stagger != default_update().stagger;
+    if (field.name == "embedded_tmpl") return static_cast<const std::string*>(field.in(at))->contains("|serving");
     if (field.name == "cluster") return *static_cast<const std::string*>(field.in(at)) != "default";
     return true;
   }
@@ -263,7 +265,9 @@ std::vector<std::string> ignored_warnings(const model::Job& job) {
   return IgnoredFinder().find(job, fields);
 }
 
-bool is_extension(const Type& type, const Field& field) { return row_in(extension_rows, type, field) != nullptr; }
+bool is_extension(const Type& type, const Field& field) {
+  return field.omit_empty && row_in(extension_rows, type, field) != nullptr;
+}
 
 std::vector<std::string> extensions_used(const model::Job& job) {
   static const auto& fields = *new auto(ignored_within(extension_rows, describe::type_of<model::Job>()));

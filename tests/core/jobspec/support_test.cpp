@@ -115,4 +115,13 @@ TEST(SecretWarnings, NameAnEngineThatVaultDoesNotHave) {
   EXPECT_FALSE(with_engine("kv_v2").contains("engine"));
 }
 
+TEST(Support, NamesTemplatesWithTheServingFilter) {
+  const auto used = [](const std::string& query) {
+    const std::string block = "template {\ndestination = \"a\"\ndata = \"{{ nomadService `" + query + "` }}\"\n}";
+    return core::jobspec::extensions_used(tests::parse_good(tests::small_job("", "", block)));
+  };
+  EXPECT_TRUE(used("web").empty());
+  EXPECT_EQ(used("web|serving"), std::vector<std::string>{R"(the template filter |serving (group "g" task "t"))"});
+}
+
 }  // namespace
