@@ -7,7 +7,7 @@ target_sources(io_real_supervisor
   PRIVATE cgroups/cgroup.cpp cgroups/limits.cpp
           supervisor/guardian.cpp supervisor/host_view.cpp supervisor/rotated_log.cpp supervisor/shutdown_watch.cpp
           supervisor/supervise_task.cpp supervisor/supervisor_spec.cpp supervisor/task_process.cpp
-          supervisor/task_root.cpp
+          supervisor/own_resolver.cpp supervisor/task_root.cpp
           system/files.cpp system/folder.cpp system/mounting.cpp system/mounts.cpp system/privileges.cpp
           system/process.cpp
           tasks/supervisors.cpp tasks/task_record.cpp
@@ -15,7 +15,7 @@ target_sources(io_real_supervisor
          FILES cgroups/cgroup.hpp cgroups/limits.hpp
                supervisor/guardian.hpp supervisor/host_view.hpp supervisor/rotated_log.hpp supervisor/shutdown_watch.hpp
                supervisor/supervise_task.hpp supervisor/supervisor_spec.hpp supervisor/task_process.hpp
-               supervisor/task_root.hpp
+               supervisor/own_resolver.hpp supervisor/task_root.hpp
                system/fd.hpp system/files.hpp system/folder.hpp system/mounting.hpp system/mounts.hpp system/packed.hpp
                system/privileges.hpp system/process.hpp system/retry.hpp
                tasks/supervisors.hpp tasks/task_record.hpp)
@@ -57,7 +57,7 @@ target_sources(io_real_host
                host.hpp
                programs/program.hpp programs/programs.hpp programs/sessions.hpp
                supervisor/supervise.hpp supervisor/supervisor_program.hpp
-               system/spawn.hpp system/users.hpp system/watched.hpp
+               system/library.hpp system/spawn.hpp system/users.hpp system/watched.hpp
                tasks/launch.hpp tasks/recover.hpp)
 target_link_libraries(io_real_host PUBLIC core_world io_real_supervisor
   PRIVATE io_real_asio io_real_disk io_real_supervisor_bytes fmt::fmt Threads::Threads PkgConfig::cap)

@@ -145,6 +145,14 @@ bool enter_network(const Fd& process, std::int64_t pid) {
   return true;
 }
 
+// Whether a task in the host's root has another /etc/resolv.conf (supervisor/own_resolver.hpp).
+bool has_own_resolver(std::int64_t pid) {
+  const std::string root = "/proc/" + std::to_string(pid) + "/root";
+  std::error_code error;
+  return ::geteuid() == 0 && std::filesystem::equivalent(root, "/", error) &&
+         !std::filesystem::equivalent(root + "/etc/resolv.conf", "/etc/resolv.conf", error) && !error;
+}
+
 int Runner::run_inside() {
   const TaskPlace& task = *spec_.inside;
   const Fd process = open_process(static_cast<pid_t>(task.pid), task.start_ticks);
@@ -154,6 +162,8 @@ int Runner::run_inside() {
   if (task.capabilities) {
     // Entering a PID namespace affects only new child processes, so the program runs in a forked process.
     if (::setns(process.get(), CLONE_NEWNS | CLONE_NEWCGROUP | CLONE_NEWIPC | CLONE_NEWPID) != 0) fail("setns");
+  } else if (has_own_resolver(task.pid) && ::setns(process.get(), CLONE_NEWNS) != 0) {
+    fail("setns");
   }
   const pid_t child = ::fork();
   if (child < 0) fail("fork");

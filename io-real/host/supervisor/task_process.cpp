@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "io-real/host/cgroups/cgroup.hpp"
+#include "io-real/host/supervisor/own_resolver.hpp"
 #include "io-real/host/supervisor/task_root.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/privileges.hpp"
@@ -84,6 +85,10 @@ void Child::take_network() {
 }
 
 void Child::take_root() {
+  if (!spec_.resolv_conf.empty() && !use_own_resolver(spec_.resolv_conf)) {
+    if (may_pass(errno)) fail("mount /etc/resolv.conf");
+    warn(errno_text("The task uses the host's name servers: mount /etc/resolv.conf", errno));
+  }
   if (!spec_.isolation) return;
   std::vector<std::string> warnings;
   if (const auto failed = enter_task_root(*spec_.isolation, spec_.user, warnings); !failed.empty()) fail(failed);

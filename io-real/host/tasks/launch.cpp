@@ -167,6 +167,8 @@ std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const
   spec.open_files = pad.open_files;
   spec.network_namespace = start.network_namespace;
   spec.hostname = start.hostname;
+  for (const core::world::TaskMount& mount : start.mounts)
+    if (!start.isolation && mount.target == "/etc/resolv.conf") spec.resolv_conf = mount.source;
   spec.logs_disabled = start.logs_disabled;
   spec.log_folder = (alloc_dir / "alloc" / "logs").string();
   spec.log_name = start.key.task;

@@ -1,0 +1,252 @@
+"""Queries a client's DNS server with dig, glibc and BusyBox, from the host and from tasks."""
+
+from __future__ import annotations
+
+import json
+import os
+import pathlib
+import shutil
+import socket
+import struct
+import subprocess
+from typing import Any
+
+import dns_host
+import docker_engine
+import podman_engine
+import skips
+import support
+from dns_host import ADDRESS, OUTSIDE
+from drivers_alike_test import job, task
+from host_network import own_host
+from support import wait_until
+
+# The first command runs at once, possibly before the engine has reported the container's address.
+LOOK = ("busybox nslookup -type=a web.service.nomad; busybox nslookup -type=a example.test; "
+        "getent hosts web.service.nomad | sed s/^/glibc=/; cat /etc/resolv.conf; echo end")
+PORT = 'network {\n port "http" {}\n}\n'
+
+
+def service(name: str, address: str, more: str = "") -> str:
+    return f'service {{\n name = "{name}"\n provider = "nomad"\n port = "http"\n address = "{address}"\n {more}\n}}\n'
+
+
+def dig(words: str) -> str:
+    return subprocess.run(["dig", "-r", f"@{ADDRESS}", *words.split()], stdout=subprocess.PIPE, text=True).stdout
+
+
+def short(words: str) -> list[str]:
+    return sorted(dig("+short " + words).splitlines())
+
+
+class DnsTest(support.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        registry = podman_engine.Registry()
+        registry.publish("library/busybox:1")
+        podman_engine.prepare_host(registry)
+        dns_host.prepare()
+
+    def begin(self, dns: str = "", more: str = "") -> None:
+        os.chmod(self.folder, 0o755)
+        self.server = self.agent("server", "server {\n enabled = true\n bootstrap_expect = 1\n}\n" + more)
+        self.client = self.agent("client", f"""
+client {{
+  enabled           = true
+  servers           = ["127.0.0.1:{self.server.rpc}"]
+  cpu_total_compute = 10000
+  dns {{
+    enabled = true
+    {dns}
+  }}
+}}
+{more}""")
+        wait_until(self.server.start().answers().leader, "there is a leader")
+        if more.startswith("acl"):
+            self.client.token = self.server.token = self.server.request("POST", "/v1/acl/bootstrap").json()["SecretID"]
+        self.client.start().answers()
+        self.server.node_is("client", "ready")
+        self.web = self.offer("web", service("web", "10.1.0.1", 'tags = ["Blue", "v1.2"]'))
+
+    def offer(self, name: str, services: str) -> Any:
+        self.run_job(self.server, name, group=PORT + services)
+        return self.server.running(name)[0]
+
+    def inside(self, alloc: Any, script: str, name: str = "main") -> str:
+        _, output, errors = self.server.nomad("alloc", "exec", "-i=false", "-t=false", "-namespace", alloc["Namespace"],
+                                              "-task", name, alloc["ID"], "/bin/sh", "-c", script)
+        return str(output + errors)
+
+    def test_records_and_negative_answers(self) -> None:
+        self.begin('ttl = "3s"')
+        self.offer("six", service("web", "fd00::1") + service("MixedCase", "db.example.test"))
+        port = self.alloc(self.server, self.web)["AllocatedResources"]["Shared"]["Ports"][0]["Value"]
+        wait_until(lambda: short("web.service.nomad AAAA") == ["fd00::1"], "the second instance is named")
+        for name in ("web.service.nomad", "+tcp web.service.default.nomad", "+noedns bLUE.web.service.nomad",
+                     "v1.2.web.service.nomad", "0a010001.addr.nomad"):
+            self.assertEqual(short(name), ["10.1.0.1"], name)
+        self.assertEqual(short("_web._blue.service.nomad SRV"), [f"1 1 {port} 0a010001.addr.nomad."])
+        self.assertRegex(dig("_web._tcp.service.nomad SRV"), r"(?s)ANSWER: 2,.*addr.nomad.\s+3\s+IN\s+AAAA\s+fd00::1")
+        self.assertRegex(dig("wEb.SerVice.NOMAD"), r"(?s)flags: qr aa.*wEb.SerVice.NOMAD.\s+3\s+IN\s+A\s+10.1.0.1")
+        wait_until(lambda: "db.example.test." in dig("mixedcase.service.nomad SRV"), "a name in another case is found")
+        for status, names in (("NXDOMAIN", ["no.service.nomad", "red.web.service.nomad", "web.service.other.nomad",
+                                            "web.service.*.nomad", "0a01.addr.nomad"]),
+                              ("NOERROR", ["blue.web.service.nomad AAAA", "web.service.nomad MX", "service.nomad",
+                                           "_tcp.service.nomad", "default.nomad"])):
+            for name in names:
+                self.assertRegex(dig(name), rf"(?s)status: {status}.*ANSWER: 0,.*\nnomad.\s+3\s+IN\s+SOA.* 3\n")
+        for words, status in (("+edns=1 +noednsneg nomad", "BADVERS"), ("+opcode=5 nomad", "NOTIMP"),
+                              ("+header-only nomad", "FORMERR"), ("version.bind TXT CH", "REFUSED")):
+            self.assertIn("status: " + status, dig(words))
+        self.server.nomad("job", "stop", "-detach", "six")
+        wait_until(lambda: short("web.service.nomad AAAA") == [], "the stopped instance is gone")
+        self.assertIn("nomad.client.dns.queries", self.client.get("/v1/metrics").text())
+        for agent in (self.server, self.client):
+            maps = pathlib.Path(f"/proc/{agent.process.pid}/maps").read_text()
+            self.assertEqual("libldns" in maps, agent is self.client)
+
+    def test_large_answers_and_malformed_queries(self) -> None:
+        self.begin()
+        groups = "".join(f'port "p{n}" {{}}\n' for n in range(40))
+        services = "".join(service("many", f"10.2.0.{n}").replace("http", f"p{n}") for n in range(40))
+        self.run_job(self.server, "many", group=f"network {{\n{groups}}}\n{services}")
+        wait_until(lambda: len(short("+ignore many.service.nomad")) == 40, "all addresses fit with EDNS")
+        self.assertRegex(dig("+noedns +ignore many.service.nomad"), r"flags: qr aa tc.*ANSWER: 29,")
+        self.assertIn(" tc ", dig("+bufsize=4096 +ignore many.service.nomad SRV"))
+        self.assertEqual(len(short("many.service.nomad SRV")), 40)
+        good = dns_host.query("web.service.nomad")
+        with socket.socket(type=socket.SOCK_DGRAM) as udp:
+            udp.settimeout(support.PATIENCE)
+            udp.connect((ADDRESS, 53))
+            for ignored in (b"", good[:11], b"\0\1\x80" + good[3:]):
+                udp.send(ignored)
+            for bad in (good[:20], good[:12] + b"\xc0\x0c\0\1\0\1", good[:5] + b"\2" + good[6:]):
+                udp.send(bad)
+                self.assertEqual(udp.recv(512), b"\0\7\x81\1" + bytes(8))
+        with socket.create_connection((ADDRESS, 53), support.PATIENCE) as tcp, tcp.makefile("rb") as responses:
+            tcp.sendall((struct.pack(">H", len(good)) + good) * 100)
+            tcp.shutdown(socket.SHUT_WR)
+            self.assertEqual(responses.read().count(socket.inet_aton("10.1.0.1")), 100)
+
+    def test_an_instance_is_named_only_while_its_check_passes(self) -> None:
+        self.begin()
+        check = 'check {\n type = "tcp"\n interval = "1s"\n timeout = "1s"\n}'
+        alloc = self.offer("db", service("db", ADDRESS, check))
+        port = self.alloc(self.server, alloc)["AllocatedResources"]["Shared"]["Ports"][0]["Value"]
+        self.assertIn("NXDOMAIN", dig("db.service.nomad"))
+        with socket.create_server((ADDRESS, port)):
+            wait_until(lambda: short("db.service.nomad") == [ADDRESS], "the instance is named")
+        wait_until(lambda: "NXDOMAIN" in dig("db.service.nomad"), "the instance is gone")
+
+    def test_only_tasks_get_forwarding_and_with_acls_services(self) -> None:
+        self.begin(f'recursors = ["127.0.0.54:5353", "{dns_host.STUB}"]\n allow_from = ["10.77.0.3"]',
+                   "acl {\n enabled = true\n}\n")
+        for address in ("10.77.0.2", "10.77.0.3"):
+            subprocess.run(["ip", "address", "add", address, "dev", "eth1"], check=True)
+        for words in ("web.service.nomad", "+tcp web.service.nomad", "-b 10.77.0.2 web.service.nomad", "secret.test",
+                      "+tcp secret.test", "-b 10.77.0.2 secret.test", "-b 10.77.0.3 secret.test"):
+            self.assertIn("status: REFUSED", dig(words))
+        self.assertNotIn(b"secret", b"".join(dns_host.asked))
+        wait_until(lambda: short("-b 10.77.0.3 web.service.nomad") == ["10.1.0.1"], "an allowed address is served")
+        self.assertEqual(self.inside(self.web, f"dig @{ADDRESS} +short a.test large.test").split(), [OUTSIDE] * 2)
+        self.assertRegex(self.inside(self.web, f"dig @{ADDRESS} broken.test a.invalid"), "(?s)SERVFAIL.*NXDOMAIN")
+
+        self.server.nomad("namespace", "apply", "team")
+        self.run_job(self.server, "own", more='namespace = "team"', group=PORT + service("web", "10.3.0.1"),
+                     task="identity { env = true }")
+        own = wait_until(lambda: self.server.read("/v1/allocations?namespace=team"), "the job is placed")[0]
+        both = f"dig @{ADDRESS} +short web.service.nomad web.service.default.nomad"
+        wait_until(lambda: self.inside(own, both).split() == ["10.3.0.1", "10.1.0.1"], "both namespaces resolve")
+        # All tasks share one copy, which is right only while the API lets any identity read any namespace's services.
+        self.client.token = self.inside(own, "echo $NOMAD_TOKEN").strip()
+        self.assertEqual(self.client.read("/v1/service/web?namespace=default")[0]["Address"], "10.1.0.1")
+        self.server.nomad("job", "stop", "-detach", "web")
+        wait_until(lambda: self.inside(own, both).split() == ["10.3.0.1"], "the client reads with another identity")
+
+    def test_tasks_resolve_without_servers_and_after_a_restart(self) -> None:
+        self.begin()
+        loop = "while sleep 0.2; do getent hosts $(cat name) > new; mv new found; done"
+        folders = {}
+        for mode in ("host", "bridge"):
+            self.run_job(self.server, mode, script=loop, group=f'network {{ mode = "{mode}" }}')
+            folders[mode] = pathlib.Path(self.client.data, "alloc", self.server.running(mode)[0]["ID"], "main")
+
+        def resolves(mode: str, name: str, address: str) -> None:
+            (folders[mode] / "name").write_text(name)
+            wait_until(lambda: address in (folders[mode] / "found").read_text(), f"{name} resolves in mode {mode}")
+
+        stored = pathlib.Path(self.client.data, "client", "dns-services")
+        wait_until(lambda: "10.1.0.1" in stored.read_text(), "a service that nobody asked for is stored")
+        self.server.crash()
+        self.client.crash()
+        dns_host.write_stub_file()
+        resolves("host", "example.test", OUTSIDE)
+        self.client.start().answers()
+        for mode in folders:
+            resolves(mode, "web.service.nomad", "10.1.0.1")
+        self.assertIn("SERVFAIL", dig("unknown.service.nomad"))
+
+    def test_raw_exec_shares_all_mounts_with_the_host_except_resolv_conf(self) -> None:
+        self.begin()
+        self.assertEqual(self.inside(self.web, "mkdir /etc/own && mount -t tmpfs own /etc/own && cat /etc/resolv.conf"),
+                         f"nameserver {ADDRESS}\nnameserver {dns_host.STUB}\noptions edns0\n")
+        subprocess.run(["umount", "/etc/own"], check=True)
+        self.assertNotIn(ADDRESS, pathlib.Path("/etc/resolv.conf").read_text())
+
+    def test_each_driver_resolves_in_each_network_mode(self) -> None:
+        engine = self.enterContext(docker_engine.Engine())
+        engine.call("POST", "/networks/create", {"Name": "named"})
+        podman = podman_engine.Service(rootless=False)
+        podman.start()
+        self.addCleanup(podman_engine.remove_control_groups)
+        self.addCleanup(podman.close)
+        self.addCleanup(lambda: self.client.crash())
+        self.begin(more=f"""acl {{ enabled = true }}
+plugin "nomad-driver-podman" {{}}
+plugin "docker" {{
+  config {{
+    endpoint    = "{engine.endpoint}"
+    infra_image = "{engine.image}"
+  }}
+}}
+""")
+        images = {"docker": f'image = "{engine.image}"\n', "podman": 'image = "docker.io/library/busybox:1"\n'}
+        drivers = ["raw_exec", "exec", *images]
+        cases = [(mode, f'mode = "{mode}"', drivers, "") for mode in ("host", "bridge", "none")] + [
+            ("engine-host", "", list(images), 'network_mode = "host"'),
+            ("named", "", ["docker"], 'network_mode = "named"\n dns_servers = ["${attr.unique.dns.address}"]'),
+            ("port", 'mode = "bridge"\n port "dns" { to = 53 }', ["exec"], ""),
+            ("search", 'dns { searches = ["service.nomad"] }', ["exec"], ""),
+            ("own", f'dns {{ servers = ["{dns_host.STUB}"] }}', ["raw_exec", "exec"], "")]
+        for name, network, used, more in cases:
+            script = LOOK.replace("hosts web.service.nomad", "hosts web") if name == "search" else LOOK
+            config = f'command = "/bin/sh"\n args = ["-c", {json.dumps(script)}]\n{more}'
+            tasks = "".join(task(driver, images.get(driver, "") + config) for driver in used)
+            self.run_job(self.server, name, job(name, f"network {{\n{network}\n}}{tasks}", "batch"))
+            alloc = self.server.in_state(name, "complete")[0]
+            for driver in used:
+                with self.subTest(name=name, driver=driver):
+                    said = self.server.logs(alloc, "-task", driver)
+                    self.assertEqual("Address: 10.1.0.1" in said, name != "own", said)
+                    self.assertEqual("glibc=10.1.0.1" in said, name != "own" and driver not in images, said)
+                    self.assertEqual("nameserver 127.0.0.153" in said, name in ("bridge", "none"), said)
+                    if name != "own":
+                        self.assertEqual(OUTSIDE in said, name != "none", said)
+
+    def test_bad_settings_stop_the_agent(self) -> None:
+        for number, (setting, message) in enumerate((
+                ('address = "0.0.0.0"', "client.dns.address must be"), ('domain = "a..b"', "client.dns.domain must be"),
+                ("port = 70000", "client.dns.port must be"), ('ttl = "1500ms"', "client.dns.ttl must be"),
+                ('recursors = ["ns.test"]', "client.dns.recursors must be"),
+                ('allow_from = ["10.0.0.0/33"]', "client.dns.allow_from must be"),
+                (f'address = "{dns_host.STUB}"', "127.0.0.53:53: bind: address already in use"))):
+            agent = self.agent(f"bad{number}", f"client {{\n dns {{\n enabled = true\n {setting}\n}}\n}}\n", dev=True)
+            self.assertEqual(agent.start().ended(), 1)
+            self.assertIn(message, agent.output())
+
+
+if __name__ == "__main__":
+    own_host()
+    if reason := docker_engine.missing() or podman_engine.missing() or ("" if shutil.which("dig") else "not installed: dig"):
+        skips.skip_all(reason)
+    skips.main()
