@@ -51,8 +51,9 @@ TaskRunner::Config runner_config(const Config& client, const Placement& placemen
   config.shutdown_delay = task.shutdown_delay;
   config.group_shutdown_delay = placement.group->shutdown_delay.value_or(Duration{});
   config.has_services = has_any_service(*placement.group);
+  const bool rolls = std::ranges::any_of(task.templates, [](const auto& one) { return one.max_parallel > 0; });
   config.restart_unlists_group = std::ranges::any_of(placement.group->services, [&](const model::Service& service) {
-    return service.only_serving && (has_hook(task, "") || service.task_name == task.name);
+    return (service.only_serving || rolls) && (has_hook(task, "") || service.task_name == task.name);
   });
   return config;
 }

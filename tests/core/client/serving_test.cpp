@@ -192,6 +192,19 @@ TEST_F(ClientServing, RestartWaitsForTheServersAndThenForTheGroupsDelay) {
   EXPECT_TRUE(is_listed());
 }
 
+TEST_F(ClientServing, RestartOfATaskWithARollingTemplateWaitsForTheGroupsDelay) {
+  group().services[0].only_serving = false;
+  group().shutdown_delay = 3s;
+  group().tasks[0].templates.push_back(
+      {.dest_path = "local/a", .embedded_tmpl = "a", .change_mode = "restart", .perms = "0644", .max_parallel = 1});
+  start();
+  restart_task();
+  rig.run(3s);
+  EXPECT_EQ(runs(), 1U);
+  rig.run(1s);
+  EXPECT_EQ(runs(), 2U);
+}
+
 TEST_F(ClientServing, RestartWaitsAtMostFiveSecondsForTheServers) {
   start();
   rig.server_silent_ = true;
