@@ -263,7 +263,8 @@ void describe(Keys<WorkloadPlan>& keys) {
            "task drivers to use: raw_exec, exec, docker or podman (default: raw_exec)")
       .key("without", &WorkloadPlan::without, "kinds of steps to exclude, such as drain or power_loss")
       .key("with", &WorkloadPlan::with,
-           "optional features to generate: corrections, templates, csi, sticky_volumes or regions")
+           "optional features to generate: corrections, templates, csi, sticky_volumes, regions, health, "
+           "handovers, rolling_restarts or rebalance")
       .check(check_workload);
 }
 

@@ -9,6 +9,7 @@
 
 #include "core/api/call.hpp"
 #include "core/describe/json.hpp"
+#include "core/jobspec/support.hpp"
 #include "core/model/job.hpp"
 
 namespace core::api {
@@ -75,7 +76,7 @@ void add_unwritten(const describe::Type& type, json::value& value) {
     respell(value.get_object(), field.json_name);
     if (json::value* const written = value.get_object().if_contains(field.json_name))
       add_unwritten(field.type(), *written);
-    else
+    else if (!jobspec::is_extension(type, field))
       value.get_object()[field.json_name] = unwritten(type, field);
   }
 }
