@@ -127,8 +127,8 @@ json::array chosen(const Call& call, AllocWalk allocs, const std::string& name, 
 Outcome services_list(Call& call) {
   const std::string namespace_ = call.namespace_();
   const std::string prefix_of_name = call.query.get("prefix");
-  const auto all = [&](const VisitAlloc& visit) { call.state().allocs_with_services(namespace_, visit); };
-  return read_any_services(call, all, [&](AllocWalk allocs) {
+  const auto offering = [&](const VisitAlloc& visit) { call.state().allocs_with_services(namespace_, visit); };
+  return read_any_services(call, offering, [&](AllocWalk allocs) {
     std::map<std::string, std::map<std::string, std::set<std::string>>> tags;  // keyed by namespace, then service name
     allocs([&](const auto& alloc) {
       if (!call.is_listed(alloc->namespace_)) return true;
