@@ -88,7 +88,8 @@ class Overlap final : public Promise {
     if (!old->serves() || !is_reached(state, *old) || is_on_trial(state, *old) || outgoing_of(state, *old) != nullptr)
       return true;
     const Alloc next = incoming_of(state, *old);
-    if (next != nullptr && (is_ready(now, state, *next) || (health_of(*next) == true && !is_up(state, *old))))
+    if (next != nullptr &&
+        (is_ready(now, state, *next) || (health_of(*next) == true && !is_reported_serving(state, *old))))
       return true;
     if (!is_migrating(*old)) return false;
     const auto drain = state.node(old->node_id)->drain_strategy;
