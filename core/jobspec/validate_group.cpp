@@ -10,6 +10,20 @@
 namespace core::jobspec::checks {
 namespace {
 
+// The deployment would succeed while the old allocation still waits for the check to pass.
+void refuse_ignored_checks(const model::TaskGroup& group, Errors& out) {
+  const auto look_at = [&](const std::vector<model::Service>& services) {
+    for (const model::Service& service : services)
+      for (const model::ServiceCheck& one : service.checks)
+        if (one.on_update == "ignore" || group.update->health_check == "task_states")
+          out.push_back(
+              fmt::format("update.start_before_stop waits for check \"{}\", so it cannot be used with {}", one.name,
+                          one.on_update == "ignore" ? R"(on_update = "ignore")" : R"(health_check = "task_states")"));
+  };
+  look_at(group.services);
+  for (const model::Task& task : group.tasks) look_at(task.services);
+}
+
 constexpr std::int32_t least_disk_mb = 10;
 
 void check_policies(const model::TaskGroup& group, const model::Job& job, Errors& out) {
@@ -37,6 +51,7 @@ void check_policies(const model::TaskGroup& group, const model::Job& job, Errors
       update(*group.update, out);
     else
       out.push_back(fmt::format("Job type \"{}\" does not allow update block", job.type));
+    if (group.update->start_before_stop) refuse_ignored_checks(group, out);
     if (job.type == "system" && group.update->start_before_stop)
       out.emplace_back(
           "System jobs may not set update.start_before_stop, because a node runs one allocation of each group");

@@ -48,9 +48,9 @@ std::optional<WallTime> handover_time(const state::State& state, const model::Al
         !is_to_migrate(old) && deployment != nullptr && deployment->status == model::DeploymentStatus::paused;
     return has_prefetched(next) && !is_paused ? std::optional(at_once) : std::nullopt;
   }
-  // If neither serves, waiting would only let a sick allocation block its own drain or outlive its update.
-  const bool is_judged = was_healthy(next) || (is_to_migrate(old) && is_unhealthy(next));
-  if (is_judged && !model::is_serving(old, state.node(old.node_id).get())) return at_once;
+  // If neither works, waiting would only let a sick allocation block its own drain.
+  if (is_to_migrate(old) && is_unhealthy(next) && !model::is_serving(old, state.node(old.node_id).get()))
+    return at_once;
   const auto node = state.node(next.node_id);
   if (!model::is_serving(next, node.get())) return std::nullopt;
   if (was_healthy(next)) return at_once;

@@ -176,6 +176,7 @@ json::value draw_update(const Drawing& drawing) {
   if (dice.chance(20)) out["HealthCheck"] = "task_states";
   if (drawing.mix.has("handovers") && drawing.type == "service" && out.at("MaxParallel") != 0 && dice.chance(85)) {
     out["StartBeforeStop"] = true;
+    out.erase("HealthCheck");
     if (dice.chance(50)) return out;  // canaries leave few allocations to replace
   }
   if (!dice.chance(45)) return out;

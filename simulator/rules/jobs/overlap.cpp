@@ -88,9 +88,7 @@ class Overlap final : public Promise {
     if (!old->serves() || !is_reached(state, *old) || is_on_trial(state, *old) || outgoing_of(state, *old) != nullptr)
       return true;
     const Alloc next = incoming_of(state, *old);
-    if (next != nullptr &&
-        (is_ready(now, state, *next) || (health_of(*next) == true && !is_reported_serving(state, *old))))
-      return true;
+    if (next != nullptr && is_ready(now, state, *next)) return true;
     if (!is_migrating(*old)) return false;
     const auto drain = state.node(old->node_id)->drain_strategy;
     return (drain && drain->is_over(now + terms_.clock_error)) || old->desired_transition.no_shutdown_delay == true ||

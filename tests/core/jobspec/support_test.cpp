@@ -115,6 +115,20 @@ TEST(SecretWarnings, NameAnEngineThatVaultDoesNotHave) {
   EXPECT_FALSE(with_engine("kv_v2").contains("engine"));
 }
 
+TEST(Support, StartBeforeStopMayIgnoreNoCheck) {
+  const auto errors = [](const std::string& in_update, const std::string& in_check) {
+    const std::string blocks =
+        "update {\nstart_before_stop = true\n" + in_update + "\n}\nservice {\ncheck {\n" + in_check + "\n}\n}";
+    core::model::Job job = tests::parse_good(tests::small_job("", blocks));
+    core::jobspec::canonicalize(job);
+    return std::ranges::count_if(core::jobspec::validate(job),
+                                 [](const std::string& one) { return one.contains("waits for check"); });
+  };
+  EXPECT_EQ(errors("", ""), 0);
+  EXPECT_EQ(errors(R"(health_check = "task_states")", ""), 1);
+  EXPECT_EQ(errors("", R"(on_update = "ignore")"), 1);
+}
+
 TEST(Support, NamesTemplatesWithTheServingFilter) {
   const auto used = [](const std::string& query) {
     const std::string block = "template {\ndestination = \"a\"\ndata = \"{{ nomadService `" + query + "` }}\"\n}";

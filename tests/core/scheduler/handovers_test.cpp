@@ -59,15 +59,6 @@ TEST_F(StartBeforeStop, WaitsForHealthAndPassingChecks) {
   EXPECT_EQ(deployment().status, model::DeploymentStatus::successful);
 }
 
-TEST_F(StartBeforeStop, EndsIfTheReplacementIsHealthyAndNeitherServes) {
-  start_on(1);
-  runs(old, true, false);
-  release("b");
-  EXPECT_EQ(live(), "0:a 0:b");
-  runs(next(), true, false);
-  EXPECT_EQ(live(), "0:b");
-}
-
 TEST_F(StartBeforeStop, KeepsTheOldAllocationThroughAFailureAndARevert) {
   start_on(1);
   release("b");
