@@ -5,16 +5,25 @@
 #include <string_view>
 
 #include "core/model/serving.hpp"
+#include "core/model/volume_use.hpp"
 
 namespace core::scheduler {
 namespace {
 
 using MoveList = std::vector<state::Ref<model::Allocation>>;
 
+// Whether a migration always starts the replacement first. A `distinct_property` can force the old one to stop first.
+bool migrates_with_overlap(const model::Job& job, const model::TaskGroup& group) {
+  const auto is_limit = [](const model::Constraint& one) { return one.operand == "distinct_property"; };
+  return group.migrate && group.migrate->start_before_stop && model::overlap_refusal(group).empty() &&
+         std::ranges::none_of(job.constraints, is_limit) && std::ranges::none_of(group.constraints, is_limit);
+}
+
 /// Counts the allocations of one group.
 class GroupPace {
  public:
-  GroupPace(const state::State& state, const model::TaskGroup& group) : state_(state), group_(group) {}
+  GroupPace(const state::State& state, const model::Job& job, const model::TaskGroup& group)
+      : state_(state), job_(job), group_(group) {}
 
   void add(const state::Ref<model::Allocation>& alloc, MoveWish wish) {
     const auto previous = state_.alloc(alloc->handover ? alloc->handover->from : alloc->previous_allocation);
@@ -36,7 +45,10 @@ class GroupPace {
     }
     // An allocation on an unreachable node may still serve.
     const bool is_sick = serving != model::Serving::serving && serving != model::Serving::node_unreachable;
-    if (wish == MoveWish::move) (is_sick ? sick_ : well_).push_back(alloc);
+    if (wish != MoveWish::move) return;
+    const bool stays_up = serving == model::Serving::serving && migrates_with_overlap(job_, group_) &&
+                          migrates_with_overlap(*alloc->job, *alloc->job->find_group(group_.name));
+    (is_sick ? sick_ : stays_up ? overlapping_ : well_).push_back(alloc);
   }
 
   void choose(MoveList& out) const {
@@ -48,7 +60,8 @@ class GroupPace {
     const std::int64_t max_parallel = group_.migrate ? group_.migrate->max_parallel : 1;
     take(extra_, std::ssize(extra_));
     const std::int64_t migrating = migrating_ + take(sick_, max_parallel - migrating_);
-    take(well_, max_parallel - std::max(group_.count.value_or(1) - serving_, migrating));
+    const std::int64_t overlapping = take(overlapping_, max_parallel - migrating);
+    take(well_, max_parallel - overlapping - std::max(group_.count.value_or(1) - serving_, migrating));
   }
 
  private:
@@ -62,11 +75,13 @@ class GroupPace {
   }
 
   const state::State& state_;
+  const model::Job& job_;
   const model::TaskGroup& group_;
   std::int64_t serving_ = 0;
   std::int64_t migrating_ = 0;
   MoveList extra_;  // replacements whose old allocation still runs, so moving them costs nothing
   MoveList sick_;
+  MoveList overlapping_;  // they serve until their replacements do, so they need not wait for sick instances
   MoveList well_;
 };
 
@@ -85,7 +100,7 @@ std::vector<state::Ref<model::Allocation>> next_moves(const state::State& state,
     const model::TaskGroup* const group = alloc->terminal() ? nullptr : job.find_group(alloc->task_group);
     if (group == nullptr) return true;
     const MoveWish wish = alloc->desired_transition.migrate.value_or(false) ? MoveWish::moving : wish_of(*alloc);
-    groups.try_emplace(group->name, state, *group).first->second.add(alloc, wish);
+    groups.try_emplace(group->name, state, job, *group).first->second.add(alloc, wish);
     return true;
   });
   MoveList out;

@@ -116,6 +116,10 @@ class Availability final : public Promise {
       case Cause::migration: {
         const auto drain = state.node(taken.node_id)->drain_strategy;
         if (drain && drain->is_over(now + terms_.clock_error)) return {};
+        // Such a migration takes nothing away until its replacement serves, which OVERLAP checks.
+        if (group.spec->migrate && group.spec->migrate->start_before_stop && !has_one_writer(*group.spec) &&
+            !has_one_writer(spec_of(taken)))
+          return {};
         return {group.count() - (group.spec->migrate ? group.spec->migrate->max_parallel : 1), "a migration"};
       }
       case Cause::update:

@@ -50,14 +50,6 @@ class Overlap final : public Promise {
                          : group->update && group->update->start_before_stop;
   }
 
-  static bool has_one_writer(const model::TaskGroup& group) {
-    return (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate)) ||
-           std::ranges::any_of(group.volumes, [](const auto& entry) {
-             const model::VolumeRequest& volume = entry.second;
-             return volume.sticky || (!volume.read_only && !volume.access_mode.contains("multi-writer"));
-           });
-  }
-
   static bool is_reached(const State& state, const model::Allocation& alloc) {
     const auto node = state.node(alloc.node_id);
     return node != nullptr &&

@@ -71,6 +71,18 @@ TEST_F(Draining, KeepsTheLastInstanceThatServes) {
   EXPECT_EQ(marked("web"), 1);
 }
 
+TEST_F(Draining, WaitsForNoOtherInstanceIfTheReplacementStartsFirst) {
+  model::Job job = make_job("web", 3);
+  job.task_groups[0].migrate = model::MigrateStrategy{1, "checks", 10s, 5min, true};
+  run_healthy(job);
+  model::Allocation failed = *world.live("web").at(0);
+  failed.client_status = model::ClientStatus::failed;
+  bench.apply(state::UpdateAllocsFromClient{{failed}, {}, world.now});
+  drain();
+  look();
+  EXPECT_EQ(marked("web"), 1);
+}
+
 TEST_F(Draining, DoesNotCountAnInstanceThatAnUpdateIsAboutToStop) {
   for (const char* const id : {"n0", "other"}) {
     model::Node node = make_node(id);
