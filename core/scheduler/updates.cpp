@@ -17,10 +17,13 @@ void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
   model::DesiredUpdates& counts = out.updates[group_.name];
   const bool fits_in_place = in_place_.contains(index);
   const bool needs_another = outdated_.contains(index) || (fits_in_place && holder.index != index);
+  // It is listed as running until this plan marks it unknown, but the update must count it as missing.
+  const bool only_seems_well =
+      (holder.standing == Standing::away || holder.standing == Standing::cut_off) && is_well(*holder.alloc);
   if (forbids_replacement(holder)) {
     // The allocation either reconnects, or repair replaces it once it is lost.
     if (needs_another || (fits_in_place && holder.standing == Standing::cut_off)) ++count_;
-    staying_.push_back(holder.alloc);
+    if (!only_seems_well) staying_.push_back(holder.alloc);
     ++counts.ignore;
   } else if (needs_another) {
     to_replace_.push_back(holder.alloc);
@@ -32,7 +35,7 @@ void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
     ++counts.in_place_update;
     ++count_;
   } else {
-    staying_.push_back(holder.alloc);
+    if (!only_seems_well) staying_.push_back(holder.alloc);
     ++counts.ignore;
   }
 }
