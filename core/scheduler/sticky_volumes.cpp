@@ -87,6 +87,8 @@ StickyVolumes::Ownership& StickyVolumes::ownership_of(const std::string& group, 
       claims, {}, [](const auto& claim) { return std::pair(!claim->alloc_name.empty(), claim->modify_index); });
   read_claims(claims, place->second);
   read_allocations(group, name, claims, place->second);
+  Ownership& found = place->second;
+  std::erase_if(found.earlier, [&](const auto& entry) { return found.claimed.contains(entry.first); });
   return place->second;
 }
 
@@ -160,6 +162,7 @@ void StickyVolumes::search_volumes(const std::string& group, const std::string& 
     if (!out.owners.contains(volume->id)) out.abandoned.emplace(volume->id, volume->last_claimed_by);
     return true;
   });
+  std::erase_if(found, [&](const auto& entry) { return out.claimed.contains(entry.first); });
   out.earlier.merge(found);
   for (const auto& [instance, volume] : out.earlier)
     if (volume != nullptr && !out.owners.contains(volume->id)) out.abandoned.emplace(volume->id, instance);
@@ -246,7 +249,8 @@ std::vector<std::string> StickyVolumes::warnings(const model::Node& node, const 
   std::vector<std::string> out;
   for (const Wanted& wanted : wanted_) {
     const Volume volume = snapshot_->host_volume_on(node.id, wanted.name);
-    if (volume == nullptr || wanted.claimed != nullptr) continue;
+    // An instance has both a claim and an earlier volume if this plan made the claim, as for its canary.
+    if (volume == nullptr || (wanted.claimed != nullptr && !wanted.ownership->earlier.contains(instance_))) continue;
     const auto warn = [&](std::string_view text) {
       out.push_back(fmt::format("Sticky volume \"{}\" {}", wanted.name, text));
     };

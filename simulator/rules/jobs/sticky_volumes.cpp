@@ -125,8 +125,12 @@ class StickyVolumes final : public Promise {
   }
 
   // An instance without an allocation is owed a placement if its own volume is free and its node has room.
-  static void owe_return(const Moment& moment, const Group& group, const std::string& name, const Home& home,
-                         Debts& debts) {
+  void owe_return(const Moment& moment, const Group& group, const std::string& name, const Home& home,
+                  Debts& debts) const {
+    // RESCHEDULE decides whether a failed instance is replaced, also after its allocation is collected.
+    const Endings& endings = past_.endings(*group.job, group.spec->name);
+    if (const auto ended = endings.find(name); ended != endings.end() && ended->second.how == Ending::How::failed)
+      return;
     const auto holds_it = [&](const Alloc& alloc) { return alloc->name == name && !alloc->server_terminal(); };
     const std::vector nodes{moment.state.node(home.volume->node_id)};
     if (home.index >= group.count() || !binds(moment.state, home) || nodes[0] == nullptr || !group.is_blocked ||
