@@ -1,5 +1,5 @@
-"""Sends steady requests through a real Traefik during a drain, a rebalance, an update and a changed variable. No request
-may fail, and neither Traefik nor the caller retries."""
+"""Sends steady requests through a real Traefik during a drain, a rebalance, a changed variable, restarts and an update.
+No request may fail, and neither Traefik nor the caller retries."""
 
 import collections
 import contextlib
@@ -123,8 +123,8 @@ class TraefikTest(support.TestCase):
                     and {self.visit(service) for _ in range(8)} == {(200, page) for page in pages})
         wait_until(is_settled, f"{service} answers {pages}", timeout=120)
 
-    def node_of_single(self, version):
-        return wait_until(lambda: [one for one in self.server.allocs("single") if one["JobVersion"] == version], "it is placed")[0]
+    def alloc_of_single(self, version):
+        return wait_until(lambda: [one for one in self.server.allocs("single") if one["JobVersion"] == version], "placed")[0]
 
     @contextlib.contextmanager
     def traffic(self, step):
@@ -152,7 +152,7 @@ class TraefikTest(support.TestCase):
         for name in COUNTS:
             self.cli("var", "put", f"nomad/jobs/{name}", "greeting=hello")
         self.deploy("v1")
-        first = self.node_of_single(0)
+        first = self.alloc_of_single(0)
         other = "b" if first["NodeName"] == "a" else "a"
         self.settles("single", f"v1 hello {first['NodeName']}")
         self.settles("pair", "v1 hello a", "v1 hello b")
@@ -168,9 +168,14 @@ class TraefikTest(support.TestCase):
         with self.traffic("changed variable"):
             self.cli("var", "put", "-force", "nomad/jobs/pair", "greeting=welcome")
             self.settles("pair", "v1 welcome a", "v1 welcome b")
+        with self.traffic("job restart"):
+            self.cli("job", "restart", "-yes", "-on-error=fail", "-reschedule", "single")
+            self.assertEqual([one["DesiredStatus"] for one in self.server.allocs("single")].count("run"), 1)
+            self.cli("job", "restart", "-yes", "-on-error=fail", "pair")
+            self.settles("pair", "v1 welcome a", "v1 welcome b")
         with self.traffic("update"):
             self.deploy("v2")
-            self.settles("single", f"v2 hello {self.node_of_single(1)['NodeName']}")
+            self.settles("single", f"v2 hello {self.alloc_of_single(1)['NodeName']}")
             self.settles("pair", "v2 welcome a", "v2 welcome b")
 
 

@@ -1,6 +1,7 @@
 // `nomad job restart` restarts a job's tasks in place, or replaces its allocations, in batches.
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <map>
 #include <optional>
 
@@ -83,6 +84,17 @@ std::string errors_told(const std::vector<std::string>& errors, std::size_t inde
       fmt::format("{} {} occurred while restarting job:", errors.size(), errors.size() == 1 ? "error" : "errors");
   for (const std::string& error : errors) out += fmt::format("\n{}* {}", std::string(indented_by, ' '), error);
   return out;
+}
+
+// Whether a service of the allocation sets `only_serving`. Other jobs restart as in Nomad, regardless of their checks.
+bool lists_only_serving(const Json& alloc) {
+  const auto sets_key = [](const Json& block) {
+    return std::ranges::any_of(items(block, "Services"), [](const Json& one) { return truth(one, "OnlyServing"); });
+  };
+  return std::ranges::any_of(items(at(alloc, "Job"), "TaskGroups"), [&](const Json& group) {
+    return text(group, "Name") == text(alloc, "TaskGroup") &&
+           (sets_key(group) || std::ranges::any_of(items(group, "Tasks"), sets_key));
+  });
 }
 
 /// Data needed to detect when an allocation has been restarted or replaced.
@@ -288,7 +300,29 @@ class Restart {
         const Json& state = at(*alloc, {"TaskStates", task.first});
         return text(state, "State") == "running" && text(state, "StartedAt") != task.second;
       };
-      return std::ranges::all_of(begun.started, runs_again) ? std::optional(std::string()) : std::nullopt;
+      return std::ranges::all_of(begun.started, runs_again) ? std::optional(wait_for_serving(*alloc)) : std::nullopt;
+    });
+  }
+
+  // Also waits until the allocation that this one takes over from has been stopped.
+  std::string wait_for_serving(const Json& started) {
+    constexpr std::int64_t timeout = std::chrono::nanoseconds(std::chrono::minutes(10)).count();
+    const std::string old_id = flags_.reschedule ? text(at(started, "Handover"), "From") : "";
+    if (old_id.empty() && !lists_only_serving(started)) return "";
+    const std::string id = text(started, "ID");
+    const std::string name = "allocation " + quoted(style_.id(id));
+    const std::int64_t deadline = call_.io().now() + timeout;
+    return wait_until(name + " to serve", [&]() -> std::optional<std::string> {
+      const auto alloc = call_.api().get("/v1/allocation/" + url_escaped(id), {{"health", "true"}});
+      if (!alloc) return fmt::format("Failed to retrieve {}: {}", name, told(alloc.error()));
+      const std::string status = text(*alloc, "Serving");
+      if (status != "serving" && (status == "stopped" || call_.io().now() >= deadline))
+        return fmt::format("{} does not serve: {}", name, status);
+      if (status != "serving") return std::nullopt;
+      if (old_id.empty()) return "";
+      const auto old = call_.api().get("/v1/allocation/" + url_escaped(old_id));
+      if (!old) return "Failed to retrieve the replaced allocation: " + told(old.error());
+      return text(*old, "DesiredStatus") == "run" ? std::nullopt : std::optional(std::string());
     });
   }
 
@@ -307,9 +341,10 @@ class Restart {
             return std::nullopt;
           }
           if (id == begun.id) return placement_failure(begun);
+          if (!at(*alloc, "Handover").is_null()) return wait_for_serving(*alloc);
           if (text(*alloc, "ClientStatus") != "running") return std::nullopt;
           line(fmt::format("Allocation {} is \"running\"", quoted(style_.id(id))));
-          return "";
+          return wait_for_serving(*alloc);
         });
   }
 
