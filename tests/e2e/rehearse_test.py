@@ -159,7 +159,8 @@ class FailingChecks(Rehearsing):
         self.server = self.agent("dev", dev=True).start().answers()
         self.server.node_is("dev", "ready")
         # Only instance 0 listens.
-        script = f'[ $NOMAD_ALLOC_INDEX = 0 ] && exec {sys.executable} -m http.server -b $NOMAD_IP_http $NOMAD_PORT_http; exec sleep 3600'
+        server = f"{sys.executable} -m http.server -b $NOMAD_IP_http $NOMAD_PORT_http"
+        script = f"[ $NOMAD_ALLOC_INDEX = 0 ] && exec {server}; exec sleep 3600"
         group = ('update {\n max_parallel = 0\n }\n network {\n port "http" {}\n }\n'
                  'service {\n provider = "nomad"\n name = "web"\n port = "http"\n'
                  ' check {\n type = "tcp"\n interval = "1s"\n timeout = "1s"\n }\n }')

@@ -51,6 +51,10 @@ constexpr bool has_agents_ticket =
     std::same_as<Effect, world::MeasureTask> || std::same_as<Effect, world::ContinueInspection> ||
     std::same_as<Effect, world::EndInspection>;
 
+// The agent makes these calls only for the client, which has its own tickets.
+inline Awaits<world::DnsListening> awaits(const world::ListenDns&) { return {"a DNS socket to open"}; }
+inline Awaits<world::DnsForwarded> awaits(const world::ForwardDns&) { return {"a DNS server"}; }
+
 // This fails to compile for an effect that has a token but no awaits() overload in world_calls.hpp.
 template <class Effect>
 void TokenMap::open(Turn& turn, Effect& effect) {

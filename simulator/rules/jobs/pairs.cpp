@@ -1,7 +1,5 @@
 #include "simulator/rules/jobs/pairs.hpp"
 
-#include <algorithm>
-
 namespace simulator::promises {
 
 Alloc outgoing_of(const State& state, const model::Allocation& incoming) {
@@ -23,14 +21,6 @@ bool takes_place_of(const model::Allocation& alloc, const model::Allocation& oth
 
 const std::string& predecessor_of(const model::Allocation& alloc) {
   return alloc.handover ? alloc.handover->from : alloc.previous_allocation;
-}
-
-bool has_one_writer(const model::TaskGroup& group) {
-  return (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate)) ||
-         std::ranges::any_of(group.volumes, [](const auto& entry) {
-           const model::VolumeRequest& volume = entry.second;
-           return volume.sticky || (!volume.read_only && !volume.access_mode.contains("multi-writer"));
-         });
 }
 
 }  // namespace simulator::promises

@@ -10,8 +10,6 @@ namespace simulator::promises {
 Alloc outgoing_of(const State& state, const model::Allocation& incoming);
 Alloc incoming_of(const State& state, const model::Allocation& outgoing);
 
-/// Whether the group has data that the two must not use at once.
-bool has_one_writer(const model::TaskGroup& group);
 /// Whether `alloc` was placed to start only after `other` has ended, so that it may be given the resources of `other`.
 bool takes_place_of(const model::Allocation& alloc, const model::Allocation& other);
 /// The ID of the allocation whose place and data `alloc` takes.

@@ -123,4 +123,12 @@ model::TaskGroup without_free_volumes(const State& state, const model::Job& job,
   return group;
 }
 
+bool has_one_writer(const model::TaskGroup& group) {
+  return (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate)) ||
+         std::ranges::any_of(group.volumes, [](const auto& entry) {
+           const model::VolumeRequest& volume = entry.second;
+           return volume.sticky || (!volume.read_only && !volume.access_mode.contains("multi-writer"));
+         });
+}
+
 }  // namespace simulator::promises

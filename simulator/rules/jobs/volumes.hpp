@@ -24,4 +24,7 @@ bool has_fixed_indexes(const model::Job& job, const model::TaskGroup& group);
 model::TaskGroup without_free_volumes(const State& state, const model::Job& job, model::TaskGroup group,
                                       const model::Node& node);
 
+/// Whether the group has data that two allocations must not use at once.
+bool has_one_writer(const model::TaskGroup& group);
+
 }  // namespace simulator::promises

@@ -121,7 +121,7 @@ TEST(Support, StartBeforeStopMayIgnoreNoCheck) {
         "update {\nstart_before_stop = true\n" + in_update + "\n}\nservice {\ncheck {\n" + in_check + "\n}\n}";
     core::model::Job job = tests::parse_good(tests::small_job("", blocks));
     core::jobspec::canonicalize(job);
-    return std::ranges::count_if(core::jobspec::validate(job),
+    return std::ranges::count_if(core::jobspec::validate(job).errors,
                                  [](const std::string& one) { return one.contains("waits for check"); });
   };
   EXPECT_EQ(errors("", ""), 0);
