@@ -57,7 +57,7 @@ void add_model_job(std::vector<ValueType>& out) {
 void add_model_allocation(std::vector<ValueType>& out) {
   using namespace core::model;
   add<TaskEvent, TaskState, RestartTurn, DesiredTransition, RescheduleEvent, RescheduleTracker, AllocDeploymentStatus,
-      NodeScore, AllocMetric, AllocNetworkStatus, AllocStateChange, UnhealthyCheck, Allocation>(out);
+      NodeScore, AllocMetric, AllocNetworkStatus, AllocStateChange, UnhealthyCheck, Handover, Allocation>(out);
 }
 void add_client(std::vector<ValueType>& out) {
   using namespace core::client;

@@ -24,7 +24,7 @@ TEST(Completion, OffersCommandsAndTheirSubcommands) {
   EXPECT_EQ(offered("nomad a"), (Words{"acl", "agent", "agent-info", "alloc"}));
   EXPECT_EQ(offered("nomad job s"), (Words{"scale", "scaling-events", "start", "status", "stop"}));
   EXPECT_EQ(offered("nomad operator raft l"), (Words{"list-peers", "logs"}));
-  EXPECT_EQ(offered("nomad operator r"), (Words{"raft", "rehearse", "root"}));
+  EXPECT_EQ(offered("nomad operator r"), (Words{"raft", "rebalance", "rehearse", "root"}));
   EXPECT_EQ(offered("nomad nosuch "), Words{});
   EXPECT_EQ(offered("nomad"), Words{});
 }

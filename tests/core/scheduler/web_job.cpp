@@ -59,6 +59,7 @@ void WebJob::deploy(const model::Job& job) {
 void WebJob::report_health(const std::string& alloc_id, bool healthy) {
   model::Allocation alloc = *world.state.alloc(alloc_id);
   alloc.client_status = model::ClientStatus::running;
+  alloc.task_states["server"].state = model::TaskRunState::running;
   alloc.deployment_status = model::AllocDeploymentStatus{.healthy = healthy, .timestamp = world.now};
   world.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
 }
