@@ -30,7 +30,21 @@ bool UpdateRule::can_stay(const model::Allocation& alloc, const model::TaskGroup
     return node == nullptr || meets_constraints(*node, group);
   }
   selector_.stop(alloc);
-  const bool fits = selector_.can_stay(group, slot, alloc.allocated_resources);
+  bool fits = selector_.can_stay(group, slot, alloc.allocated_resources);
+  if (!fits) {
+    // A replacement that only fetches shares the resources of its old allocation, so the node may only seem overfull.
+    std::vector<const model::Allocation*> fetching;
+    snapshot_.live_allocs_of_node(alloc.node_id, [&](const state::Ref<model::Allocation>& next) {
+      const auto old = next->handover && !next->handover->overlaps() ? snapshot_.alloc(next->handover->from) : nullptr;
+      if (old != nullptr && old->node_id == alloc.node_id && model::is_taking_over(*next, *old) &&
+          !cluster_.is_stopped(*next))
+        fetching.push_back(next.get());
+      return true;
+    });
+    for (const model::Allocation* next : fetching) cluster_.evict(*next);
+    fits = !fetching.empty() && selector_.can_stay(group, slot, alloc.allocated_resources);
+    for (const model::Allocation* next : fetching) cluster_.spare(*next);
+  }
   selector_.restore(alloc);
   return fits;
 }

@@ -98,6 +98,18 @@ TEST_F(StartBeforeStop, OnlyFetchesFirstWithoutRoomForBoth) {
   EXPECT_EQ(live(), "0:b");
 }
 
+TEST_F(StartBeforeStop, LetsAnotherJobUpdateInPlaceWhileItFetches) {
+  group.tasks[0].resources->memory_mb = 5000;
+  start_on(1);
+  model::Job other = make_job("other", 1);
+  world.run(other);
+  release("b");
+  other.priority += 1;
+  EXPECT_TRUE(world.run(other).failed_tg_allocs.empty());
+  ASSERT_EQ(world.allocs("other").size(), 1U);
+  EXPECT_EQ(world.allocs("other").at(0)->job->version, 1U);
+}
+
 TEST_F(StartBeforeStop, NeverOverlapsOnAStickyDisk) {
   group.ephemeral_disk->sticky = true;
   start_on(3);
