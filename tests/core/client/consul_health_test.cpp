@@ -7,6 +7,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/client/services/check.hpp"
 #include "core/model/serving.hpp"
 #include "tests/core/client/rig.hpp"
 
