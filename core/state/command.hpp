@@ -268,7 +268,7 @@ struct MoveChange {
   std::string description{};
   std::string alloc_id{};  // with `moving`: the allocation to mark for migration
 };
-/// Advances or ends the running rebalance. When a move ends, its allocation loses the mark unless it has a replacement.
+/// Advances or ends the running rebalance. When a move ends, its allocation loses the mark unless it was stopped.
 struct UpdateRebalance {
   std::string rebalance_id{};
   std::vector<MoveChange> moves{};
