@@ -39,7 +39,7 @@ class Handovers {
       : snapshot_(snapshot), job_(job), group_(group), now_(now), rollout_(rollout), out_(out) {}
 
   /// Finishes or cancels the handovers that are due. One claim of each pair becomes `over`. For a handover that stays
-  /// open, the old allocation keeps its claim for now, so that a lower count judges the instance by what serves.
+  /// open, the old allocation keeps its claim, so that a lower count judges the instance by what serves.
   void take(std::vector<Claim>& claims);
   /// Makes the replacements the holders. Cancels the handovers whose old allocation has lost its instance.
   void settle(Instances& instances, Repair& repair);

@@ -25,7 +25,7 @@ std::string_view config_text(const boost::json::value& config, std::string_view 
   return values.size() == 1 && values[0].is_string() ? std::string_view(values[0].get_string()) : "";
 }
 
-// Whether the path is certainly in the allocation directory, which a replacement creates anew.
+// Whether the path is certainly in the allocation directory, which a replacement creates again.
 bool is_ephemeral_path(std::string_view path) {
   if (path.starts_with("./")) path.remove_prefix(2);
   if (path.starts_with("../alloc")) path.remove_prefix(3);

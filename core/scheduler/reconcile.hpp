@@ -51,7 +51,7 @@ struct Missing {
   bool canary = false;
   /// The version to place, if it is not the job's current one. `group` is that version's.
   std::shared_ptr<const model::Job> older{};
-  const model::Allocation* takes_over = nullptr;  // in a handover, the allocation that keeps running for now
+  const model::Allocation* takes_over = nullptr;  // in a handover, the allocation that runs until this one is ready
   bool migrates = false;                          // see model::Handover
   std::string_view only_on{};                     // the node that a rebalance has planned
 };

@@ -39,7 +39,7 @@ struct InTurns : testing::Test {
     bench.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
     look();
   }
-  /// Returns a letter for each allocation: T has a turn, H is told of a halt.
+  /// Returns a letter for each allocation: T has a turn, H is marked as halted.
   std::string look(core::Duration after = 1s) {
     bench.wait(after);
     bench.commit();
