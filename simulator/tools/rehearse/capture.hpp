@@ -45,6 +45,7 @@ struct Capture {
   std::vector<model::Evaluation> open_evals;  // pending or blocked
   std::vector<core::state::Record> settings;  // scheduler config, node pools, namespaces, host volumes and claims
   Notes notes;
+  std::string hashicorp_version;  // set if the servers run HashiCorp's Nomad
 };
 
 /// Reads all namespaces, using only GET requests. Returns an error message on failure.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -9,6 +10,8 @@ namespace simulator::rehearse {
 namespace {
 
 void merge_group(GroupOutcome& into, const GroupOutcome& other) {
+  if (std::tie(other.lowest, into.below_count_for) < std::tie(into.lowest, other.below_count_for))
+    into.serving = other.serving;
   into.lowest = std::min(into.lowest, other.lowest);
   into.after = std::min(into.after, other.after);
   into.lost = std::max(into.lost, other.lost);
@@ -19,9 +22,42 @@ void merge_group(GroupOutcome& into, const GroupOutcome& other) {
   into.unplaced = std::max(into.unplaced, other.unplaced);
   into.runs_below_count += other.runs_below_count;
   into.runs_without_room += other.runs_without_room;
+  into.restarted = std::max(into.restarted, other.restarted);
+  if (other.preempted > into.preempted) into.preempted_by = other.preempted_by;
+  into.preempted = std::max(into.preempted, other.preempted);
+}
+
+template <class T>
+void add_with_new_text(std::vector<T>& into, std::vector<T> more) {
+  for (T& one : more)
+    if (std::ranges::find(into, one.text(), &T::text) == into.end()) into.push_back(std::move(one));
+}
+
+void merge_scopes(std::vector<DoubtScope>& into, std::vector<DoubtScope> more) {
+  for (DoubtScope& scope : more) {
+    const auto known = std::ranges::find(into, scope.doubt, &DoubtScope::doubt);
+    if (known != into.end())
+      add_new(known->expectations, scope.expectations);
+    else
+      into.push_back(std::move(scope));
+  }
 }
 
 }  // namespace
+
+std::string Chain::text() const { return fmt::format("{}", fmt::join(links, ", ")); }
+
+std::string DataLoss::text() const {
+  return is_lost ? fmt::format("{} loses {} with node {}", group, what, node)
+                 : fmt::format("{} leaves {} behind on node {}", group, what, node);
+}
+
+bool Outcome::is_unproven(const std::string& expectation) const {
+  return std::ranges::any_of(doubts, [&](const std::string& doubt) {
+    const auto scope = std::ranges::find(doubt_scopes, doubt, &DoubtScope::doubt);
+    return scope == doubt_scopes.end() || std::ranges::count(scope->expectations, expectation) > 0;
+  });
+}
 
 void merge(Outcome& into, Outcome other) {
   // Report the story of the first run in which an expectation fails, or of the first run if none fails.
@@ -30,6 +66,7 @@ void merge(Outcome& into, Outcome other) {
     into.story = std::move(other.story);
     into.moves = std::move(other.moves);
     into.rollouts = std::move(other.rollouts);
+    into.chains = std::move(other.chains);
   }
   into.runs += other.runs;
   std::map<std::string, std::size_t> places;
@@ -51,6 +88,9 @@ void merge(Outcome& into, Outcome other) {
   }
   add_new(into.assumptions, other.assumptions);
   add_new(into.doubts, other.doubts);
+  merge_scopes(into.doubt_scopes, std::move(other.doubt_scopes));
+  add_with_new_text(into.data, std::move(other.data));
+  add_new(into.risks, other.risks);
   if (into.error.empty()) into.error = std::move(other.error);
 }
 

@@ -18,8 +18,14 @@ struct Line {
 };
 BOOST_DESCRIBE_STRUCT(Line, (), (at, text))
 
-/// An instance is up while all its main tasks are running, it is not being stopped, and its node is not marked down or
-/// disconnected.
+/// From `at` until the next step, this many instances of a group serve.
+struct ServingStep {
+  core::Duration at{};
+  std::int32_t instances = 0;
+};
+BOOST_DESCRIBE_STRUCT(ServingStep, (), (at, instances))
+
+/// An instance is up while it serves, it is not being stopped, and its node is not marked down or disconnected.
 struct GroupOutcome {
   std::string namespace_;
   std::string job;
@@ -39,16 +45,24 @@ struct GroupOutcome {
   std::string why;            // reason for the placement failure
   std::uint32_t runs_below_count = 0;
   std::uint32_t runs_without_room = 0;
+  std::int32_t restarted = 0;        // instances that restarted because a template of theirs changed
+  std::int32_t preempted = 0;        // instances that were stopped to make room for other work
+  std::string preempted_by;          // the jobs that took their place
+  std::vector<ServingStep> serving;  // begins at time zero; of the run in which the group fared worst
 
   /// "web.api", or "shop/web.api" outside the default namespace.
   std::string name() const { return (namespace_ == "default" ? "" : namespace_ + "/") + job + "." + group; }
   bool is_affected() const {
-    return lost > 0 || no_room > 0 || runs_below_count > 0 || (type == "service" && (after != before || after < count));
+    return lost > 0 || no_room > 0 || runs_below_count > 0 || restarted > 0 || preempted > 0 ||
+           (stays_up() && (after != before || after < count));
   }
+  /// True for services and system jobs, whose instances are meant to run all the time.
+  bool stays_up() const { return type == "service" || type == "system"; }
 };
 BOOST_DESCRIBE_STRUCT(GroupOutcome, (),
                       (namespace_, job, group, type, count, before, lowest, after, lost, below_count_for,
-                       ends_below_count, no_room, unplaced, why, runs_below_count, runs_without_room))
+                       ends_below_count, no_room, unplaced, why, runs_below_count, runs_without_room, restarted,
+                       preempted, preempted_by, serving))
 
 /// An allocation that was placed during the rehearsal.
 struct Move {
@@ -68,6 +82,34 @@ struct Rollout {
 };
 BOOST_DESCRIBE_STRUCT(Rollout, (), (job, status, description))
 
+/// A sequence of causes and effects: "c4 dies", "cache.g moves to c2", "all of web.g restarts".
+struct Chain {
+  std::vector<std::string> links;
+
+  /// Joins the links with commas.
+  std::string text() const;
+};
+BOOST_DESCRIBE_STRUCT(Chain, (), (links))
+
+/// Data that an instance had at the start and does not have at the end.
+struct DataLoss {
+  std::string group;     // a GroupOutcome::name()
+  std::string what;      // such as `the host volume "data"`
+  std::string node;      // where the data was
+  bool is_lost = false;  // the machine is dead at the end; otherwise the data is only left behind on it
+
+  /// "db.g loses the host volume "data" with node a", or "... leaves ... behind on node a".
+  std::string text() const;
+};
+BOOST_DESCRIBE_STRUCT(DataLoss, (), (group, what, node, is_lost))
+
+/// Limits an entry of Outcome::doubts to the expectations that it touches. Other doubts touch all expectations.
+struct DoubtScope {
+  std::string doubt;
+  std::vector<std::string> expectations;
+};
+BOOST_DESCRIBE_STRUCT(DoubtScope, (), (doubt, expectations))
+
 struct FailedExpectation {
   std::string expectation;
   std::string why;
@@ -76,7 +118,7 @@ struct FailedExpectation {
 BOOST_DESCRIBE_STRUCT(FailedExpectation, (), (expectation, why, runs))
 
 /// The outcome of one run, or of several merged runs. A merged outcome has the worst value of each statistic. Its
-/// `story` and `moves` come from the run whose seed is `seed`.
+/// `story`, `moves` and `chains` come from the run whose seed is `seed`.
 struct Outcome {
   std::uint64_t seed = 0;
   std::uint32_t runs = 1;
@@ -90,10 +132,17 @@ struct Outcome {
   std::vector<std::string> assumptions;
   std::vector<std::string> doubts;
   std::string error;  // if set, the other fields are not valid
+  std::vector<Chain> chains;
+  std::vector<DataLoss> data;
+  std::vector<DoubtScope> doubt_scopes;
+  std::vector<std::string> risks;  // weaknesses that hold whatever is rehearsed, such as a quorum in one rack
+
+  /// True if a doubt touches the expectation with this text.
+  bool is_unproven(const std::string& expectation) const;
 };
 BOOST_DESCRIBE_STRUCT(Outcome, (),
                       (seed, runs, story, groups, moves, rollouts, leaderless_for, runs_without_leader, failed,
-                       assumptions, doubts, error))
+                       assumptions, doubts, error, chains, data, doubt_scopes, risks))
 
 /// Merges `other` into `into`. Set `into.runs` to 0 before the first call.
 void merge(Outcome& into, Outcome other);
