@@ -197,34 +197,10 @@ json::object run_of(const Timeline& timeline, const ScenarioOutcome& scenario, c
   return out;
 }
 
-// JSON within a <script>: nothing in it may look like the script's end, or like a comment's beginning.
-std::string within_script(std::string text) {
-  std::string out;
-  out.reserve(text.size());
-  for (const char c : text) {
-    if (c == '<')
-      out += "\\u003c";
-    else
-      out += c;
-  }
-  return out;
-}
-
-// Everything of the page is ours but the run, which goes in last, so that nothing in it is taken for a place.
-std::string filled(std::string_view page, std::string_view place, std::string_view with) {
-  const auto found = page.find(place);
-  std::string out(page.substr(0, found));
-  out += with;
-  out += page.substr(found + place.size());
-  return out;
-}
-
 }  // namespace
 
 std::string html_page(const Timeline& timeline, const ScenarioOutcome& scenario, const SeedOutcome& seed) {
-  std::string page = filled(page_html(), "{{style}}", page_css());
-  page = filled(page, "{{script}}", page_js());
-  return filled(page, "{{data}}", within_script(json::serialize(run_of(timeline, scenario, seed))));
+  return filled_page(page_html(), page_css(), page_js(), json::serialize(run_of(timeline, scenario, seed)));
 }
 
 }  // namespace simulator::report

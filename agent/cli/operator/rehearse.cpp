@@ -39,13 +39,17 @@ constexpr std::array rehearse_flags{
     RehearseFlag{"add", "count", "Add this number of nodes."},
     RehearseFlag{"like", "node", "Node to copy for the preceding -add."},
     RehearseFlag{"survey", "", "Simulate the loss of each node, server, rack and datacenter, and rank them by impact."},
+    RehearseFlag{"baseline", "file",
+                 "Fail if the cluster is weaker than in this file, the output of an earlier -survey -json."},
+    RehearseFlag{"remedies", "count", "Number of weak spots for which a survey rehearses a remedy. Default 20."},
+    RehearseFlag{"exhaustive", "", "Make a survey also simulate losses that are like one it has simulated."},
     RehearseFlag{"rack", "key", "Node metadata key that identifies the rack. Default rack."},
     RehearseFlag{"for", "duration", "Simulated duration. Default 10m."},
     RehearseFlag{"seeds", "count", "Number of runs with different seeds, used to estimate probabilities. Default 1."},
     RehearseFlag{"seed", "number", "The seed of the first run. Default 1."},
-    RehearseFlag{
-        "expect", "what",
-        "Expectation to check: leader, room, counts, recovered, 'recovered within 2m', deployed, or 'JOB >= N'."},
+    RehearseFlag{"expect", "what",
+                 "Expectation to check: leader, room, counts, recovered, 'recovered within 2m', deployed, data, "
+                 "no-preemption, 'JOB >= N', or 'JOB.* >= N'."},
     RehearseFlag{"json", "", "Print the result as JSON."},
     RehearseFlag{"html", "file", "Also write an HTML report to this file."},
     RehearseFlag{"verbose", "", "Print all rows of long tables."}};

@@ -15,4 +15,7 @@ file(WRITE ${OUT} "#include \"simulator/report/page/source.hpp\"\n\nnamespace si
 embed(page_html page.html)
 embed(page_css page.css)
 embed(page_js data.js draw.js jobs.js panels.js view.js)
+embed(answer_html answer.html)
+embed(answer_css answer.css)
+embed(answer_js answer.js)
 file(APPEND ${OUT} "}  // namespace simulator::report\n")

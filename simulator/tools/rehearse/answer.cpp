@@ -1,14 +1,15 @@
 #include "simulator/tools/rehearse/answer.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "agent/cli/json.hpp"
-#include "agent/cli/output/columns.hpp"
 #include "core/describe/json.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/commands/commands.hpp"
+#include "simulator/tools/rehearse/wording.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -17,141 +18,130 @@ using agent::cli::Row;
 
 constexpr std::size_t max_rows = 20;
 
+std::string left_out_text(std::size_t count) {
+  return count == 0 ? "" : fmt::format("({} more; -verbose shows all)\n", count);
+}
+
 // Formats the rows as a table. The first row holds the column headings.
 std::string table_text(std::vector<Row> rows, bool verbose) {
   if (rows.size() == 1) return "";
   const std::size_t left_out = verbose || rows.size() <= max_rows + 1 ? 0 : rows.size() - max_rows - 1;
   rows.resize(rows.size() - left_out);
-  return fmt::format("\n{}\n{}", agent::cli::format_table(rows),
-                     left_out == 0 ? "" : fmt::format("({} more; -verbose shows all)\n", left_out));
+  return fmt::format("\n{}\n{}", agent::cli::format_table(rows), left_out_text(left_out));
 }
 
-std::string odds_text(std::uint32_t some, std::uint32_t runs) {
-  return runs == 1 ? "" : fmt::format(" in {} of {} runs", some, runs);
+std::string labelled_lines(std::string_view label, const std::vector<std::string>& lines, bool verbose) {
+  const std::size_t shown = verbose ? lines.size() : std::min(lines.size(), max_rows);
+  std::string out;
+  for (std::size_t i = 0; i < shown; ++i) out += fmt::format("{}{}\n", label, lines[i]);
+  return out + left_out_text(lines.size() - shown);
 }
 
-std::string groups_text(const Outcome& outcome, bool verbose) {
-  std::vector<GroupOutcome> groups = outcome.groups;
-  std::ranges::stable_sort(groups, {}, [](const GroupOutcome& group) {
-    return std::tuple(group.no_room == 0, !group.ends_below_count, group.lowest > 0, group.name());
-  });
-  std::vector<Row> rows{{"Group", "Count", "Before", "Lost", "Lowest", "After", "Below count", "No room"}};
-  for (const GroupOutcome& group : groups) {
-    const std::string below = group.ends_below_count ? "to the end" : span_text(group.below_count_for);
-    const std::string waits = group.unplaced == 0 ? " temporarily" : "";
-    rows.push_back({group.name(), group.type == "service" ? std::to_string(group.count) : group.type,
-                    std::to_string(group.before), std::to_string(group.lost), std::to_string(group.lowest),
-                    std::to_string(group.after),
-                    group.runs_below_count == 0 ? "-" : below + odds_text(group.runs_below_count, outcome.runs),
-                    group.no_room == 0 ? "-"
-                                       : fmt::format("{}{}{}: {}", group.no_room, waits,
-                                                     odds_text(group.runs_without_room, outcome.runs), group.why)});
+// What the table of groups does not show.
+struct SideEffects {
+  std::vector<std::string> chains;
+  std::vector<std::string> data;
+  std::vector<std::string> preemptions;
+
+  void add(const Outcome& outcome, const std::string& suffix) {
+    for (const Chain& chain : outcome.chains) add_new(chains, {chain.text()});
+    for (const DataLoss& loss : outcome.data) add_new(data, {loss.text()});
+    for (const std::string& text : preemption_texts(outcome)) preemptions.push_back(text + suffix);
   }
-  return groups.empty() ? "\nNo group is affected.\n" : table_text(std::move(rows), verbose);
-}
-
-std::string moves_text(const Outcome& outcome, bool verbose) {
-  std::vector<Row> rows{{"Allocation", "From", "To", "Up at"}};
-  for (const Move& move : outcome.moves)
-    rows.push_back({(move.namespace_ == "default" ? "" : move.namespace_ + "/") + move.name,
-                    move.from.empty() ? "-" : move.from, move.to, move.up_at ? span_text(*move.up_at) : "never"});
-  return table_text(std::move(rows), verbose);
-}
+  std::string text(bool verbose) const {
+    return labelled_lines("Chain: ", chains, verbose) + labelled_lines("Data: ", data, verbose) +
+           labelled_lines("Preempted: ", preemptions, verbose);
+  }
+};
 
 std::string story_text(const Outcome& outcome, bool verbose) {
   std::string out = outcome.runs == 1 ? "\n" : fmt::format("\nWith seed {}:\n", outcome.seed);
   for (const Line& line : outcome.story) out += fmt::format("{:>7}  {}\n", span_text(line.at), line.text);
-  out += groups_text(outcome, verbose) + moves_text(outcome, verbose) + "\n";
-  for (const Rollout& rollout : outcome.rollouts)
-    out += fmt::format("Job {}: {}\n", rollout.job, rollout.description.empty() ? rollout.status : rollout.description);
-  if (outcome.runs_without_leader > 0)
-    return out + fmt::format("No leader remains{}. Tasks keep running, but nothing is replaced.\n",
-                             odds_text(outcome.runs_without_leader, outcome.runs));
-  if (outcome.leaderless_for == Duration{}) return out + "A leader remains.\n";
-  return out +
-         fmt::format("A leader remains, but the cluster had no leader for {}.\n", span_text(outcome.leaderless_for));
+  out += outcome.groups.empty() ? "\nNo group is affected.\n" : table_text(group_rows(outcome), verbose);
+  SideEffects effects;
+  effects.add(outcome, "");
+  return out + table_text(move_rows(outcome), verbose) + "\n" + effects.text(verbose) +
+         labelled_lines("", rollout_texts(outcome), true) + leader_text(outcome) + "\n";
 }
 
-std::string consequences_text(const Outcome& outcome) {
-  std::vector<std::string> no_room;
-  std::vector<std::string> stays_below;
-  std::vector<std::string> outages;
-  for (const GroupOutcome& group : outcome.groups) {
-    if (group.no_room > 0)
-      no_room.push_back(
-          fmt::format("{} ({}){}", group.name(), group.why, odds_text(group.runs_without_room, outcome.runs)));
-    else if (group.ends_below_count)
-      stays_below.push_back(group.name());
-    else if (group.runs_below_count > 0 && group.lowest == 0)
-      outages.push_back(fmt::format("{} (up to {})", group.name(), span_text(group.below_count_for)));
+// Weak spots with the same remedy share an entry.
+std::string remedies_text(const std::vector<SurveyedLoss>& losses, bool verbose) {
+  using Entry = std::pair<std::string, std::vector<std::string>>;  // the remedy, and the losses that it is for
+  std::vector<Entry> entries;
+  for (const SurveyedLoss& loss : losses) {
+    if (!loss.remedy) continue;
+    std::string text = labelled_lines("  - ", loss.remedy->changes, verbose);
+    if (const std::string limits = limits_text(*loss.remedy); !limits.empty()) text += "  " + limits + "\n";
+    auto entry = std::ranges::find(entries, text, &Entry::first);
+    if (entry == entries.end()) entry = entries.insert(entry, {text, {}});
+    entry->second.push_back(loss.what);
   }
-  std::vector<std::string> parts;
-  if (outcome.runs_without_leader > 0) parts.emplace_back("no leader remains");
-  if (!no_room.empty()) parts.push_back("no room for " + list_text(no_room));
-  if (!stays_below.empty()) parts.push_back("no recovery of " + list_text(stays_below));
-  if (!outages.empty()) parts.push_back("an outage of " + list_text(outages));
-  if (parts.empty() && !outcome.failed.empty()) parts.push_back(outcome.failed.front().why);
-  return agent::cli::join(parts, "; ");
+  const std::size_t shown = verbose ? entries.size() : std::min(entries.size(), max_rows);
+  std::string out;
+  for (std::size_t i = 0; i < shown; ++i)
+    out += fmt::format("\n{} for the loss of {}:\n{}",
+                       entries[i].first.starts_with("  - ") ? "Rehearsed remedy" : "No remedy",
+                       list_text(entries[i].second), entries[i].first);
+  return out + left_out_text(entries.size() - shown);
 }
 
 std::string survey_text(const std::vector<SurveyedLoss>& losses, bool verbose) {
   std::vector<Row> rows{{"Loss of", "Consequence"}};
-  Duration longest{};
+  std::vector<Row> skipped{{"Not simulated", "Like"}};
+  SideEffects effects;
   for (const SurveyedLoss& loss : losses) {
+    effects.add(loss.outcome, " after the loss of " + loss.what);
+    if (verbose && !loss.same_as.empty()) skipped.push_back({loss.what, loss.same_as});
     if (is_weak_spot(loss.outcome))
-      rows.push_back({loss.what, consequences_text(loss.outcome)});
-    else
-      for (const GroupOutcome& group : loss.outcome.groups) longest = std::max(longest, group.below_count_for);
+      rows.push_back(
+          {loss.what, consequences_text(loss.outcome) + (loss.same_as.empty() ? "" : " (like " + loss.same_as + ")")});
   }
-  const std::size_t weak = rows.size() - 1;
-  std::string out =
-      table_text(std::move(rows), verbose) + fmt::format("\nWeak spots: {} of {} losses.", weak, losses.size());
-  if (weak < losses.size())
-    out += fmt::format(" In the other cases, no service is below its count for more than {}.", span_text(longest));
-  return out + "\n";
+  return table_text(std::move(rows), verbose) + remedies_text(losses, verbose) + table_text(std::move(skipped), true) +
+         "\n" + effects.text(verbose) + weak_spots_text(losses) + "\n" +
+         labelled_lines("", survey_remarks(losses), true);
 }
 
 }  // namespace
 
 int exit_code_of(const Answer& answer) {
   if (!answer.outcome.failed.empty()) return commands::exit_fell;
-  return answer.outcome.doubts.empty() ? commands::exit_held : commands::exit_uncovered;
+  const auto decides = [&](const std::string& doubt) { return is_decisive(answer, doubt); };
+  return std::ranges::any_of(answer.outcome.doubts, decides) ? commands::exit_uncovered : commands::exit_held;
 }
 
 std::string text_of(const Answer& answer, bool verbose) {
   const Outcome& outcome = answer.outcome;
-  std::string out = fmt::format("Rehearsal of {} in region {}: {}, {}, {}{}\n", span_text(answer.length), answer.region,
-                                counted(answer.servers, "server"), counted(answer.nodes, "node"),
-                                counted(answer.allocations, "allocation"),
-                                answer.seeds == 1 ? "" : fmt::format("; the worst of {} runs", answer.seeds));
+  std::string out = heading_text(answer) + "\n";
   out += answer.survey.empty() ? story_text(outcome, verbose) : survey_text(answer.survey, verbose);
-  for (const std::string& assumption : outcome.assumptions) out += fmt::format("Assumed: {}\n", assumption);
-  for (const std::string& doubt : outcome.doubts) out += fmt::format("UNPROVEN: {}\n", doubt);
-  for (const std::string& expectation : answer.expectations) {
-    const auto failed = std::ranges::find(outcome.failed, expectation, &FailedExpectation::expectation);
-    if (failed != outcome.failed.end())
-      out += fmt::format("FAILED{}: {}: {}\n", odds_text(failed->runs, outcome.runs), expectation, failed->why);
-    else
-      out += fmt::format("{}: {}\n", outcome.doubts.empty() ? "HELD" : "UNPROVEN", expectation);
-  }
+  out += labelled_lines("Risk: ", outcome.risks, true) + labelled_lines("Assumed: ", outcome.assumptions, true);
+  for (const std::string& doubt : outcome.doubts)
+    out += fmt::format("{}: {}\n", is_decisive(answer, doubt) ? "UNPROVEN" : "Doubt", doubt);
+  out += labelled_lines("Weaker: ", answer.weaker, verbose);
+  for (const Judgement& one : judgements_of(answer))
+    out += fmt::format("{}{}: {}{}{}\n", one.verdict, one.odds, one.expectation, one.why.empty() ? "" : ": ", one.why);
   return out;
 }
 
 std::string json_of(const Answer& answer) {
   using core::describe::to_json;
-  const int code = exit_code_of(answer);
-  const char* const if_none_failed = answer.expectations.empty() ? "no expectations" : "held";
-  boost::json::object out{{"Verdict", code == commands::exit_held   ? if_none_failed
-                                      : code == commands::exit_fell ? "failed"
-                                                                    : "unproven"},
+  std::vector<std::string> unproven;
+  for (const Judgement& one : judgements_of(answer))
+    if (one.verdict == "UNPROVEN") unproven.push_back(one.expectation);
+  boost::json::object out{{"Verdict", verdict_of(answer)},
                           {"Region", answer.region},
                           {"Servers", answer.servers},
                           {"Nodes", answer.nodes},
                           {"Allocations", answer.allocations},
                           {"Length", answer.length.count()},
                           {"Expectations", to_json(answer.expectations)},
+                          {"Unproven", to_json(unproven)},
                           {"Outcome", to_json(answer.outcome)}};
-  if (!answer.survey.empty()) out["Survey"] = to_json(answer.survey);
+  if (answer.survey.empty()) return agent::cli::pretty(out) + "\n";
+  boost::json::array losses;
+  for (const SurveyedLoss& loss : answer.survey)
+    losses.emplace_back(to_json(loss)).as_object()["WeakSpot"] = is_weak_spot(loss.outcome);
+  out["Survey"] = std::move(losses);
+  out["Weaker"] = to_json(answer.weaker);
   return agent::cli::pretty(out) + "\n";
 }
 

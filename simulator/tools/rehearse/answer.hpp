@@ -17,14 +17,18 @@ struct Answer {
   core::Duration length{};
   std::uint64_t seeds = 1;
   std::vector<std::string> expectations;
-  Outcome outcome;                   // for a survey, holds only failed expectations, assumptions and doubts
+  Outcome outcome;                   // for a survey, holds only failed expectations, risks, assumptions and doubts
   std::vector<SurveyedLoss> survey;  // sorted worst first
+  std::vector<std::string> weaker;   // how the survey is worse than its baseline
 };
 
-/// Returns 1 if any expectation failed. Otherwise returns 4 if the outcome has `doubts`, and 0 if it has none.
+/// Returns 1 if any expectation failed. Otherwise returns 4 if a doubt touches an expectation, or if there are doubts
+/// and no expectations. Otherwise returns 0.
 int exit_code_of(const Answer& answer);
 /// Long tables are truncated unless `verbose` is set.
 std::string text_of(const Answer& answer, bool verbose);
 std::string json_of(const Answer& answer);
+/// Returns a self-contained HTML page. `timeline` is the result of Rehearsal::page(), or empty.
+std::string page_of(const Answer& answer, const std::string& timeline);
 
 }  // namespace simulator::rehearse

@@ -1,6 +1,8 @@
 // Implements `nomad-sim rehearse`: captures the cluster, plans the events, simulates them and prints the result.
 #include <algorithm>
 #include <fstream>
+#include <map>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -10,7 +12,9 @@
 #include "core/jobspec/connect.hpp"
 #include "simulator/tools/commands/commands.hpp"
 #include "simulator/tools/rehearse/answer.hpp"
+#include "simulator/tools/rehearse/baseline.hpp"
 #include "simulator/tools/rehearse/rehearsal.hpp"
+#include "simulator/tools/rehearse/remedies.hpp"
 #include "simulator/tools/rehearse/request.hpp"
 
 namespace simulator::rehearse {
@@ -106,12 +110,19 @@ std::string add_faults(Plot& plot, const Request& request, const std::vector<Mem
   return "";
 }
 
-std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Capture& capture, Replica& replica) {
+// The job files that have been read. Each remedy needs a new plot, and a pipe can be read only once.
+using JobFiles = std::map<std::string, JobRef>;
+
+std::expected<Plot, std::string> plot_of(Call& call, const Request& request, JobFiles& job_files, Capture& capture,
+                                         Replica& replica) {
   const auto stand_in = [&](const std::string& file, bool fails = false) -> std::expected<JobRef, std::string> {
-    const auto job = job_in_file(call, request, file, capture.region);
-    if (!job) return job;
+    if (!job_files.contains(file)) {
+      auto job = job_in_file(call, request, file, capture.region);
+      if (!job) return job;
+      job_files.emplace(file, *job);
+    }
     if (!fails) capture.notes.assumptions.push_back(fmt::format("The tasks of {} start and pass their checks.", file));
-    return replica.stand_ins.of(*job, fails);
+    return replica.stand_ins.of(std::make_shared<const model::Job>(*job_files.at(file)), fails);
   };
   auto plot = request.scenario_file.empty() ? Plot{} : load_plot(request.scenario_file, capture, replica, stand_in);
   if (!plot) return plot;
@@ -129,64 +140,116 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Cap
   return plot;
 }
 
-// The next two functions fill in `answer`. They return an error message, or an empty string on success.
+std::expected<Baseline, std::string> baseline_in_file(Call& call, const std::string& file) {
+  auto bytes = agent::cli::read_input(call.io(), file);
+  if (!bytes) return std::unexpected("-baseline: " + bytes.error());
+  const auto json =
+      bytes->empty() ? std::unexpected(std::string("it is empty")) : agent::cli::parse_json_file(std::move(*bytes));
+  auto baseline = json ? read_baseline(*json) : std::unexpected(json.error());
+  if (baseline) return baseline;
+  return std::unexpected(fmt::format("-baseline: {} is not the output of -survey -json: {}", file, baseline.error()));
+}
 
-std::string play_seeds(const Request& request, const Replica& replica, const Plot& plot, Answer& answer) {
-  std::string page;
+// Fills in `answer` and `timeline`. Returns an error message, or an empty string on success.
+std::string play_seeds(const Request& request, const Replica& replica, const Plot& plot, Answer& answer,
+                       std::string& timeline) {
   for (std::uint64_t seed = request.seed; seed < request.seed + request.seeds; ++seed) {
     Rehearsal rehearsal(replica, plot, seed, !request.page_file.empty());
     if (std::string error = rehearsal.warm_up(); !error.empty()) return error;
     merge(answer.outcome, rehearsal.play());
     if (!answer.outcome.error.empty()) return answer.outcome.error;
-    if (!request.page_file.empty() && answer.outcome.seed == seed) page = rehearsal.page();
+    if (!request.page_file.empty() && answer.outcome.seed == seed) timeline = rehearsal.page();
   }
-  if (request.page_file.empty()) return "";
-  std::ofstream file(request.page_file);
-  return file << page << std::flush ? "" : "cannot write " + request.page_file;
+  return "";
 }
 
-std::string play_survey(const Request& request, const Replica& replica, const Plot& plot, Notes& notes,
-                        Answer& answer) {
-  auto losses = survey(replica, plot, request.rack_key, request.seed, request.seeds, notes);
+// Fills in `answer`. Returns an error message, or an empty string on success.
+std::string play_survey(const Request& request, RemedySearch search, Notes& notes, Answer& answer) {
+  std::optional<Likeness> likeness;
+  if (!request.exhaustive && Likeness::is_quiet(search.plot))
+    search.likeness = &likeness.emplace(search.capture, search.replica, search.plot);
+  auto losses =
+      survey(search.replica, search.plot, request.rack_key, request.seed, request.seeds, notes, search.likeness);
   if (!losses) return losses.error();
   answer.survey = std::move(*losses);
+  find_remedies(search, answer.survey);
   for (const SurveyedLoss& loss : answer.survey) {
     Outcome verdict{.runs = loss.outcome.runs,
                     .failed = loss.outcome.failed,
                     .assumptions = loss.outcome.assumptions,
-                    .doubts = loss.outcome.doubts};
+                    .doubts = loss.outcome.doubts,
+                    .doubt_scopes = loss.outcome.doubt_scopes,
+                    .risks = loss.outcome.risks};
     for (FailedExpectation& failed : verdict.failed) failed.why += " after the loss of " + loss.what;
     merge(answer.outcome, std::move(verdict));
   }
   return "";
 }
 
-std::expected<Answer, std::string> answer_to(Call& call, const Request& request) {
+// The comparison counts as one more expectation, and every doubt touches it.
+void compare_with_baseline(const Baseline& baseline, const std::string& file, Notes& notes, Answer& answer) {
+  const std::string expectation = "no weaker than " + file;
+  answer.expectations.push_back(expectation);
+  for (DoubtScope& scope : answer.outcome.doubt_scopes) scope.expectations.push_back(expectation);
+  answer.weaker = weaker_than(baseline, answer.survey, answer.length, notes);
+  if (answer.weaker.empty()) return;
+  const std::string more = answer.weaker.size() == 1 ? "" : fmt::format(", and {} more", answer.weaker.size() - 1);
+  answer.outcome.failed.push_back({expectation, answer.weaker.front() + more, 0});
+}
+
+// Also adds the nodes of -add, and returns their IDs in `added`.
+std::expected<Capture, std::string> prepared_capture(Call& call, const Request& request,
+                                                     std::vector<std::string>& added) {
   auto capture = capture_of(call, request.from);
-  if (!capture) return std::unexpected(capture.error());
+  if (!capture) return capture;
   if (capture->servers.empty()) return std::unexpected("the cluster reports no servers");
   if (std::ranges::count(capture->nodes, model::NodeStatus::ready, &model::Node::status) == 0)
     return std::unexpected("the cluster has no ready nodes");
   // An archive does not record which server was the leader, so use the first server.
   if (std::ranges::none_of(capture->servers, &CapturedServer::leads)) capture->servers.front().leads = true;
-  auto added = add_nodes(*capture, request);
-  if (!added) return std::unexpected(added.error());
+  auto ids = add_nodes(*capture, request);
+  if (!ids) return std::unexpected(ids.error());
+  added = std::move(*ids);
+  return capture;
+}
+
+std::expected<Answer, std::string> answer_to(Call& call, const Request& request) {
+  const bool has_baseline = !request.baseline_file.empty();
+  const auto baseline = has_baseline ? baseline_in_file(call, request.baseline_file) : Baseline{};
+  if (!baseline) return std::unexpected(baseline.error());
+  std::vector<std::string> added;
+  auto capture = prepared_capture(call, request, added);
+  if (!capture) return std::unexpected(capture.error());
+  if (has_baseline && baseline->region != capture->region)
+    return std::unexpected(fmt::format("-baseline: {} is a survey of the region {}, but the cluster's region is {}",
+                                       request.baseline_file, baseline->region, capture->region));
+  JobFiles job_files;
+  const auto make_plot = [&](Capture& cluster, Replica& copy) {
+    auto plot = plot_of(call, request, job_files, cluster, copy);
+    if (plot) plot->added = added;
+    return plot;
+  };
   Replica replica(*capture, request.rack_key);
-  auto plot = plot_of(call, request, *capture, replica);
+  const auto plot = make_plot(*capture, replica);
   if (!plot) return std::unexpected(plot.error());
-  plot->added = std::move(*added);
-  Answer answer{capture->region,     capture->servers.size(), replica.cluster.clients.size() - plot->added.size(),
+  Answer answer{capture->region,     capture->servers.size(), replica.cluster.clients.size() - added.size(),
                 replica.live_allocs, plot->scenario.until,    request.seeds};
   answer.outcome.runs = 0;
   for (const Expected& expected : request.expectations) answer.expectations.push_back(expected.text);
   if (!plot->scenario.expect.empty()) answer.expectations.push_back(request.scenario_file);
-  const std::string error = request.survey ? play_survey(request, replica, *plot, capture->notes, answer)
-                                           : play_seeds(request, replica, *plot, answer);
+  const RemedySearch search{*capture,         replica,      *plot,         make_plot,       nullptr,
+                            request.rack_key, request.seed, request.seeds, request.remedies};
+  std::string timeline;
+  const std::string error = request.survey ? play_survey(request, search, capture->notes, answer)
+                                           : play_seeds(request, replica, *plot, answer, timeline);
   if (!error.empty()) return std::unexpected(error);
   // Also list failures that do not come from -expect, such as a failed operator command in the scenario.
   for (const FailedExpectation& failed : answer.outcome.failed) add_new(answer.expectations, {failed.expectation});
+  if (has_baseline) compare_with_baseline(*baseline, request.baseline_file, capture->notes, answer);
   add_new(answer.outcome.assumptions, capture->notes.assumptions);
   add_new(answer.outcome.doubts, capture->notes.doubts);
+  if (!request.page_file.empty() && !(std::ofstream(request.page_file) << page_of(answer, timeline) << std::flush))
+    return std::unexpected("cannot write " + request.page_file);
   return answer;
 }
 

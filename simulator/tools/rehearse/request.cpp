@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::uint64_t most_seeds = 10'000;
 constexpr std::uint64_t max_added = 10'000;
+constexpr std::uint64_t max_remedies = 10'000;
 
 // These functions return an error message, or an empty string if the value is valid.
 
@@ -65,6 +66,9 @@ std::string take_flag(Request& out, const std::string& name, const std::string& 
   if (name == "json") out.json = value == "true";
   if (name == "verbose") out.verbose = value == "true";
   if (name == "html") out.page_file = value;
+  if (name == "baseline") out.baseline_file = value;
+  if (name == "exhaustive") out.exhaustive = value == "true";
+  if (name == "remedies") return take_number(out.remedies, value, 0, max_remedies);
   if (name == "for") return take_duration(out.length.emplace(), value);
   if (name == "seed") return take_number(out.seed, value, 0, std::uint64_t{1} << 53);
   if (name == "seeds") return take_number(out.seeds, value, 1, most_seeds);
@@ -90,8 +94,9 @@ std::expected<Request, std::string> read_request(const agent::cli::RehearseFlags
   if (!arguments.empty()) out.scenario_file = arguments.front();
   if (std::ranges::any_of(out.additions, [](const Request::Addition& one) { return one.like.empty(); }))
     return std::unexpected("-add needs -like, which names the node to copy");
-  if (out.survey && !out.page_file.empty())
-    return std::unexpected("-html cannot be used with -survey, because the report shows a single run");
+  for (const auto& [name, value] : flags.given)
+    if (!out.survey && (name == "baseline" || name == "remedies" || name == "exhaustive"))
+      return std::unexpected(fmt::format("-{} needs -survey", name));
   if (out.kills.empty() && out.drains.empty() && out.partitions.empty() && out.runs.empty() && out.additions.empty() &&
       !out.survey && out.scenario_file.empty())
     return std::unexpected(

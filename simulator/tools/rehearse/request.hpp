@@ -40,6 +40,9 @@ struct Request {
   bool json = false;
   bool verbose = false;
   std::string page_file;
+  std::string baseline_file;
+  std::uint64_t remedies = 20;  // the number of weak spots for which a survey searches for a remedy
+  bool exhaustive = false;      // a survey also simulates losses that are alike
 };
 
 /// `arguments` are the positional arguments after the flags. Returns an error message on failure.

@@ -1,7 +1,8 @@
 #include "simulator/tools/rehearse/survey.hpp"
 
 #include <algorithm>
-#include <array>
+#include <map>
+#include <set>
 
 #include <fmt/format.h>
 #include <boost/json/serialize.hpp>
@@ -9,6 +10,7 @@
 #include "agent/cli/api.hpp"
 #include "core/describe/json.hpp"
 #include "simulator/search/child.hpp"
+#include "simulator/tools/rehearse/likeness.hpp"
 #include "simulator/tools/rehearse/rehearsal.hpp"
 
 namespace simulator::rehearse {
@@ -57,45 +59,79 @@ std::expected<Outcome, std::string> play_in_child(Rehearsal& rehearsal, const En
   return std::move(*outcome);
 }
 
-// Returns a sort key, with the most serious kind of harm first.
-std::array<std::int64_t, 6> harm_of(const Outcome& outcome) {
-  std::array<std::int64_t, 6> out{outcome.runs_without_leader};
-  for (const GroupOutcome& group : outcome.groups) {
-    const bool is_service = group.type == "service";
-    out[1] += group.ends_below_count && group.after == 0 ? 1 : 0;
-    out[2] += std::max(group.no_room, group.ends_below_count ? group.count - group.after : 0);
-    out[3] += is_service && group.runs_below_count > 0 && group.lowest == 0 ? 1 : 0;
-    out[5] += is_service ? group.lost : 0;
+// Simulates losses from one warmed-up rehearsal, and reuses the outcome of an earlier loss where it can.
+class LossPlayer {
+ public:
+  LossPlayer(Rehearsal& rehearsal, const Replica& replica, const Likeness* likeness)
+      : rehearsal_(rehearsal), replica_(replica), likeness_(likeness) {}
+
+  // Adds one run to `loss`. Returns an error message, or an empty string on success.
+  std::string add_run(SurveyedLoss& loss, const Selection& who) {
+    Footprint footprint = likeness_ == nullptr ? Footprint{} : likeness_->footprint(*scope_of(loss.what), who);
+    for (const Played& model : played_[footprint.signature]) {
+      auto outcome = likeness_->transfer(model.outcome, model.footprint, footprint);
+      if (!outcome) continue;
+      if (loss.outcome.runs == 0) loss.same_as = model.what;
+      merge(loss.outcome, std::move(*outcome));
+      return "";
+    }
+    auto outcome = play_in_child(rehearsal_, at_once(PowerLoss{selectors_of(replica_.members, who)}));
+    if (!outcome) return fmt::format("cannot rehearse the loss of {}: {}", loss.what, outcome.error());
+    if (!outcome->error.empty()) return outcome->error;
+    if (std::vector<Played>& models = played_[footprint.signature]; likeness_ != nullptr) {
+      if (models.size() == max_models) models.pop_back();
+      models.push_back({loss.what, std::move(footprint), *outcome});
+    }
+    loss.same_as.clear();
+    merge(loss.outcome, std::move(*outcome));
+    return "";
   }
-  out[4] = std::ssize(outcome.failed);
-  return out;
-}
+
+ private:
+  static constexpr std::size_t max_models = 8;  // for each signature
+  struct Played {
+    std::string what;
+    Footprint footprint;
+    Outcome outcome;
+  };
+
+  Rehearsal& rehearsal_;
+  const Replica& replica_;
+  const Likeness* likeness_;
+  std::map<std::uint64_t, std::vector<Played>> played_;  // keyed by signature
+};
 
 }  // namespace
 
-bool is_weak_spot(const Outcome& outcome) {
-  const auto harm = harm_of(outcome);
-  return std::any_of(harm.begin(), harm.end() - 1, [](std::int64_t amount) { return amount > 0; });
+std::optional<LossScope> scope_of(const std::string& what) {
+  if (what.starts_with("node ") || what.starts_with("server ")) return LossScope::machine;
+  if (what.starts_with("rack ")) return LossScope::rack;
+  if (what.starts_with("datacenter ")) return LossScope::datacenter;
+  return std::nullopt;
 }
 
 std::expected<std::vector<SurveyedLoss>, std::string> survey(const Replica& replica, const Plot& plot,
                                                              const std::string& rack_key, std::uint64_t first_seed,
                                                              std::uint64_t seeds, Notes& notes) {
+  return survey(replica, plot, rack_key, first_seed, seeds, notes, nullptr);
+}
+
+std::expected<std::vector<SurveyedLoss>, std::string> survey(const Replica& replica, const Plot& plot,
+                                                             const std::string& rack_key, std::uint64_t first_seed,
+                                                             std::uint64_t seeds, Notes& notes,
+                                                             const Likeness* likeness) {
   std::vector<SurveyedLoss> losses = losses_of(replica, rack_key);
-  if (std::ranges::none_of(losses, [](const SurveyedLoss& loss) { return loss.what.starts_with("rack "); }))
+  if (std::ranges::none_of(losses, [](const SurveyedLoss& loss) { return scope_of(loss.what) == LossScope::rack; }))
     notes.assumptions.push_back(
         fmt::format("No node has meta.{}, so rack losses are not tested. Use -rack to choose another key.", rack_key));
   for (std::uint64_t run = 0; run < seeds; ++run) {
     Rehearsal rehearsal(replica, plot, first_seed + run);
     if (std::string error = rehearsal.warm_up(); !error.empty()) return std::unexpected(std::move(error));
+    LossPlayer player(rehearsal, replica, likeness);
     for (SurveyedLoss& loss : losses) {
       const auto who = select(replica.members, loss.kill, notes);
       if (!who) return std::unexpected(fmt::format("{}: {}", loss.what, who.error()));
-      auto outcome = play_in_child(rehearsal, at_once(PowerLoss{selectors_of(replica.members, *who)}));
-      if (!outcome)
-        return std::unexpected(fmt::format("cannot rehearse the loss of {}: {}", loss.what, outcome.error()));
-      if (!outcome->error.empty()) return std::unexpected(outcome->error);
-      merge(loss.outcome, std::move(*outcome));
+      if (std::string error = player.add_run(loss, *who); !error.empty()) return std::unexpected(std::move(error));
     }
   }
   std::ranges::stable_sort(losses, std::greater{}, [](const SurveyedLoss& loss) { return harm_of(loss.outcome); });
