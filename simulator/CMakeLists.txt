@@ -40,7 +40,8 @@ target_link_libraries(simulator_load PUBLIC core_agent io_sim PRIVATE agent_conf
 simulator_library(simulator_shards search/shards)
 target_link_libraries(simulator_shards PUBLIC agent_cli simulator)
 simulator_library(simulator_rehearse tools/rehearse)
-target_link_libraries(simulator_rehearse PUBLIC agent_cli simulator PRIVATE core_client core_jobspec core_server simulator_page)
+target_link_libraries(simulator_rehearse PUBLIC agent_cli simulator
+  PRIVATE core_api core_client core_jobspec core_server core_template simulator_page PkgConfig::re2)
 
 simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft package/released
   drive/expect drive/faults drive/workload

@@ -2,8 +2,11 @@
 #pragma once
 
 #include <expected>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/json/object.hpp>
@@ -30,6 +33,7 @@ struct CapturedServer {
   std::string datacenter;  // empty if unknown
   bool alive = true;
   bool leads = false;
+  std::string address{};  // of its RPC port
 };
 
 struct Capture {
@@ -43,9 +47,12 @@ struct Capture {
   std::vector<model::Allocation> allocs;  // includes dead jobs, whose allocations provide task timings
   std::vector<model::Deployment> deployments;
   std::vector<model::Evaluation> open_evals;  // pending or blocked
-  std::vector<core::state::Record> settings;  // scheduler config, node pools, namespaces, host volumes and claims
+  std::vector<core::state::Record> settings;  // scheduler and autopilot, pools, namespaces, host volumes and claims
   Notes notes;
-  std::string hashicorp_version;  // set if the servers run HashiCorp's Nomad
+  std::string hashicorp_version;                            // set if the servers run HashiCorp's Nomad
+  std::set<std::pair<std::string, std::string>> held_jobs;  // by namespace and ID
+  /// The fields that a job sets and that this release does not know, by namespace and ID.
+  std::map<std::pair<std::string, std::string>, std::vector<std::string>> unknown_job_fields;
 };
 
 /// Reads all namespaces, using only GET requests. Returns an error message on failure.

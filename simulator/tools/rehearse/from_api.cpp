@@ -10,6 +10,10 @@
 #include "core/describe/json.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/capture.hpp"
+#include "simulator/tools/rehearse/fields.hpp"
+#include "simulator/tools/rehearse/machines.hpp"
+#include "simulator/tools/rehearse/outcome.hpp"
+#include "simulator/tools/rehearse/server_settings.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -44,12 +48,16 @@ class ApiReader {
     read_nodes();
     read_checks();
     read_servers();
-    read_heartbeats();
+    locate_servers(out_);
+    read_server_settings();
     read_jobs();
     read_evals();
     read_settings();
     read_volumes();
     check_namespaces();
+    if (!unknown_.empty())
+      out_.notes.doubts.push_back(
+          fmt::format("The cluster sets fields that this release does not know: {}.", list_text(unknown_)));
     if (!error_.empty()) return std::unexpected(error_);
     return std::move(out_);
   }
@@ -87,8 +95,18 @@ class ApiReader {
   // Allocations and versions share one copy of each version of a job.
   JobRef job_of(const Json& value) {
     JobRef& known = jobs_[{cli::text(value, "Namespace"), cli::text(value, "ID"), cli::number(value, "ModifyIndex")}];
-    if (known == nullptr) known = row<model::Job>(value, "job " + cli::text(value, "ID"));
+    if (known != nullptr) return known;
+    known = row<model::Job>(value, "job " + cli::text(value, "ID"));
+    if (const auto fields = unknown_fields(core::describe::type_of<model::Job>(), value); !fields.empty())
+      add_new(out_.unknown_job_fields[{known->namespace_, known->id}], fields);
     return known;
+  }
+
+  // Reads an object that concerns the whole cluster, and notes its unknown fields.
+  template <class T>
+  std::shared_ptr<const T> setting(const Json& value, std::string_view what) {
+    add_new(unknown_, unknown_fields(core::describe::type_of<T>(), value));
+    return row<T>(value, what);
   }
 
   void read_nodes() {
@@ -98,7 +116,7 @@ class ApiReader {
       const std::string path = "/v1/node/" + cli::url_escaped(cli::text(stub, "ID"));
       const Json node = get(path, {}, "node:read", If::still_there);
       if (node.is_null()) continue;
-      out_.nodes.push_back(decoded<model::Node>(node, path));
+      out_.nodes.push_back(*setting<model::Node>(node, path));
       Json allocs = get(path + "/allocations", all_, "node:read", If::still_there);
       if (!allocs.is_array()) continue;
       for (Json& alloc : allocs.as_array()) read_alloc(alloc);
@@ -153,7 +171,7 @@ class ApiReader {
     const std::string leader = cli::text(get("/v1/status/leader", {}, "no capabilities"));
     const Json members = get("/v1/agent/members", {}, "node:read");
     for (const Json& peer : cli::items(peers)) {
-      CapturedServer server{.name = cli::text(peer), .leads = cli::text(peer) == leader};
+      CapturedServer server{.name = cli::text(peer), .leads = cli::text(peer) == leader, .address = cli::text(peer)};
       for (const Json& member : cli::items(members, "Members")) {
         const Json& tags = cli::at(member, "Tags");
         const std::string port = cli::text(tags, "port");
@@ -169,6 +187,8 @@ class ApiReader {
         server.machine = server.name.substr(0, server.name.rfind('.' + out_.region));
         server.datacenter = cli::text(tags, "dc");
         server.alive = cli::text(member, "Status") == "alive";
+        // Our servers have announced their level since release 0.2.
+        if (!cli::has(tags, "level")) out_.hashicorp_version = cli::text(tags, "build");
       }
       if (server.machine.empty())
         out_.notes.doubts.push_back(
@@ -177,18 +197,17 @@ class ApiReader {
     }
   }
 
-  void read_heartbeats() {
+  void read_server_settings() {
     const Json self = get("/v1/agent/self", {}, "agent:read", If::allowed);
     const Json& server = cli::at(self, {"config", "Server"});
     if (!cli::truth(server, "Enabled") || cli::text(cli::at(self, {"config", "Region"})) != out_.region) {
       out_.notes.assumptions.emplace_back(
-          "Heartbeats use the default settings. To use the cluster's actual settings, connect to a server in the "
+          "The servers have the default settings, also for heartbeats. To use the cluster's actual settings, connect "
+          "to a server in the "
           "region with a token that has agent:read.");
       return;
     }
-    for (const char* const key :
-         {"MinHeartbeatTTL", "HeartbeatGrace", "FailoverHeartbeatTTL", "MaxHeartbeatsPerSecond"})
-      if (cli::real(cli::at(server, key)) > 0) out_.server_settings[key] = cli::at(server, key);
+    take_server_settings(out_, server);
   }
 
   void read_jobs() {
@@ -200,6 +219,8 @@ class ApiReader {
       const Json job = get(path, in, "read-job", If::still_there);
       if (job.is_null()) continue;
       out_.jobs.push_back(job_of(job));
+      if (cli::truth(cli::at(stub, {"JobSummary", "Held"})))
+        out_.held_jobs.emplace(out_.jobs.back()->namespace_, out_.jobs.back()->id);
       if (out_.jobs.back()->version == 0) {
         out_.versions.push_back(out_.jobs.back());
         continue;
@@ -227,15 +248,19 @@ class ApiReader {
   void read_settings() {
     const Json scheduler = get("/v1/operator/scheduler/configuration", {}, "operator:read", If::allowed);
     if (const Json& config = cli::at(scheduler, "SchedulerConfig"); config.is_object())
-      out_.settings.emplace_back(core::state::SchedulerConfigRecord{row<model::SchedulerConfig>(config, "settings")});
+      out_.settings.emplace_back(
+          core::state::SchedulerConfigRecord{setting<model::SchedulerConfig>(config, "settings")});
     else
       out_.notes.doubts.emplace_back("The token lacks operator:read, so the default scheduler configuration is used.");
+    if (const Json autopilot = get("/v1/operator/autopilot/configuration", {}, "operator:read", If::allowed);
+        autopilot.is_object())
+      out_.settings.emplace_back(core::state::AutopilotRecord{setting<model::AutopilotConfig>(autopilot, "autopilot")});
     const Json pools = get("/v1/node/pools", {}, "node_pool:read", If::allowed);
     std::set<std::string> unread;
     for (const model::Node& node : out_.nodes) unread.insert(node.node_pool);
     for (const Json& pool : cli::items(pools)) {
       unread.erase(cli::text(pool, "Name"));
-      out_.settings.emplace_back(core::state::NodePoolRecord{row<model::NodePool>(pool, "a node pool")});
+      out_.settings.emplace_back(core::state::NodePoolRecord{setting<model::NodePool>(pool, "a node pool")});
     }
     unread.erase("default");  // the default pool cannot be modified
     if (!unread.empty())
@@ -244,7 +269,7 @@ class ApiReader {
                       fmt::join(unread, ", ")));
     const Json namespaces = get("/v1/namespaces", {}, "any capability in a namespace");
     for (const Json& one : cli::items(namespaces))
-      out_.settings.emplace_back(core::state::NamespaceRecord{row<model::Namespace>(one, "a namespace")});
+      out_.settings.emplace_back(core::state::NamespaceRecord{setting<model::Namespace>(one, "a namespace")});
   }
 
   void read_volumes() {
@@ -301,6 +326,7 @@ class ApiReader {
   const cli::Query all_{{"namespace", "*"}};
   std::map<std::tuple<std::string, std::string, std::int64_t>, JobRef> jobs_;
   Capture out_;
+  std::vector<std::string> unknown_;
   std::string error_;
 };
 

@@ -17,6 +17,13 @@ std::int32_t queued_of(const core::state::State& now, const GroupOutcome& group)
   return found == summary->summary.end() ? 0 : found->second.queued;
 }
 
+void add_departure(GroupOutcome& group, const Departure& departure) {
+  if (group.type == "batch" && group.count > 0 && !departure.successor_works) group.ends_below_count = true;
+  if (departure.cause != Departure::Cause::preempted) return;
+  ++group.preempted;
+  if (group.preempted_by.empty() && departure.preemptor != nullptr) group.preempted_by = departure.preemptor->job_id;
+}
+
 }  // namespace
 
 Observer::Observer(const Cluster& cluster, const Replica& replica)
@@ -28,7 +35,18 @@ Observer::Observer(const Cluster& cluster, const Replica& replica)
       hosts_(cluster.size()) {
   core::check(leader_.has_value(), "a rehearsal must start with a leader");
   first_index_ = cluster.server(*leader_)->state().index();
+  began_wall_ = cluster.world().clock_reading(*leader_).wall;
+  for (auto node = static_cast<NodeId>(cluster.servers()); node < hosts_.size(); ++node)
+    host_numbers_.emplace(replica.members[node].node->id, node);
   look();
+  state_.allocs("", [&](const AllocRef& alloc) {
+    const auto host = host_numbers_.find(alloc->node_id);
+    if (alloc->terminal() || host == host_numbers_.end()) return true;
+    originals_.push_back({alloc, host->second});
+    if (!hosts_[host->second].up.contains(alloc->id)) down_before_.insert(alloc->id);
+    return true;
+  });
+  look_at_system_jobs(true);
   for (auto& [key, group] : groups_) {
     group.seen.before = group.seen.lowest = group.seen.after;
     group.queued_before = queued_of(state_, group.seen);
@@ -48,7 +66,10 @@ void Observer::handled(NodeId node, TrueTime, const core::world::Event& event, c
 Observer::Group& Observer::group_of(const GroupKey& key) {
   const auto [found, is_new] = groups_.try_emplace(key);
   GroupOutcome& seen = found->second.seen;
-  if (is_new) std::tie(seen.namespace_, seen.job, seen.group) = key;
+  if (is_new) {
+    std::tie(seen.namespace_, seen.job, seen.group) = key;
+    seen.serving.emplace_back();
+  }
   return found->second;
 }
 
@@ -64,6 +85,10 @@ void Observer::committed(const core::state::Command& command) {
          : status->status == model::NodeStatus::disconnected ? "the servers mark {} disconnected"
                                                              : "the servers receive heartbeats from {} again",
          status->node_id);
+    const auto host = host_numbers_.find(status->node_id);
+    if (host != host_numbers_.end() && hosts_[host->second].out_since && status->status != model::NodeStatus::ready)
+      fastest_detection_ =
+          std::min(fastest_detection_.value_or(Duration::max()), elapsed() - *hosts_[host->second].out_since);
   } else if (const auto* const drain = core::base::get_if<core::state::DrainNode>(&command)) {
     if (drain->complete) note("the drain of {} is complete", drain->node_id);
   } else if (const auto* const again = core::base::get_if<core::state::RegisterNode>(&command)) {
@@ -87,16 +112,24 @@ void Observer::look() {
   if (!leader_) leaderless_for_ += passed;
   look_at_jobs();
   look_at_nodes();
+  bool hosts_changed = false;
   for (auto node = static_cast<NodeId>(cluster_.servers()); node < hosts_.size(); ++node) {
     const std::uint64_t life = cluster_.world().life(node);
     const bool is_another_life = std::exchange(hosts_[node].life, life) != life;
-    if (std::exchange(hosts_[node].changed, false) || is_another_life || cuts_changed) look_at_host(node);
+    if (!std::exchange(hosts_[node].changed, false) && !is_another_life && !cuts_changed) continue;
+    look_at_host(node);
+    hosts_changed = true;
   }
+  look_at_system_jobs(hosts_changed);
   for (auto& [key, group] : groups_) {
     GroupOutcome& seen = group.seen;
     seen.lowest = std::min(seen.lowest, seen.after);
     group.highest = std::max(group.highest, seen.after);
-    seen.ends_below_count = seen.after < std::min(seen.count, group.highest) && seen.type == "service";
+    seen.ends_below_count = seen.after < std::min(seen.count, group.highest) && seen.stays_up();
+    if (seen.serving.back().instances != seen.after) {
+      if (seen.serving.back().at != elapsed()) seen.serving.push_back({elapsed()});
+      seen.serving.back().instances = seen.after;
+    }
     if (seen.ends_below_count) seen.below_count_for += passed;
   }
 }
@@ -112,13 +145,18 @@ void Observer::look_at_leader() {
 void Observer::look_at_jobs() {
   const std::uint64_t index = state_.table_index(core::state::Table::jobs);
   if (std::exchange(jobs_index_, index) == index) return;
-  for (auto& [key, group] : groups_) group.seen.count = 0;
+  for (auto& [key, group] : groups_) {
+    group.seen.count = 0;
+    group.is_wanted = false;
+  }
+  allocs_index_ = 0;
   state_.jobs("*", "", [&](const JobRef& job) {
     if (job->stop || job->is_periodic() || job->is_parameterized()) return true;
     for (const model::TaskGroup& group : job->task_groups) {
-      GroupOutcome& seen = group_of({job->namespace_, job->id, group.name}).seen;
-      seen.type = job->type;
-      seen.count = group.count.value_or(1);
+      Group& known = group_of({job->namespace_, job->id, group.name});
+      known.seen.type = job->type;
+      known.seen.count = group.count.value_or(1);
+      known.is_wanted = known.seen.count > 0;
     }
     return true;
   });
@@ -135,6 +173,28 @@ void Observer::look_at_nodes() {
   }
 }
 
+// A system job needs an instance on each working node that has been given one. The loss of a node thus lowers its
+// count, but not below one.
+void Observer::look_at_system_jobs(bool hosts_changed) {
+  const std::uint64_t index = state_.table_index(core::state::Table::allocs);
+  if (std::exchange(allocs_index_, index) == index && !hosts_changed) return;
+  for (auto& [key, group] : groups_) {
+    GroupOutcome& seen = group.seen;
+    if (seen.type != "system" || !group.is_wanted) continue;
+    std::set<NodeId> homes;
+    state_.allocs_of_job(seen.namespace_, seen.job, [&](const AllocRef& alloc) {
+      const bool was_down = alloc->terminal() ? alloc->modify_index <= first_index_ : down_before_.contains(alloc->id);
+      if (alloc->task_group != seen.group || alloc->desired_status == model::DesiredStatus::stop || was_down)
+        return true;
+      const auto host = host_numbers_.find(alloc->node_id);
+      if (host != host_numbers_.end() && !hosts_[host->second].out_since && !hosts_[host->second].given_up)
+        homes.insert(host->second);
+      return true;
+    });
+    seen.count = std::max(static_cast<std::int32_t>(homes.size()), std::min(group.highest, 1));
+  }
+}
+
 bool Observer::is_up(NodeId node, const model::Allocation& alloc) const {
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (alloc.server_terminal() || hosts_[node].given_up || group == nullptr) return false;
@@ -145,6 +205,13 @@ bool Observer::is_up(NodeId node, const model::Allocation& alloc) const {
 
 void Observer::look_at_host(NodeId node) {
   Host& host = hosts_[node];
+  const bool runs = cluster_.world().is_up(node);
+  if (runs && is_reachable(cluster_, node))
+    host.out_since.reset();
+  else if (!host.out_since)
+    host.out_since = elapsed();
+  if (host.out_since && host.worst_outage != Departure::Cause::node_died)
+    host.worst_outage = runs ? Departure::Cause::node_cut_off : Departure::Cause::node_died;
   for (const auto& [id, group] : std::exchange(host.up, {})) --group->seen.after;
   for (const auto& [key, task] : cluster_.world().host(node).tasks()) {
     const auto alloc = task.ended || host.up.contains(key.alloc_id) ? nullptr : state_.alloc(key.alloc_id);
@@ -164,6 +231,30 @@ void Observer::count_lost(std::map<GroupKey, Group>& groups) const {
                               !alloc->server_terminal();
     if (!has_finished) ++groups.at({alloc->namespace_, alloc->job_id, alloc->task_group}).seen.lost;
   }
+}
+
+void Observer::count_restarts(std::map<GroupKey, Group>& groups) const {
+  const auto is_for_a_template = [&](const model::TaskEvent& event) {
+    return event.restart_reason.starts_with("Template") && core::WallTime{event.time} >= began_wall_;
+  };
+  for (const auto& [key, needs] : replica_.stand_ins.dependencies().dependents()) {
+    const auto group = groups.find(key);
+    if (group == groups.end()) continue;
+    GroupOutcome& seen = group->second.seen;
+    state_.allocs_of_job(seen.namespace_, seen.job, [&](const AllocRef& alloc) {
+      const auto has_restarted = [&](const auto& task) {
+        return std::ranges::any_of(task.second.events, is_for_a_template);
+      };
+      if (alloc->task_group == seen.group && std::ranges::any_of(alloc->task_states, has_restarted)) ++seen.restarted;
+      return true;
+    });
+  }
+}
+
+std::vector<Departure> Observer::departures() const {
+  std::vector<Original> originals = originals_;
+  for (Original& original : originals) original.host_outage = hosts_[original.host].worst_outage;
+  return departures_of(originals, cluster_, state_, first_index_);
 }
 
 void Observer::add_moves(Outcome& out) const {
@@ -199,13 +290,20 @@ void Observer::add_node_lines(Outcome& out) const {
                     list_text({registered_.begin(), registered_.end()})));
 }
 
-Outcome Observer::outcome() const {
+Outcome Observer::outcome(const std::vector<Departure>& departures) const {
   Outcome out;
   out.story = lines_;
   out.leaderless_for = leaderless_for_;
   out.runs_without_leader = leader_ ? 0 : 1;
   std::map<GroupKey, Group> groups = groups_;
   count_lost(groups);
+  count_restarts(groups);
+  for (const Departure& departure : departures) {
+    const auto group = groups.find(group_key_of(*departure.alloc));
+    if (group != groups.end()) add_departure(group->second.seen, departure);
+    if (const auto data = replica_.data.find(group_key_of(*departure.alloc)); data != replica_.data.end())
+      add_data_losses(out.data, departure, data->second);
+  }
   for (auto& [key, group] : groups) {
     GroupOutcome& seen = group.seen;
     seen.unplaced = std::clamp(queued_of(state_, seen) - group.queued_before, 0, seen.no_room);

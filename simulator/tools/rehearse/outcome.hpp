@@ -47,7 +47,7 @@ struct GroupOutcome {
   std::uint32_t runs_without_room = 0;
   std::int32_t restarted = 0;        // instances that restarted because a template of theirs changed
   std::int32_t preempted = 0;        // instances that were stopped to make room for other work
-  std::string preempted_by;          // the jobs that took their place
+  std::string preempted_by;          // a job that took their place
   std::vector<ServingStep> serving;  // begins at time zero; of the run in which the group fared worst
 
   /// "web.api", or "shop/web.api" outside the default namespace.

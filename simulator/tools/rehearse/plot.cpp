@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include <fmt/format.h>
 #include <boost/json/serialize.hpp>
@@ -123,13 +124,47 @@ std::string refusal_of_story(const Scenario& scenario, const Replica& replica) {
             ": in a rehearsal, submit jobs only with entries of the form {at: 10s, run: web.nomad}";
     if (core::base::holds_alternative<FailChecks>(entry.action) ||
         core::base::holds_alternative<LookUpService>(entry.action))
-      out = scenario.line_of(entry.place) +
-            ": a rehearsal does not copy services, so it supports neither \"fail_checks\" nor \"look_up\"";
+      out =
+          scenario.line_of(entry.place) +
+          ": a rehearsal does not copy checks or DNS settings, so it supports neither \"fail_checks\" nor \"look_up\"";
   };
   std::ranges::for_each(scenario.timeline, check_entry);
   std::ranges::for_each(scenario.nemeses, check_entry);
   for (const auto& [name, set] : scenario.sets) std::ranges::for_each(set, check_selector);
   return out;
+}
+
+// Returns the lists of agents whose machines the action affects as a whole.
+std::vector<Selectors*> machines_in(Action& action) {
+  if (auto* const loss = core::base::get_if<PowerLoss>(&action)) return {&loss->who};
+  if (auto* const reboot = core::base::get_if<Reboot>(&action)) return {&reboot->who};
+  std::vector<Selectors*> out;
+  if (auto* const partition = core::base::get_if<Partition>(&action))
+    for (Selectors& side : partition->sides.sides) out.push_back(&side);
+  return out;
+}
+
+// The simulator gives each agent a machine of its own. So a fault of a named agent's machine must also name the agent
+// that shares it.
+void add_machine_mates(Plot& plot, Action& action, const std::vector<Member>& members) {
+  std::set<std::string> named;
+  each_selector(action, [&](const Selector& selector) { named.insert(selector.name); });
+  const auto has_mate = [&](const Member& one) {
+    return !one.node && std::ranges::any_of(members, [&](const Member& other) { return share_a_machine(one, other); });
+  };
+  for (Selectors* const selectors : machines_in(action)) {
+    for (const Selector& selector : Selectors(*selectors)) {
+      const auto member = std::ranges::find(members, selector.name, &Member::name);
+      if (selector.kind == Selector::Kind::named && member != members.end()) {
+        for (const Member& other : members)
+          if (other.alive && share_a_machine(*member, other) && named.insert(other.name).second)
+            selectors->push_back({.kind = Selector::Kind::named, .name = other.name, .place = selector.place});
+      } else if (selector.kind != Selector::Kind::rest && std::ranges::any_of(members, has_mate)) {
+        add_new(plot.doubts, {plot.scenario.line_of(selector.place) +
+                              ": a server and a client that share a machine fail together only if one is named."});
+      }
+    }
+  }
 }
 
 }  // namespace
@@ -168,6 +203,8 @@ std::expected<Plot, std::string> load_plot(const std::string& file, const Captur
     out.registrations.push_back({entry.at->low, *job});
   }
   if (std::string why = refusal_of_story(out.scenario, replica); !why.empty()) return std::unexpected(std::move(why));
+  for (Entry& entry : out.scenario.timeline) add_machine_mates(out, entry.action, replica.members);
+  for (Nemesis& nemesis : out.scenario.nemeses) add_machine_mates(out, nemesis.action, replica.members);
   return out;
 }
 

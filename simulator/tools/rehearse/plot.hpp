@@ -21,6 +21,7 @@ struct Plot {
   std::vector<Registration> registrations;
   std::vector<std::string> added;  // IDs of nodes that become eligible at the beginning
   std::vector<Expected> expectations;
+  std::vector<std::string> doubts{};
 };
 
 /// Returns selectors that match the selected members by name.

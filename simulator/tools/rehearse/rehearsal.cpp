@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "agent/cli/api.hpp"
+#include "core/api/namespaces/namespaces.hpp"
 #include "core/client/store.hpp"
 #include "core/describe/json.hpp"
 #include "core/server/archive/archive.hpp"
@@ -15,6 +16,8 @@
 #include "simulator/report/page.hpp"
 #include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/tools/commands/reporting.hpp"
+#include "simulator/tools/rehearse/chains.hpp"
+#include "simulator/tools/rehearse/group_doubts.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -82,29 +85,18 @@ void judge_without_deployment(Rollout& rollout, const model::Job& job, const std
     if (wanted == nullptr || group.count == 0) continue;
     if (group.unplaced > 0)
       rollout = {job.id, "incomplete", fmt::format("registered, but {} cannot be placed", group.name())};
-    else if (std::ranges::any_of(wanted->tasks, fails) || (group.type == "service" && group.after < group.count))
+    else if (std::ranges::any_of(wanted->tasks, fails) || (group.stays_up() && group.after < group.count))
       rollout = {job.id, "incomplete",
                  fmt::format("registered, but not all instances of {} are running", group.name())};
   }
 }
 
-void note_failing_checks(const Replica& replica, Outcome& outcome) {
-  std::vector<std::string> names;
-  for (const GroupOutcome& group : outcome.groups) {
-    const GroupKey key{group.namespace_, group.job, group.group};
-    if (!replica.stand_ins.is_checked(key)) continue;
-    names.push_back(group.name());
-    if (group.before == 0 && group.after > 0)
-      outcome.doubts.push_back(
-          fmt::format("No instance of {} passes its checks, so new ones may fail them too.", group.name()));
-    if (replica.failing_without_port.contains(key) && group.is_affected())
-      outcome.doubts.push_back(
-          fmt::format("{} has no port, so the simulated servers do not know of its failing checks.", group.name()));
-  }
-  if (!names.empty())
-    outcome.assumptions.push_back(
-        fmt::format("Instances of {} that fail their checks keep failing and are not counted. Their replacements pass.",
-                    list_text(names)));
+// The copy's namespaces allow every driver and network mode, so the real job is checked against the real namespace.
+std::string refusal_by_namespace(const Replica& replica, const JobRef& stand_in) {
+  const auto real = replica.namespaces.find(stand_in->namespace_);
+  if (real == replica.namespaces.end()) return "";
+  return core::api::refusal_of(replica.stand_ins.real_of(stand_in),
+                               {.name = real->first, .capabilities = real->second.capabilities});
 }
 
 }  // namespace
@@ -203,7 +195,8 @@ std::string Rehearsal::restore() {
 std::string Rehearsal::warm_up() {
   std::string error = start_agents();
   // Start at a round time, which makes the report easier to read.
-  const Duration earliest = world_.now() - TrueTime{} + longest_heartbeat(cluster_) + 15s;
+  const Duration earliest =
+      world_.now() - TrueTime{} + std::max(longest_heartbeat(cluster_), replica_.settling_time) + 15s;
   const TrueTime begins = TrueTime{} + (earliest / 30s + 1) * 30s;
   task_script_.story_begins_at(begins);
   if (error.empty()) error = restore();
@@ -231,7 +224,8 @@ void Rehearsal::begin_own_steps(Story& story, std::vector<Rollout>& rollouts) {
   for (const Registration& registration : plot_.registrations) {
     const model::Job& job = *registration.job;
     const std::size_t number = rollouts.size();
-    rollouts.push_back({job.id, "not registered", ""});
+    rollouts.push_back({job.id, "not registered", refusal_by_namespace(replica_, registration.job)});
+    if (!rollouts.back().description.empty()) continue;
     // This callback also receives the error responses of attempts that the operator retries.
     const auto answered = [&rollouts, &job, number](const Operator::Answer& answer) {
       if (answer.status == 0) return;
@@ -251,18 +245,15 @@ void Rehearsal::add_doubts(Outcome& outcome) const {
   if (violation_)
     outcome.doubts.push_back(fmt::format("The run ended early, because the invariant {} failed: {}",
                                          violation_->invariant, violation_->what));
+  add_new(outcome.doubts, replica_.doubts);
+  add_new(outcome.doubts, plot_.doubts);
   std::vector<std::string> fewer;
   std::vector<std::string> more;
   for (const GroupOutcome& group : outcome.groups) {
-    const GroupKey key{group.namespace_, group.job, group.group};
-    const auto feature = replica_.stand_ins.incomplete().find(key);
-    if (feature != replica_.stand_ins.incomplete().end() && (group.is_affected() || group.after != group.before))
-      outcome.doubts.push_back(fmt::format("{} uses {}, which a rehearsal ignores: it may fit on fewer nodes.",
-                                           group.name(), feature->second));
-    if (group.type != "service") continue;
-    const auto found = replica_.running.find(key);
+    if (!group.stays_up()) continue;
+    const auto found = replica_.running.find(group_key_of(group));
     const std::int32_t really = found == replica_.running.end() ? 0 : found->second;
-    if (group.before < std::min(really, group.count)) fewer.push_back(group.name());
+    if (group.before < (group.type == "system" ? really : std::min(really, group.count))) fewer.push_back(group.name());
     if (group.before > really) more.push_back(group.name());
   }
   if (!fewer.empty())
@@ -305,6 +296,12 @@ void Rehearsal::doubt_early_end(Outcome& outcome) const {
           rollout.job));
 }
 
+// A node may be lost at any moment between two heartbeats, whose interval is random too.
+Duration Rehearsal::later_detection() const {
+  const Duration latest = longest_heartbeat(cluster_) + cluster_.plan(0).config->server.heartbeat_grace;
+  return std::max(latest - observer_->fastest_detection().value_or(latest), Duration{});
+}
+
 Outcome Rehearsal::play(const std::vector<Entry>& more) {
   const TrueTime began = world_.now();
   const std::uint64_t first_index = observer_->state().index();
@@ -323,7 +320,10 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   begin_own_steps(story, rollouts);
   while (world_.now() < TrueTime{} + scenario_.until && run_for(look_interval)) observer_->look();
 
-  Outcome out = observer_->outcome();
+  const std::vector<Departure> departures = observer_->departures();
+  Outcome out = observer_->outcome(departures);
+  out.risks = replica_.risks;
+  out.chains = chains_of(out.groups, departures, replica_.stand_ins.dependencies(), observer_->variables_changed());
   out.seed = seed_;
   out.rollouts = std::move(rollouts);
   for (std::size_t i = 0; i < out.rollouts.size(); ++i) {
@@ -338,13 +338,14 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   page_lines_.push_back({began, "the rehearsal begins"});
   add_new(out.assumptions, task_script_.assumptions());
   add_doubts(out);
-  note_failing_checks(replica_, out);
   doubt_early_end(out);
   judge(plot_.expectations, out);
   std::vector<std::string> unmet = expectations.missing();
   if (expectations.fallen()) unmet.insert(unmet.begin(), *expectations.fallen());
   if (director.failed_command()) unmet.push_back(*director.failed_command());
   if (!unmet.empty()) out.failed.push_back({scenario_.file, unmet.front()});
+  add_group_doubts(replica_, plot_,
+                   {departures, task_script_.used_times(), later_detection(), observer_->variables_changed()}, out);
   for (const Rollout& rollout : out.rollouts) {
     if (rollout.status != "not registered") continue;
     if (out.leaderless_for == Duration{} && !rollout.description.empty())

@@ -42,6 +42,7 @@ class Rehearsal {
   void begin_own_steps(Story& story, std::vector<Rollout>& rollouts);
   void add_doubts(Outcome& outcome) const;
   void doubt_early_end(Outcome& outcome) const;
+  Duration later_detection() const;
 
   const Replica& replica_;
   const Plot& plot_;

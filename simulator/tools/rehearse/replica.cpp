@@ -7,6 +7,9 @@
 
 #include "core/describe/json.hpp"
 #include "core/state/schema.hpp"
+#include "simulator/tools/rehearse/fields.hpp"
+#include "simulator/tools/rehearse/machines.hpp"
+#include "simulator/tools/rehearse/stand_in_templates.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -129,18 +132,62 @@ void add_failing_checks(Replica& out, const Capture& capture) {
   }
 }
 
+void note_jobs(Replica& out, const Capture& capture) {
+  std::set<JobRef> noted;  // only for lookups
+  for (const JobRef& job : capture.jobs) {
+    noted.insert(job);
+    out.stand_ins.note(*job);
+    const auto unknown = capture.unknown_job_fields.find({job->namespace_, job->id});
+    if (unknown == capture.unknown_job_fields.end()) continue;
+    for (const model::TaskGroup& group : job->task_groups)
+      for (const std::string& field : unknown->second)
+        out.stand_ins.add_ignored_feature({job->namespace_, job->id, group.name}, "the unknown field " + field);
+  }
+  std::set<std::pair<JobRef, std::string>> with_data;  // likewise
+  for (const model::Allocation& alloc : capture.allocs) {
+    if (alloc.terminal()) continue;
+    if (noted.insert(alloc.job).second) out.stand_ins.note(*alloc.job);
+    // What a system job writes belongs to its node.
+    const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+    if (group == nullptr || alloc.job->type.starts_with("sys") || !with_data.emplace(alloc.job, group->name).second)
+      continue;
+    if (std::set<LocalData> data = local_data_of(*group); !data.empty()) out.data[group_key_of(alloc)].merge(data);
+  }
+}
+
+void add_settings(Replica& out, const Capture& capture) {
+  for (const state::Record& record : capture.settings) {
+    const auto* const real = core::base::get_if<state::NamespaceRecord>(&record);
+    if (real == nullptr) {
+      out.rows.push_back(record);
+      continue;
+    }
+    model::Namespace copy = out.namespaces[real->namespace_->name] = *real->namespace_;
+    for (const std::string& feature : doubtful_features(copy))
+      out.doubts.push_back(fmt::format("The namespace {} has {}, which a rehearsal ignores.", copy.name, feature));
+    drop_fields(copy);
+    copy.capabilities.reset();
+    out.rows.emplace_back(state::NamespaceRecord{std::make_shared<const model::Namespace>(std::move(copy))});
+  }
+}
+
 using Summaries = std::map<std::string, model::JobSummary>;  // keyed by job_key()
 
 Summaries add_jobs(Replica& out, const Capture& capture) {
   Summaries summaries;
   for (const JobRef& job : capture.jobs) {
-    out.rows.emplace_back(state::JobRecord{out.stand_ins.of(job)});
+    const JobRef stand_in = out.stand_ins.copy_of(job);
+    out.rows.emplace_back(state::JobRecord{stand_in});
+    // Twice, because a restart can cause others.
+    for (const model::TaskGroup& group : stand_in->task_groups)
+      out.settling_time = std::max(out.settling_time, 2 * time_to_restart(group));
     out.index = std::max(out.index, job->modify_index);
     model::JobSummary& summary = summaries[state::job_key(job->namespace_, job->id)];
     summary.job_id = job->id;
     summary.namespace_ = job->namespace_;
     summary.create_index = summary.modify_index = job->create_index;
     summary.children.emplace();
+    summary.held = capture.held_jobs.contains({job->namespace_, job->id});
     for (const model::TaskGroup& group : job->task_groups) summary.summary[group.name] = {};
     if (job->is_periodic())
       out.rows.emplace_back(state::PeriodicLaunchRecord{
@@ -151,7 +198,7 @@ Summaries add_jobs(Replica& out, const Capture& capture) {
       ++(job->status == model::JobStatus::pending ? parent->second.children->pending
                                                   : parent->second.children->running);
   for (const JobRef& version : capture.versions)
-    out.rows.emplace_back(state::JobVersionRecord{out.stand_ins.of(version)});
+    out.rows.emplace_back(state::JobVersionRecord{out.stand_ins.copy_of(version)});
   return summaries;
 }
 
@@ -164,7 +211,7 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
     const auto summary = summaries.find(state::job_key(real.namespace_, real.job_id));
     if (summary == summaries.end()) continue;
     const auto [number, is_new] = numbers.try_emplace(real.job, numbers.size() + 1);
-    if (is_new) out.rows.emplace_back(state::EmbeddedJob{out.stand_ins.of(real.job)});
+    if (is_new) out.rows.emplace_back(state::EmbeddedJob{out.stand_ins.copy_of(real.job)});
     const auto alloc = std::make_shared<const model::Allocation>(stand_in_alloc(real));
     out.rows.emplace_back(state::AllocRecord{alloc, number->second});
     out.index = std::max(out.index, real.modify_index);
@@ -173,7 +220,7 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
     if (real.terminal()) continue;
     ++out.live_allocs;
     if (is_batch(real.job->type)) out.started[real.id] = core::WallTime{real.create_time};
-    if (real.job->type == "service" && real.serves() && !out.failing.contains(real.id) &&
+    if (!is_batch(real.job->type) && real.serves() && !out.failing.contains(real.id) &&
         with_agent.contains(real.node_id))
       ++out.running[{real.namespace_, real.job_id, real.task_group}];
   }
@@ -206,8 +253,11 @@ void add_open_work(Replica& out, const Capture& capture, const Summaries& summar
 
 }  // namespace
 
-Replica::Replica(const Capture& capture, const std::string& rack_key)
-    : rows(capture.settings), taken(capture.taken), times(capture.allocs) {
+Replica::Replica(const Capture& capture, const std::string& rack_key, bool reads_variables)
+    : taken(capture.taken), times(capture.allocs), risks(quorum_risks(capture, rack_key)) {
+  stand_ins.set_reads_variables(reads_variables);
+  add_settings(*this, capture);
+  note_jobs(*this, capture);
   add_members(*this, capture, rack_key);
   add_failing_checks(*this, capture);
   Summaries summaries = add_jobs(*this, capture);

@@ -8,6 +8,7 @@
 
 #include "simulator/scenario/scenario.hpp"
 #include "simulator/tools/rehearse/capture.hpp"
+#include "simulator/tools/rehearse/data.hpp"
 #include "simulator/tools/rehearse/stand_ins.hpp"
 #include "simulator/tools/rehearse/task_times.hpp"
 
@@ -23,9 +24,15 @@ struct Member {
   bool leads = false;
 };
 
+/// Whether one is a server and the other a client on its machine. Two clients count as separate machines.
+inline bool share_a_machine(const Member& one, const Member& other) {
+  return (one.node == nullptr) != (other.node == nullptr) && one.machine == other.machine;
+}
+
 struct Replica {
-  /// `rack_key` is the node metadata key that holds the rack name.
-  Replica(const Capture& capture, const std::string& rack_key);
+  /// `rack_key` is the node metadata key that holds the rack name. A copy without `reads_variables` runs faster, and
+  /// suits every story that writes no variable.
+  Replica(const Capture& capture, const std::string& rack_key, bool reads_variables = true);
 
   ClusterPlan cluster;
   std::vector<Member> members;            // indexed by simulator node number, servers first
@@ -34,11 +41,16 @@ struct Replica {
   core::WallTime taken;
   JobStandIns stand_ins;
   TaskTimes times;
-  std::map<GroupKey, std::int32_t> running;       // service allocations that serve in the real cluster
+  std::map<GroupKey, std::int32_t> running;       // service and system allocations that serve in the real cluster
   std::map<std::string, core::WallTime> started;  // start times of unfinished batch allocations, by ID
   std::size_t live_allocs = 0;
   std::set<std::string> failing;            // IDs of the running allocations whose checks do not pass
   std::set<GroupKey> failing_without_port;  // groups of those that cannot have a stand-in check
+  std::map<GroupKey, std::set<LocalData>> data;
+  std::map<std::string, model::Namespace> namespaces;  // the real ones; those in `rows` allow the stand-ins' driver
+  Duration settling_time{};                            // until the restarts that the copy's own start causes are over
+  std::vector<std::string> risks;
+  std::vector<std::string> doubts;
 };
 
 /// Returns a new node with the hardware, attributes and metadata of `like`. The node is ineligible until the warm-up

@@ -59,7 +59,7 @@ std::expected<Selection, std::string> select_by_value(const std::vector<Member>&
     return std::unexpected(fmt::format("no running node has {}={}{}", key, value, hint(value, known)));
   if (key != "datacenter")
     notes.assumptions.emplace_back(
-        "Servers have no metadata, so a server is selected only if a client with the same name is selected.");
+        "Servers have no metadata, so a server is selected only if a client on its machine is selected.");
   return members_that(members, [&](const Member& member) { return value_of(member, key) == value; });
 }
 
@@ -69,7 +69,10 @@ std::expected<Selection, std::string> select_by_term(const std::vector<Member>& 
   if (const auto equals = term.find('='); equals != std::string::npos)
     return select_by_value(members, agent::cli::trimmed(term.substr(0, equals)),
                            agent::cli::trimmed(term.substr(equals + 1)), notes);
-  Selection out = members_that(members, [&](const Member& one) { return one.name == term || one.machine == term; });
+  Selection out = members_that(members, [&](const Member& one) {
+    // A server's name ends with its region.
+    return one.name == term || one.machine == term || (!one.node && one.name.substr(0, one.name.rfind('.')) == term);
+  });
   if (out.empty() && term == "leader") out = members_that(members, [](const Member& one) { return one.leads; });
   if (!out.empty()) return out;
   if (std::ranges::count(members, term, &Member::datacenter) > 0)
@@ -94,13 +97,8 @@ std::expected<Selection, std::string> select(const std::vector<Member>& members,
     if (!some) return some;
     out.insert(some->begin(), some->end());
   }
-  // Also select the server or client on the same machine. Two clients with the same name count as separate machines.
-  for (const std::size_t number : Selection(out)) {
-    const Member& chosen = members[number];
-    out.merge(members_that(members, [&](const Member& other) {
-      return (other.node == nullptr) != (chosen.node == nullptr) && other.machine == chosen.machine;
-    }));
-  }
+  for (const std::size_t number : Selection(out))
+    out.merge(members_that(members, [&](const Member& other) { return share_a_machine(members[number], other); }));
   return out;
 }
 

@@ -8,6 +8,9 @@
 #include "core/jobspec/canonicalize.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "simulator/report/story.hpp"
+#include "simulator/tools/rehearse/fields.hpp"
+#include "simulator/tools/rehearse/outcome.hpp"
+#include "simulator/tools/rehearse/stand_in_templates.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -19,39 +22,52 @@ model::Constraint node_has(std::string_view kind, std::string_view name) {
   return {fmt::format("{}{}.{}}}", marker_prefix, kind, name), "1", "="};
 }
 
-model::Task stand_in_task(const model::Task& real, std::size_t revision, bool fails) {
-  model::Task out;
-  out.name = real.name;
-  out.driver = "raw_exec";
-  out.config = boost::json::object{{"command", "/bin/true"}};
-  out.env["REHEARSAL_REVISION"] = std::to_string(revision);
-  if (fails && !real.lifecycle) out.env[failing_variable] = "1";
-  out.constraints = real.constraints;
-  out.constraints.push_back(node_has("driver", real.driver));
-  out.affinities = real.affinities;
-  out.resources = real.resources;
-  if (out.resources) {
-    out.resources->devices.clear();
-    out.resources->numa.reset();
-  }
-  out.restart_policy = real.restart_policy;
-  out.lifecycle = real.lifecycle;
-  out.kill_timeout = real.kill_timeout;
-  out.log_config = real.log_config;
-  out.leader = real.leader;
-  out.shutdown_delay = real.shutdown_delay;
+void replace_program(model::Task& task, std::size_t revision, bool fails) {
+  task.constraints.push_back(node_has("driver", task.driver));
+  task.driver = "raw_exec";
+  task.config = boost::json::object{{"command", "/bin/true"}};
+  task.env = {{"REHEARSAL_REVISION", std::to_string(revision)}};
+  if (fails && !task.lifecycle) task.env[failing_variable] = "1";
+  if (task.resources) task.resources->numa.reset();
+}
+
+std::vector<std::string> features_left_out(const model::TaskGroup& group) {
+  std::vector<std::string> out = doubtful_features(group);
+  if (std::ranges::any_of(group.volumes, [](const auto& volume) { return volume.second.type == "csi"; }))
+    out.emplace_back("CSI volumes");
+  for (const model::Task& task : group.tasks)
+    if (task.resources && task.resources->numa && task.resources->numa->affinity == "require")
+      add_new(out, {"NUMA placement"});
   return out;
 }
 
-std::string feature_left_out(const model::TaskGroup& group) {
-  if (std::ranges::any_of(group.volumes, [](const auto& volume) { return volume.second.type == "csi"; }))
-    return "CSI volumes";
+template <class Predicate>
+bool any_check(const model::TaskGroup& group, Predicate predicate) {
+  const auto has_one = [&](const auto& owner) {
+    return std::ranges::any_of(
+        owner.services, [&](const model::Service& service) { return std::ranges::any_of(service.checks, predicate); });
+  };
+  return has_one(group) || std::ranges::any_of(group.tasks, has_one);
+}
+
+bool ignores_a_check(const model::TaskGroup& group) {
+  return any_check(group, [](const model::ServiceCheck& check) { return check.on_update == "ignore"; });
+}
+
+void add_traits(GroupTraits& into, const model::TaskGroup& group) {
+  into.has_checks |= has_checks(group);
+  into.updates_wait_for_checks &= health_includes_checks(group);
+  into.drains_wait_for_checks &= !ignores_a_check(group) && (!group.migrate || group.migrate->health_check == "checks");
+  if (group.update && health_includes_checks(group))
+    into.start_limit = std::max(into.start_limit.value_or(Duration{}), group.update->healthy_deadline);
   for (const model::Task& task : group.tasks) {
-    if (task.resources && !task.resources->devices.empty()) return "devices";
-    if (task.resources && task.resources->numa && task.resources->numa->affinity == "require") return "NUMA placement";
-    if (task.schedule) return "a schedule";
+    into.pulls_images |= task.driver == "docker" || task.driver == "podman";
+    for (const model::Template& one : task.templates) {
+      if (!restarts_task(one)) continue;
+      into.restart_splay = std::max(into.restart_splay, one.splay);
+      into.restarts_take_turns &= one.max_parallel > 0;
+    }
   }
-  return "";
 }
 
 void use_host_network(model::TaskGroup& group) {
@@ -59,26 +75,23 @@ void use_host_network(model::TaskGroup& group) {
     if (!network.mode.empty() && network.mode != "host" && network.mode != "none")
       group.constraints.push_back(node_has("network", network.mode));
     network.mode = "host";
-    network.hostname.clear();
-    network.dns.reset();
-    network.cni.reset();
   }
 }
 
 // The ports keep the real node's address, so the service names that of the simulated host.
-std::vector<model::Service> stand_in_services(const model::TaskGroup& group) {
+void add_checked_service(model::TaskGroup& group) {
   model::Service service;
   for (const model::NetworkResource& network : group.networks)
     for (const auto* const ports : {&network.reserved_ports, &network.dynamic_ports})
       if (!ports->empty()) service.port_label = ports->front().label;
-  if (service.port_label.empty()) return {};
+  if (service.port_label.empty()) return;
   service.name = "rehearsal";
   service.provider = "nomad";
   service.address = "${attr.unique.network.ip-address}";
   model::ServiceCheck& check = service.checks.emplace_back();
   check.type = "tcp";
   check.interval = check.timeout = std::chrono::seconds(1);
-  return {service};
+  group.services.push_back(std::move(service));
 }
 
 }  // namespace
@@ -92,25 +105,64 @@ std::size_t JobStandIns::revision_of(const JobRef& real, const model::TaskGroup&
   return known.size() - 1;
 }
 
+bool has_checks(const model::TaskGroup& group) {
+  return any_check(group, [](const model::ServiceCheck&) { return true; });
+}
+
+bool health_includes_checks(const model::TaskGroup& group) {
+  return !has_checks(group) || (group.update && group.update->health_check == "checks" && !ignores_a_check(group));
+}
+
+void JobStandIns::add_ignored_feature(const GroupKey& group, const std::string& feature) {
+  add_new(traits_[group].ignored_features, {feature});
+  incomplete_.try_emplace(group, feature);
+}
+
+const GroupTraits& JobStandIns::traits_of(const GroupKey& group) const {
+  static const GroupTraits none;
+  const auto found = traits_.find(group);
+  return found == traits_.end() ? none : found->second;
+}
+
+const model::Job& JobStandIns::real_of(const JobRef& stand_in) const {
+  const auto found = std::ranges::find_if(made_, [&](const auto& made) { return made.second == stand_in; });
+  return found == made_.end() ? *stand_in : *found->first;
+}
+
+void JobStandIns::note(const model::Job& real) {
+  dependencies_.add(real);
+  model::Job without_groups = real;
+  without_groups.task_groups.clear();
+  const std::vector<std::string> of_job = doubtful_features(without_groups);
+  for (const model::TaskGroup& group : real.task_groups) {
+    const GroupKey key{real.namespace_, real.id, group.name};
+    add_traits(traits_[key], group);
+    for (const std::string& feature : features_left_out(group)) add_ignored_feature(key, feature);
+    for (const std::string& feature : of_job) add_ignored_feature(key, feature);
+  }
+}
+
 JobRef JobStandIns::of(const JobRef& real, bool fails) {
+  note(*real);
+  return copy_of(real, fails);
+}
+
+JobRef JobStandIns::copy_of(const JobRef& real, bool fails) {
   JobRef& made = made_[real];
   if (made != nullptr) return made;
   model::Job job = *real;
-  job.meta.clear();
-  job.payload = {};
-  job.multiregion.reset();
-  job.ui.reset();
-  job.consul_token = job.vault_token = job.nomad_token_id = job.dispatch_idempotency_token = "";
+  drop_fields(job);
   for (model::TaskGroup& group : job.task_groups) {
-    if (std::string feature = feature_left_out(group); !feature.empty())
-      incomplete_[{job.namespace_, job.id, group.name}] = std::move(feature);
+    const model::TaskGroup& real_group = *real->find_group(group.name);
     const std::size_t revision = revision_of(real, group);
-    for (model::Task& task : group.tasks) task = stand_in_task(task, revision, fails);
-    group.meta.clear();
-    group.services.clear();
-    if (const GroupKey key{job.namespace_, job.id, group.name}; is_checked(key))
-      group.services = stand_in_services(group);
-    group.consul.reset();
+    for (model::Task& task : group.tasks) {
+      const model::Task& real_task = *real_group.find_task(task.name);
+      replace_program(task, revision, fails);
+      task.services = watched_services(dependencies_, *real, real_group, &real_task);
+      task.templates = restarting_templates(*real, real_group, real_task, reads_variables_);
+    }
+    group.services = watched_services(dependencies_, *real, real_group, nullptr);
+    if (is_checked({job.namespace_, job.id, group.name})) add_checked_service(group);
     std::erase_if(group.volumes, [](const auto& volume) { return volume.second.type == "csi"; });
     use_host_network(group);
   }
@@ -126,9 +178,7 @@ model::Node stand_in_of(model::Node real) {
     if (!network.mode.empty()) real.attributes["rehearsal.network." + network.mode] = "1";
   real.drivers["raw_exec"] = {.detected = true, .healthy = true};
   real.secret_id = real.id;
-  real.events.clear();
-  real.csi_controller_plugins.clear();
-  real.csi_node_plugins.clear();
+  drop_fields(real);
   real.computed_class = core::client::computed_class(real);
   return real;
 }

@@ -25,6 +25,10 @@ void replace_checks(io_sim::TaskLife& life) {
   }
 }
 
+Duration range_of(const std::vector<Duration>& samples) {
+  return samples.empty() ? Duration{} : std::ranges::max(samples) - std::ranges::min(samples);
+}
+
 }  // namespace
 
 TaskScript::TaskScript(Cluster& cluster, const Replica& replica)
@@ -37,6 +41,29 @@ TaskScript::TaskScript(Cluster& cluster, const Replica& replica)
 
 Duration TaskScript::one_of(const std::vector<Duration>& samples, Duration otherwise) {
   return samples.empty() ? otherwise : samples[chance_.below(samples.size())];
+}
+
+Duration TaskScript::start_time(const model::Allocation& alloc, const model::Task& task, const TaskSamples& own) {
+  const GroupTraits& traits = replica_.stand_ins.traits_of(group_key_of(alloc));
+  const std::vector<Duration>& samples = !own.starts.empty()           ? own.starts
+                                         : !own.partial_starts.empty() ? own.partial_starts
+                                                                       : replica_.times.all().starts;
+  const Duration out = one_of(samples, unknown_time);
+  if (own.starts.empty() && is_batch(alloc.job->type)) without_starts_.insert(alloc.job_id);
+  const bool is_prestart = task.lifecycle && task.lifecycle->hook == "prestart";
+  if (task.lifecycle && !is_prestart) return out;
+  UsedTimes& used = used_times_[group_key_of(alloc)];
+  const bool must_finish = is_prestart && !task.lifecycle->sidecar;
+  used.has_unknown_start |= own.starts.empty() || (must_finish && own.runs.empty()) ||
+                            (!task.lifecycle && traits.has_checks && !own.includes_checks);
+  used.has_unknown_pull |= traits.pulls_images && !task.lifecycle && !own.starts.empty() && !own.includes_pull &&
+                           core::WallTime{alloc.create_time} > replica_.taken;
+  const Duration longer_run = must_finish ? range_of(own.runs) : Duration{};
+  if (!own.starts.empty())
+    used.longer_start = std::max(used.longer_start, std::ranges::max(own.starts) * 5 / 4 - out + longer_run);
+  used.longer_stop =
+      std::max(used.longer_stop, own.stops.empty() ? task.kill_timeout.value_or(Duration{}) : range_of(own.stops));
+  return out;
 }
 
 // Returns nullopt if the task runs until it is stopped.
@@ -69,10 +96,8 @@ io_sim::TaskLife TaskScript::life_of(NodeId node, const io_sim::Launch& launch) 
   const TaskSamples* const found = replica_.times.find(*alloc, task.name);
   const TaskSamples& own = found == nullptr ? none : *found;
   const TaskSamples& all = replica_.times.all();
-  if (in_story && life.starts_in == Duration{}) {
-    if (own.starts.empty()) without_starts_.insert(alloc->job_id);
-    life.starts_in = one_of(own.starts.empty() ? all.starts : own.starts, unknown_time);
-  }
+  if (in_story) used_times_.try_emplace(group_key_of(*alloc));
+  if (in_story && life.starts_in == Duration{}) life.starts_in = start_time(*alloc, task, own);
   if (in_story) life.starts_in = std::max(life.starts_in, shortest_start);
   if (life.stops_in == io_sim::TaskLife{}.stops_in)
     life.stops_in = one_of(own.stops.empty() ? all.stops : own.stops, life.stops_in);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -10,6 +11,14 @@
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::rehearse {
+
+/// How the times that a run used for a group's tasks may differ from the real ones.
+struct UsedTimes {
+  bool has_unknown_start = false;
+  bool has_unknown_pull = false;
+  Duration longer_start{};  // than in the run, if a start takes a quarter longer than the slowest recorded one
+  Duration longer_stop{};   // likewise; without a record, the task may take its `kill_timeout`
+};
 
 class TaskScript {
  public:
@@ -21,12 +30,15 @@ class TaskScript {
 
   /// Before `at`, tasks start immediately, because they are already running in the real cluster.
   void story_begins_at(TrueTime at) { story_begins_ = at; }
-  /// Returns the assumptions made for started tasks that have no timing history.
+  /// Returns the assumptions made for batch tasks that have no timing history.
   std::vector<std::string> assumptions() const;
+  /// Has the groups that started a task during the story.
+  const std::map<GroupKey, UsedTimes>& used_times() const { return used_times_; }
 
  private:
   io_sim::TaskLife life_of(NodeId node, const io_sim::Launch& launch);
   std::optional<Duration> run_time(const model::Allocation& alloc, const model::Task& task, const TaskSamples& own);
+  Duration start_time(const model::Allocation& alloc, const model::Task& task, const TaskSamples& own);
   Duration one_of(const std::vector<Duration>& samples, Duration otherwise);
 
   const Cluster& cluster_;
@@ -34,8 +46,9 @@ class TaskScript {
   io_sim::Stream chance_;
   std::function<io_sim::TaskLife(NodeId, const io_sim::Launch&)> of_scenario_;
   TrueTime story_begins_ = TrueTime::never();
-  std::set<std::string> without_starts_;  // jobs with no recorded start time
+  std::set<std::string> without_starts_;  // batch jobs with no recorded start time
   std::set<std::string> without_runs_;
+  std::map<GroupKey, UsedTimes> used_times_;
 };
 
 }  // namespace simulator::rehearse

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "simulator/tools/rehearse/stand_ins.hpp"
+
 namespace simulator::rehearse {
 namespace {
 
@@ -15,20 +17,27 @@ std::optional<Duration> time_between(const model::TaskState& task, std::string_v
 }
 
 // Estimates how long the allocation's checks took to pass after its tasks started. It subtracts `min_healthy_time` from
-// the time that the allocation took to become healthy.
-Duration time_to_pass_checks(const model::Allocation& alloc, const model::TaskGroup& group) {
-  const auto has_checks = [](const auto& owner) {
-    return std::ranges::any_of(owner.services, [](const model::Service& service) { return !service.checks.empty(); });
-  };
-  if (!has_checks(group) && std::ranges::none_of(group.tasks, has_checks)) return {};
+// the time that the allocation took to become healthy. Returns nullopt if that time is not recorded.
+std::optional<Duration> time_to_pass_checks(const model::Allocation& alloc, const model::TaskGroup& group) {
+  if (!has_checks(group)) return Duration{};
   const auto& status = alloc.deployment_status;
-  if (!group.update || alloc.deployment_id.empty() || !status || status->healthy != true) return {};
+  if (!health_includes_checks(group) || !status || status->healthy != true) return std::nullopt;
+  // An in-place update judges the health again, and a restart overwrites the time of the start.
+  if (alloc.job->job_modify_index > alloc.create_index) return std::nullopt;
   core::WallTime started;
   for (const auto& [name, task] : alloc.task_states) started = std::max(started, task.started_at);
-  const Duration healthy_after = status->timestamp - started;
-  // A health status set after the deadline belongs to an in-place update.
-  if (healthy_after > group.update->healthy_deadline) return {};
-  return std::max(healthy_after - group.update->min_healthy_time, Duration{});
+  if (status->timestamp < started) return std::nullopt;
+  // Without a deployment, the health was judged for a migration.
+  const Duration min_healthy_time =
+      alloc.deployment_id.empty() && group.migrate ? group.migrate->min_healthy_time : group.update->min_healthy_time;
+  if (alloc.deployment_id.empty() && group.migrate && group.migrate->health_check != "checks") return std::nullopt;
+  return std::max(status->timestamp - started - min_healthy_time, Duration{});
+}
+
+bool has_pulled(const model::TaskState& task) {
+  return std::ranges::any_of(task.events, [](const model::TaskEvent& event) {
+    return event.driver_message.starts_with("Downloading image") || event.driver_message.starts_with("Pulling image");
+  });
 }
 
 }  // namespace
@@ -37,7 +46,7 @@ TaskTimes::TaskTimes(const std::vector<model::Allocation>& allocs) {
   for (const model::Allocation& alloc : allocs) {
     const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
     if (group == nullptr) continue;
-    const Duration checks = time_to_pass_checks(alloc, *group);
+    const std::optional<Duration> group_checks = time_to_pass_checks(alloc, *group);
     for (const auto& [name, task] : alloc.task_states) {
       const model::Task* const spec = group->find_task(name);
       if (spec == nullptr) continue;
@@ -46,8 +55,14 @@ TaskTimes::TaskTimes(const std::vector<model::Allocation>& allocs) {
       const bool finished = task.state == model::TaskRunState::dead && !task.failed && task.started_at.is_set() &&
                             task.finished_at >= task.started_at &&
                             std::ranges::count(task.events, "Killing", &model::TaskEvent::type) == 0;
+      const std::optional<Duration> checks = spec->lifecycle ? Duration{} : group_checks;
       for (TaskSamples* const into : {&samples_[key_of(alloc, name)], &all_}) {
-        if (start) into->starts.push_back(*start + (spec->lifecycle ? Duration{} : checks));
+        if (start && !checks) into->partial_starts.push_back(*start);
+        if (start && checks) {
+          into->starts.push_back(*start + *checks);
+          into->includes_checks |= has_checks(*group);
+          into->includes_pull |= has_pulled(task);
+        }
         if (stop) into->stops.push_back(*stop);
         if (finished) into->runs.push_back(task.finished_at - task.started_at);
       }

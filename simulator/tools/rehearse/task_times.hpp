@@ -11,9 +11,12 @@
 namespace simulator::rehearse {
 
 struct TaskSamples {
-  std::vector<Duration> starts;  // time from the task's setup until it runs and its group's checks pass
-  std::vector<Duration> stops;   // time from the kill signal until the task exits
-  std::vector<Duration> runs;    // run times of tasks that completed successfully
+  std::vector<Duration> starts;          // time from the task's setup until it runs and its group's checks pass
+  std::vector<Duration> stops;           // time from the kill signal until the task exits
+  std::vector<Duration> runs;            // run times of tasks that completed successfully
+  std::vector<Duration> partial_starts;  // until it runs, where the time for its checks is unknown
+  bool includes_checks = false;          // one of `starts` is of a version with checks
+  bool includes_pull = false;            // one of `starts` includes the download of an image
 };
 
 class TaskTimes {

@@ -1,0 +1,162 @@
+#include "simulator/tools/rehearse/group_doubts.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "simulator/report/story.hpp"
+#include "simulator/tools/rehearse/chains.hpp"
+#include "simulator/tools/rehearse/doubt_list.hpp"
+
+namespace simulator::rehearse {
+namespace {
+
+// Longer than any rehearsal of one group, and short enough to multiply.
+constexpr Duration unbounded_delay = std::chrono::hours(24 * 7);
+
+class GroupDoubts {
+ public:
+  GroupDoubts(const Replica& replica, const Plot& plot, const RunFacts& facts, Outcome& outcome)
+      : replica_(replica), plot_(plot), facts_(facts), outcome_(outcome), doubts_(plot, outcome) {
+    for (const Departure& departure : facts.departures)
+      departures_[group_key_of(*departure.alloc)].push_back(&departure);
+    for (const GroupOutcome& group : outcome.groups)
+      if (has_changed(group) && dependencies().offers_services(group_key_of(group))) providers_.push_back(&group);
+  }
+
+  void add_all() && {
+    for (const GroupOutcome& group : outcome_.groups) {
+      const GroupKey key = group_key_of(group);
+      const GroupTraits& traits = replica_.stand_ins.traits_of(key);
+      doubt_features(group, traits);
+      if (replica_.stand_ins.is_checked(key)) doubt_failing_checks(group);
+      if (const auto times = facts_.times.find(key); times != facts_.times.end() && group.stays_up())
+        doubt_times(group, traits, times->second);
+      if (const auto needs = dependencies().dependents().find(key);
+          needs != dependencies().dependents().end() && group.stays_up() && group.before > 0)
+        doubt_dependencies(group, traits, needs->second);
+      if (departures_.contains(key) && replica_.data.contains(key)) doubt_data(group);
+    }
+    std::move(doubts_).finish();
+    assume(with_failing_checks_, "Instances of ",
+           " that fail their checks keep failing and are not counted. Their replacements pass.");
+    assume(without_their_data_, "New instances of ", " work without the data of their predecessors.");
+    assume(without_their_services_, "The tasks of ", " keep running while a service that they use is gone.");
+  }
+
+ private:
+  const Dependencies& dependencies() const { return replica_.stand_ins.dependencies(); }
+
+  void assume(const std::vector<std::string>& groups, const std::string& before, const std::string& after) {
+    if (!groups.empty()) outcome_.assumptions.push_back(before + list_text(groups) + after);
+  }
+
+  std::int32_t departures_for(const GroupOutcome& group, Departure::Cause cause) const {
+    const auto found = departures_.find(group_key_of(group));
+    if (found == departures_.end()) return 0;
+    return static_cast<std::int32_t>(std::ranges::count(found->second, cause, &Departure::cause));
+  }
+
+  void doubt_features(const GroupOutcome& group, const GroupTraits& traits) {
+    for (const std::string& feature : traits.ignored_features) {
+      const DoubtList::Sentence sentence{"", fmt::format(" uses {}, which a rehearsal ignores.", feature)};
+      if (group.is_affected() || has_changed(group))
+        doubts_.add(group, sentence, wholly_uncertain);
+      else if (feature == "a schedule")  // it pauses the tasks whatever is rehearsed
+        doubts_.add_if_touching(group, sentence, {.lowest = true});
+    }
+  }
+
+  void doubt_failing_checks(const GroupOutcome& group) {
+    with_failing_checks_.push_back(group.name());
+    if (group.before == 0 && group.after > 0)
+      doubts_.add(group, {"No instance of ", " passes its checks, so new ones may fail them too."}, {.recovery = true});
+    if (replica_.failing_without_port.contains(group_key_of(group)) && group.is_affected())
+      doubts_.add(group, {"The simulated servers do not know of the failing checks of ", ", for lack of a port."},
+                  wholly_uncertain);
+  }
+
+  void doubt_times(const GroupOutcome& group, const GroupTraits& traits, const UsedTimes& times) {
+    using enum Departure::Cause;
+    const std::int32_t updates = departures_for(group, updated);
+    const std::int32_t drains = departures_for(group, drained);
+    // Drains and updates replace one instance after the other, so their delays add up.
+    const std::int32_t rounds = std::max(updates + drains, 1);
+    // A slower start lowers the count only if a later step of the story does not wait for it.
+    const bool has_steps = !plot_.scenario.file.empty();
+    const Uncertainty unknown{.lowest = has_steps, .delay = rounds * traits.start_limit.value_or(unbounded_delay)};
+    if (times.has_unknown_start) doubts_.add(group, {"The start time of ", " is unknown."}, unknown);
+    if (times.has_unknown_pull)
+      doubts_.add_if_touching(group, {"The start time of ", " includes no download of an image."}, unknown);
+    if (traits.has_checks &&
+        ((updates > 0 && !traits.updates_wait_for_checks) || (drains > 0 && !traits.drains_wait_for_checks)))
+      doubts_.add(group, {"An instance of ", " may be stopped before the checks of the previous replacement pass."},
+                  {.lowest = true});
+    const bool lost_a_node = departures_for(group, node_died) + departures_for(group, node_cut_off) > 0;
+    const bool was_stopped = !lost_a_node || updates + drains + group.restarted > 0;
+    const Duration chance = rounds * (times.longer_start + (was_stopped ? times.longer_stop : Duration{})) +
+                            (lost_a_node ? facts_.later_detection : Duration{}) +
+                            (group.restarted > 0 ? traits.restart_splay : Duration{});
+    doubts_.add_if_touching(
+        group, {"Heartbeats and start times vary, so ", fmt::format(" may recover up to {} later.", span_text(chance))},
+        {.delay = chance});
+  }
+
+  void doubt_dependencies(const GroupOutcome& group, const GroupTraits& traits, const Dependencies::Dependent& needs) {
+    const Uncertainty restarts{.lowest = true, .outages = true};
+    if (group.restarted > 0 && !traits.restarts_take_turns)
+      doubts_.add_if_touching(group, {"The instances of ", " restart at random times, so all may be down at once."},
+                              {.lowest = true});
+    if ((needs.restarts_for_unknown_services && !providers_.empty()) ||
+        (needs.restarts_for_unknown_variables && facts_.variables_changed))
+      doubts_.add(group, {"A template may restart ", ": the rehearsal cannot tell what it reads or does."}, restarts);
+    for (const GroupOutcome* const provider : providers_) {
+      const auto kind = dependencies().between(group_key_of(group), group_key_of(*provider));
+      if (!kind) continue;
+      // Consul reports changes sooner than the copy does, also without a leader and across namespaces.
+      if (kind == Dependencies::Kind::restarts && group.restarted == 0)
+        doubts_.add(group, {"A template may restart ", fmt::format(" when {} changes.", provider->name())}, restarts);
+      else if (kind == Dependencies::Kind::restarts)
+        doubts_.add_if_touching(group, {"A template may restart ", " more often than in this run."}, {.outages = true});
+      if (provider == &group || !has_outage(*provider)) continue;
+      if (traits.has_checks)
+        doubts_.add(group, {"The checks of ", fmt::format(" may fail while {} has no instance.", provider->name())},
+                    {.recovery = provider->after == 0, .lowest = true, .outages = true});
+      else
+        add_new(without_their_services_, {group.name()});
+    }
+  }
+
+  void doubt_data(const GroupOutcome& group) {
+    for (const Departure* const departure : departures_.at(group_key_of(group))) {
+      for (const LocalData& data : replica_.data.at(group_key_of(group))) {
+        if (departure->successor == nullptr || !is_separated(*departure, data)) continue;
+        if (data.kind == LocalData::Kind::host_volume)
+          doubts_.add(
+              group, {"A new instance of ", fmt::format(" starts on another node, without the data of {}.", data.what)},
+              {.recovery = true});
+        else
+          add_new(without_their_data_, {group.name()});
+      }
+    }
+  }
+
+  const Replica& replica_;
+  const Plot& plot_;
+  const RunFacts& facts_;
+  Outcome& outcome_;
+  DoubtList doubts_;
+  std::map<GroupKey, std::vector<const Departure*>> departures_;
+  std::vector<const GroupOutcome*> providers_;  // the groups with services whose instances changed
+  std::vector<std::string> with_failing_checks_;
+  std::vector<std::string> without_their_data_;
+  std::vector<std::string> without_their_services_;
+};
+
+}  // namespace
+
+void add_group_doubts(const Replica& replica, const Plot& plot, const RunFacts& facts, Outcome& outcome) {
+  GroupDoubts(replica, plot, facts, outcome).add_all();
+}
+
+}  // namespace simulator::rehearse
