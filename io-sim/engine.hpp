@@ -38,6 +38,8 @@ class Engine {
     std::function<void(const Container&, std::int32_t signal)> signalled{};
     std::function<void(const Container&)> ended{};
     std::function<void(const Container&)> moved{};  // the container's CPU cores changed
+    /// The machine's value of a node attribute such as "driver.docker.version", or `usual`.
+    std::function<std::string(const std::string& name, const std::string& usual)> attribute{};
   };
   /// What happens to containers when the engine stops. Podman containers stop only with the machine. In a shutdown, a
   /// container that obeys its stop signal exits with 0.

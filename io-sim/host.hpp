@@ -76,6 +76,7 @@ class Host {
   const std::map<FileName, std::string>& relays() const { return sockets_.relays; }
   std::uint64_t metric_packets() const { return instruments_.metric_packets(); }
   std::string boot_id() const { return tasks_.boot_id(); }
+  const Machinery& machinery() const { return machinery_; }
   AgentLink& link() { return link_; }
   DnsSockets& dns() { return dns_; }
   const DnsSockets& dns() const { return dns_; }

@@ -25,4 +25,5 @@ until: 310s
 expect:
   - {always: tasks running = 2, from: 68s, to: 109s}
   - {at_the_end: tasks running = 0}
+  - {job: huge, running: 0}
 require: [a container started, a job was stopped]

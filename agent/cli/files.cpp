@@ -145,6 +145,27 @@ bool is_file(const Streams& io, const std::string& path) {
   return file_exists(io, path) && (io.read_file || !std::filesystem::is_directory(path, ignored));
 }
 
+std::expected<std::vector<std::string>, std::string> list_files(const Streams& io, const std::string& folder,
+                                                                const NameFilter& is_wanted) {
+  constexpr std::size_t max_scanned = 100'000;
+  if (io.list_files) return io.list_files(folder, is_wanted);
+  if (io.read_file) return std::unexpected("listing directories is not supported in this environment");
+  std::vector<std::string> names;
+  std::size_t seen = 0;
+  std::error_code error;
+  std::filesystem::recursive_directory_iterator at(folder, std::filesystem::directory_options::skip_permission_denied,
+                                                   error);
+  for (; !error && at != std::filesystem::recursive_directory_iterator(); at.increment(error)) {
+    if (++seen > max_scanned)
+      return std::unexpected(fmt::format("{} contains more than {} files", folder, max_scanned));
+    std::error_code ignored;
+    std::string name = at->path().lexically_relative(folder).generic_string();
+    if (at->is_regular_file(ignored) && is_wanted(name)) names.push_back(std::move(name));
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
 std::expected<void, std::string> write_new_file(const Streams& io, const std::string& path, std::string_view bytes,
                                                 int mode) {
   if (io.write_file) return io.write_file(path, bytes);

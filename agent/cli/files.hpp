@@ -5,6 +5,7 @@
 #include <expected>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "agent/cli/json.hpp"
 #include "agent/cli/streams.hpp"
@@ -29,6 +30,9 @@ std::expected<core::server::PackedBytes, std::string> open_packed_file(const Str
 bool file_exists(const Streams& io, const std::string& path);
 /// The same for what is no folder.
 bool is_file(const Streams& io, const std::string& path);
+/// The sorted paths, relative to `folder`, of the regular files below it that `is_wanted` accepts.
+std::expected<std::vector<std::string>, std::string> list_files(const Streams& io, const std::string& folder,
+                                                                const NameFilter& is_wanted);
 /// Never overwrites a file, and leaves none that is not whole. `mode`: who may do what with it.
 std::expected<void, std::string> write_new_file(const Streams& io, const std::string& path, std::string_view bytes,
                                                 int mode = 0600);

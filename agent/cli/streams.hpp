@@ -9,12 +9,15 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "agent/cli/allocs/terminal.hpp"
 #include "io-real/net/http/http_client.hpp"
 #include "io-real/net/http/websocket_client.hpp"
 
 namespace agent::cli {
+
+using NameFilter = std::function<bool(const std::string& name)>;
 
 struct Streams {
   std::function<void(std::string_view)> out;  // bytes for stdout
@@ -38,6 +41,12 @@ struct Streams {
   std::function<std::expected<std::string, std::string>(const std::string& path)> read_file;
   /// A new file. Null: on the disk.
   std::function<std::expected<void, std::string>(const std::string& path, std::string_view bytes)> write_file;
+  /// Implements list_files() of files.hpp. Null: from the disk.
+  std::function<std::expected<std::vector<std::string>, std::string>(const std::string& folder, const NameFilter&)>
+      list_files;
+  /// Random numbers for the functions of job files. Null: from the kernel.
+  std::function<std::uint64_t()> random;
+  std::string working_directory;  // for the function `abspath`; empty: that of the process
 };
 
 /// The largest file or standard input that is read.

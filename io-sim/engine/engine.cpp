@@ -65,13 +65,35 @@ void Engine::send(TrueTime now, const world::SendToEngine& input) {
   for (Reply& piece : execs_.take(input)) say(now, input.call, std::move(piece));
 }
 
+static std::string version_of(const char* component, const std::string& version, const char* min_api_version) {
+  json::object out{{"Version", version}, {"ApiVersion", "1.41"}, {"MinAPIVersion", min_api_version}};
+  out["Components"].emplace_array().emplace_back(json::object{{"Name", component}});
+  return json::serialize(out);
+}
+
+// `runtimes` are separated by commas.
+static std::string info_of(const std::string& os_type, std::string_view runtimes) {
+  json::object by_name;
+  while (!runtimes.empty()) {
+    const std::string_view name = runtimes.substr(0, runtimes.find(','));
+    by_name[name].emplace_object()["path"] = name;
+    runtimes.remove_prefix(std::min(name.size() + 1, runtimes.size()));
+  }
+  return json::serialize(json::object{{"OSType", os_type}, {"Runtimes", std::move(by_name)}});
+}
+
 Engine::Reply Engine::answer(const Request& request) {
   const std::string& path = request.path;
-  if (auto reply = engine::about_podman(request)) return std::move(*reply);
+  const auto attribute = [&](const std::string& name, const std::string& usual) {
+    return hooks.attribute ? hooks.attribute(name, usual) : usual;
+  };
   if (path == "/version")
-    return {200,
-            R"({"Version":"20.10.24","ApiVersion":"1.41","MinAPIVersion":"1.12","Components":[{"Name":"Engine"}]})"};
-  if (path == "/info") return {200, R"({"OSType":"linux","Runtimes":{"runc":{"path":"runc"}}})"};
+    return engine::is_for_podman(request)
+               ? Reply{200, version_of("Podman Engine", attribute("driver.podman.version", "4.3.1"), "1.24")}
+               : Reply{200, version_of("Engine", attribute("driver.docker.version", "20.10.24"), "1.12")};
+  if (auto reply = engine::about_podman(request)) return std::move(*reply);
+  if (path == "/info")
+    return {200, info_of(attribute("driver.docker.os_type", "linux"), attribute("driver.docker.runtimes", "runc"))};
   if (path == "/networks/bridge")
     return {200, R"({"Id":")" + std::to_string(runs_) + R"(","IPAM":{"Config":[{"Gateway":"172.17.0.1"}]}})"};
   if (path == "/events") {

@@ -44,13 +44,10 @@ json::object host_config_of(const json::object& spec) {
 
 bool is_libpod(const Request& request) { return request.call.target.starts_with("/v4.0.0/libpod/"); }
 
+bool is_for_podman(const Request& request) { return request.call.endpoint.contains("podman"); }
+
 std::optional<Reply> about_podman(const Request& request) {
-  if (!request.call.endpoint.contains("podman")) return std::nullopt;
-  if (request.path == "/version")
-    return Reply{
-        200,
-        R"({"Version":"4.3.1","ApiVersion":"1.41","MinAPIVersion":"1.24","Components":[{"Name":"Podman Engine"}]})"};
-  if (request.path != "/info" || !is_libpod(request)) return std::nullopt;
+  if (!is_for_podman(request) || request.path != "/info" || !is_libpod(request)) return std::nullopt;
   const json::object host{{"cgroupVersion", "v2"},
                           {"cgroupManager", "systemd"},
                           {"security", json::object{{"rootless", request.call.endpoint.contains("/run/user/")}}}};

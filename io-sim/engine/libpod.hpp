@@ -15,6 +15,8 @@ bool is_libpod(const Request& request);
 
 /// Answers Podman's version and info requests. Returns nullopt for other requests and sockets.
 std::optional<Reply> about_podman(const Request& request);
+/// Whether the request came through a Podman socket.
+bool is_for_podman(const Request& request);
 
 /// Converts the body of a Podman create request to Docker's format.
 boost::json::object configuration_of(const boost::json::object& spec);

@@ -56,6 +56,9 @@ Engine& EngineSocket::install(Engine::Traits traits) {
                           if (const auto task = tasks_.all().find(container.launch.key); task != tasks_.all().end())
                             task->second.cores = container.launch.limits.shared_cores;
                         }};
+  engine_->hooks.attribute = [this](const std::string& name, const std::string& usual) {
+    return link_.world().host(link_.node()).machinery().attribute(name, usual);
+  };
   return *engine_;
 }
 

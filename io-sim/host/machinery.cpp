@@ -39,22 +39,32 @@ core::base::TextMap attributes_of(const Machinery& machinery, const std::string&
 
 world::ProbeResult probe_result(const Machinery& machinery, const world::Probe& probe) {
   if (probe.name == "java" && machinery.java)
-    return {.output =
-                "openjdk version \"17.0.15\" 2025-04-15\nOpenJDK Runtime Environment (build 17.0.15+6)\n"
-                "OpenJDK 64-Bit Server VM (build 17.0.15+6, mixed mode, sharing)\n",
+    return {.output = "openjdk version \"" + machinery.attribute("driver.java.version", "17.0.15") +
+                      "\" 2025-04-15\nOpenJDK Runtime Environment (build 17.0.15+6)\n"
+                      "OpenJDK 64-Bit Server VM (build 17.0.15+6, mixed mode, sharing)\n",
             .path = "/usr/lib/jvm/java-17-openjdk-amd64/bin/java"};
   if (probe.name == "qemu" && machinery.qemu)
-    return {.output = "/usr/bin/qemu-system-x86_64\nQEMU emulator version 7.2.17\n", .path = "/bin/sh"};
+    return {.output = "/usr/bin/qemu-system-x86_64\nQEMU emulator version " +
+                      machinery.attribute("driver.qemu.version", "7.2.17") + '\n',
+            .path = "/bin/sh"};
   if (probe.name != "cni") return {.error = "executable file not found in $PATH"};
   if (!machinery.networks) return {};
   std::string printed = "has iptables\n";
-  for (const char* const type : {"bridge", "firewall", "host-local", "loopback", "portmap"})
-    printed.append("plugin /opt/cni/bin/").append(type).append("\nCNI ").append(type).append(" plugin v1.4.0\n");
-  if (machinery.consul_cni) printed += "plugin /opt/cni/bin/consul-cni\nCNI consul-cni plugin v1.8.0\n";
+  const auto print = [&](const std::string& type, const std::string& usual) {
+    printed += "plugin /opt/cni/bin/" + type + "\nCNI " + type + " plugin " +
+               machinery.attribute("plugins.cni.version." + type, usual) + '\n';
+  };
+  for (const char* const type : {"bridge", "firewall", "host-local", "loopback", "portmap"}) print(type, "v1.4.0");
+  if (machinery.consul_cni) print("consul-cni", "v1.8.0");
   return {.output = std::move(printed)};
 }
 
 }  // namespace
+
+std::string Machinery::attribute(const std::string& name, const std::string& usual) const {
+  const auto found = attributes.find(name);
+  return found == attributes.end() ? usual : found->second;
+}
 
 world::HostFingerprinted fingerprint_of(const Machinery& machinery, const std::string& name, const std::string& address,
                                         const world::FingerprintHost& wanted) {

@@ -194,11 +194,23 @@ void run_all_checks(World& all) {
                          [&](const std::string& address) { return is_healthy_at(all.host(node).link(), address); });
 }
 
-world::HttpAnswered serve_consul(World& all, Consul& consul, const world::CallHttp& call) {
+// Puts the machine's Consul attributes into the agent's description of itself.
+void describe_as_stated(const Machinery& machinery, std::string& self) {
+  json::value described = json::parse(self);
+  json::object& config = described.at("Config").as_object();
+  for (const auto& [field, name] : {std::pair{"Version", "consul.version"}, {"Datacenter", "consul.datacenter"}})
+    config[field] = machinery.attribute(name, std::string(config[field].as_string()));
+  self = json::serialize(described);
+}
+
+world::HttpAnswered serve_consul(World& all, NodeId node, const world::CallHttp& call) {
+  Consul& consul = *all.consul(node);
   if (call.method == "GET") run_all_checks(all);
   // The local Consul agent checks the token. It returns 404 for catalog paths, and read_catalog() then serves them.
   world::HttpAnswered answer = consul.answer(call);
   if (answer.status == not_found) answer = read_catalog(all, host_and_target(call.url).second).value_or(answer);
+  if (answer.status == 200 && call.url.ends_with("/v1/agent/self"))
+    describe_as_stated(all.host(node).machinery(), answer.body);
   answer.token = call.token;
   if (call.method != "GET") run_all_checks(all);
   return answer;
@@ -218,8 +230,8 @@ void ask_consul(AgentLink& link, const world::CallHttp& call, core::Duration may
       if (life == link.life()) ask_consul(link, call, left);
     });
   const auto has_ended = [consul, life = consul->life()] { return consul->life() != life; };
-  OutsideCall outside = http_call(link, Service("consul"), call, [&all, consul, call, refused, has_ended] {
-    return has_ended() ? refused : serve_consul(all, *consul, call);
+  OutsideCall outside = http_call(link, Service("consul"), call, [&all, node = link.node(), call, refused, has_ended] {
+    return has_ended() ? refused : serve_consul(all, node, call);
   });
   // The request takes effect even if Consul stops before responding.
   outside.is_cut_off = has_ended;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
@@ -17,38 +18,9 @@ namespace {
 namespace json = boost::json;
 
 constexpr core::Duration lease_of_tokens{60'000'000'000};
-constexpr core::Duration longest_life{300'000'000'000};
 constexpr core::Duration longest_delay{20'000'000'000};  // maximum extra latency while Vault is slow
 constexpr std::uint16_t denied = 403;
 constexpr std::uint16_t sealed = 503;
-
-// Answers a request for a secret. The "kv" mount, and any mount read as "MOUNT/data/...", is KV version 2. "database"
-// issues leases. "pki" issues certificates that are valid for two minutes, or for a day if the path ends in "/lasting".
-// A path that ends in "/missing" returns 404. Other secrets contain a password.
-void answer_secret(std::string_view path, TrueTime now, world::HttpAnswered& out) {
-  const std::string serial = std::to_string(now.ns);
-  if (path.starts_with("/v1/sys/internal/ui/mounts/kv/"))
-    out.body = R"({"data":{"type":"kv","path":"kv/","options":{"version":"2"}}})";
-  else if (path.starts_with("/v1/sys/internal/"))
-    out.status = denied;
-  else if (path.ends_with("?list=true"))
-    out.body = R"({"data":{"keys":["db"]}})";
-  else if (path.ends_with("/missing"))
-    out.status = 404;
-  else if (path.substr(std::min(path.find('/', std::string_view("/v1/").size()), path.size())).starts_with("/data/"))
-    out.body = R"({"data":{"data":{"password":"simulated"},"metadata":{"version":1,"destroyed":false,"tags":["a"]}}})";
-  else if (path == "/v1/sys/leases/renew")
-    out.body = R"({"renewable":true,"lease_duration":60})";
-  else if (path.starts_with("/v1/database/"))
-    out.body = R"({"lease_id":"database/)" + serial + R"(","renewable":true,"lease_duration":60,"data":{"password":")" +
-               serial + R"("}})";
-  else if (path.starts_with("/v1/pki"))
-    out.body = R"({"lease_duration":)" + std::string(path.ends_with("/lasting") ? "86400" : "120") +
-               R"(,"data":{"certificate":")" + serial +
-               R"(","private_key":"key","issuing_ca":"authority","ca_chain":["authority"]}})";
-  else
-    out.body = R"({"lease_duration":0,"data":{"password":"simulated"}})";
-}
 
 }  // namespace
 
@@ -58,7 +30,7 @@ bool Vault::is_valid(const std::string& token, TrueTime now) const {
 }
 
 std::string Vault::lease(Token& token, const std::string& name, TrueTime now) const {
-  token.ends = std::min(now + lease_of_tokens, token.born + longest_life);
+  token.ends = std::min(now + lease_of_tokens, token.born + max_token_ttl_);
   const std::int64_t seconds = (token.ends - now).count() / 1'000'000'000;
   return json::serialize(
       json::value{{"auth", {{"client_token", name}, {"renewable", true}, {"lease_duration", seconds}}}});
@@ -76,7 +48,7 @@ world::HttpAnswered Vault::answer(const world::CallHttp& call, TrueTime now) {
     out.body = R"({"errors":["Vault is sealed"]})";
     return out;
   }
-  if (path.ends_with("/login")) {
+  if (path.starts_with("/v1/auth/") && path.ends_with("/login")) {
     const std::string name = "token-" + std::to_string(tokens_.size());
     out.body = lease(tokens_.emplace(name, Token{now, now}).first->second, name, now);
     return out;
@@ -93,7 +65,7 @@ world::HttpAnswered Vault::answer(const world::CallHttp& call, TrueTime now) {
     out.body = json::serialize(json::value{
         {"data", {{"ttl", left}, {"creation_ttl", lease_of_tokens.count() / 1'000'000'000}, {"renewable", true}}}});
   } else {
-    answer_secret(path, now, out);
+    secrets_.answer(call.method, path, now, out);
   }
   return out;
 }
@@ -103,12 +75,23 @@ Vault& World::open_vault() {
   return *vault_;
 }
 
+// A machine sees the version of Vault that its attributes state.
+static world::HttpAnswered answer_for(AgentLink& link, Vault& vault, const world::CallHttp& call) {
+  world::HttpAnswered out = vault.answer(call, link.now());
+  if (!call.url.ends_with("/v1/sys/seal-status")) return out;
+  json::value status = json::parse(out.body);
+  json::value& version = status.at("version");
+  version = link.world().host(link.node()).machinery().attribute("vault.version", std::string(version.as_string()));
+  out.body = json::serialize(status);
+  return out;
+}
+
 // A request takes effect even if its response is lost.
 bool call_vault(AgentLink& link, const world::CallHttp& call) {
   Vault* const vault = link.world().vault();
   if (vault == nullptr || !call.url.starts_with(Vault::url)) return false;
   OutsideCall outside = http_call(link, Service("vault"), call, [&link, vault, call] {
-    if (vault->trouble() != Vault::Trouble::away) return vault->answer(call, link.now());
+    if (vault->trouble() != Vault::Trouble::away) return answer_for(link, *vault, call);
     const CallFailure refused;
     return world::HttpAnswered{.token = call.token, .error = refused.text(), .code = refused.code()};
   });

@@ -53,6 +53,12 @@ std::string testcase(const ScenarioOutcome& scenario, const SeedOutcome& seed) {
   return testcase(scenario, fmt::format("seed {}{}", seed.seed, others), seed.wall_seconds, inside);
 }
 
+// `what` is "SUBJECT was never placed: CAUSE", or another finding before the colon.
+std::string name_of_unproven(const std::string& what) {
+  const std::size_t unplaced = what.find(" was never placed");
+  return unplaced == std::string::npos ? what.substr(0, what.find(": ")) : what.substr(0, unplaced) + " is placed";
+}
+
 }  // namespace
 
 std::string junit_xml(const Report& report) {
@@ -84,7 +90,7 @@ std::string junit_xml(const Report& report) {
           problem("failure", "COVERAGE", "never reached: " + missing.text(),
                   fmt::format("None of the {} seeds reached this required coverage point.", scenario.seeds()))));
     for (const NeverPlaced& job : scenario.never_placed)
-      add(testcase(scenario, job.what.substr(0, job.what.find(" was never placed")) + " is placed", 0,
+      add(testcase(scenario, name_of_unproven(job.what), 0,
                    problem("failure", "UNPROVEN", job.what, "replay: " + job.replay)));
     failures += scenario.never_placed.size();
     const bool some_unproven = scenario.unproven > 0 && scenario.never_placed.empty();

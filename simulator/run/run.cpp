@@ -20,15 +20,19 @@
 #include "simulator/report/recorder.hpp"
 #include "simulator/report/trace.hpp"
 #include "simulator/rules/watch/promise_watch.hpp"
+#include "simulator/run/explain.hpp"
 #include "simulator/run/scripts.hpp"
 #include "simulator/run/unplaced.hpp"
+#include "simulator/scenario/known_jobs.hpp"
+#include "simulator/scenario/lacks.hpp"
 #include "simulator/scenario/own_jobs.hpp"
 #include "simulator/scenario/swarm.hpp"
 
 namespace simulator {
 namespace {
 
-constexpr core::Duration ending_interval{500'000'000};  // how often the ending is looked at
+constexpr core::Duration ending_interval{500'000'000};      // how often the ending is looked at
+constexpr core::Duration fingerprint_time{60'000'000'000};  // after a fault, drivers are found again within this time
 constexpr std::size_t most_violations = 10;
 constexpr std::size_t longest_mark = 300;                  // bytes
 constexpr std::uint64_t most_steps_at_moment = 1'000'000;  // and for each node some more:
@@ -122,6 +126,8 @@ class Run {
     if (result.error.empty()) {
       try {
         play(result);
+        if (result.error.empty()) result.error = overwritten_attribute(cluster_, scenario_, has_settled_);
+        explain_violations(cluster_, scenario_, result.violations);
       } catch (const core::base::CheckFailed& failed) {
         result.violations.push_back({"CHECK", world_.now(), failed.what()});
       } catch (const std::exception& thrown) {
@@ -191,6 +197,15 @@ class Run {
     return out;
   }
 
+  std::string advice_for(const std::string& job_file, const std::string& cause) const {
+    std::string out;
+    each_action(scenario_, [&](Place, const Action& action) {
+      const auto* const run = core::base::get_if<RunJob>(&action);
+      if (out.empty() && run != nullptr && run->file == job_file && run->job) out = advice(scenario_, *run->job, cause);
+    });
+    return out;
+  }
+
   void judge_placements(RunResult& result) const {
     checkers::UnplacedJobs::Judged judged = unplaced_.judge();
     for (std::string& what : judged.failed_expectations)
@@ -201,7 +216,8 @@ class Run {
       if (why.empty())
         judged.placements.placed.insert(key);
       else
-        judged.placements.unplaced.push_back({key, fmt::format("the job in {} was never registered: {}", file, why)});
+        judged.placements.unplaced.push_back(
+            {key, fmt::format("the job in {} was never registered: {}{}", file, why, advice_for(file, why))});
     }
     if (scenario_.workload && scenario_.workload->steps.high > 0) {
       if (watch_.jobs().has_seen_a_placement())
@@ -310,7 +326,7 @@ class Run {
     std::vector<checkers::Violation> unwell = not_yet_well(written);
     // Only in the first half of the time, so that what a late client gets has time to start.
     const auto awaits_clients = [&] {
-      return world_.now() < patience - scenario_.settle / 2 && unplaced_.awaits_clients();
+      return world_.now() < patience - scenario_.settle / 2 && (unplaced_.awaits_clients() || unplaced_.awaits_tasks());
     };
     while ((!unwell.empty() || director_->awaits_command() || awaits_clients()) && world_.now() < end) {
       if (!play_until(world_.now() + ending_interval, result)) return;
@@ -320,6 +336,7 @@ class Run {
     }
     stopped_ = end < rested || (end < patience && !unwell.empty());
     if (stopped_) return;
+    has_settled_ = !faults_.felt(world_.now() - fingerprint_time);
     for (const checkers::Violation& one : unwell) {
       if (result.violations.size() == most_violations) break;
       result.violations.push_back(one);
@@ -414,6 +431,7 @@ class Run {
   TrueTime moment_;
   std::uint64_t steps_at_moment_ = 0;
   bool stopped_ = false;
+  bool has_settled_ = false;  // the run has ended, and no recent fault affects the clients
   std::optional<coverage::Coverage> coverage_until_;
   std::optional<report::ClusterEventReader> cluster_events_;  // this and the narrator only when the story is told
   std::optional<report::Narrator> narrator_;

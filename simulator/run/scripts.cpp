@@ -6,21 +6,25 @@
 
 #include "core/base/glob.hpp"
 #include "simulator/drive/generated/behaviour.hpp"
+#include "simulator/scenario/known_jobs.hpp"
 #include "simulator/scenario/own_jobs.hpp"
 
 namespace simulator {
 namespace {
 
-// Returns the plan whose glob pattern is the longest match for `name`, or null. Only keys that start with `prefix` are
-// considered, and the prefix is removed before matching.
+// Returns the plan whose glob pattern is the longest match for any of `names`, or null. Only keys that start with
+// `prefix` are considered, and the prefix is removed before matching.
 template <class Plan>
-const Plan* best_match(const std::map<std::string, Plan>& plans, const std::string& name,
+const Plan* best_match(const std::map<std::string, Plan>& plans, const std::vector<std::string>& names,
                        std::string_view prefix = "") {
   const std::pair<const std::string, Plan>* best = nullptr;
-  for (const auto& plan : plans)
-    if (plan.first.starts_with(prefix) && core::base::matches_glob(plan.first.substr(prefix.size()), name) &&
-        (best == nullptr || plan.first.size() > best->first.size()))
-      best = &plan;
+  for (const auto& plan : plans) {
+    if (!plan.first.starts_with(prefix) || (best != nullptr && plan.first.size() <= best->first.size())) continue;
+    const auto matches = [&](const std::string& name) {
+      return core::base::matches_glob(std::string_view(plan.first).substr(prefix.size()), name);
+    };
+    if (std::ranges::any_of(names, matches)) best = &plan;
+  }
   return best == nullptr ? nullptr : &best->second;
 }
 
@@ -83,7 +87,7 @@ Scripts::Scripts(Cluster& cluster, const Scenario& scenario, io_sim::Choices& ch
     return plan == nullptr ? core::Duration{} : draw(chances_[node], plan->writes_in);
   };
   world.script_site = [this](const core::world::CallHttp& call) -> std::optional<io_sim::Page> {
-    const SitePlan* const site = best_match(scenario_.sites, call.url);
+    const SitePlan* const site = best_match(scenario_.sites, {call.url});
     if (site == nullptr) return std::nullopt;
     return io_sim::Page{static_cast<std::uint16_t>(site->status), site->text};
   };
@@ -96,6 +100,7 @@ Scripts::Whose Scripts::whose(NodeId node, const core::world::TaskKey& key) cons
       agent == nullptr || agent->client() == nullptr ? nullptr : agent->client()->alloc(key.alloc_id);
   if (alloc == nullptr || !alloc->job) return out;
   out.job = alloc->job_id;
+  out.parent = alloc->job->parent_id;
   out.version = alloc->job->version;
   const core::model::TaskGroup* const group = alloc->job->find_group(alloc->task_group);
   if (const core::model::Task* const task = group == nullptr ? nullptr : group->find_task(key.task))
@@ -105,13 +110,15 @@ Scripts::Whose Scripts::whose(NodeId node, const core::world::TaskKey& key) cons
 
 const TaskPlan* Scripts::plan_of(const Whose& task) const {
   const auto named = [&](const std::string& job) -> const TaskPlan* {
-    for (const std::string& name : {job + "/" + task.task, job})
+    for (const std::string& name : {job + "/" + task.task, job + "/*", job})
       if (const auto found = scenario_.tasks.find(name); found != scenario_.tasks.end()) return &found->second;
     return nullptr;
   };
   const TaskPlan* plan = task.version ? named(fmt::format("{}@{}", task.job, *task.version)) : nullptr;
-  if (plan == nullptr && !task.image.empty()) plan = best_match(scenario_.tasks, task.image, image_prefix);
+  if (plan == nullptr && !task.image.empty())
+    plan = best_match(scenario_.tasks, image_spellings(task.image), image_prefix);
   if (plan == nullptr) plan = named(task.job);
+  if (plan == nullptr && !task.parent.empty()) plan = named(task.parent);
   if (plan != nullptr) return plan;
   // The longest matching name that ends in "*" wins, because it sorts last.
   for (const auto& [name, one] : scenario_.tasks)
@@ -134,7 +141,7 @@ io_sim::TaskLife Scripts::life_of(NodeId node, const io_sim::Launch& launch) {
 
 io_sim::FetchLife Scripts::life_of(NodeId node, const core::world::FetchArtifact& fetch) {
   io_sim::FetchLife out;
-  if (const ArtifactPlan* const artifact = best_match(scenario_.artifacts, fetch.source)) {
+  if (const ArtifactPlan* const artifact = best_match(scenario_.artifacts, {fetch.source})) {
     out.files = artifact->files;
     out.error = artifact->error;
   }
@@ -148,7 +155,7 @@ io_sim::FetchLife Scripts::life_of(NodeId node, const core::world::FetchArtifact
 }
 
 io_sim::ImageLife Scripts::image(NodeId node, const std::string& name) {
-  const ImagePlan* const plan = best_match(scenario_.images, name);
+  const ImagePlan* const plan = best_match(scenario_.images, image_spellings(name));
   if (plan == nullptr) return {};
   io_sim::ImageLife out{.missing = plan->missing, .present = plan->present};
   if (plan->pulls_in) out.pulls_in = draw(chances_[node], *plan->pulls_in);

@@ -28,6 +28,7 @@ class Scripts {
     std::string task;
     std::string image;
     std::string kill_signal;
+    std::string parent;  // the periodic or parameterized job that launched the job
   };
 
   io_sim::TaskLife life_of(NodeId node, const io_sim::Launch& launch);

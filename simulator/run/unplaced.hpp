@@ -1,9 +1,12 @@
-// Reads the committed commands to find task groups that were registered but never placed.
+// Reads the committed commands to find task groups that were registered but never placed, or whose main tasks never
+// ran.
 //
 // A group is reported if some version of its job needed an allocation of it, none was ever placed, and either a
-// placement failed or the job still needs one at the end. This excludes groups with a count of 0, periodic and
-// parameterized parent jobs, and jobs that were stopped, scaled to 0 or removed by a restore before any placement
-// failed.
+// placement failed or the job still needs one at the end. This excludes groups with a count of 0, and jobs that were
+// stopped, scaled to 0 or removed by a restore before any placement failed.
+//
+// Also reported are a placed group whose main tasks never started, under the same conditions; a periodic or
+// parameterized job without children; and a system job that ends badly, because COUNT does not judge those.
 //
 // Jobs created in bulk form a family, which counts as placed if any member is placed. The jobs that match an ID pattern
 // such as `id: "w*"` are a family, and so are the children of a periodic or parameterized job.
@@ -13,6 +16,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +42,8 @@ class UnplacedJobs {
   Judged judge() const;
   /// Whether the run is unproven so far, but a running client that is not yet ready may add the missing capacity.
   bool awaits_clients() const;
+  /// Whether the run is unproven so far, but tasks that are waiting or a periodic launch may change that.
+  bool awaits_tasks() const;
 
  private:
   struct Name {
@@ -50,6 +56,8 @@ class UnplacedJobs {
     bool placed = false;
     bool removed = false;  // the job's latest version has no group of this name
     std::string failure;   // reason from the last evaluation that failed to place the group
+    bool started = false;  // all main tasks of some allocation have started
+    std::string trouble;   // what a client last reported against that
   };
   struct Job {
     std::string family;                   // the job's own ID if it is not in a family
@@ -60,18 +68,40 @@ class UnplacedJobs {
     std::optional<core::state::State> evaluated_on;
   };
 
+  struct Parent {
+    std::string family;
+    core::model::Job job;
+  };
+  /// Why a group proves nothing. `what` is empty if it does.
+  struct Outcome {
+    std::string what;  // "was never placed"
+    std::string why;
+    bool may_change = false;  // by waiting
+  };
+
   void registered(std::size_t region, const core::model::Job& job);
   void evaluated(const Name& name, const core::model::Evaluation& eval, const core::state::State& state);
+  void reported(std::size_t region, const core::model::Allocation& alloc);
   std::string family_of(const core::model::Job& job) const;
-  /// Maps each group to the reason it was never placed, or to an empty string if it was placed. Omits the groups that
-  /// the rules at the top of this file exclude.
-  std::map<std::string, std::string> outcome_of(const Name& name, const Job& job) const;
-  bool names(const JobAtTheEnd& expectation, const Name& name, const Job& job) const;
+  core::state::State state_of(std::size_t region) const;
+  /// Omits the groups that the rules at the top of this file exclude.
+  std::map<std::string, Outcome> outcome_of(const Name& name, const Job& job) const;
+  Outcome outcome_of_placed(const core::state::State& now, const Name& name, const std::string& group_name,
+                            const Group& group) const;
+  Outcome outcome_of(const Name& name, const Parent& parent) const;
+  bool names(const JobAtTheEnd& expectation, const Name& name, const std::string& family) const;
+  bool is_expected(const Name& name, const std::string& family, const Outcome& outcome) const;
+  std::string advice_for(const Name& name, const std::string& cause) const;
+  /// Without `advises`, the texts do not name scenario keys, which takes time.
+  Judged judge(bool advises) const;
 
   const Cluster& cluster_;
   const Scenario& scenario_;
   std::vector<std::string> patterns_;  // the scenario's IDs that end in "*"
   std::map<Name, Job> jobs_;
+  std::map<Name, Parent> parents_;  // periodic and parameterized jobs
+  std::set<Name> launched_;         // the parents that have had a child
+  std::size_t unstarted_ = 0;       // groups that were placed and have not started
 };
 
 }  // namespace simulator::checkers

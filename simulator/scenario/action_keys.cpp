@@ -1,6 +1,7 @@
 // The actions of the scenario language (see language.cpp). The first key of each action is its name.
 #include "simulator/scenario/action_keys.hpp"
 
+#include "simulator/scenario/groups.hpp"
 #include "simulator/scenario/rules.hpp"
 
 namespace simulator {
@@ -11,8 +12,14 @@ void describe(Keys<RunJob>& keys) {
       .required()
       .key("count", &RunJob::count, "overrides the count of every group")
       .key("id", &RunJob::id, "overrides the job ID; a trailing \"*\" is replaced by a new number each time")
-      .key("memory_mb", &RunJob::memory_mb, "overrides the memory of every task")
+      .key("memory_mb", &RunJob::memory_mb, optional_amount_shape, "overrides the memory of every task")
       .key("region", &RunJob::region, "the job's region (default: the first server's region)")
+      .key("namespace", &RunJob::name_space, "the job's namespace, unless the file names one")
+      .key("vars", &RunJob::vars, fields_shape, "values of the job file's variables, as with -var")
+      .key("var_files", &RunJob::var_files, "files with values of the job file's variables, as with -var-file")
+      .key("json", &RunJob::json, "the file is in the JSON format of the HTTP API, as with -json")
+      .key("env", &RunJob::env, fields_shape,
+           "environment variables to add to every task; a new value replaces the tasks")
       .check(check_run);
 }
 void describe(Keys<StopJob>& keys) {

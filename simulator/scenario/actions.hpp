@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
@@ -11,6 +12,10 @@
 #include "simulator/scenario/selector.hpp"
 #include "simulator/scenario/settings.hpp"
 #include "simulator/scenario/values.hpp"
+
+namespace core::model {
+struct Job;
+}
 
 namespace simulator {
 
@@ -22,6 +27,15 @@ struct RunJob {
   std::string id;  // in place of the file's; may end in "*": a number takes its place, a new one each time
   std::optional<Count> memory_mb;
   std::string region;  // empty: the cluster's first
+  std::map<std::string, std::string> vars{};
+  TextList var_files{};  // relative to `folder`
+  std::map<std::string, std::string> env{};
+  std::string name_space{};
+  bool json = false;
+  std::string folder{};                           // stands for the working directory of `nomad job run`
+  std::string written{};                          // `file` as the scenario has it
+  std::shared_ptr<const core::model::Job> job{};  // as read with the scenario, without defaults
+  bool is_self_contained = true;                  // the text of the file is enough for a server to parse it
 };
 struct StopJob {
   Place place;
@@ -39,6 +53,7 @@ struct OperatorCommand {
   bool may_fail = false;
   std::string says;  // what it must print, if it succeeds
   bool show = false;
+  std::shared_ptr<const core::model::Job> job{};  // the job that it registers, if that is known before the run
 };
 
 /// An operator has the clients' work moved away, and gives them new work later.

@@ -6,6 +6,7 @@
 
 #include "agent/cli/cli.hpp"
 #include "agent/cli/commands.hpp"
+#include "simulator/scenario/job_files.hpp"
 #include "simulator/scenario/problem.hpp"
 
 namespace simulator {
@@ -75,16 +76,17 @@ std::expected<std::vector<std::string>, std::string> split_words(std::string_vie
 }
 
 std::optional<WrongWords> wrong_words(std::string_view text, const std::filesystem::path& folder, Files& files) {
+  std::string registration;
+  return wrong_words(text, folder, files, registration);
+}
+
+std::optional<WrongWords> wrong_words(std::string_view text, const std::filesystem::path& folder, Files& files,
+                                      std::string& registration) {
   constexpr const char* wanted = "a valid nomad CLI command";
   auto words = split_words(text);
   if (!words) return WrongWords{words.error(), wanted, ""};
   if (!words->empty() && words->front() == "nomad") words->erase(words->begin());
   if (auto wrong = wrong_command(*words)) return wrong;
-  const auto own_file = [](const std::string& word) {
-    return word.starts_with("-var-file") || word.starts_with("--var-file");
-  };
-  if (std::any_of(words->begin(), words->end(), own_file))
-    return WrongWords{"-var-file", "-var, because a replay file must contain all inputs of a run", "-var"};
   std::string told;
   agent::cli::Streams streams;
   streams.out = [](std::string_view) {};
@@ -93,15 +95,18 @@ std::optional<WrongWords> wrong_words(std::string_view text, const std::filesyst
   streams.read_all = [] { return std::string(); };
   streams.now = [] { return std::int64_t{0}; };
   streams.sleep = [](std::int64_t) { throw Asked{}; };
-  streams.http = [](const auto&) -> std::expected<io_real::net::http::HttpAnswer, std::string> { throw Asked{}; };
+  streams.http = [&](const auto& call) -> std::expected<io_real::net::http::HttpAnswer, std::string> {
+    if (call.url.substr(0, call.url.find('?')).ends_with("/v1/jobs")) registration = call.body;
+    throw Asked{};
+  };
   streams.talk = [](const auto&) -> std::expected<io_real::net::http::WebSocketClosed, std::string> { throw Asked{}; };
   // A snapshot is written by a command before.
   const bool of_snapshots = words->size() > 1 && (*words)[0] == "operator" && (*words)[1] == "snapshot";
-  streams.read_file = [&](const std::string& path) -> std::expected<std::string, std::string> {
-    auto bytes = files.read((folder / path).string());
+  read_from(files, folder, 0, streams);
+  streams.read_file = [read = streams.read_file, of_snapshots](const std::string& path) {
+    auto bytes = read(path);
     if (!bytes && of_snapshots) throw Asked{};
-    if (!bytes) return std::unexpected("no such file or directory");
-    return std::move(*bytes);
+    return bytes;
   };
   try {
     if (agent::cli::run(*words, streams) == 0) return std::nullopt;

@@ -23,6 +23,9 @@ struct WrongWords {
 /// What is wrong with the words, as far as the CLI finds it before it asks an agent: the command, its flags, its job
 /// file. Job files are looked for in `folder`, by way of `files`.
 std::optional<WrongWords> wrong_words(std::string_view text, const std::filesystem::path& folder, Files& files);
+/// The same. If the command begins by registering a job, `registration` gets the body of that request.
+std::optional<WrongWords> wrong_words(std::string_view text, const std::filesystem::path& folder, Files& files,
+                                      std::string& registration);
 
 /// The first line of a command's errors, and what follows it where it ends in a colon.
 std::string what_it_told(std::string_view errors);

@@ -46,6 +46,12 @@ class Keys final : public Mapping {
         {name, &shape_of<M>, [member](void* object) { return &(static_cast<T*>(object)->*member); }, about});
     return *this;
   }
+  /// With another shape than that of the member's type. `shape` must read into an M.
+  template <class M>
+  Keys& key(std::string_view name, M T::* member, const Shape& (*shape)(), std::string_view about) {
+    keys_.push_back({name, shape, [member](void* object) { return &(static_cast<T*>(object)->*member); }, about});
+    return *this;
+  }
   /// A member's member.
   template <class Outer, class M>
   Keys& key(std::string_view name, Outer T::* outer, M Outer::* member, std::string_view about) {
@@ -131,21 +137,21 @@ struct Described<std::vector<T>> {
   }
 };
 
-template <class T>
+template <class T, const Shape& (*element)() = &shape_of<T>>
 class MapOf final : public Shape {
  public:
   void read(const yaml::Value& value, void* into, Reading& reading) const override {
     if (value.map() == nullptr) return reading.fail(value.place, value.describe(), wanted());
     for (const auto& [key, part] : *value.map()) {
-      shape_of<T>().read(part, &(*static_cast<std::map<std::string, T>*>(into))[key.name], reading);
+      element().read(part, &(*static_cast<std::map<std::string, T>*>(into))[key.name], reading);
       if (reading.failed()) return;
     }
   }
-  std::string wanted() const override { return "a mapping of names to " + shape_of<T>().wanted(); }
-  std::string kind() const override { return "by name: " + shape_of<T>().kind(); }
-  std::vector<const Mapping*> mappings() const override { return shape_of<T>().mappings(); }
+  std::string wanted() const override { return "a mapping of names to " + element().wanted(); }
+  std::string kind() const override { return "by name: " + element().kind(); }
+  std::vector<const Mapping*> mappings() const override { return element().mappings(); }
   boost::json::object schema(Definitions& definitions) const override {
-    return {{"type", "object"}, {"additionalProperties", shape_of<T>().schema(definitions)}};
+    return {{"type", "object"}, {"additionalProperties", element().schema(definitions)}};
   }
 };
 template <class T>
@@ -162,16 +168,16 @@ struct Described<Selectors> {
   static const Shape& shape() { return word_shape(static_cast<Selectors*>(nullptr)); }
 };
 
-template <class T>
+template <class T, const Shape& (*element)() = &shape_of<T>>
 class Optional final : public Shape {
  public:
   void read(const yaml::Value& value, void* into, Reading& reading) const override {
-    shape_of<T>().read(value, &static_cast<std::optional<T>*>(into)->emplace(), reading);
+    element().read(value, &static_cast<std::optional<T>*>(into)->emplace(), reading);
   }
-  std::string wanted() const override { return shape_of<T>().wanted(); }
-  std::string kind() const override { return shape_of<T>().kind(); }
-  std::vector<const Mapping*> mappings() const override { return shape_of<T>().mappings(); }
-  boost::json::object schema(Definitions& definitions) const override { return shape_of<T>().schema(definitions); }
+  std::string wanted() const override { return element().wanted(); }
+  std::string kind() const override { return element().kind(); }
+  std::vector<const Mapping*> mappings() const override { return element().mappings(); }
+  boost::json::object schema(Definitions& definitions) const override { return element().schema(definitions); }
 };
 template <class T>
 struct Described<std::optional<T>> {

@@ -3,14 +3,53 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <set>
+#include <sstream>
 #include <vector>
 
+#include "agent/cli/files.hpp"
 #include "simulator/scenario/problem.hpp"
 
 namespace simulator {
+namespace {
+
+std::string normal_path(const std::string& path) { return std::filesystem::path(path).lexically_normal().string(); }
+
+}  // namespace
+
+void Files::set(const std::string& path, std::string text) {
+  texts_[path] = std::move(text);
+  given_[normal_path(path)] = path;
+}
+
+std::expected<std::vector<std::string>, std::string> Files::list(
+    const std::string& folder, const std::function<bool(const std::string&)>& is_wanted) {
+  const std::string key = normal_path((std::filesystem::path(folder) / "**").string());
+  std::set<std::string> names;
+  std::istringstream remembered(texts_.contains(key) ? texts_.at(key) : "");
+  for (std::string name; std::getline(remembered, name);) names.insert(name);
+  if (!only_these_) {
+    const auto on_disk = agent::cli::list_files({}, folder.empty() ? "." : folder, is_wanted);
+    if (!on_disk) return on_disk;
+    names.insert(on_disk->begin(), on_disk->end());
+    const std::string prefix = key.substr(0, key.size() - 2);
+    for (const auto& [normal, path] : given_)
+      if (normal.starts_with(prefix) && !normal.substr(prefix.size()).starts_with("../") &&
+          normal[prefix.size()] != '/')
+        names.insert(normal.substr(prefix.size()));
+    std::string& lines = texts_[key] = "";
+    for (const std::string& name : names) lines += name + '\n';
+  }
+  std::vector<std::string> out;
+  for (const std::string& name : names)
+    if (is_wanted(name)) out.push_back(name);
+  return out;
+}
 
 std::optional<std::string> Files::read(const std::string& path) {
   if (const auto known = texts_.find(path); known != texts_.end()) return known->second;
+  if (const auto given = given_.find(normal_path(path)); given != given_.end())
+    return texts_.emplace(path, texts_.at(given->second)).first->second;
   std::error_code ignored;
   if (only_these_ || !std::filesystem::is_regular_file(path, ignored)) return std::nullopt;
   std::ifstream in(path, std::ios::binary);

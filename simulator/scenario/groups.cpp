@@ -24,19 +24,27 @@ class Groups final : public Shape {
   }
 };
 
-class IncludesShape final : public Shape {
+// Reads a string or a list of strings into a member of T.
+template <class T, std::vector<std::string> T::* member>
+class OneOrMore final : public Shape {
  public:
+  OneOrMore(std::string kind, std::string wanted) : kind_(std::move(kind)), wanted_(std::move(wanted)) {}
+
   void read(const yaml::Value& value, void* into, Reading& reading) const override {
-    auto& files = static_cast<Includes*>(into)->files;
-    if (value.scalar() == nullptr) return shape_of<std::vector<std::string>>().read(value, &files, reading);
-    shape_of<std::string>().read(value, &files.emplace_back(), reading);
+    auto& texts = static_cast<T*>(into)->*member;
+    if (value.scalar() == nullptr) return shape_of<std::vector<std::string>>().read(value, &texts, reading);
+    shape_of<std::string>().read(value, &texts.emplace_back(), reading);
   }
-  std::string wanted() const override { return "a scenario path relative to this file, or a list of paths"; }
-  std::string kind() const override { return "file, or list: file"; }
+  std::string wanted() const override { return wanted_; }
+  std::string kind() const override { return kind_; }
   json::object schema(Definitions& definitions) const override {
     return {{"anyOf", json::array{shape_of<std::string>().schema(definitions),
                                   shape_of<std::vector<std::string>>().schema(definitions)}}};
   }
+
+ private:
+  std::string kind_;
+  std::string wanted_;
 };
 
 class DialsShape final : public Shape {
@@ -63,12 +71,30 @@ const Shape& Described<std::vector<NodeGroup>>::shape() {
   return groups;
 }
 const Shape& Described<Includes>::shape() {
-  static const IncludesShape includes;
+  static const OneOrMore<Includes, &Includes::files> includes(
+      "file, or list: file", "a scenario path relative to this file, or a list of paths");
   return includes;
+}
+const Shape& Described<TextList>::shape() {
+  static const OneOrMore<TextList, &TextList::all> texts("text, or list: text", "a string, or a list of strings");
+  return texts;
 }
 const Shape& Described<Dials>::shape() {
   static const DialsShape dials;
   return dials;
+}
+
+const Shape& optional_amount_shape() {
+  static const Optional<Count, &amount_shape> amount;
+  return amount;
+}
+const Shape& fields_shape() {
+  static const MapOf<std::string, &any_text_shape> fields;
+  return fields;
+}
+const Shape& fields_by_path_shape() {
+  static const MapOf<std::map<std::string, std::string>, &fields_shape> by_path;
+  return by_path;
 }
 
 }  // namespace simulator

@@ -18,10 +18,22 @@ template <>
 struct Described<Includes> {
   static const Shape& shape();
 };
+/// A string or a list of strings.
+template <>
+struct Described<TextList> {
+  static const Shape& shape();
+};
 /// Paths of keys, each with the values to draw from.
 template <>
 struct Described<Dials> {
   static const Shape& shape();
 };
+
+/// Reads a std::optional<Count> of MHz or MB.
+const Shape& optional_amount_shape();
+/// Reads a std::map of strings that may be empty.
+const Shape& fields_shape();
+/// Reads a std::map of such maps.
+const Shape& fields_by_path_shape();
 
 }  // namespace simulator

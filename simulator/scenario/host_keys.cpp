@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "io-sim/host/task_life.hpp"
+#include "simulator/scenario/groups.hpp"
 
 namespace simulator {
 namespace {
@@ -18,6 +19,25 @@ void check_task_life(TaskPlan& task, const yaml::Value& value, Reading& reading)
   check_signals(task.ignores, "ignores");
   if (task.prints_every > Duration{} && task.prints.empty())
     reading.fail(place_of(value, "prints_every"), "\"prints_every\" without \"prints\"", "both keys");
+}
+
+void check_machine(MachinePlan& machine, const yaml::Value& value, Reading& reading) {
+  const auto limit = [&](std::string_view key, Count count, std::uint64_t most) {
+    if (count.high > most)
+      reading.fail(place_of(value, key), fmt::format("{}: {}", key, count.high), fmt::format("at most {}", most));
+  };
+  limit("cpu_mhz", machine.cpu_mhz, 100'000'000);
+  limit("cores", machine.cores, 65'535);
+  limit("memory_mb", machine.memory_mb, 1'000'000'000);
+  const yaml::Value* const attributes = value_of(value, "attributes");
+  if (attributes == nullptr) return;
+  for (const yaml::Entry& entry : *attributes->map()) {
+    const yaml::Key& key = entry.first;
+    if (reading.is_complete) machine.attribute_places[key.name] = key.place;
+    if (key.name.starts_with("attr.") || key.name.starts_with("${"))
+      reading.fail(key.place, fmt::format("\"{}\"", key.name),
+                   "an attribute name such as kernel.name, without \"attr.\"");
+  }
 }
 
 void check_image(ImagePlan& image, const yaml::Value& value, Reading& reading) {
@@ -55,12 +75,13 @@ void call_keys(Keys<T>& keys) {
 
 void describe(Keys<MachinePlan>& keys) {
   keys.named("the machine")
-      .key("cpu_mhz", &MachinePlan::cpu_mhz, "total CPU of all cores, in MHz")
+      .key("cpu_mhz", &MachinePlan::cpu_mhz, amount_shape, "total CPU of all cores, in MHz")
       .key("cores", &MachinePlan::cores, "number of CPU cores")
-      .key("memory_mb", &MachinePlan::memory_mb, "memory in MB")
-      .key("disk_mb", &MachinePlan::disk_mb, "disk space in MB")
+      .key("memory_mb", &MachinePlan::memory_mb, amount_shape, "memory in MB")
+      .key("disk_mb", &MachinePlan::disk_mb, amount_shape, "disk space in MB")
       .key("attributes", &MachinePlan::attributes,
-           "node attributes to add to the fingerprinted ones, for use in constraints")
+           "node attributes that are added to the fingerprinted ones or replace them; one that the agent computes "
+           "itself is an error")
       .key("files", &MachinePlan::files,
            "host files by path, such as CNI networks, registry logins and seccomp profiles")
       .key("docker", &MachinePlan::docker, "whether a container engine is installed")
@@ -70,7 +91,8 @@ void describe(Keys<MachinePlan>& keys) {
       .key("java", &MachinePlan::java, "whether Java is installed")
       .key("qemu", &MachinePlan::qemu, "whether QEMU is installed")
       .key("networks", &MachinePlan::networks, "whether the CNI plugins for group networks are installed")
-      .key("plugins_fail", &MachinePlan::plugins_fail, "fraction of CNI plugin calls that fail partway through");
+      .key("plugins_fail", &MachinePlan::plugins_fail, "fraction of CNI plugin calls that fail partway through")
+      .check(check_machine);
 }
 
 void describe(Keys<TaskPlan>& keys) {
@@ -95,7 +117,7 @@ void describe(Keys<TaskPlan>& keys) {
       .key("turns_unhealthy", &TaskPlan::turns_unhealthy,
            "fraction of runs in which the task's service checks start to fail")
       .key("unhealthy_after", &TaskPlan::unhealthy_after, "time from the task's start until its checks fail")
-      .key("memory_mb", &TaskPlan::memory_mb,
+      .key("memory_mb", &TaskPlan::memory_mb, optional_amount_shape,
            "memory use in MB; a task over its limit is OOM-killed after \"runs\" or immediately, except with raw_exec")
       .key("cpu_percent", &TaskPlan::cpu_percent, "CPU use as a percentage of one core")
       .key("prints", &TaskPlan::prints, "a line that the task logs when it starts")

@@ -8,6 +8,7 @@
 #include "simulator/scenario/describe.hpp"
 #include "simulator/scenario/groups.hpp"
 #include "simulator/scenario/host_keys.hpp"
+#include "simulator/scenario/node_names.hpp"
 #include "simulator/scenario/rules.hpp"
 
 namespace simulator {
@@ -30,6 +31,9 @@ json::object requires_keys(std::initializer_list<std::string_view> names) {
 void describe(Keys<NodeGroup>& keys) {
   keys.named("the group of nodes")
       .key("count", &NodeGroup::count, "number of nodes")
+      .key("name", &NodeGroup::names,
+           "the node's name, or a list with one name for each node (default: server-N or client-N); with a count above "
+           "1, a number replaces \"*\", or else \"-N\" is inserted before the first dot")
       .key(
           "region", &NodeGroup::region,
           "overrides the cluster's region; each region has its own leader and scheduler, and all share one gossip pool")
@@ -43,7 +47,8 @@ void describe(Keys<NodeGroup>& keys) {
       .key("meta", &NodeGroup::meta, "client.meta of these clients")
       .key("machine", &NodeGroup::machine, "overrides the cluster's machine")
       .key("config", &NodeGroup::config, "agent settings that override the cluster's config")
-      .place(&NodeGroup::place);
+      .place(&NodeGroup::place)
+      .check(check_group);
 }
 
 void describe(Keys<NodeOverride>& keys) {
@@ -88,6 +93,7 @@ void describe(Keys<ClusterPlan>& keys) {
       .key("mesh", &ClusterPlan::mesh,
            "runs Consul with Connect and ACLs on each machine, for services and tasks to log in to")
       .key("vault", &ClusterPlan::vault, "runs a Vault server for tasks to log in to")
+      .key("vault_token_ttl", &ClusterPlan::vault_token_ttl, "how long a Vault token can be renewed (default: 5m)")
       .key("dns", &ClusterPlan::dns,
            "agents join through one DNS name per region in retry_join, which resolves to the running servers (default: "
            "they use addresses)")
@@ -365,13 +371,22 @@ void describe(Keys<Scenario>& keys) {
       .key("sets", &Scenario::sets, "named sets of nodes")
       .key("tasks", &Scenario::tasks,
            "task behaviour; the first match applies, in this order: \"web@2/app\" and \"web@2\" (job version), \"image "
-           "nginx:1.*\", \"web/app\", \"web\", \"w*\"")
+           "nginx:1.*\", \"web/app\", \"web/*\", \"web\", \"w*\"")
       .key("images", &Scenario::images,
            "container image settings, by name or pattern; unlisted images can also be pulled")
       .key("artifacts", &Scenario::artifacts,
            "artifact contents, by source or pattern; an unlisted artifact contains one file")
       .key("sites", &Scenario::sites, "HTTP responses of identity providers and cloud services, by URL or pattern")
-      .key("consul_keys", &Scenario::consul_keys, "initial contents of the Consul KV store")
+      .key("consul_keys", &Scenario::consul_keys, fields_shape, "initial contents of the Consul KV store")
+      .key("vault_secrets", &Scenario::vault_secrets, fields_by_path_shape,
+           "the fields of Vault's secrets, by path; other paths of the same mount do not exist")
+      .key("vault_kv_versions", &Scenario::vault_kv_versions,
+           "KV version of the mounts in vault_secrets: 1 or 2 (default: 2); use 1 for other secrets engines")
+      .key("namespaces", &Scenario::namespaces, "namespaces to create in each region before the first \"run\"")
+      .key("variables", &Scenario::variables, fields_by_path_shape,
+           "the items of Nomad variables to write in each region before the first \"run\", by PATH or PATH@NAMESPACE")
+      .key("files", &Scenario::inline_files, fields_shape,
+           "contents of job files and other files, by path relative to the scenario; they hide files on the disk")
       .key("outside", &Scenario::outside, "latency and failure rates of external services, until all faults end")
       .key("timeline", &Scenario::timeline, "scheduled actions and faults")
       .key("nemeses", &Scenario::nemeses, "randomly injected faults")

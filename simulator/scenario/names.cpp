@@ -8,24 +8,17 @@
 
 #include <fmt/format.h>
 
-#include "core/jobspec/jobspec.hpp"
 #include "core/scheduler/constraint.hpp"
 #include "simulator/rules/coverage/coverage.hpp"
 #include "simulator/scenario/cli_words.hpp"
+#include "simulator/scenario/known_jobs.hpp"
+#include "simulator/scenario/lacks.hpp"
+#include "simulator/scenario/node_names.hpp"
 #include "simulator/scenario/rules.hpp"
 #include "simulator/scenario/settings.hpp"
 
 namespace simulator {
 namespace {
-
-bool is_node(const ClusterPlan& cluster, std::string_view name) {
-  const auto numbered = [&](std::string_view kind, std::uint64_t most) {
-    if (!name.starts_with(kind)) return false;
-    const auto number = parse_count(name.substr(kind.size()));
-    return number && number->low == number->high && number->low >= 1 && number->low <= most;
-  };
-  return numbered("server-", cluster.most_servers()) || numbered("client-", cluster.most_clients());
-}
 
 std::set<std::string, std::less<>> regions_of(const ClusterPlan& cluster) {
   std::set<std::string, std::less<>> out;
@@ -45,21 +38,6 @@ std::set<std::string, std::less<>> groups_of(const ClusterPlan& cluster) {
   return out;
 }
 
-// The ids of jobs, as their files have them: `job "web" {`.
-std::string job_id(const std::string& text) {
-  constexpr std::string_view word = "job \"";
-  std::size_t from = 0;
-  for (;;) {
-    const auto at = text.find(word, from);
-    if (at == std::string::npos) return "";
-    if (at == 0 || text[at - 1] == '\n') {
-      const auto end = text.find('"', at + word.size());
-      return end == std::string::npos ? "" : text.substr(at + word.size(), end - at - word.size());
-    }
-    from = at + 1;
-  }
-}
-
 struct SnapshotFile {
   std::string name;
   bool saved = false;  // or read
@@ -77,79 +55,64 @@ std::optional<SnapshotFile> snapshot_file(std::string_view command) {
 
 class Names {
  public:
-  Names(const Scenario& scenario, Reading& reading) : scenario_(scenario), reading_(reading) {
+  Names(const Scenario& scenario, Reading& reading)
+      : scenario_(scenario), reading_(reading), nodes_(scenario.cluster), jobs_(scenario) {
     groups_ = groups_of(scenario.cluster);
     regions_ = regions_of(scenario.cluster);
-    for (const Entry& entry : scenario.timeline) note_jobs(entry.action);
-    for (const Nemesis& nemesis : scenario.nemeses) note_jobs(nemesis.action);
+    each_action(scenario, [&](Place, const Action& action) { note_snapshot(action); });
   }
 
   void check() {
     for (const auto& [name, override] : scenario_.cluster.nodes)
-      if (!is_node(scenario_.cluster, name)) unknown_node(override.place, name);
+      if (!nodes_.contains(name)) unknown_node(override.place, name);
+    check_server_machines();
     for (const auto& [name, selectors] : scenario_.sets) check_set(name, selectors);
     for (const Entry& entry : scenario_.timeline) check_action(entry.place, entry.action, entry.after);
     for (const Nemesis& nemesis : scenario_.nemeses) check_action(nemesis.place, nemesis.action, nemesis.after);
     for (const GroupLinkPlan& link : scenario_.network.between)
       for (const Selectors* side : {&link.from, &link.to})
         for (const Selector& selector : *side) check_fixed(selector);
-    for (const auto& [name, task] : scenario_.tasks) check_tasks(task.place, name);
     for (const Expectation& expectation : scenario_.expect) check_expectation(expectation);
     for (const Requirement& requirement : scenario_.require) check_point(requirement);
     check_bootstrap();
   }
 
  private:
-  void note_jobs(const Action& action) {
-    if (const auto* run = core::base::get_if<RunJob>(&action)) {
-      const auto text = reading_.texts->read(run->file);
-      const std::string id = run->id.empty() ? job_id(text.value_or("")) : run->id;
-      if (id.ends_with('*') || id.empty())
-        any_job_ = true;
-      else
-        jobs_.insert(id);
-    }
-    // A command may register any job.
-    if (const auto* command = core::base::get_if<OperatorCommand>(&action)) {
-      any_job_ = true;
+  void note_snapshot(const Action& action) {
+    if (const auto* command = core::base::get_if<OperatorCommand>(&action))
       if (const auto file = snapshot_file(command->words); file && file->saved) saved_.insert(file->name);
-    }
   }
 
   void unknown_node(Place place, const std::string& name) {
-    std::vector<std::string> nodes;
-    for (std::uint64_t i = 1; i <= scenario_.cluster.most_servers(); ++i) nodes.push_back(fmt::format("server-{}", i));
-    for (std::uint64_t i = 1; i <= std::min<std::uint64_t>(scenario_.cluster.most_clients(), 100); ++i)
-      nodes.push_back(fmt::format("client-{}", i));
-    for (const auto& [set, selectors] : scenario_.sets) nodes.push_back(set);
-    for (const char* word : {"leader", "servers", "clients", "followers", "spares", "down", "rest", "it"})
-      nodes.emplace_back(word);
+    std::vector<std::string_view> known = nodes_.all();
+    for (const auto& [set, selectors] : scenario_.sets) known.push_back(set);
+    known.insert(known.end(), {"leader", "servers", "clients", "followers", "spares", "down", "rest", "it"});
     reading_.fail(place, fmt::format("\"{}\"", name),
-                  fmt::format("a node of the cluster (server-1 to server-{}{}) or one of its sets",
-                              scenario_.cluster.most_servers(),
-                              scenario_.cluster.most_clients() == 0
-                                  ? ""
-                                  : fmt::format(", client-1 to client-{}", scenario_.cluster.most_clients())),
-                  nearest(name, {nodes.begin(), nodes.end()}));
+                  fmt::format("a node of the cluster ({}) or one of its sets", nodes_.summary()), nearest(name, known));
   }
 
   // A set that is called as something else would never be meant.
   void check_set(const std::string& name, const Selectors& selectors) {
-    if (is_word_of_selectors(name) || is_node(scenario_.cluster, name))
+    if (is_word_of_selectors(name) || nodes_.contains(name))
       return reading_.fail(selectors.front().place, fmt::format("a set called \"{}\"", name),
                            "a name that is not a node name or a selector keyword");
     for (const Selector& selector : selectors) check_selector(selector, name);
   }
 
-  // Then only a seed tells what it is like.
-  bool draws_cluster() const {
-    const auto of_cluster = [](const Dial& dial) { return dial.path.starts_with("cluster"); };
-    return scenario_.swarm && std::ranges::any_of(scenario_.swarm->draw, of_cluster);
+  // Servers are not fingerprinted.
+  void check_server_machines() {
+    const auto check = [&](Place place, const std::optional<MachinePlan>& machine) {
+      if (machine && !machine->attributes.empty() && reading_.must_match(place))
+        reading_.fail(place, "attributes for a server", "attributes only for clients");
+    };
+    for (const NodeGroup& group : scenario_.cluster.servers) check(group.place, group.machine);
+    for (const auto& [name, node] : scenario_.cluster.nodes)
+      if (nodes_.is_server(name)) check(node.place, node.machine);
   }
 
   // With more expected than there are, nobody would be elected, for good.
   void check_bootstrap() {
-    if (draws_cluster()) return;
+    if (draws_cluster(scenario_)) return;
     const ClusterPlan& cluster = scenario_.cluster;
     std::map<std::string, std::uint64_t> servers;  // at most, by region, without the spares
     for (const NodeGroup& group : cluster.servers) servers[cluster.region_of(&group)] += group.count.high;
@@ -164,12 +127,12 @@ class Names {
     for (const NodeGroup& group : cluster.servers)
       check(group.place, {&cluster.config, &group.config}, servers.at(cluster.region_of(&group)));
     for (const auto& [name, override] : cluster.nodes)
-      if (name.starts_with("server-")) check(override.place, {&cluster.config, &override.config}, most);
+      if (nodes_.is_server(name)) check(override.place, {&cluster.config, &override.config}, most);
   }
 
   // How many there are at the most; nothing: a swarm draws it.
   std::optional<std::uint64_t> most_of(Selector::Kind kind) const {
-    if (draws_cluster()) return std::nullopt;
+    if (draws_cluster(scenario_)) return std::nullopt;
     if (kind == Selector::Kind::random_clients) return scenario_.cluster.most_clients();
     if (kind == Selector::Kind::random_servers) return scenario_.cluster.most_servers();
     if (kind == Selector::Kind::random_followers) return scenario_.cluster.most_servers() - 1;
@@ -181,7 +144,7 @@ class Names {
       return reading_.fail(moved(selector.place, selector.offset),
                            fmt::format("a selection of {} nodes out of {}", selector.count.low, *most),
                            "at most the number of available nodes");
-    if (selector.kind == Selector::Kind::named && !is_node(scenario_.cluster, selector.name)) {
+    if (selector.kind == Selector::Kind::named && !nodes_.contains(selector.name)) {
       const bool set = scenario_.sets.contains(selector.name);
       if (!set) return unknown_node(moved(selector.place, selector.offset), selector.name);
       if (!of_set.empty())
@@ -236,22 +199,21 @@ class Names {
       return std::ranges::any_of(job.datacenters,
                                  [&](const std::string& one) { return core::scheduler::matches_glob(one, name); });
     };
-    if (draws_cluster() || known.empty() || job.datacenters.empty() || std::ranges::any_of(known, fits)) return;
-    reading_.fail(run.place, fmt::format("\"{}\", a job for {}", run.file, fmt::join(job.datacenters, ", ")),
-                  "a datacenter that has clients: " + one_of({known.begin(), known.end()}));
+    if (draws_cluster(scenario_) || known.empty() || job.datacenters.empty() || std::ranges::any_of(known, fits))
+      return;
+    reading_.fail(
+        run.place, fmt::format("\"{}\", a job for {}", run.file, fmt::join(job.datacenters, ", ")),
+        "a datacenter that has clients: " + one_of({known.begin(), known.end()}) + advice(scenario_, job, ""));
   }
 
-  // The job file is read as the agents will read it, and its region must be there unless the scenario names another.
+  // The job's region must be there unless the scenario names another.
   void check_run(Place entry, const RunJob& run) {
     check_region(entry, run.region);
-    const auto job = core::jobspec::parse_job(reading_.texts->read(run.file).value_or(""), run.file);
-    if (!job)
-      return reading_.fail(run.place, fmt::format("an invalid job file ({})", core::hcl::one_line(job.error())),
-                           "a valid job specification");
+    const auto& job = run.job;
     if (run.region.empty() && !job->region.empty() && !regions_.contains(job->region))
       reading_.fail(run.place, fmt::format("\"{}\", a job for region \"{}\"", run.file, job->region),
                     "a region that has servers: " + one_of({regions_.begin(), regions_.end()}) +
-                        ", set in the job file or with \"region:\"");
+                        ", set in the job file or with \"region:\"" + advice(scenario_, *job, ""));
     check_datacenters(run, *job);
   }
 
@@ -260,30 +222,6 @@ class Names {
     const std::vector<std::string_view> known(regions_.begin(), regions_.end());
     reading_.fail(place, fmt::format("the region \"{}\"", name), "a region that has servers: " + one_of(known),
                   nearest(name, known));
-  }
-
-  // "w*" is all jobs that begin so.
-  void check_tasks(Place place, const std::string& name) {
-    if (name.starts_with(image_prefix)) return;
-    const auto slash = name.find('/');
-    std::string job = name.substr(0, slash);
-    if (const auto at = job.rfind('@'); at != std::string::npos && !jobs_.contains(job)) {
-      const std::string version = job.substr(at + 1);
-      job.erase(at);
-      if (version.empty() || version.find_first_not_of("0123456789") != std::string::npos || job.ends_with('*'))
-        return reading_.fail(place, fmt::format("\"{}\"", name),
-                             "JOB@VERSION, with an exact job ID and a version number");
-    }
-    if (!job.ends_with('*')) return check_job(place, job);
-    if (slash != std::string::npos)
-      return reading_.fail(place, fmt::format("\"{}\"", name), "JOB/TASK, JOB or \"PREFIX*\"");
-    check_job_pattern(place, job);
-  }
-
-  void check_job_pattern(Place place, const std::string& job) {
-    const std::string_view beginning = std::string_view(job).substr(0, job.size() - 1);
-    const auto begins_so = [&](const std::string& id) { return id.starts_with(beginning); };
-    if (!any_job_ && std::none_of(jobs_.begin(), jobs_.end(), begins_so)) check_job(place, job);
   }
 
   // What is restored or looked at was saved by another command, or lies there.
@@ -297,13 +235,7 @@ class Names {
                   nearest(file->name, known));
   }
 
-  void check_job(Place place, const std::string& id) {
-    if (any_job_ || id.empty() || jobs_.contains(id)) return;
-    const std::vector<std::string_view> known(jobs_.begin(), jobs_.end());
-    reading_.fail(place, fmt::format("job \"{}\", which the scenario never runs", id),
-                  jobs_.empty() ? "a job from a \"run\" action" : "one of its jobs: " + one_of(known),
-                  nearest(id, known));
-  }
+  void check_job(Place place, const std::string& id) { jobs_.check_id(place, id, reading_); }
 
   void check_point(const Requirement& requirement) {
     if (coverage::find_point(requirement.point)) return;
@@ -319,7 +251,7 @@ class Names {
                         happening.kind == Kind::job_complete;
     if (of_job)
       check_job(happening.place, happening.name);
-    else if (!is_node(scenario_.cluster, happening.name))
+    else if (!nodes_.contains(happening.name))
       unknown_node(happening.place, happening.name);
   }
 
@@ -342,7 +274,7 @@ class Names {
           if constexpr (requires { one.happening; }) check_happening(one.happening);
           if constexpr (std::same_as<T, JobAtTheEnd>) {
             if (one.unplaced && one.job.ends_with('*'))
-              check_job_pattern(expectation.place, one.job);
+              jobs_.check_pattern(expectation.place, one.job, reading_);
             else
               check_job(expectation.place, one.job);
             check_region(expectation.place, one.region);
@@ -355,11 +287,11 @@ class Names {
 
   const Scenario& scenario_;
   Reading& reading_;
+  NodeNames nodes_;
+  KnownJobs jobs_;
   std::set<std::string, std::less<>> groups_;
   std::set<std::string, std::less<>> regions_;
-  std::set<std::string, std::less<>> jobs_;
   std::set<std::string, std::less<>> saved_;  // by "operator snapshot save"
-  bool any_job_ = false;                      // jobs whose ids are not known before the run
 };
 
 }  // namespace

@@ -2,17 +2,23 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 
+#include "core/jobspec/jobspec.hpp"
 #include "simulator/drive/api/features.hpp"
 #include "simulator/drive/generated/mix.hpp"
 #include "simulator/scenario/cli_words.hpp"
+#include "simulator/scenario/job_files.hpp"
 #include "simulator/scenario/language.hpp"
+#include "simulator/scenario/node_names.hpp"
 #include "simulator/scenario/swarm.hpp"
 
 namespace simulator {
@@ -74,6 +80,26 @@ void check_mtu(const std::optional<std::uint32_t>& mtu, const yaml::Value& value
                  fmt::format("at least {} bytes", least_mtu));
 }
 
+void read_job_of(RunJob& run, Reading& reading) {
+  const std::string text = reading.texts->read(run.file).value_or("");
+  const bool has_options =
+      run.json || !run.vars.empty() || !run.var_files.all.empty() || !run.env.empty() || !run.name_space.empty();
+  if (auto plain = has_options ? std::unexpected(core::hcl::Diagnostics{}) : core::jobspec::parse_job(text, run.file)) {
+    run.job = std::make_shared<const core::model::Job>(std::move(*plain));
+    return;
+  }
+  run.is_self_contained = false;
+  auto job = read_job(run, *reading.texts, 0);
+  if (job) {
+    run.job = std::make_shared<const core::model::Job>(std::move(*job));
+    return;
+  }
+  std::string wanted = "a valid job specification";
+  if (job.error().contains("-var-file")) wanted += "; set its variables with \"vars:\" or \"var_files:\" in this entry";
+  if (!run.json && text.contains("\"TaskGroups\"")) wanted += "; the JSON of the HTTP API needs \"json: true\"";
+  reading.fail(run.place, fmt::format("an invalid job file ({})", job.error()), wanted);
+}
+
 void check_ends(const Scenario& scenario, const yaml::Value& root, Reading& reading) {
   if (value_of(root, "cluster") == nullptr)
     return reading.fail(root.place, "no cluster", "\"cluster:\" with servers and clients");
@@ -92,6 +118,11 @@ void check_ends(const Scenario& scenario, const yaml::Value& root, Reading& read
 }  // namespace
 
 std::string_view action_word(const Action& action) { return action_words[action.index()]; }
+
+bool draws_cluster(const Scenario& scenario) {
+  const auto of_cluster = [](const Dial& dial) { return dial.path.starts_with("cluster"); };
+  return scenario.swarm && std::ranges::any_of(scenario.swarm->draw, of_cluster);
+}
 
 std::uint64_t ClusterPlan::most_servers() const { return most(servers) + spares.high; }
 std::uint64_t ClusterPlan::most_clients() const { return most(clients); }
@@ -125,6 +156,8 @@ void check_cluster(ClusterPlan& cluster, const yaml::Value& value, Reading& read
     reading.fail(place_of(value, "spares"),
                  fmt::format("spares of the region \"{}\", which has no servers", cluster.region),
                  "the cluster's \"region:\" to be a region that has servers");
+  if (cluster.vault_token_ttl < std::chrono::minutes(1))
+    reading.fail(place_of(value, "vault_token_ttl"), "a token lifetime below one lease", "1m or more");
   if (cluster.racks.low < 1) reading.fail(place_of(value, "racks"), "0 racks", "1 or more");
   constexpr std::uint64_t least_segment = 4096;
   constexpr std::uint64_t most_segment = 64 << 20;
@@ -134,6 +167,7 @@ void check_cluster(ClusterPlan& cluster, const yaml::Value& value, Reading& read
   for (const NodeGroup& group : cluster.servers)
     if (!group.node_class.empty() || !group.pool.empty() || !group.meta.empty())
       reading.fail(group.place, "class, pool or meta in a server group", "these keys only in client groups");
+  if (!reading.failed()) check_node_identities(cluster, reading);
 }
 
 void check_clocks(ClockPlan& clocks, const yaml::Value& value, Reading& reading) {
@@ -192,8 +226,18 @@ void check_run(RunJob& run, const yaml::Value& value, Reading& reading) {
                  fmt::format("\"{}\", which is {}", run.file,
                              reading.texts->why_not(path.string(), "not a readable file relative to the scenario")),
                  "the path of a job file");
-  run.file = path.string();
+  run.written = std::exchange(run.file, path.string());
+  run.folder = reading.folder(place).string();
   run.place = place;
+  for (const std::string& name : run.var_files.all)
+    if (const std::string file = (reading.folder(place) / name).string(); !reading.texts->read(file))
+      reading.fail(place_of(value, "var_files"),
+                   fmt::format("\"{}\", which is {}", name,
+                               reading.texts->why_not(file, "not a readable file relative to the scenario")),
+                   "the path of a variable file");
+  if (run.json && (!run.vars.empty() || !run.var_files.all.empty()))
+    reading.fail(place_of(value, "json"), "variables for a job in the API's JSON", "variables only for HCL job files");
+  if (!reading.failed()) read_job_of(run, reading);
 }
 
 void check_upgrade(Upgrade& upgrade, const yaml::Value& value, Reading& reading) {
@@ -207,8 +251,12 @@ void check_operator(OperatorCommand& command, const yaml::Value& value, Reading&
   command.place = place;
   if (command.exit && command.may_fail)
     reading.fail(place_of(value, "may_fail"), "both may_fail and exit", "only one of them");
-  const auto wrong = wrong_words(command.words, command.folder, *reading.texts);
-  if (wrong) reading.fail(place, wrong->found, wrong->wanted, wrong->hint);
+  std::string registration;
+  const auto wrong = wrong_words(command.words, command.folder, *reading.texts, registration);
+  if (wrong) return reading.fail(place, wrong->found, wrong->wanted, wrong->hint);
+  if (registration.empty()) return;
+  if (auto job = core::jobspec::parse_api_json(registration))
+    command.job = std::make_shared<const core::model::Job>(std::move(*job));
 }
 
 void check_vault(VaultTrouble& trouble, const yaml::Value& value, Reading& reading) {
@@ -297,7 +345,10 @@ static void check_api_is_alone(const Scenario& scenario, const yaml::Value& valu
 void check_scenario(Scenario& scenario, const yaml::Value& value, Reading& reading) {
   check_ends(scenario, value, reading);
   if (!reading.failed() && scenario.api) check_api_is_alone(scenario, value, reading);
+  if (!reading.failed()) resolve_member_names(scenario);
+  if (!reading.failed()) check_contents(scenario, value, reading);
   if (!reading.failed()) check_names(scenario, reading);
+  if (!reading.failed()) check_matches(scenario, value, reading);
   if (!reading.failed()) check_contradictions(scenario, reading);
   if (!reading.failed() && scenario.swarm) check_dials(scenario, reading);
 }

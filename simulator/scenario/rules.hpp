@@ -36,6 +36,12 @@ void check_scenario(Scenario& scenario, const yaml::Value& value, Reading& readi
 
 /// Nodes, sets, groups, jobs and coverage points that are named exist.
 void check_names(const Scenario& scenario, Reading& reading);
+/// The keys for tasks, images, artifacts and services match something in the scenario's jobs (matches.cpp).
+void check_matches(const Scenario& scenario, const yaml::Value& value, Reading& reading);
+/// The contents of Consul, Vault and Nomad's variables are valid, and their services exist (contents.cpp).
+void check_contents(Scenario& scenario, const yaml::Value& value, Reading& reading);
+/// Whether a swarm changes the cluster, so that only a seed tells what it is like.
+bool draws_cluster(const Scenario& scenario);
 /// No entry needs what another one certainly takes away.
 void check_contradictions(const Scenario& scenario, Reading& reading);
 

@@ -30,7 +30,7 @@ struct MachinePlan {
   Count cores{4, 4};
   Count memory_mb{8192, 8192};
   Count disk_mb{100'000, 100'000};
-  std::map<std::string, std::string> attributes;  // beside those that are fingerprinted
+  std::map<std::string, std::string> attributes;  // beside or in place of those that are fingerprinted
   std::map<std::string, std::string> files;
   bool docker = true;
   bool live_restore = false;
@@ -39,7 +39,10 @@ struct MachinePlan {
   bool qemu = true;
   bool networks = true;
   Share plugins_fail;
+  std::map<std::string, Place> attribute_places{};  // of those that a scenario file states
 };
+/// The attribute that sets a client's address.
+inline constexpr const char* address_attribute = "unique.network.ip-address";
 
 /// Servers or clients that are alike.
 struct NodeGroup {
@@ -54,6 +57,10 @@ struct NodeGroup {
   std::optional<MachinePlan> machine;
   Settings config;
   std::string region_name;  // what they call their region; empty: as the scenario does
+  TextList names{};         // one for each node, or one pattern; empty: "server-N" or "client-N"
+
+  /// The name that `names` gives the group's node at `index`, counted from 0. Empty if the group has no names.
+  std::string name_at(std::uint64_t index) const;
 };
 
 struct DiskPlan {
@@ -104,6 +111,7 @@ struct ClusterPlan {
   bool vault = false;       // there is a Vault, which all clients reach
   std::optional<DnsPlan> dns;
   bool rsa = false;  // identities are signed as by real agents, and not with Ed25519
+  Duration vault_token_ttl{300'000'000'000};
 
   /// What a node of this group is of; of no group: a spare.
   const std::string& region_of(const NodeGroup* group) const;
@@ -365,6 +373,12 @@ struct Scenario {
   Files::Texts files;                // all it is made of: this file and those it names
   std::vector<std::string> sources;  // this file and those it includes, by Place::file
   std::optional<ApiPlan> api;
+  std::map<std::string, std::map<std::string, std::string>> vault_secrets{};  // fields, by path
+  std::map<std::string, std::uint32_t> vault_kv_versions{};                   // by mount
+  std::vector<std::string> namespaces{};
+  std::map<std::string, std::map<std::string, std::string>> variables{};  // items, by "PATH" or "PATH@NAMESPACE"
+  std::map<std::string, Place> variable_places{};
+  std::map<std::string, std::string> inline_files{};  // also in `files`, by their resolved paths
 
   /// "scenarios/a.yaml:3".
   std::string line_of(const Place& place) const;

@@ -30,7 +30,8 @@ std::vector<PlacedWord> placed_words(std::string_view text, std::size_t offset) 
 
 bool is_name(std::string_view word) {
   const auto fits = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||
+           c == '.';
   };
   return !word.empty() && std::all_of(word.begin(), word.end(), fits);
 }

@@ -144,8 +144,12 @@ class SettingsReader {
 
  private:
   void refuse(const yaml::Key& key, const Type& type) {
-    if (is_taken(key.name))
-      return reading_.fail(key.place, "\"" + key.name + "\"", "a setting that the simulator does not manage itself");
+    if (is_taken(key.name)) {
+      std::string wanted = "a setting that the simulator does not manage itself";
+      if (&type == &agent_type() && (key.name == "name" || key.name == "region" || key.name == "datacenter"))
+        wanted += fmt::format("; write \"{}:\" in a group of servers or clients", key.name);
+      return reading_.fail(key.place, "\"" + key.name + "\"", wanted);
+    }
     std::vector<std::string_view> known = keys_of(type);
     if (&type == &agent_type())
       for (const std::string_view block : blocks)

@@ -110,6 +110,9 @@ std::optional<Shift> parse_shift(std::string_view text) { return range<Shift>(te
 std::optional<Share> parse_share(std::string_view text) { return range<Share>(text, share_of); }
 std::optional<Drift> parse_drift(std::string_view text) { return range<Drift>(text, drift_of); }
 std::optional<Count> parse_count(std::string_view text) { return range<Count>(text, counted_number); }
+std::optional<Count> parse_amount(std::string_view text) {
+  return range<Count>(text, [](std::string_view number) { return whole(number, max_amount); });
+}
 
 std::optional<Size> parse_size(std::string_view text) {
   static constexpr std::array<Unit, 3> units{{{"KiB", 1024.0}, {"MiB", 1048576.0}, {"GiB", 1073741824.0}}};

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/time.hpp"
 #include "io-sim/distribution.hpp"
@@ -53,7 +54,13 @@ struct Rate {
   double per_second = 0;
 };
 
+/// One string, or a list of strings.
+struct TextList {
+  std::vector<std::string> all;
+};
+
 inline constexpr std::uint64_t max_count = 100'000;
+inline constexpr std::uint64_t max_amount = 1'000'000'000'000;  // of MHz or MB
 
 /// "250ms", "1.5s", "2m", "1h": at most 1000 hours.
 std::optional<Duration> parse_duration(std::string_view text);
@@ -65,6 +72,8 @@ std::optional<Share> parse_share(std::string_view text);
 std::optional<Drift> parse_drift(std::string_view text);
 /// "7" or "2..5".
 std::optional<Count> parse_count(std::string_view text);
+/// The same, up to `max_amount`.
+std::optional<Count> parse_amount(std::string_view text);
 /// "512", "4KiB", "64MiB", "1GiB".
 std::optional<Size> parse_size(std::string_view text);
 /// "100Mbit", "1Gbit", "56kbit": a second.
@@ -84,6 +93,8 @@ inline constexpr const char* share_wanted =
     "a fraction such as 5% or 0.05, or an ascending range of fractions, up to 100%";
 inline constexpr const char* drift_wanted = "a fraction such as 0.1% or -0.1%, or a range of fractions, at most 50%";
 inline constexpr const char* count_wanted = "a whole number up to 100000, or an ascending range such as 2..5";
+inline constexpr const char* amount_wanted =
+    "a whole number up to 1000000000000, or an ascending range such as 512..2048";
 inline constexpr const char* size_wanted = "a size such as 512, 4KiB or 64MiB, up to 900000GiB";
 inline constexpr const char* bandwidth_wanted = "a bandwidth such as 56kbit, 100Mbit or 1Gbit (per second)";
 inline constexpr const char* rate_wanted = "a rate such as 0.5/s, 6/m or 2/h, above 0 and up to 1000/s";

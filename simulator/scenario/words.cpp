@@ -77,14 +77,22 @@ class Number final : public Shape {
 
 class Text final : public Shape {
  public:
+  explicit Text(std::size_t min_length) : min_length_(min_length) {}
+
   void read(const yaml::Value& value, void* into, Reading& reading) const override {
-    if (value.scalar() == nullptr || value.scalar()->empty())
+    if (value.scalar() == nullptr || value.scalar()->size() < min_length_)
       return reading.fail(value.place, value.describe(), wanted());
     *static_cast<std::string*>(into) = *value.scalar();
   }
   std::string wanted() const override { return "a string"; }
   std::string kind() const override { return "text"; }
-  json::object schema(Definitions&) const override { return {{"type", "string"}, {"minLength", 1}}; }
+  json::object schema(Definitions&) const override {
+    if (min_length_ == 0) return {{"type", json::array{"string", "number", "boolean"}}};
+    return {{"type", "string"}, {"minLength", min_length_}};
+  }
+
+ private:
+  std::size_t min_length_;
 };
 
 class Truth final : public Shape {
@@ -195,7 +203,15 @@ class SettingsShape final : public Shape {
 }  // namespace
 
 const Shape& word_shape(std::string*) {
-  static const Text shape;
+  static const Text shape(1);
+  return shape;
+}
+const Shape& any_text_shape() {
+  static const Text shape(0);
+  return shape;
+}
+const Shape& amount_shape() {
+  static const Word<Count> shape(parse_amount, "count", amount_wanted, ranged("[0-9]+"), true);
   return shape;
 }
 const Shape& word_shape(bool*) {

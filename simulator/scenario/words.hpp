@@ -29,4 +29,9 @@ const Shape& word_shape(Condition*);
 const Shape& word_shape(Settings*);
 const Shape& word_shape(Requirement*);
 
+/// Reads a Count of MHz or MB, which may be larger than other counts.
+const Shape& amount_shape();
+/// Reads a std::string that may be empty.
+const Shape& any_text_shape();
+
 }  // namespace simulator

@@ -113,7 +113,8 @@ TEST_F(Unproven, TheEndingWaitsForAClientThatHasNotRegisteredYet) {
 }
 
 TEST_F(Unproven, JobsThatWantNothingHold) {
-  EXPECT_TRUE(ends(with("{at: 32s, run: picky.nomad, count: 0}, {at: 32s, run: parent.nomad}"), 0, "a: HELD"));
+  EXPECT_TRUE(
+      ends(with("{at: 32s, run: picky.nomad, count: 0}, {at: 32s, run: parent.nomad, count: 0}"), 0, "a: HELD"));
 }
 
 TEST_F(Unproven, ADispatchedJobIsNamedByItsParent) {

@@ -145,6 +145,11 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
 }  // namespace
 
 void JobFileFlags::add_to(config::Flags& flags) {
+  static const Streams disk;
+  add_to(flags, disk);
+}
+
+void JobFileFlags::add_to(config::Flags& flags, const Streams& io) {
   using Taken = std::expected<void, std::string>;
   flags.add("json", json, "Parse the file as HTTP API JSON instead of HCL.");
   flags.add("hcl2-strict", strict, "Reject values for variables that the job file does not declare. Default true.");
@@ -159,8 +164,8 @@ void JobFileFlags::add_to(config::Flags& flags) {
     return {};
   });
   flags.add("var-file", "path", "Read variable values from this file. Can be repeated.",
-            [this](std::string_view given) -> Taken {
-              auto bytes = read_file({}, std::string(given), max_input_bytes);
+            [this, &io](std::string_view given) -> Taken {
+              auto bytes = read_file(io, std::string(given), max_input_bytes);
               if (!bytes) return std::unexpected(bytes.error());
               variables.push_back({VariableInput::From::file, std::string(given), std::move(*bytes)});
               repeated += fmt::format("-var-file={} ", quoted(given));

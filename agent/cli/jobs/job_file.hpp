@@ -19,6 +19,9 @@ struct JobFileFlags {
   std::string repeated;            // the same flags as typed, each with a space behind: `job plan` tells them
   bool without_inherited = false;  // the policies of groups and tasks stay as the file has them: for -output
 
+  /// Variable files are read through `io`, which must outlive `flags`.
+  void add_to(config::Flags& flags, const Streams& io);
+  /// Variable files are read from the disk.
   void add_to(config::Flags& flags);
 };
 

@@ -25,8 +25,6 @@ using core::hcl::call_error;
 using core::hcl::CallResult;
 using core::hcl::Value;
 
-constexpr std::size_t max_files = 100'000;  // limit on the files that `fileset` scans
-
 /// Resolves and reads the files that a job file refers to.
 class JobFiles {
  public:
@@ -117,36 +115,37 @@ std::string glob_expression(std::string_view glob) {
 }
 
 CallResult JobFiles::list(const std::string& path, const std::string& pattern) const {
-  if (io_->read_file) return call_error("listing directories is not supported in this environment");
   const RE2 wanted(glob_expression(fs::path(pattern).lexically_normal().string()), RE2::Quiet);
   if (!wanted.ok()) return call_error("invalid glob pattern: " + wanted.error(), 1);
-  const fs::path folder = find(path);
-  std::vector<std::string> names;
-  std::size_t seen = 0;
-  std::error_code error;
-  fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, error);
-  for (; !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
-    if (++seen > max_files)
-      return call_error(fmt::format("{} contains more than {} files", folder.string(), max_files), 0);
-    std::error_code ignored;
-    std::string name = at->path().lexically_relative(folder).generic_string();
-    if (at->is_regular_file(ignored) && RE2::FullMatch(name, wanted)) names.push_back(std::move(name));
+  const auto is_wanted = [&](const std::string& name) { return RE2::FullMatch(name, wanted); };
+  auto names = list_files(*io_, find(path), is_wanted);
+  // Streams with their own files cannot tell find() whether a directory exists, so it never tries the working
+  // directory.
+  if (io_->list_files && names && names->empty()) {
+    const auto all = list_files(*io_, find(path), [](const std::string&) { return true; });
+    if (all && all->empty()) names = list_files(*io_, expand(path), is_wanted);
   }
-  std::ranges::sort(names);
+  if (!names) return call_error(names.error(), 0);
   Value::List out;
-  for (std::string& name : names) out.emplace_back(std::move(name));
+  for (std::string& name : *names) out.emplace_back(std::move(name));
   return Value(std::move(out));
 }
 
-CallResult bcrypt(Arguments given) {
+template <class Byte, std::size_t size>
+bool fill_randomly(const Streams& io, std::array<Byte, size>& bytes) {
+  if (!io.random) return getrandom(bytes.data(), size, 0) == static_cast<ssize_t>(size);
+  for (Byte& byte : bytes) byte = static_cast<Byte>(io.random());
+  return true;
+}
+
+CallResult bcrypt(const Streams& io, Arguments given) {
   if (given.size() > 2) return call_error("bcrypt() takes no more than two arguments");
   auto cost = given.size() == 2 ? given[1].as_int() : 10;
   // Each increment of the cost doubles the hashing time. A cost of 16 takes several seconds.
   if (!cost || *cost > 16) return call_error("the cost must be a whole number, 16 or less", 1);
   if (*cost < 4) cost = 10;  // Go's bcrypt also uses the default if the cost is below the minimum
   std::array<char, 16> salt{};
-  if (getrandom(salt.data(), salt.size(), 0) != static_cast<ssize_t>(salt.size()))
-    return call_error("failed to read random bytes");
+  if (!fill_randomly(io, salt)) return call_error("failed to read random bytes");
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> setting{};
   const auto data = std::make_unique<crypt_data>();
   const char* const made = crypt_gensalt_rn("$2a$", static_cast<unsigned long>(*cost), salt.data(), salt.size(),
@@ -156,10 +155,9 @@ CallResult bcrypt(Arguments given) {
   return made == nullptr ? call_error("this machine's libcrypt does not support bcrypt") : CallResult(Value(made));
 }
 
-CallResult uuid_v4() {
+CallResult uuid_v4(const Streams& io) {
   std::array<unsigned char, 16> bytes{};
-  if (getrandom(bytes.data(), bytes.size(), 0) != static_cast<ssize_t>(bytes.size()))
-    return call_error("failed to read random bytes");
+  if (!fill_randomly(io, bytes)) return call_error("failed to read random bytes");
   bytes[6] = static_cast<unsigned char>((bytes[6] & 0x0f) | 0x40);
   bytes[8] = static_cast<unsigned char>((bytes[8] & 0x3f) | 0x80);
   std::string out;
@@ -188,15 +186,15 @@ core::hcl::Functions job_functions(const Streams& io, const std::string& path) {
       [files](Arguments given) { return files.list(given[0].as_string(), given[1].as_string()); });
   add("pathexpand", {text},
       [files](Arguments given) -> CallResult { return Value(files.expand(given[0].as_string())); });
-  add("abspath", {text}, [](Arguments given) -> CallResult {
+  add("abspath", {text}, [&io](Arguments given) -> CallResult {
     std::error_code error;
-    const fs::path absolute = fs::absolute(given[0].as_string(), error);
+    const fs::path absolute = fs::absolute(fs::path(io.working_directory) / given[0].as_string(), error);
     if (error) return call_error(error.message(), 0);
     return Value(absolute.lexically_normal().string());
   });
-  add("bcrypt", {{"str", core::hcl::ParameterKind::string}}, [](Arguments given) { return bcrypt(given); });
+  add("bcrypt", {{"str", core::hcl::ParameterKind::string}}, [&io](Arguments given) { return bcrypt(io, given); });
   out["bcrypt"].rest = core::hcl::Parameter{"cost", core::hcl::ParameterKind::number};
-  add("uuidv4", {}, [](Arguments) { return uuid_v4(); });
+  add("uuidv4", {}, [&io](Arguments) { return uuid_v4(io); });
   return out;
 }
 

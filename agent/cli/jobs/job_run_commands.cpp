@@ -67,7 +67,7 @@ int registration_failed(Call& call, const ApiError& error) {
 
 int job_run(Call& call) {
   RunFlags flags;
-  flags.file.add_to(call.flags);
+  flags.file.add_to(call.flags, call.io());
   call.flags
       .add("check-index", flags.check_index,
            "Register the job only if its modify index matches this value. Use 0 for a new job.", "index")
@@ -113,7 +113,7 @@ int job_plan(Call& call) {
   JobFileFlags file;
   bool diff = true, verbose = false, policy_override = false, json = false;
   std::string words;
-  file.add_to(call.flags);
+  file.add_to(call.flags, call.io());
   call.flags.add("diff", diff, "Show how the job differs from the registered one. Default true.")
       .add("policy-override", policy_override, "Override soft-mandatory Sentinel policies (Nomad Enterprise).")
       .add("verbose", verbose, "Include unchanged fields in the diff.")
@@ -152,7 +152,7 @@ int job_plan(Call& call) {
 
 int job_validate(Call& call) {
   JobFileFlags file;
-  file.add_to(call.flags);
+  file.add_to(call.flags, call.io());
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
   auto job = read_job(call, call.args[0], file);

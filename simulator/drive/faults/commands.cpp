@@ -9,6 +9,7 @@
 #include "simulator/drive/faults/director.hpp"
 #include "simulator/rules/sound.hpp"
 #include "simulator/scenario/cli_words.hpp"
+#include "simulator/scenario/lacks.hpp"
 
 namespace simulator {
 namespace {
@@ -60,6 +61,7 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
   } else if (exit != 0 && !command.may_fail && !failed_command_ && !faults_excuse(typed, ended.exit)) {
     failed_command_ = fmt::format("{}: {}, run on {}; no fault explains the failure", scenario_.line_of(command.place),
                                   text, cluster_.name(typed.at));
+    if (command.job) *failed_command_ += advice(scenario_, *command.job, ended.output + ended.errors);
   }
 }
 

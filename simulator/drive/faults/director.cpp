@@ -33,6 +33,7 @@ Director::~Director() = default;
 
 void Director::begin() {
   begin_troubles();
+  begin_contents();
   io_sim::Stream swarm = choices_.stream("swarm", "timeline");
   for (std::uint32_t number = 0; number < scenario_.timeline.size(); ++number) {
     const bool there = !scenario_.swarm || swarm.chance(draw(swarm, scenario_.swarm->timeline));

@@ -2,6 +2,7 @@
 // and at the end takes all faults away. One file a family of actions.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -183,6 +184,15 @@ class Director {
   void act(const Doing& doing, const RebalanceJobs& rebalance);
   void end_drain(const std::string& node_id);
   void ask_drain(const std::string& node_id, const std::string& body);
+  // contents.cpp
+  struct Content {
+    std::size_t region = 0;
+    std::string target;
+    std::string body;
+    std::string subject;  // for errors: "a.yaml:3: the agent rejected the variable ..."
+  };
+  void begin_contents();
+  void write_contents();
   // commands.cpp
   static constexpr core::Duration command_calm{5'000'000'000};
   struct Typed {  // a command of an operator
@@ -236,8 +246,10 @@ class Director {
   std::set<NodeId> engines_down_;
   std::string scenario_error_;
   std::optional<std::string> failed_command_;
-  std::vector<TrueTime> typed_;  // when those commands were that have not ended
-  std::size_t answers_due_ = 0;  // expensive requests that must still be answered
+  std::vector<TrueTime> typed_;                        // when those commands were that have not ended
+  std::deque<Content> contents_;                       // namespaces and variables that are not written yet
+  std::vector<std::function<void()>> after_contents_;  // registrations that wait for them
+  std::size_t answers_due_ = 0;                        // expensive requests that must still be answered
 };
 
 /// What the operator sends to register the job that /v1/jobs/parse answered. Empty: that was no job.

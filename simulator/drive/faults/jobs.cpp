@@ -5,6 +5,8 @@
 #include <boost/json.hpp>
 
 #include "simulator/drive/faults/director.hpp"
+#include "simulator/scenario/job_files.hpp"
+#include "simulator/scenario/lacks.hpp"
 
 namespace simulator {
 
@@ -42,6 +44,11 @@ void Director::act(const Doing&, const RunJob& run) {
   if (id.ends_with('*')) id = fmt::format("{}{}", id.substr(0, id.size() - 1), last_job_);
   const auto count = run.count ? std::optional(draw(rng_, *run.count)) : std::nullopt;
   const auto memory = run.memory_mb ? std::optional(draw(rng_, *run.memory_mb)) : std::nullopt;
+  if (!run.is_self_contained) {
+    Files files(scenario_.files);
+    return register_job(
+        run, registration(read_job_json(run, files, last_job_), id, cluster_.region_name(run.region), count, memory));
+  }
   if (const auto known = parsed_.find(run.file); known != parsed_.end()) {
     std::string& body = registrations_[{&run, count, memory}];
     if (body.empty() || id != run.id)
@@ -66,9 +73,14 @@ void Director::act(const Doing&, const RunJob& run) {
 void Director::refuse(const RunJob& run, const std::string& why) {
   scenario_error_ = fmt::format("{}:{}: the agent rejected the job \"{}\": {}", scenario_.line_of(run.place),
                                 run.place.column, run.file, why);
+  if (run.job) scenario_error_ += advice(scenario_, *run.job, why);
 }
 
 void Director::register_job(const RunJob& run, const std::string& body) {
+  if (!contents_.empty()) {
+    after_contents_.emplace_back([this, &run, body] { register_job(run, body); });
+    return;
+  }
   const auto done = [this, &run](const Operator::Answer& answer) {
     if (answer.status == 0) return tell(fmt::format("no server responded to the request to run {}", run.file));
     if (answer.status != 200) return refuse(run, answer.body);

@@ -9,6 +9,7 @@
 
 #include "core/describe/text.hpp"
 #include "simulator/rules/cluster/room.hpp"
+#include "simulator/rules/cluster/task_causes.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/tasks/leftovers.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
@@ -176,17 +177,8 @@ class Ending {
     });
   }
 
-  // What a task of it that does not run has said last.
-  static std::string last_event_of(const model::Allocation& alloc) {
-    for (const auto& [name, task] : alloc.task_states)
-      if (task.state == model::TaskRunState::pending && !task.events.empty())
-        return fmt::format("; task {} of {}: {}", name, alloc.name, task.events.back().display_message);
-    return "";
-  }
-
   void count_group(const state::State& now, const model::Job& job, const model::TaskGroup& group, bool blocked) {
     std::size_t running = 0;
-    std::string stuck;
     std::set<std::string>
         ended_well;  // by name: what was given up with its node, and had ended well there, is done too
     std::set<std::string> names;
@@ -204,10 +196,7 @@ class Ending {
         old_count = std::max(old_count, old->count.value_or(1));
       if (!names.insert(alloc->name + (is_canary ? " canary" : "")).second)
         say("COUNT", fmt::format("allocation name {} is used twice", alloc->name));
-      if (alloc->client_status == model::ClientStatus::running)
-        ++running;
-      else
-        stuck = last_event_of(*alloc);
+      if (alloc->client_status == model::ClientStatus::running) ++running;
       return true;
     });
     const std::size_t done = ended_well.size();
@@ -217,10 +206,11 @@ class Ending {
     const std::size_t wanted = static_cast<std::size_t>(regular) + canaries;
     const bool enough = blocked ? running + done <= wanted : running + done == wanted;
     const bool more = !job.stop && names.size() + done > wanted;
-    if (!enough || more || (job.stop && !names.empty()))
-      say("COUNT", fmt::format("job {} needs {} allocations of group {}, but {} are live, of which {} are running{}{}",
-                               job.id, wanted, group.name, names.size(), running,
-                               done > 0 ? fmt::format(", {} complete", done) : "", stuck));
+    if (enough && !more && !(job.stop && !names.empty())) return;
+    const std::string cause = running + done < wanted ? group_trouble(now, job, group.name) : "";
+    say("COUNT", fmt::format("job {} needs {} allocations of group {}, but {} are live, of which {} are running{}{}{}",
+                             job.id, wanted, group.name, names.size(), running,
+                             done > 0 ? fmt::format(", {} complete", done) : "", cause.empty() ? "" : "; ", cause));
   }
 
   // What runs on the hosts against what the servers believe.

@@ -55,7 +55,11 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
     if (special != scenario_.cluster.nodes.end() && special->second.slow_by)
       world_.set_lag(node, *special->second.slow_by);
   }
-  if (scenario_.cluster.vault) world_.open_vault();
+  if (scenario_.cluster.vault) {
+    io_sim::Vault& vault = world_.open_vault();
+    vault.store({scenario_.vault_secrets, scenario_.vault_kv_versions});
+    vault.set_max_token_ttl(scenario_.cluster.vault_token_ttl);
+  }
   if (scenario_.cluster.dns)
     for (std::size_t region = 0; region < regions_.size(); ++region) {
       dns_chance_.push_back(choices.stream("dns", regions_[region]));

@@ -4,6 +4,7 @@
 
 #include "agent/cli/cli.hpp"
 #include "simulator/scenario/cli_words.hpp"
+#include "simulator/scenario/job_files.hpp"
 #include "simulator/worlds/cluster/terminal.hpp"
 
 namespace simulator {
@@ -44,11 +45,11 @@ void CommandLine::run(const std::string& words, const std::filesystem::path& fol
   streams.read_all = [] { return std::string(); };
   streams.now = [this] { return io_sim::world_began_unix_ns + world_.now().ns; };
   streams.sleep = [&session](std::int64_t ns) { session.terminal.sleep(*session.fiber, core::Duration{ns}); };
-  streams.read_file = [this, folder](const std::string& path) -> std::expected<std::string, std::string> {
+  read_from(files_, folder, ~number, streams);
+  streams.read_file = [this,
+                       read = streams.read_file](const std::string& path) -> std::expected<std::string, std::string> {
     if (const auto mine = written_.find(path); mine != written_.end()) return mine->second;
-    const auto found = files_.find((folder / path).string());
-    if (found == files_.end()) return std::unexpected("no such file or directory");
-    return found->second;
+    return read(path);
   };
   streams.write_file = [this](const std::string& path, std::string_view bytes) -> std::expected<void, std::string> {
     if (!written_.emplace(path, bytes).second) return std::unexpected("file exists");

@@ -39,7 +39,7 @@ class CommandLine {
   void go_on(std::size_t session);
 
   io_sim::World& world_;
-  const Files::Texts& files_;
+  Files files_;
   std::string token_;
   Files::Texts written_;
   std::vector<std::unique_ptr<Session>> sessions_;  // in the order they began; null: over

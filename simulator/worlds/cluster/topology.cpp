@@ -33,7 +33,13 @@ io_sim::Machinery machinery_of(const MachinePlan& plan, io_sim::Stream& chance) 
 class Drawer {
  public:
   Drawer(const ClusterPlan& plan, io_sim::Choices& choices)
-      : plan_(plan), choices_(choices), chance_(choices.stream("cluster")) {}
+      : plan_(plan), choices_(choices), chance_(choices.stream("cluster")) {
+    reserve_address(plan.machine);
+    for (const NodeGroup& group : plan.clients)
+      if (group.machine) reserve_address(*group.machine);
+    for (const auto& [name, node] : plan.nodes)
+      if (node.machine) reserve_address(*node.machine);
+  }
 
   // All counts are drawn before a limit takes any away, so that the draws of a run do not depend on it.
   std::vector<NodePlan> draw_all(const NodeLimit& limit) {
@@ -44,7 +50,7 @@ class Drawer {
     std::uint64_t left = std::max<std::uint64_t>(limit.servers.value_or(max_nodes), 1);
     for (std::size_t group = 0; group < servers.size(); ++group)
       add(plan_.servers[group], taken(left, servers[group]), true);
-    for (std::uint64_t count = taken(left, spares); count > 0; --count) add_one(nullptr, true);
+    for (std::uint64_t count = taken(left, spares); count > 0; --count) add_one(nullptr, 0, true);
     // Where a limit has taken a region's servers away, its clients would have nobody.
     std::set<std::string> regions;
     for (const NodePlan& server : nodes_) regions.insert(server.region);
@@ -72,14 +78,27 @@ class Drawer {
 
   void add(const NodeGroup& group, std::uint64_t count, bool server) {
     shared_.reset();
-    for (std::uint64_t i = 0; i < count; ++i) add_one(&group, server);
+    for (std::uint64_t i = 0; i < count; ++i) add_one(&group, i, server);
   }
 
-  void add_one(const NodeGroup* group, bool server) {
+  void reserve_address(const MachinePlan& machine) {
+    if (machine.attributes.contains(address_attribute)) reserved_.insert(machine.attributes.at(address_attribute));
+  }
+
+  // Skips the addresses that the scenario gives to particular clients.
+  std::string next_address(bool server) {
+    for (;;) {
+      std::string ip = server ? server_ip(++server_addresses_) : client_ip(++client_addresses_);
+      if (!reserved_.contains(ip)) return ip;
+    }
+  }
+
+  void add_one(const NodeGroup* group, std::uint64_t index, bool server) {
     NodePlan node;
     const std::size_t number = server ? ++servers_ : ++clients_;
-    node.name = fmt::format("{}-{}", server ? "server" : "client", number);
-    node.ip = server ? server_ip(number) : client_ip(number);
+    if (group != nullptr) node.name = group->name_at(index);
+    if (node.name.empty()) node.name = fmt::format("{}-{}", server ? "server" : "client", number);
+    node.ip = next_address(server);
     node.server = server;
     node.spare = group == nullptr;
     node.group = group;
@@ -96,11 +115,12 @@ class Drawer {
     if (!server) {
       io_sim::Stream chance = choices_.stream("machine", node.name);
       node.machinery = machinery_of(machine, chance);
+      node.ip = node.machinery.attribute(address_attribute, node.ip);
       if (machine.docker)
         node.engine = {.live_restore = machine.live_restore, .starts_in = draw(chance, machine.engine_starts_in)};
     }
     node.config = config_of(group, server, override);
-    // Scenario files cannot name an agent. The copy of a real cluster does.
+    // The copy of a real cluster has its names in the agents' settings.
     if (!node.config->name.empty()) node.name = node.config->name;
     nodes_.push_back(std::move(node));
   }
@@ -129,6 +149,9 @@ class Drawer {
   std::uint64_t racks_ = 1;
   std::size_t servers_ = 0;
   std::size_t clients_ = 0;
+  std::size_t server_addresses_ = 0;
+  std::size_t client_addresses_ = 0;
+  std::set<std::string> reserved_;
   std::map<std::string, std::uint64_t> placed_;               // nodes by datacenter
   std::shared_ptr<const agent::config::AgentConfig> shared_;  // of the group that is being added
   std::vector<NodePlan> nodes_;

@@ -35,8 +35,9 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"Empty", "", "a.yaml:1:1: found nothing, expected a scenario"},
         Wrong{"UnknownKey", "clustr: {servers: 3}\nuntil: 1m\n",
               "a.yaml:1:1: found \"clustr\", expected a key of the scenario: about, api, artifacts, clocks, cluster, "
-              "consul_keys, converges, disks, expect, hosts, images, include, liveness, name, nemeses, network, "
-              "outside, registers, require, sets, settle, sites, swarm, tasks, timeline, until or workload (did you "
+              "consul_keys, converges, disks, expect, files, hosts, images, include, liveness, name, namespaces, "
+              "nemeses, network, outside, registers, require, sets, settle, sites, swarm, tasks, timeline, until, "
+              "variables, vault_kv_versions, vault_secrets or workload (did you "
               "mean cluster?)"},
         Wrong{"NoEnd", "cluster: {servers: 3}\n",
               "a.yaml:1:1: found no end time, expected \"until:\" with a duration, such as 6m"},
@@ -79,7 +80,9 @@ INSTANTIATE_TEST_SUITE_P(
               "run: " +
                   tests::source_dir() + "/scenarios/jobs/fleet.nomad}\n",
               "a.yaml:4:19: found \"" + tests::source_dir() +
-                  "/scenarios/jobs/fleet.nomad\", a job for dc1, expected a datacenter that has clients: dc9"},
+                  "/scenarios/jobs/fleet.nomad\", a job for dc1, expected a datacenter that has clients: dc9. The "
+                  "scenario "
+                  "may need: `datacenter: dc1` in `cluster`"},
         Wrong{"NoRoomInAPacket", "cluster: {servers: 3}\nuntil: 1m\nnetwork: {mtu: 0}\n",
               "a.yaml:3:16: found packets of 0 bytes, expected at least 68 bytes"},
         Wrong{"NoRoomBetweenRacks", "cluster: {servers: 3}\nuntil: 1m\nnetwork: {same_rack: {mtu: 20}}\n",
@@ -161,7 +164,8 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"NoSuchSettingInside", "cluster:\n  servers: 3\n  config: {ui: {}, acl: {enbled: true}}\nuntil: 1m\n",
               "a.yaml:3:26: found \"enbled\""},
         Wrong{"SettingOfTheCluster", "cluster:\n  servers: 3\n  config: {region: eu}\nuntil: 1m\n",
-              "a.yaml:3:12: found \"region\", expected a setting that the simulator does not manage itself"},
+              "a.yaml:3:12: found \"region\", expected a setting that the simulator does not manage itself; write "
+              "\"region:\" in a group of servers or clients"},
         Wrong{"SettingRefused", "cluster:\n  servers: 3\n  config: {raft_multiplier: 11}\nuntil: 1m\n",
               "a.yaml:3:29: found a setting that the agent rejects (raft_multiplier must be between 1 and 10), "
               "expected a valid agent setting"},
@@ -180,7 +184,8 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"NoSuchDial", "cluster: {servers: 3, clients: 2}\nuntil: 1m\nswarm:\n  draw: {cluster.server: [1, 3]}\n",
               "a.yaml:4:10: found \"server\" in \"cluster.server\", expected a key of the cluster that can vary with "
               "the seed: servers, clients, spares, region, datacenter, racks, machine, config, nodes, log_segment, "
-              "append_entries, append_bytes, level, consul, mesh, vault, dns or rsa (did you mean servers?)"},
+              "append_entries, append_bytes, level, consul, mesh, vault, vault_token_ttl, dns or rsa "
+              "(did you mean servers?)"},
         Wrong{"BadDialValue",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\nswarm:\n  draw: {network.loss: [1%, 200%]}\n",
               "a.yaml:4:29: found \"200%\", expected a fraction such as 5% or 0.05, or an ascending range of "
