@@ -110,21 +110,26 @@ function sideEffects(details, tag) {
   ];
 }
 
+const consequences = texts => texts.map(text => make("p.consequence", capitalized(text)));
+
+// Returns the title, and what follows it.
 function headline() {
-  if (answer.survey) return answer.survey.summary.replace(/\..*/s, "");
-  if (answer.story.consequence) return capitalized(answer.story.consequence);
-  if (answer.verdict === "unproven") return "The rehearsal shows no outage, but may be too optimistic";
-  return answer.story.groups.length > 1 ? "No service has an outage" : "No group is affected";
+  if (answer.survey) {
+    const [, title, rest] = answer.survey.summary.match(/^([^.]*)\. ?(.*)/);
+    return [title, make("p", rest)];
+  }
+  const { consequences: [worst, ...more], leader, rollouts, groups } = answer.story;
+  const calm = answer.verdict === "unproven" ? "The rehearsal shows no outage, but may be too optimistic"
+    : groups.length > 1 ? "No service has an outage" : "No group is affected";
+  return [capitalized(worst || calm), consequences(more), [leader, ...rollouts].map(text => make("p", text))];
 }
 
 function header() {
   const tone = tones[answer.verdict] || "plain";
-  const [title, ...more] = headline().split(/; (?=no |an outage )/);
+  const [title, ...rest] = headline();
   return make(`header.${tone}`,
     finding(tone, answer.verdict.replace("-", " ").toUpperCase(), make("span.dim", `exit code ${answer.exit} · ${answer.heading}`)),
-    make("h1", title), more.map(text => make("p.consequence", capitalized(text))),
-    answer.survey ? make("p", answer.survey.summary.replace(/^[^.]*\. ?/, ""))
-      : [make("p", answer.story.leader), answer.story.rollouts.map(text => make("p", text))]);
+    make("h1", title), rest);
 }
 
 function judgements() {
@@ -149,7 +154,7 @@ function weakSpot(loss) {
   const details = loss.details;
   return make("article.card",
     make("h3", `Loss of ${loss.what} `, loss.like && make("span.dim", `not simulated, like ${loss.like}`)),
-    make("p.consequence", capitalized(loss.consequence)),
+    consequences(loss.consequences),
     details && [bars(details.bars, 5), sideEffects(details, "h4")],
     loss.remedy && remedy(loss.remedy),
     folded("Details", () => [details && table(details.groups),
@@ -157,8 +162,8 @@ function weakSpot(loss) {
 }
 
 function surveySections(survey) {
-  const weak = survey.losses.filter(loss => loss.consequence);
-  const rows = survey.losses.map(loss => [loss.what, loss.consequence ? "weak spot" : "tolerated", loss.like ? `no, like ${loss.like}` : "yes"]);
+  const weak = survey.losses.filter(loss => loss.consequences.length > 0);
+  const rows = survey.losses.map(loss => [loss.what, loss.consequences.length > 0 ? "weak spot" : "tolerated", loss.like ? `no, like ${loss.like}` : "yes"]);
   return {
     first: titled("h2", "Weak spots, worst first", weak.length > 0 && legend(), firstAndRest(weak, some => some.map(weakSpot))),
     last: titled("h2", "All losses", survey.remarks.map(text => make("p", text)), table([["Loss of", "Result", "Simulated"], ...rows])),

@@ -55,7 +55,7 @@ JsonObject story_data(const Outcome& outcome) {
   JsonObject out = details_of(outcome);
   Outcome harm = outcome;
   harm.failed.clear();
-  out["consequence"] = consequences_text(harm);
+  out["consequences"] = list_of_texts(consequences_of(harm));
   out["leader"] = leader_text(outcome);
   out["rollouts"] = list_of_texts(rollout_texts(outcome));
   out["moves"] = list_of_rows(move_rows(outcome));
@@ -72,7 +72,7 @@ JsonObject survey_data(const std::vector<SurveyedLoss>& losses) {
     JsonObject one{{"what", loss.what},
                    {"kill", loss.kill},
                    {"like", loss.same_as},
-                   {"consequence", consequences_text(loss.outcome)}};
+                   {"consequences", list_of_texts(consequences_of(loss.outcome))}};
     if (list.size() < max_detailed_losses) one["details"] = details_of(loss.outcome);
     if (loss.remedy)
       one["remedy"] =

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <sstream>
 #include <tuple>
 #include <utility>
 
@@ -47,11 +48,13 @@ void add_weaknesses(Weaknesses& into, const SurveyedLoss& loss, bool is_baseline
   std::int64_t gone = 0;
   std::int64_t missing = 0;
   for (const GroupOutcome& group : outcome.groups) {
-    // How long a group is gone says nothing about its start time.
-    const Duration outage = is_gone(group) && !is_baseline ? Duration{} : group.below_count_for;
+    // The length says nothing about the group if it is gone, or if the lost machine happened to be the leader.
+    const bool is_timed = is_baseline || (!is_gone(group) && outcome.leaderless_for == Duration{});
+    const Duration outage = is_timed ? group.below_count_for : Duration{};
     if (loses_all_instances(group) && (is_baseline || group.preempted == 0))
       note(Weakness::outage, group.name(), std::max<std::int64_t>(outage.count(), 1),
-           fmt::format("{} has no instance{}", group.name(), is_gone(group) ? "" : " for up to " + span_text(outage)));
+           fmt::format("{} has no instance{}", group.name(),
+                       is_gone(group) ? "" : " for up to " + span_text(group.below_count_for)));
     if (!has_leader && !is_baseline) continue;
     if (is_gone(group) && (is_baseline || !competes_for_room(group)))
       note(Weakness::gone, group.name(), 1, group.name() + " does not come back");
@@ -100,12 +103,22 @@ std::set<LossScope> scopes_in(const std::vector<SurveyedLoss>& losses) {
   return out;
 }
 
+// Returns the words of a sentence, without punctuation and the words that join a list.
+std::vector<std::string> words_of_doubt(const std::string& sentence) {
+  std::vector<std::string> out;
+  std::istringstream stream(sentence);
+  for (std::string word; stream >> word;) {
+    word.erase(word.find_last_not_of(".,:") + 1);
+    if (word != "and" && word != "more" && word.find_first_not_of("0123456789") != std::string::npos)
+      out.push_back(word);
+  }
+  return out;
+}
+
 void note_differences(const Baseline& baseline, Duration length, Notes& notes) {
   if (baseline.judges_only_services)
     notes.assumptions.emplace_back(
         "The baseline is from an earlier release, so lost data, restarts and system jobs are not compared.");
-  if (baseline.is_unproven)
-    notes.assumptions.emplace_back("The baseline is accurate, although its own survey was unproven.");
   if (baseline.length != length)
     notes.doubts.push_back(fmt::format("The baseline's rehearsals lasted {}, and these last {}. Use the same -for.",
                                        span_text(baseline.length), span_text(length)));
@@ -119,7 +132,8 @@ std::expected<Baseline, std::string> read_baseline(const boost::json::value& jso
     return std::unexpected("it is not the output of a rehearsal, which has \"Verdict\" and \"Region\"");
   if (cli::items(json, "Survey").empty()) return std::unexpected("it is the output of a rehearsal without -survey");
   Baseline out{cli::text(json, "Region"), Duration{cli::number(json, "Length")}};
-  out.is_unproven = cli::size(cli::at(json, {"Outcome", "Doubts"})) > 0;
+  for (const cli::Json& doubt : cli::items(cli::at(json, {"Outcome", "Doubts"})))
+    out.doubts.push_back(cli::text(doubt));
   for (const cli::Json& entry : cli::items(json, "Survey")) {
     const std::string place = fmt::format("Survey[{}]", out.losses.size());
     auto loss = core::describe::from_json<SurveyedLoss>(entry);
@@ -136,6 +150,17 @@ std::expected<Baseline, std::string> read_baseline(const boost::json::value& jso
     out.losses.push_back(std::move(*loss));
   }
   return out;
+}
+
+bool touches_comparison(const Baseline& baseline, const std::string& doubt) {
+  if (doubt.contains(" start time")) return false;
+  const std::vector<std::string> words = words_of_doubt(doubt);
+  std::set<std::string> known;
+  // Doubts of one kind end with the same word.
+  for (const std::string& earlier : baseline.doubts)
+    if (const auto theirs = words_of_doubt(earlier); !theirs.empty() && !words.empty() && theirs.back() == words.back())
+      known.insert(theirs.begin(), theirs.end());
+  return known.empty() || !std::ranges::all_of(words, [&](const std::string& word) { return known.contains(word); });
 }
 
 std::vector<std::string> weaker_than(const Baseline& baseline, const std::vector<SurveyedLoss>& losses, Duration length,

@@ -19,7 +19,7 @@ struct Baseline {
   std::string region;
   Duration length{};
   std::vector<SurveyedLoss> losses;
-  bool is_unproven = false;
+  std::vector<std::string> doubts;
   bool judges_only_services = false;  // written by a release that ignored data, restarts and system jobs
 };
 
@@ -29,5 +29,9 @@ std::expected<Baseline, std::string> read_baseline(const boost::json::value& jso
 /// Returns one sentence for each way in which `losses` are worse. Adds to `notes` what cannot be compared.
 std::vector<std::string> weaker_than(const Baseline& baseline, const std::vector<SurveyedLoss>& losses, Duration length,
                                      Notes& notes);
+
+/// Returns false if a doubt about single groups concerns only their times, or if the baseline has the same doubt about
+/// the same groups.
+bool touches_comparison(const Baseline& baseline, const std::string& doubt);
 
 }  // namespace simulator::rehearse

@@ -8,6 +8,7 @@
 
 #include "core/describe/compare.hpp"
 #include "simulator/report/story.hpp"
+#include "simulator/tools/rehearse/departures.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -52,7 +53,7 @@ void add_server_instructions(std::vector<std::string>& out, const Change& change
                              const Capture& capture) {
   const auto where = [&](const std::string& datacenter) {
     if (site.scope == LossScope::datacenter) return location_text("datacenter", datacenter);
-    return std::string(site.scope == LossScope::rack ? "another rack" : "");
+    return std::string(site.scope == LossScope::rack ? "a rack without servers" : "");
   };
   for (const std::size_t server : change.replaced_servers)
     out.push_back("replace the dead server " + capture.servers[server].name);
@@ -62,7 +63,11 @@ void add_server_instructions(std::vector<std::string>& out, const Change& change
   std::map<std::string, std::uint64_t> added;
   for (const std::string& datacenter : change.added_servers) ++added[where(datacenter)];
   for (const auto& [place, count] : added)
-    out.push_back(fmt::format("add {}{}{}", counted(count, "server"), place.empty() ? "" : " in ", place));
+    out.push_back(fmt::format("add {}{}{}", counted(count, "server"),
+                              place.empty()                                ? ""
+                              : count > 1 && site.scope == LossScope::rack ? ", each in "
+                                                                           : " in ",
+                              place));
 }
 
 std::string node_instruction(const SpareNodes& spares, const Site& site) {
@@ -75,8 +80,7 @@ std::string node_instruction(const SpareNodes& spares, const Site& site) {
 
 void add_group_instructions(std::vector<std::string>& out, const GroupKey& key, const GroupChange& change,
                             const Site& site, const Capture& capture) {
-  const auto& [namespace_, job_id, group_name] = key;
-  const std::string name = GroupOutcome{namespace_, job_id, group_name}.name();
+  const std::string name = group_name_of(key);
   if (!change.datacenter.empty()) out.push_back(fmt::format("allow {} in datacenter {}", name, change.datacenter));
   for (const model::Constraint& rule : change.dropped)
     out.push_back(

@@ -186,11 +186,12 @@ std::string play_survey(const Request& request, RemedySearch search, Notes& note
   return "";
 }
 
-// The comparison counts as one more expectation, and every doubt touches it.
+// The comparison counts as one more expectation.
 void compare_with_baseline(const Baseline& baseline, const std::string& file, Notes& notes, Answer& answer) {
   const std::string expectation = "no weaker than " + file;
   answer.expectations.push_back(expectation);
-  for (DoubtScope& scope : answer.outcome.doubt_scopes) scope.expectations.push_back(expectation);
+  for (DoubtScope& scope : answer.outcome.doubt_scopes)
+    if (touches_comparison(baseline, scope.doubt)) scope.expectations.push_back(expectation);
   answer.weaker = weaker_than(baseline, answer.survey, answer.length, notes);
   if (answer.weaker.empty()) return;
   const std::string more = answer.weaker.size() == 1 ? "" : fmt::format(", and {} more", answer.weaker.size() - 1);
@@ -229,7 +230,7 @@ std::expected<Answer, std::string> answer_to(Call& call, const Request& request)
     if (plot) plot->added = added;
     return plot;
   };
-  Replica replica(*capture, request.rack_key);
+  Replica replica(*capture, request.rack_key, !request.scenario_file.empty());
   const auto plot = make_plot(*capture, replica);
   if (!plot) return std::unexpected(plot.error());
   Answer answer{capture->region,     capture->servers.size(), replica.cluster.clients.size() - added.size(),

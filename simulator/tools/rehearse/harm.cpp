@@ -52,7 +52,7 @@ bool is_weak_spot(const Outcome& outcome) {
   return std::any_of(harm.begin(), harm.end() - 1, [](std::int64_t amount) { return amount > 0; });
 }
 
-std::string consequences_text(const Outcome& outcome) {
+std::vector<std::string> consequences_of(const Outcome& outcome) {
   std::vector<std::string> no_room;
   std::vector<std::string> stays_below;
   std::vector<std::string> outages;
@@ -74,7 +74,11 @@ std::string consequences_text(const Outcome& outcome) {
   if (!stays_below.empty()) parts.push_back("no recovery of " + list_text(stays_below));
   if (!outages.empty()) parts.push_back("an outage of " + list_text(outages));
   if (parts.empty() && !outcome.failed.empty()) parts.push_back(outcome.failed.front().why);
-  return fmt::format("{}", fmt::join(parts, "; "));
+  return parts;
+}
+
+std::string consequences_text(const Outcome& outcome) {
+  return fmt::format("{}", fmt::join(consequences_of(outcome), "; "));
 }
 
 std::string odds_text(std::uint32_t some, std::uint32_t runs) {

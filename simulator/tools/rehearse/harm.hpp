@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "simulator/tools/rehearse/outcome.hpp"
 
@@ -23,7 +24,9 @@ std::array<std::int64_t, 7> harm_of(const Outcome& outcome);
 /// be placed, or a service or system group temporarily has no instance.
 bool is_weak_spot(const Outcome& outcome);
 
-/// Explains why the outcome is a weak spot: "no leader remains; an outage of web.g (up to 23s)".
+/// Explains why the outcome is a weak spot: "no leader remains", "an outage of web.g (up to 23s)".
+std::vector<std::string> consequences_of(const Outcome& outcome);
+/// Joins the consequences with semicolons.
 std::string consequences_text(const Outcome& outcome);
 
 /// Returns " in 2 of 5 runs", or an empty string for a single run.

@@ -6,10 +6,9 @@
 #include <string_view>
 #include <utility>
 
-#include "agent/cli/json.hpp"
-#include "agent/config/config.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/capacity.hpp"
+#include "simulator/tools/rehearse/departures.hpp"
 #include "simulator/tools/rehearse/shapes.hpp"
 
 namespace simulator::rehearse {
@@ -17,10 +16,6 @@ namespace {
 
 using core::describe::Hasher;
 using JobKey = std::pair<std::string, std::string>;  // namespace and ID
-
-std::string name_of_group(const GroupKey& key) {
-  return GroupOutcome{std::get<0>(key), std::get<1>(key), std::get<2>(key)}.name();
-}
 
 bool has_word_at(std::string_view text, std::size_t at, std::string_view word) {
   const auto is_in_word = [](char c) {
@@ -37,35 +32,22 @@ bool has_word(std::string_view text, std::string_view word) {
   return false;
 }
 
-template <class Test>
-bool any_service(const model::TaskGroup& group, const Test& test) {
-  return std::ranges::any_of(group.services, test) || std::ranges::any_of(group.tasks, [&](const model::Task& task) {
-           return std::ranges::any_of(task.services, test);
-         });
-}
-
-bool may_look_up_services(const JobRef& job) {
-  const auto looks_up = [](const model::Template& one) {
-    return !one.source_path.empty() || one.embedded_tmpl.contains("ervice") || one.embedded_tmpl.contains("connect");
-  };
-  return std::ranges::any_of(job->task_groups, [&](const model::TaskGroup& group) {
-    return any_service(group, [](const model::Service& service) { return !service.connect.is_null(); }) ||
-           std::ranges::any_of(group.tasks,
-                               [&](const model::Task& task) { return std::ranges::any_of(task.templates, looks_up); });
-  });
-}
-
 // Returns the jobs that must not be exchanged for others of the same shape.
-std::set<JobKey> unique_jobs(const Capture& capture, const Plot& plot) {
-  std::set<JobKey> out;
+std::set<JobKey> unique_jobs(const Capture& capture, const Dependencies& dependencies, const Plot& plot) {
+  std::set<JobKey> out = capture.held_jobs;
+  for (const auto& [job, fields] : capture.unknown_job_fields) out.insert(job);
   for (const model::Evaluation& eval : capture.open_evals) out.emplace(eval.namespace_, eval.job_id);
   for (const model::Deployment& deployment : capture.deployments)
     if (deployment.active()) out.emplace(deployment.namespace_, deployment.job_id);
-  const bool services_are_used = std::ranges::any_of(capture.jobs, may_look_up_services);
-  const auto is_unique = [&](const model::TaskGroup& group) {
-    return !group.volumes.empty() || (services_are_used && any_service(group, [](const auto&) { return true; }));
-  };
   for (const JobRef& job : capture.jobs) {
+    const auto is_unique = [&](const model::TaskGroup& group) {
+      const GroupKey key{job->namespace_, job->id, group.name};
+      const auto may_depend = [&](const auto& other) {
+        return other.second.restarts_for_unknown_services || dependencies.between(other.first, key).has_value();
+      };
+      return !group.volumes.empty() || dependencies.dependents().contains(key) ||
+             (dependencies.offers_services(key) && std::ranges::any_of(dependencies.dependents(), may_depend));
+    };
     const auto names_it = [&](const Expected& expected) { return has_word(expected.text, job->id); };
     if (job->type != "service" || std::ranges::any_of(job->task_groups, is_unique) ||
         std::ranges::any_of(plot.expectations, names_it))
@@ -97,41 +79,36 @@ std::uint64_t instance_state(const model::Allocation& alloc, const TaskTimes& ti
   hasher.add(static_cast<std::uint64_t>(group - alloc.job->task_groups.data()));
   for (const model::Task& task : group->tasks) {
     const TaskSamples* const samples = times.find(alloc, task.name);
-    const bool is_known = samples != nullptr && !samples->starts.empty();
-    hasher.add(is_known ? static_cast<std::uint64_t>(std::ranges::max(samples->starts) / std::chrono::seconds(1)) + 1
-                        : 0);
+    if (samples == nullptr) continue;
+    for (const auto* const starts : {&samples->starts, &samples->partial_starts})
+      hasher.add(starts->empty() ? 0
+                                 : static_cast<std::uint64_t>(std::ranges::max(*starts) / std::chrono::seconds(1)) + 1);
+    hasher.add(std::uint64_t{samples->includes_checks});
+    hasher.add(std::uint64_t{samples->includes_pull});
   }
   return hasher.value();
 }
 
-// A client's heartbeat TTL is drawn between one and two times the base, and the loss may come at any time within it.
-Duration heartbeat_spread(const Capture& capture) {
-  const agent::config::AgentConfig usual;
-  const boost::json::value settings = capture.server_settings;
-  const Duration ttl{agent::cli::number(settings, "MinHeartbeatTTL")};
-  const double rate = agent::cli::real(agent::cli::at(settings, "MaxHeartbeatsPerSecond"));
-  const std::chrono::duration<double> by_rate{static_cast<double>(capture.nodes.size()) /
-                                              (rate > 0 ? rate : usual.server.max_heartbeats_per_second)};
-  return 2 * std::max(ttl > Duration{} ? ttl : usual.server.min_heartbeat_ttl,
-                      std::chrono::duration_cast<Duration>(by_rate));
-}
-
-// Returns the sentences of the outcome that transfer() does not rewrite.
-std::vector<std::string> fixed_sentences(const Outcome& outcome) {
-  std::vector<std::string> out = outcome.doubts;
-  out.insert(out.end(), outcome.assumptions.begin(), outcome.assumptions.end());
-  for (const Chain& chain : outcome.chains) out.push_back(chain.text());
-  for (const DataLoss& data : outcome.data) out.push_back(data.text());
-  for (const GroupOutcome& group : outcome.groups) out.push_back(group.preempted_by);
-  return out;
+// Returns true if the outcome names a lost machine, or names a job that the other loss does not have in a sentence that
+// transfer() cannot rewrite.
+bool is_specific(const Outcome& outcome, const Footprint& from, const Footprint& to) {
+  if (!outcome.chains.empty() || !outcome.data.empty()) return true;
+  std::vector<std::string> names = from.members;
+  Footprint nameless = from;
+  for (std::size_t i = 0; i < from.groups.size(); ++i) {
+    if (from.groups[i] != to.groups[i]) names.push_back(std::get<1>(from.groups[i]));
+    nameless.groups[i] = {};
+  }
+  const auto has_name = [&](const std::string& sentence) {
+    const std::string rest = with_groups_of(sentence, from, nameless);
+    return std::ranges::any_of(names, [&](const std::string& name) { return has_word(rest, name); });
+  };
+  return std::ranges::any_of(outcome.doubts, has_name) || std::ranges::any_of(outcome.assumptions, has_name);
 }
 
 }  // namespace
 
-Likeness::Likeness(const Capture& capture, const Replica& replica, const Plot& plot)
-    : replica_(replica), heartbeat_spread_(heartbeat_spread(capture)) {
-  for (const Expected& expected : plot.expectations)
-    if (expected.within) time_limits_.push_back(*expected.within);
+Likeness::Likeness(const Capture& capture, const Replica& replica, const Plot& plot) : replica_(replica) {
   std::map<JobRef, std::uint64_t> shapes;  // keyed by pointer, so iterating would be nondeterministic
   const auto shape_of = [&](const JobRef& job) {
     const auto [found, is_new] = shapes.try_emplace(job);
@@ -156,7 +133,7 @@ Likeness::Likeness(const Capture& capture, const Replica& replica, const Plot& p
       hosts_of[{std::get<0>(group), std::get<1>(group)}].push_back(host.signature);
     }
   }
-  const std::set<JobKey> unique = unique_jobs(capture, plot);
+  const std::set<JobKey> unique = unique_jobs(capture, replica.stand_ins.dependencies(), plot);
   for (const JobRef& job : capture.jobs) {
     const JobKey key{job->namespace_, job->id};
     for (const model::TaskGroup& group : job->task_groups) {
@@ -165,7 +142,7 @@ Likeness::Likeness(const Capture& capture, const Replica& replica, const Plot& p
       hasher.add(shape_of(job));
       hasher.add(hash_of_multiset(instances_of[group_key]));
       if (keeps_instances_apart(*job)) hasher.add(hash_of_multiset(hosts_of[key]));
-      if (unique.contains(key)) hasher.add(name_of_group(group_key));
+      if (unique.contains(key)) hasher.add(group_name_of(group_key));
       groups_[group_key] = hasher.value();
     }
   }
@@ -210,29 +187,13 @@ Footprint Likeness::footprint(LossScope scope, const Selection& who) const {
   return out;
 }
 
-bool Likeness::is_close_to_a_time_limit(const Outcome& outcome) const {
-  Duration longest{};
-  for (const GroupOutcome& group : outcome.groups) longest = std::max(longest, group.below_count_for);
-  const Duration margin = heartbeat_spread_ + std::chrono::seconds(1);
-  return longest > Duration{} && std::ranges::any_of(time_limits_, [&](Duration limit) {
-           return limit < longest + margin && limit > longest - margin;
-         });
-}
-
-std::optional<Outcome> Likeness::transfer(const Outcome& outcome, const Footprint& from, const Footprint& to) const {
-  if (from.groups.size() != to.groups.size() || is_close_to_a_time_limit(outcome)) return std::nullopt;
-  std::vector<std::string> changing = from.members;
+std::optional<Outcome> Likeness::transfer(const Outcome& outcome, const Footprint& from, const Footprint& to) {
+  if (from.groups.size() != to.groups.size() || is_specific(outcome, from, to)) return std::nullopt;
   std::map<GroupKey, GroupKey> counterparts;
-  for (std::size_t i = 0; i < from.groups.size(); ++i) {
-    counterparts.emplace(from.groups[i], to.groups[i]);
-    if (from.groups[i] != to.groups[i]) changing.push_back(std::get<1>(from.groups[i]));
-  }
-  for (const std::string& sentence : fixed_sentences(outcome))
-    if (std::ranges::any_of(changing, [&](const std::string& name) { return has_word(sentence, name); }))
-      return std::nullopt;
+  for (std::size_t i = 0; i < from.groups.size(); ++i) counterparts.emplace(from.groups[i], to.groups[i]);
   Outcome out = outcome;
   for (GroupOutcome& group : out.groups) {
-    const GroupKey key{group.namespace_, group.job, group.group};
+    const GroupKey key = group_key_of(group);
     if (const auto counterpart = counterparts.find(key); counterpart != counterparts.end())
       std::tie(group.namespace_, group.job, group.group) = counterpart->second;
     else if (std::ranges::count(to.groups, key) > 0)
@@ -240,13 +201,17 @@ std::optional<Outcome> Likeness::transfer(const Outcome& outcome, const Footprin
   }
   std::ranges::sort(out.groups, {},
                     [](const GroupOutcome& group) { return std::tie(group.namespace_, group.job, group.group); });
-  for (FailedExpectation& failed : out.failed) failed.why = with_groups_of(failed.why, from, to);
+  const auto rename = [&](std::string& sentence) { sentence = with_groups_of(sentence, from, to); };
+  for (FailedExpectation& failed : out.failed) rename(failed.why);
+  for (DoubtScope& scope : out.doubt_scopes) rename(scope.doubt);
+  std::ranges::for_each(out.doubts, rename);
+  std::ranges::for_each(out.assumptions, rename);
   return out;
 }
 
 std::string with_groups_of(const std::string& text, const Footprint& from, const Footprint& to) {
   std::vector<std::string> names;
-  for (const GroupKey& key : from.groups) names.push_back(name_of_group(key));
+  for (const GroupKey& key : from.groups) names.push_back(group_name_of(key));
   std::string out;
   for (std::size_t at = 0; at < text.size();) {
     const auto name = std::ranges::find_if(names, [&](const std::string& one) { return has_word_at(text, at, one); });
@@ -254,7 +219,7 @@ std::string with_groups_of(const std::string& text, const Footprint& from, const
       out += text[at++];
       continue;
     }
-    out += name_of_group(to.groups.at(static_cast<std::size_t>(name - names.begin())));
+    out += group_name_of(to.groups.at(static_cast<std::size_t>(name - names.begin())));
     at += name->size();
   }
   return out;

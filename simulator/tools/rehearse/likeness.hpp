@@ -34,7 +34,7 @@ class Likeness {
 
   /// Rewrites the outcome of one run of the loss `from` as an outcome of the loss `to`, which has the same signature.
   /// Returns nullopt if the outcome may not hold for `to`, which must then be simulated.
-  std::optional<Outcome> transfer(const Outcome& outcome, const Footprint& from, const Footprint& to) const;
+  static std::optional<Outcome> transfer(const Outcome& outcome, const Footprint& from, const Footprint& to);
 
  private:
   struct Instance {
@@ -46,13 +46,9 @@ class Likeness {
     std::vector<Instance> instances;
   };
 
-  bool is_close_to_a_time_limit(const Outcome& outcome) const;
-
   const Replica& replica_;
   std::map<std::string, Host> hosts_;         // keyed by node ID
   std::map<GroupKey, std::uint64_t> groups_;  // their signatures
-  std::vector<Duration> time_limits_;         // of the expectations
-  Duration heartbeat_spread_{};               // how much longer the servers may take to notice another node's loss
 };
 
 /// Replaces the names of the groups of `from` in `text` with those of `to`.

@@ -66,13 +66,17 @@ bool Proposal::grow(const Outcome& outcome) {
     if (instances > 0) find_room(subject, instances, demands);
     missing += instances;
   }
+  const auto is_empty = [](const SpareNodes& spares) { return spares.count == 0; };
   const auto without_spares = [&] {
     Change rest = change_;
-    std::erase_if(rest.nodes, [](const SpareNodes& spares) { return spares.count == 0; });
+    std::erase_if(rest.nodes, is_empty);
     return instructions_of(rest, site_, capture_);
   };
   const bool only_adds_nodes = without_spares() == before;
-  if (only_adds_nodes && missing_before_spares_ && missing >= *missing_before_spares_) return false;
+  if (only_adds_nodes && missing_before_spares_ && missing >= *missing_before_spares_) {
+    std::erase_if(change_.nodes, is_empty);
+    return false;
+  }
   missing_before_spares_ = demands.empty() ? std::nullopt : std::optional(missing);
   add_spares(demands);
   return instructions_of(change_, site_, capture_) != before;
@@ -115,8 +119,7 @@ std::string Proposal::datacenter_for_server() const {
 std::int32_t Proposal::least_of(const GroupOutcome& group, const Outcome& outcome) const {
   std::int32_t out = loses_all_instances(group) ? 1 : 0;
   for (const Expected& expected : expectations_) {
-    const bool names_group = group.name() == expected.name || group.name() == expected.name + "." + group.group;
-    if (expected.kind == Expected::Kind::at_least && names_group &&
+    if (expected.kind == Expected::Kind::at_least && is_about(expected, group) &&
         std::ranges::count(outcome.failed, expected.text, &FailedExpectation::expectation) > 0)
       out = std::max(out, expected.least);
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -67,7 +68,7 @@ std::vector<std::string> groups_short_of_room(const Outcome& trial, const Outcom
 std::expected<Outcome, std::string> rehearse_change(const RemedySearch& search, const SurveyedLoss& loss,
                                                     const Site& site, const Change& change) {
   Capture capture = changed_capture(change, site, search.capture);
-  Replica replica(capture, search.rack_key);
+  Replica replica(capture, search.rack_key, !search.plot.scenario.file.empty());
   const auto plot = search.make_plot(capture, replica);
   if (!plot) return std::unexpected(plot.error());
   const auto who = select(replica.members, loss.kill, capture.notes);
@@ -82,28 +83,52 @@ std::expected<Outcome, std::string> rehearse_change(const RemedySearch& search, 
   return out;
 }
 
-// Rehearses growing changes until one leaves no harm but lost data. Returns the harm that is left, if any.
+struct Trial {
+  std::string harm;                // empty if the change removes all harm but the original loss of data
+  std::optional<Outcome> outcome;  // without the groups that lose data; empty if the rehearsal failed
+};
+
+// Rehearses the change, and records it in `remedy` if it succeeds.
+Trial try_change(const RemedySearch& search, const SurveyedLoss& loss, const Site& site, const Change& change,
+                 Remedy& remedy) {
+  ++remedy.trials;
+  const auto outcome = rehearse_change(search, loss, site, change);
+  if (!outcome) return {"the rehearsal of the change failed: " + outcome.error(), std::nullopt};
+  Trial out{"", without_lost_data(*outcome)};
+  out.harm = consequences_text(*out.outcome);
+  if (const auto groups = groups_short_of_room(*out.outcome, loss.outcome, change); out.harm.empty() && !groups.empty())
+    out.harm = "no room for " + list_text(groups) + " even before the loss";
+  if (out.harm.empty() && lost_data_text(loss.outcome).empty()) out.harm = lost_data_text(*outcome);
+  if (!out.harm.empty()) return out;
+  remedy.changes = instructions_of(change, site, search.capture);
+  remedy.doubts = outcome->doubts;
+  return out;
+}
+
+// Each kind of spare node was chosen for some groups, and may have room for others too.
+void try_fewer_nodes(const RemedySearch& search, const SurveyedLoss& loss, const Site& site, Change change,
+                     Remedy& remedy) {
+  for (std::size_t kind = change.nodes.size(); kind-- > 0 && change.nodes.size() > 1 && remedy.trials < max_trials;) {
+    Change smaller = change;
+    if (--smaller.nodes[kind].count == 0)
+      smaller.nodes.erase(smaller.nodes.begin() + static_cast<std::ptrdiff_t>(kind));
+    if (try_change(search, loss, site, smaller, remedy).harm.empty()) change = std::move(smaller);
+  }
+}
+
+// Rehearses growing changes until one succeeds. Returns the harm that is left if none does.
 std::string try_changes(const RemedySearch& search, const SurveyedLoss& loss, Remedy& remedy) {
   const Site site = site_of(search, loss);
   Proposal proposal(search.capture, site, search.plot.expectations);
-  Outcome last = without_lost_data(loss.outcome);
-  std::string left = consequences_text(last);
-  while (!left.empty() && remedy.trials < max_trials && proposal.grow(last)) {
-    ++remedy.trials;
+  Trial last{"", without_lost_data(loss.outcome)};
+  last.harm = consequences_text(*last.outcome);
+  while (!last.harm.empty() && last.outcome && remedy.trials < max_trials && proposal.grow(*last.outcome))
+    last = try_change(search, loss, site, proposal.change(), remedy);
+  if (last.harm.empty())
+    try_fewer_nodes(search, loss, site, proposal.change(), remedy);
+  else
     remedy.tried = instructions_of(proposal.change(), site, search.capture);
-    const auto outcome = rehearse_change(search, loss, site, proposal.change());
-    if (!outcome) return "the rehearsal of the change failed: " + outcome.error();
-    last = without_lost_data(*outcome);
-    left = consequences_text(last);
-    if (const auto groups = groups_short_of_room(last, loss.outcome, proposal.change());
-        left.empty() && !groups.empty())
-      left = "no room for " + list_text(groups) + " even before the loss";
-    if (left.empty() && lost_data_text(loss.outcome).empty()) left = lost_data_text(*outcome);
-    if (!left.empty()) continue;
-    remedy.changes = std::exchange(remedy.tried, {});
-    remedy.doubts = outcome->doubts;
-  }
-  return left;
+  return last.harm;
 }
 
 Remedy remedy_for(const RemedySearch& search, const SurveyedLoss& loss) {

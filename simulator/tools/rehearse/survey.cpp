@@ -69,7 +69,7 @@ class LossPlayer {
   std::string add_run(SurveyedLoss& loss, const Selection& who) {
     Footprint footprint = likeness_ == nullptr ? Footprint{} : likeness_->footprint(*scope_of(loss.what), who);
     for (const Played& model : played_[footprint.signature]) {
-      auto outcome = likeness_->transfer(model.outcome, model.footprint, footprint);
+      auto outcome = Likeness::transfer(model.outcome, model.footprint, footprint);
       if (!outcome) continue;
       if (loss.outcome.runs == 0) loss.same_as = model.what;
       merge(loss.outcome, std::move(*outcome));
