@@ -72,7 +72,7 @@ void null_for_empty_texts(Json& block) {
 // Replaces empty strings with null, because HashiCorp's servers apply defaults to null fields but treat "" as an
 // explicit value.
 void leave_defaults_to_servers(Json& job) {
-  for (const char* key : {"Region", "Namespace", "NodePool"})
+  for (const char* key : {"Region", "Namespace", "NodePool", "Type"})
     if (text(job, key).empty()) job.at(key) = nullptr;
   null_for_empty_texts(job.at("Periodic"));
   for (std::size_t i = 0; i < size(at(job, "TaskGroups")); ++i) {
