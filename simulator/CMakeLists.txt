@@ -41,7 +41,7 @@ simulator_library(simulator_shards search/shards)
 target_link_libraries(simulator_shards PUBLIC agent_cli simulator)
 simulator_library(simulator_rehearse tools/rehearse)
 target_link_libraries(simulator_rehearse PUBLIC agent_cli simulator
-  PRIVATE core_api core_client core_jobspec core_server core_template simulator_page PkgConfig::re2)
+  PRIVATE core_api core_client core_jobspec core_migration core_server core_template simulator_page PkgConfig::re2)
 
 simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft package/released
   drive/expect drive/faults drive/workload

@@ -175,6 +175,21 @@ class FailingChecks(Rehearsing):
         self.assertEqual(min(outcome["Moves"], key=lambda move: move["UpAt"])["Name"], "web.work[1]")
 
 
+class HashiCorpArchive(support.TestCase):
+    PATH = os.path.join(support.ROOT, "tests/core/migration/data/shop.snap")
+
+    def rehearse(self, code, *flags):
+        got, output, errors = support.run(["operator", "rehearse", "-from", self.PATH, "-for", "2m", *flags], timeout=120)
+        self.assertEqual(got, code, output + errors)
+        return output
+
+    def test_it_is_the_cluster_as_it_was(self):
+        said = self.rehearse(0, "-add", "1", "-like", "oak", "-expect", "web >= 2", "-expect", "billing/ledger >= 1")
+        self.assertIn("1 server, 2 nodes, 6 allocations", said)
+        self.assertIn("The cluster runs HashiCorp's Nomad 2.0.5", said)
+        self.assertIn("HashiCorp's Nomad binds a sticky volume to the group", self.rehearse(1, "-kill", "elm", "-expect", "room"))
+
+
 class BadInput(Rehearsing):
     def test_mistakes_are_errors(self):
         self.server = self.dev_agent()

@@ -122,7 +122,8 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Job
       job_files.emplace(file, *job);
     }
     if (!fails) capture.notes.assumptions.push_back(fmt::format("The tasks of {} start and pass their checks.", file));
-    return replica.stand_ins.of(std::make_shared<const model::Job>(*job_files.at(file)), fails);
+    const JobRef submitted = as_submitted_to_nomad(job_files.at(file), capture);
+    return replica.stand_ins.of(std::make_shared<const model::Job>(*submitted), fails);
   };
   auto plot = request.scenario_file.empty() ? Plot{} : load_plot(request.scenario_file, capture, replica, stand_in);
   if (!plot) return plot;

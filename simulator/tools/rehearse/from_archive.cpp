@@ -8,6 +8,8 @@
 #include "core/server/archive/archive_files.hpp"
 #include "core/server/consensus/snapshots.hpp"
 #include "simulator/tools/rehearse/capture.hpp"
+#include "simulator/tools/rehearse/machines.hpp"
+#include "simulator/tools/rehearse/nomad_archive.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -38,7 +40,10 @@ void take_record(Capture& out, const core::state::State& state, const core::stat
     out.deployments.push_back(*deployment->deployment);
   } else if (const auto* const eval = core::base::get_if<EvalRecord>(&record)) {
     if (!eval->eval->terminal()) out.open_evals.push_back(*eval->eval);
+  } else if (const auto* const summary = core::base::get_if<JobSummaryRecord>(&record)) {
+    if (summary->summary->held) out.held_jobs.emplace(summary->summary->namespace_, summary->summary->job_id);
   } else if (core::base::holds_alternative<SchedulerConfigRecord>(record) ||
+             core::base::holds_alternative<AutopilotRecord>(record) ||
              core::base::holds_alternative<NodePoolRecord>(record) ||
              core::base::holds_alternative<NamespaceRecord>(record) ||
              core::base::holds_alternative<HostVolumeRecord>(record) ||
@@ -48,44 +53,55 @@ void take_record(Capture& out, const core::state::State& state, const core::stat
 }
 
 // An archive has only the servers' addresses. A server's location is inferred from a client with the same IP address.
-void take_servers(Capture& out, const core::raft::Configuration& configuration) {
+void take_servers(Capture& out, const std::vector<std::string>& addresses) {
   std::set<std::string> datacenters;
   for (const model::Node& node : out.nodes) datacenters.insert(node.datacenter);
-  for (const core::raft::Server& peer : configuration.servers) {
-    if (!configuration.is_voter(peer.id)) continue;
-    CapturedServer server{.name = fmt::format("server-{}.{}", out.servers.size() + 1, out.region)};
+  for (const std::string& address : addresses) {
+    CapturedServer server{.name = fmt::format("server-{}.{}", out.servers.size() + 1, out.region), .address = address};
     if (datacenters.size() == 1) server.datacenter = *datacenters.begin();
-    const std::string host = peer.address.substr(0, peer.address.rfind(':') + 1);
-    const auto is_beside = [&](const model::Node& node) {
-      return node.status != model::NodeStatus::down && node.http_addr.starts_with(host);
-    };
-    if (std::ranges::count_if(out.nodes, is_beside) == 1) {
-      const model::Node& client = *std::ranges::find_if(out.nodes, is_beside);
-      server.machine = client.name;
-      server.datacenter = client.datacenter;
-    }
     out.servers.push_back(std::move(server));
   }
+  locate_servers(out);
+}
+
+Capture capture_of_state(const core::state::State& state, const core::server::ArchiveMeta& meta,
+                         const std::vector<std::string>& voters) {
+  Capture out;
+  out.taken = time_of_archive(meta.id);
+  state.dump([&](const core::state::Record& record) {
+    take_record(out, state, record);
+    return true;
+  });
+  take_servers(out, voters);
+  out.notes.assumptions.emplace_back(
+      "All servers are up, any may be the leader, and they have the default settings, also for heartbeats. An archive "
+      "does not record these facts.");
+  return out;
+}
+
+std::expected<Capture, std::string> capture_of_own_archive(const core::server::VerifiedArchive& verified) {
+  const auto archive = verified.open();
+  if (!archive) return std::unexpected(archive.error());
+  const auto state = core::server::open_snapshot(archive->snapshot);
+  if (!state) return std::unexpected("state.bin: " + state.error());
+  const core::raft::Configuration& configuration = archive->snapshot.meta.configuration;
+  std::vector<std::string> voters;
+  for (const core::raft::Server& peer : configuration.servers)
+    if (configuration.is_voter(peer.id)) voters.push_back(peer.address);
+  return capture_of_state(*state, archive->meta, voters);
 }
 
 }  // namespace
 
 std::expected<Capture, std::string> capture_from_archive(const core::server::PackedBytes& bytes) {
   const auto verified = core::server::VerifiedArchive::verify(bytes);
-  const auto archive = verified ? verified->open() : std::unexpected(verified.error());
-  if (!archive) return std::unexpected(archive.error());
-  const auto state = core::server::open_snapshot(archive->snapshot);
-  if (!state) return std::unexpected("state.bin: " + state.error());
-  Capture out;
-  out.taken = time_of_archive(archive->meta.id);
-  state->dump([&](const core::state::Record& record) {
-    take_record(out, *state, record);
-    return true;
-  });
-  take_servers(out, archive->snapshot.meta.configuration);
-  out.notes.assumptions.emplace_back(
-      "All servers are up, any may be the leader, and heartbeats use the default settings. An archive does not record "
-      "these facts.");
+  if (!verified) return std::unexpected(verified.error());
+  if (!verified->is_of_nomad()) return capture_of_own_archive(*verified);
+  const auto files = verified->files();
+  const auto read = files ? core::migration::read_nomad_state(*files) : std::unexpected(files.error());
+  if (!read) return std::unexpected(read.error());
+  Capture out = capture_of_state(read->state, verified->meta(), voters_in_nomad_archive(bytes));
+  complete_nomad_capture(out, *read);
   return out;
 }
 

@@ -198,6 +198,7 @@ void Observer::look_at_system_jobs(bool hosts_changed) {
 bool Observer::is_up(NodeId node, const model::Allocation& alloc) const {
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (alloc.server_terminal() || hosts_[node].given_up || group == nullptr) return false;
+  if (replica_.nomad.has_stopped(alloc)) return false;
   const auto is_about_to_crash = [](const model::Task& task) { return task.env.contains(failing_variable); };
   return !replica_.failing.contains(alloc.id) && std::ranges::none_of(group->tasks, is_about_to_crash) &&
          serving_truth(cluster_, node, alloc).serves();

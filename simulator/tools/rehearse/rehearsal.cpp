@@ -17,6 +17,7 @@
 #include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/tools/commands/reporting.hpp"
 #include "simulator/tools/rehearse/chains.hpp"
+#include "simulator/tools/rehearse/chance_doubts.hpp"
 #include "simulator/tools/rehearse/group_doubts.hpp"
 
 namespace simulator::rehearse {
@@ -304,7 +305,8 @@ Duration Rehearsal::later_detection() const {
 
 Outcome Rehearsal::play(const std::vector<Entry>& more) {
   const TrueTime began = world_.now();
-  const std::uint64_t first_index = observer_->state().index();
+  const core::state::State before = observer_->state();
+  const std::uint64_t first_index = before.index();
   scenario_.timeline.insert(scenario_.timeline.end(), more.begin(), more.end());
   postpone(scenario_, began - TrueTime{});
   std::vector<StoryLine> told;
@@ -339,6 +341,7 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   add_new(out.assumptions, task_script_.assumptions());
   add_doubts(out);
   doubt_early_end(out);
+  replica_.nomad.add_differences(replica_, plot_, before, observer_->state(), out);
   judge(plot_.expectations, out);
   std::vector<std::string> unmet = expectations.missing();
   if (expectations.fallen()) unmet.insert(unmet.begin(), *expectations.fallen());
@@ -346,6 +349,7 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   if (!unmet.empty()) out.failed.push_back({scenario_.file, unmet.front()});
   add_group_doubts(replica_, plot_,
                    {departures, task_script_.used_times(), later_detection(), observer_->variables_changed()}, out);
+  add_chance_doubts(replica_, plot_, before, observer_->state(), out);
   for (const Rollout& rollout : out.rollouts) {
     if (rollout.status != "not registered") continue;
     if (out.leaderless_for == Duration{} && !rollout.description.empty())

@@ -7,6 +7,7 @@
 
 #include "core/describe/json.hpp"
 #include "core/state/schema.hpp"
+#include "simulator/tools/rehearse/chance_doubts.hpp"
 #include "simulator/tools/rehearse/fields.hpp"
 #include "simulator/tools/rehearse/machines.hpp"
 #include "simulator/tools/rehearse/stand_in_templates.hpp"
@@ -254,7 +255,7 @@ void add_open_work(Replica& out, const Capture& capture, const Summaries& summar
 }  // namespace
 
 Replica::Replica(const Capture& capture, const std::string& rack_key, bool reads_variables)
-    : taken(capture.taken), times(capture.allocs), risks(quorum_risks(capture, rack_key)) {
+    : taken(capture.taken), times(capture.allocs), risks(quorum_risks(capture, rack_key)), nomad(capture) {
   stand_ins.set_reads_variables(reads_variables);
   add_settings(*this, capture);
   note_jobs(*this, capture);
@@ -263,6 +264,7 @@ Replica::Replica(const Capture& capture, const std::string& rack_key, bool reads
   Summaries summaries = add_jobs(*this, capture);
   add_allocs(*this, capture, summaries);
   add_open_work(*this, capture, summaries);
+  unsettled = unsettled_groups(capture, *this);
   for (auto& [key, summary] : summaries)
     rows.emplace_back(state::JobSummaryRecord{std::make_shared<const model::JobSummary>(std::move(summary))});
 }

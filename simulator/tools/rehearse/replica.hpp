@@ -9,6 +9,7 @@
 #include "simulator/scenario/scenario.hpp"
 #include "simulator/tools/rehearse/capture.hpp"
 #include "simulator/tools/rehearse/data.hpp"
+#include "simulator/tools/rehearse/nomad_rules.hpp"
 #include "simulator/tools/rehearse/stand_ins.hpp"
 #include "simulator/tools/rehearse/task_times.hpp"
 
@@ -51,6 +52,8 @@ struct Replica {
   Duration settling_time{};                            // until the restarts that the copy's own start causes are over
   std::vector<std::string> risks;
   std::vector<std::string> doubts;
+  std::set<GroupKey> unsettled;  // see unsettled_groups()
+  NomadRules nomad;
 };
 
 /// Returns a new node with the hardware, attributes and metadata of `like`. The node is ineligible until the warm-up
