@@ -1,7 +1,11 @@
-"""Rehearses a story, repeats it on twelve real agents, and compares which groups lose instances or cannot be placed.
+"""Rehearses a story, repeats it on real agents, and compares the two.
 
-By default, each story has one trial with a deterministic outcome, and every prediction must be correct.
-REHEARSE_TRIALS=10 runs ten trials on a nearly full cluster, where 90 % of the predictions must be correct.
+`Trials` compares which groups lose instances or cannot be placed, on twelve agents. By default, each story has one trial with
+a deterministic outcome, and every prediction must be correct. REHEARSE_TRIALS=10 runs ten trials on a nearly full cluster,
+where 90 % of the predictions must be correct.
+
+`Verdicts` checks on four agents that no expectation is HELD and then turns out false. It plays two stories by default, and
+all five with REHEARSE_TRIALS. interop/rehearsals_test.py plays the five with HashiCorp's Nomad.
 """
 import datetime
 import json
@@ -12,6 +16,7 @@ import time
 import unittest
 
 import support
+import verdict_trials
 from cluster import Cluster
 from support import wait_until
 
@@ -181,6 +186,11 @@ client {{
                      f"{sum(self.same_node)} of {len(self.same_node)} replacements on the foretold node; their starts are off by "
                      f"{statistics.median(self.time_errors):.1f} s in the median, {max(self.time_errors):.1f} s at most")
         self.assertGreaterEqual(sum(exact), 0.9 * len(exact))
+
+
+class Verdicts(verdict_trials.VerdictTrials):
+    def test_what_is_held_is_true(self):
+        self.play(self.STORIES if TRIALS else self.STORIES[:2])
 
 
 if __name__ == "__main__":
