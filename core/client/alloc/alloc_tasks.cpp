@@ -24,7 +24,8 @@ AllocTasks::AllocTasks(Turn& turn, const Facilities& facilities, const Placement
     tasks_.try_emplace(spec.name, turn, facilities, placement, network, spec,
                        is_stored ? stored->tasks.at(spec.name) : nothing, wait_for_servers);
   }
-  if (stored == nullptr) note(turn, task_event::received());
+  // A crash between the allocation's two files leaves it stored without its tasks.
+  if (stored == nullptr || stored->tasks.empty()) note(turn, task_event::received());
 }
 
 Task* AllocTasks::find(const std::string& name) {

@@ -44,6 +44,26 @@ TEST(ClientTasks, RunAndAreReportedAsNomadDoes) {
             (std::map<std::string, std::string>{{"exit_code", "130"}, {"signal", "2"}, {"oom_killed", "false"}}));
 }
 
+TEST(ClientTasks, AreReceivedOnceIfTheAgentCrashesBetweenTheTwoFilesOfAnAllocation) {
+  for (const bool has_tasks_file : {false, true}) {
+    Rig rig;
+    rig.run(1s);
+    rig.intercept_ = [](const world::Effect& effect) { return base::holds_alternative<world::MakeAllocDir>(effect); };
+    rig.place(web);
+    rig.run(1s);
+    rig.crash();
+    ASSERT_TRUE(rig.disk_.contains("client/tasks-" + web));
+    if (!has_tasks_file) rig.disk_.erase("client/tasks-" + web);
+    rig.intercept_ = nullptr;
+    rig.boot();
+    rig.run(20s);
+    const Lines events = rig.events(web);
+    ASSERT_EQ(rig.running(web), 1);
+    EXPECT_EQ(events.at(0), "Received: Task received by client") << has_tasks_file;
+    EXPECT_EQ(std::ranges::count(events, events.at(0)), 1) << has_tasks_file;
+  }
+}
+
 TEST(ClientTasks, ATaskThatIgnoresItsSignalIsKilledAfterTheTimeoutAndNoLaterThanTheClientAllows) {
   Rig rig;
   rig.run(1s);
