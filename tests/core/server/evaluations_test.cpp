@@ -110,6 +110,50 @@ TEST_F(Evaluations, AllocationsOfACollectedNodeBecomeLostAlsoUnderTheNextLeader)
   EXPECT_EQ(world.allocs("job").at(0)->client_status, ClientStatus::lost);
 }
 
+// A plan and a command that ends its node are both chosen before either is applied.
+struct PlanBesideANodesEnd : Evaluations, testing::WithParamInterface<std::string> {
+  state::Command plan;
+  state::Command end;
+
+  PlanBesideANodesEnd() {
+    const model::Evaluation eval = world.submit(job_of("service"));
+    const model::Plan planned = world.plan(eval).plan;
+    plan = state::ApplyPlanResult{eval.id, planned.job, {}, planned.placements, {}, world.now};
+    EXPECT_EQ(of_node(), 0U);
+    const auto status = GetParam() == "down" ? model::NodeStatus::down : model::NodeStatus::disconnected;
+    end = state::UpdateNodeStatus{"n0", status, std::nullopt, {}, world.now};
+    if (GetParam() == "purged") end = state::DeregisterNodes{{"n0"}, {}, world.now};
+  }
+
+  void expect_one_evaluation_to_notice() {
+    EXPECT_EQ(bench.proposed.size(), 1U);
+    run_proposed();
+    const ClientStatus status = world.allocs("job").at(0)->client_status;
+    EXPECT_TRUE(status == ClientStatus::lost || status == ClientStatus::unknown);
+  }
+};
+INSTANTIATE_TEST_SUITE_P(Ends, PlanBesideANodesEnd, testing::Values("down", "disconnected", "purged"));
+
+TEST_P(PlanBesideANodesEnd, IsEvaluatedIfThePlanComesFirst) {
+  bench.apply(plan);
+  EXPECT_TRUE(bench.proposed.empty());
+  bench.apply(end);
+  expect_one_evaluation_to_notice();
+}
+
+TEST_P(PlanBesideANodesEnd, IsEvaluatedIfThePlanComesSecond) {
+  bench.apply(end);
+  bench.apply(plan);
+  expect_one_evaluation_to_notice();
+}
+
+TEST_P(PlanBesideANodesEnd, IsEvaluatedByTheNextLeader) {
+  world.apply(plan);
+  world.apply(end);
+  bench.begin();
+  expect_one_evaluation_to_notice();
+}
+
 TEST(BlockedEvaluation, LeavesNothingQueuedWhenItIsCanceledLate) {
   DutyBench<core::server::Scheduling> bench;
   World& world = bench.world;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "core/server/leader/scheduling/evaluations.hpp"
@@ -22,16 +23,60 @@ const model::Job* job_registered_by(const state::Command& command) {
   return launch != nullptr && launch->child ? &*launch->child : nullptr;
 }
 
+using Orphans = std::vector<state::Ref<model::Allocation>>;
+
+bool is_unresponsive(const model::Node* node) {
+  return node == nullptr || node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
+}
+
+// Whether the allocation's node is gone or unresponsive, and the scheduler has yet to mark it lost or unknown.
+bool is_orphan(const state::State& state, const model::Allocation& alloc) {
+  if (alloc.client_terminal()) return false;
+  const auto node = state.node(alloc.node_id);
+  if (node == nullptr) return true;
+  return is_unresponsive(node.get()) && alloc.client_status != model::ClientStatus::unknown &&
+         (node->status == model::NodeStatus::down || !alloc.server_terminal());
+}
+
+// Returns the orphans on these nodes whose jobs have none of the `chosen` evaluations.
+Orphans orphans_on(const state::State& state, std::span<const std::string> node_ids,
+                   const std::vector<model::Evaluation>& chosen) {
+  Orphans out;
+  for (const std::string& id : node_ids) {
+    if (!is_unresponsive(state.node(id).get())) continue;
+    state.live_allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {
+      const auto is_of_its_job = [&](const model::Evaluation& eval) {
+        return eval.job_id == alloc->job_id && eval.namespace_ == alloc->namespace_;
+      };
+      if (is_orphan(state, *alloc) && std::ranges::none_of(chosen, is_of_its_job)) out.push_back(alloc);
+      return true;
+    });
+  }
+  return out;
+}
+
+// The plan was checked while the command that ends its node was in flight.
+Orphans orphans_placed_by(const state::State& state, const state::ApplyPlanResult& plan) {
+  Orphans out;
+  for (const model::Allocation& placement : plan.placements) {
+    if (placement.create_index != 0 || !is_unresponsive(state.node(placement.node_id).get())) continue;
+    if (auto alloc = state.alloc(placement.id); alloc != nullptr && is_orphan(state, *alloc))
+      out.push_back(std::move(alloc));
+  }
+  return out;
+}
+
 }  // namespace
 
-// The previous leader may have collected a node and lost leadership before proposing the evaluations.
+// The previous leader may have lost leadership before it proposed the evaluations.
 void MissedEvaluations::begin(Now now, Effects& effects) {
-  std::vector<state::Ref<model::Allocation>> unknown;
-  leader_.state().hot_allocs([&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->client_status == model::ClientStatus::unknown || alloc->server_terminal()) unknown.push_back(alloc);
+  const state::State& state = leader_.state();
+  Orphans orphans;
+  state.hot_allocs([&](const state::Ref<model::Allocation>& alloc) {
+    if (is_orphan(state, *alloc)) orphans.push_back(alloc);
     return true;
   });
-  evaluate_orphans(now, unknown, effects);
+  evaluate_orphans(now, orphans, effects);
 }
 
 void MissedEvaluations::applied(Now now, const state::Command& command, const state::Applied& result,
@@ -43,19 +88,18 @@ void MissedEvaluations::applied(Now now, const state::Command& command, const st
     node_changed(now, node->node.id, node->evals, node->time, false, effects);
   } else if (const auto* status = base::get_if<state::UpdateNodeStatus>(&command)) {
     node_changed(now, status->node_id, status->evals, status->time, false, effects);
+    evaluate_orphans(now, orphans_on(leader_.state(), {&status->node_id, 1}, status->evals), effects);
+  } else if (const auto* purge = base::get_if<state::DeregisterNodes>(&command)) {
+    evaluate_orphans(now, orphans_on(leader_.state(), purge->node_ids, purge->evals), effects);
+  } else if (const auto* plan = base::get_if<state::ApplyPlanResult>(&command)) {
+    evaluate_orphans(now, orphans_placed_by(leader_.state(), *plan), effects);
   } else if (const auto* eligibility = base::get_if<state::UpdateNodeEligibility>(&command)) {
     const bool closes = eligibility->eligibility == model::Eligibility::ineligible;
     node_changed(now, eligibility->node_id, eligibility->evals, eligibility->time, closes, effects);
   } else if (const auto* drain = base::get_if<state::DrainNode>(&command)) {
     node_changed(now, drain->node_id, drain->evals, drain->time, drain->drain.has_value(), effects);
   } else if (const auto* garbage = base::get_if<state::DeleteEvals>(&command)) {
-    std::vector<state::Ref<model::Allocation>> left;
-    for (const std::string& id : garbage->node_ids)
-      leader_.state().live_allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {
-        left.push_back(alloc);
-        return true;
-      });
-    evaluate_orphans(now, left, effects);
+    evaluate_orphans(now, orphans_on(leader_.state(), garbage->node_ids, {}), effects);
   }
 }
 
@@ -86,7 +130,6 @@ void MissedEvaluations::evaluate_orphans(Now now, const std::vector<state::Ref<m
   std::set<std::pair<std::string_view, std::string_view>> seen;
   state::UpdateEvals command{{}, now.wall};
   for (const auto& alloc : allocs) {
-    if (alloc->client_terminal() || state.node(alloc->node_id) != nullptr) continue;
     const auto current = state.job(alloc->namespace_, alloc->job_id);
     const auto& job = current != nullptr ? current : alloc->job;
     if (job == nullptr || !seen.emplace(alloc->namespace_, alloc->job_id).second) continue;

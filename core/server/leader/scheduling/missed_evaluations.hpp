@@ -3,7 +3,7 @@
 //
 // - for system and sysbatch jobs registered while the node command was in flight,
 // - for blocked system and sysbatch jobs, when a node they may be waiting for stops accepting allocations,
-// - for jobs with allocations on a garbage-collected node, so that those allocations are marked lost.
+// - for jobs with allocations on a garbage-collected node, or placed while their node was going down or being purged.
 #pragma once
 
 #include <string>
