@@ -4,6 +4,8 @@
 
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/job_diff.hpp"
+#include "core/scheduler/late_update.hpp"
+#include "core/scheduler/reschedule.hpp"
 #include "core/scheduler/update_rule.hpp"
 
 namespace core::scheduler {
@@ -136,6 +138,9 @@ class SystemSurvey {
   bool is_postponed(const model::TaskGroup& group, const model::Allocation* last) const {
     if (last == nullptr || last->server_terminal() || !last->client_terminal() || is_older(*last, job_)) return false;
     if (eval_.status == model::EvalStatus::blocked) return last->modify_index > eval_.create_index;
+    // Each node's late update ends with such an evaluation, which must not retry all nodes that failed before it.
+    if (eval_.triggered_by == model::EvalTrigger::rolling_update)
+      return counts_as_failed(*last) && !is_late_update(snapshot_, *last);
     const bool is_rolled_out = group.update && group.update->max_parallel > 0;
     return eval_.triggered_by == model::EvalTrigger::deployment_watcher && !is_rolled_out;
   }

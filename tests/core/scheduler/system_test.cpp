@@ -1,5 +1,6 @@
 // Tests system and sysbatch jobs while the set of nodes changes.
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include <gtest/gtest.h>
@@ -135,6 +136,29 @@ TEST_F(OnAllNodes, NodesThatMissedADeploymentAreUpdatedOneByOneWithoutAnother) {
   get_healthy();
   EXPECT_EQ(of_release("2").size(), 3U);
   EXPECT_EQ(deployment().job_version, 0U) << "nor when the deployment has been collected";
+}
+
+TEST_F(OnAllNodes, ALateUpdateThatFailsIsRetriedOnceHoweverManyNodesFollow) {
+  run_first(5, version("1"));
+  const auto late = {"n1", "n2", "n3", "n4"};
+  for (const char* id : late) world.set_status(id, NodeStatus::down);
+  world.run(version("2"));
+  get_healthy();
+  ASSERT_EQ(deployment().status, DeploymentStatus::successful);
+  for (const char* id : late) world.set_status(id, NodeStatus::ready);
+  evaluate();
+  std::map<std::string, int> failures;
+  for (int round = 0; round < 10; ++round) {
+    for (const Alloc& alloc : of_release("2")) {
+      if (alloc->node_id == "n0") continue;
+      world.report(alloc->id, ClientStatus::failed);
+      ++failures[alloc->node_id];
+    }
+    world.process(world.new_eval("logs", EvalTrigger::rolling_update));
+  }
+  for (const char* id : late) EXPECT_EQ(failures[id], 2) << id;
+  world.process(world.new_eval("logs", EvalTrigger::job_register));
+  EXPECT_EQ(of_release("2").size(), 5U);
 }
 
 TEST_F(OnAllNodes, ACanaryWhoseNodeDiesIsTriedOnAnother) {
