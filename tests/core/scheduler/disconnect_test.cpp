@@ -48,6 +48,27 @@ TEST_F(SilentNode, IsReplacedAsTheReschedulePolicySaysAndLostInTheEnd) {
   EXPECT_EQ(status(), ClientStatus::lost);
 }
 
+// One evaluation both marks the first updated instance unknown and decides whether to update the next.
+TEST_F(SilentNode, CountsAsMissingForAnUpdateAtOnce) {
+  for (const model::DisconnectStrategy& block : std::vector<model::DisconnectStrategy>{
+           {.lost_after = 1h}, {.lost_after = 1h, .replace = false}, {.stop_on_client_after = 1h}}) {
+    world = {};
+    world.add_nodes(3);
+    const auto version = [&](const std::string& release) {
+      model::Job out = service(3, release);
+      out.constraints.push_back({"", "true", "distinct_hosts"});
+      out.task_groups[0].disconnect = block;
+      return out;
+    };
+    deploy(version("a"));
+    world.run(version("b"));
+    report_all_healthy();
+    ASSERT_EQ(of_release("a").size(), 2U);
+    set_node(of_release("b").at(0)->node_id, block.stop_on_client_after ? NodeStatus::down : NodeStatus::disconnected);
+    EXPECT_EQ(of_release("b").size(), 1U) << live();
+  }
+}
+
 TEST_F(SilentNode, IsNotReplacedBeforeItIsLostWithoutAttempts) {
   disconnect().lost_after = 1h;
   job.task_groups[0].reschedule_policy->unlimited = false;

@@ -157,6 +157,21 @@ TEST_F(StickyJob, WarnsOfADeletedVolumeAfterAllAllocationsAreCollected) {
   EXPECT_EQ(warnings(), "Sticky volume \"data\" does not have this instance's data: its earlier volume was deleted;");
 }
 
+// The second allocation of each instance sees the claim that the same plan made for the first.
+TEST_F(StickyJob, WarnsBothAReplacementAndItsCanaryOfADeletedVolume) {
+  start(4, 2);
+  for (const Alloc& alloc : of_release("a")) {
+    world.report(alloc->id, model::ClientStatus::failed);
+    world.apply(state::DeleteHostVolume{"default", "data" + alloc->node_id, world.now});
+  }
+  world.now = world.now + 31s;
+  world.run(sticky(service(2, "b", 2, 2)));
+  ASSERT_EQ(live(), "0:a 0:b 1:a 1:b");
+  const std::vector<std::string> expected{
+      "Sticky volume \"data\" does not have this instance's data: its earlier volume was deleted"};
+  for (const Alloc& alloc : world.live("web")) EXPECT_EQ(alloc->data_warnings, expected) << alloc->name;
+}
+
 TEST_F(StickyJob, FindsItsDataAfterAPurgeAndWarnsOfAnothers) {
   const Homes before = start(5, 5);
   const auto purge = [&] {
