@@ -152,6 +152,10 @@ class Availability final : public Promise {
     return change.hosts == nullptr || group.allocs.size() > max_asked_on_hosts || change.hosts->serves(alloc) != false;
   }
 
+  static bool is_marked(const model::Allocation& alloc) {
+    return is_migrating(alloc) || alloc.desired_transition.has_restart_turn();
+  }
+
   bool remains(const Change& change, const State& state, const Group& group, Cause cause,
                const model::Allocation& alloc) const {
     const Alloc later = change.after.alloc(alloc.id);
@@ -159,8 +163,10 @@ class Availability final : public Promise {
     const model::Allocation& decided = later != nullptr && later != latest ? *later : alloc;
     if (cause == Cause::lower_count)
       return decided.desired_description != "alloc not needed due to job update" && serves(change, state, group, alloc);
-    if (decided.server_terminal() || is_migrating(decided) || decided.desired_transition.has_restart_turn() ||
-        awaits_its_stop(change.after, decided) || (cause == Cause::migration && !health_of(alloc)))
+    // An update in place keeps a mark that was set while its plan was made. That mark is not the plan's decision.
+    const bool is_taken = is_marked(decided) && (is_marked(alloc) || latest == nullptr || !is_marked(*latest));
+    if (decided.server_terminal() || is_taken || awaits_its_stop(change.after, decided) ||
+        (cause == Cause::migration && !health_of(alloc)))
       return false;
     // The leader orders its own marks and turns, so it cannot have missed one.
     if (cause != Cause::update && later != nullptr &&

@@ -4,7 +4,9 @@
 // Until canaries are promoted, the count of the old version applies. An index above the count is only ever inherited.
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -21,6 +23,12 @@ class Instances final : public Promise {
   using Promise::Promise;
 
   Wrong changed(const Change& change) override {
+    for (const auto& [before, after] : change.jobs) {
+      if (after == nullptr || (before != nullptr && before->job_modify_index == after->job_modify_index)) continue;
+      for (const model::TaskGroup& spec : after->task_groups)
+        if (spec.update && spec.update->canary > 0)
+          note_instances(change.before, *after, spec, group_in(change.before, *after, spec.name).allocs);
+    }
     std::set<std::pair<std::string_view, bool>> judged;  // a plan covers one job
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr || is_per_node(*after->job)) continue;
@@ -33,6 +41,11 @@ class Instances final : public Promise {
                            is_canary(placed) ? "canaries than its update block allows" : "allocations than its count");
     }
     return std::nullopt;
+  }
+
+  void restored(const Moment& moment) override {
+    for (const Group& group : moment.groups)
+      if (group.is_wanted()) note_instances(moment.state, *group.job, *group.spec, group.allocs);
   }
 
   void owed(const Moment& moment, Debts& debts) const override {
@@ -60,6 +73,20 @@ class Instances final : public Promise {
   }
 
  private:
+  using GroupVersion = std::tuple<std::string, std::string, std::uint64_t, std::string>;
+  static GroupVersion group_version(const model::Job& job, const model::TaskGroup& spec) {
+    return {job.namespace_, job.id, job.job_modify_index, spec.name};
+  }
+
+  // After a failed deployment, an older version fills the failed version's count. So the old count cannot always be
+  // read from the allocations' own versions.
+  void note_instances(const State& state, const model::Job& job, const model::TaskGroup& spec, const Allocs& allocs) {
+    std::set<std::string_view> names;
+    for (const Alloc& alloc : allocs)
+      if (!alloc->server_terminal() && !is_on_trial(state, *alloc)) names.insert(alloc->name);
+    earlier_instances_[group_version(job, spec)] = std::ssize(names);
+  }
+
   static bool may_have_its_index(const State& state, const model::Allocation& placed) {
     const model::TaskGroup* const spec = bare_group_in(state, placed).spec;
     return is_canary(placed) || spec == nullptr || placed.index() < spec->count.value_or(1) ||
@@ -70,13 +97,10 @@ class Instances final : public Promise {
     std::int64_t count = group.count();
     const auto deployment = past_.deployment_of(state, *group.job);
     if (deployment == nullptr || !awaits_promotion(*deployment, group.spec->name)) return count;
-    for (const Alloc& alloc : group.allocs) {
-      if (alloc->server_terminal()) continue;
-      count = std::max<std::int64_t>(count, spec_of(*alloc).count.value_or(1));
-      // After a failed deployment, an older version fills the failed version's count.
-      if (alloc->create_index < group.job->job_modify_index) count = std::max<std::int64_t>(count, alloc->index() + 1);
-    }
-    return count;
+    for (const Alloc& alloc : group.allocs)
+      if (!alloc->server_terminal()) count = std::max<std::int64_t>(count, spec_of(*alloc).count.value_or(1));
+    const auto earlier = earlier_instances_.find(group_version(*group.job, *group.spec));
+    return earlier == earlier_instances_.end() ? count : std::max(count, earlier->second);
   }
 
   // Returns whether the group stays within its count, or its canary count if `placed` is a canary. It counts the live
@@ -179,6 +203,8 @@ class Instances final : public Promise {
         names.insert(name);
     return std::ssize(names);
   }
+
+  std::map<GroupVersion, std::int64_t> earlier_instances_;  // how many the group had when that version was registered
 };
 
 }  // namespace

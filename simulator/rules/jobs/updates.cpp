@@ -171,6 +171,13 @@ class Updates final : public Promise {
     return old != nullptr && !old->server_terminal();
   }
 
+  // A system job has left the allocation's node, so the update has no instance to wait for there.
+  static bool has_left_node(const State& state, const std::string& id) {
+    const Alloc alloc = state.alloc(id);
+    return alloc != nullptr && is_per_node(*alloc->job) && alloc->next_allocation.empty() &&
+           alloc->desired_description == "alloc not needed due to job update";
+  }
+
   Wrong judge_pace(const Change& change, const State& state, const Allocs& successors) const {
     const model::Allocation& first = *successors.front();
     Allocs updates;  // the successors that replace a live allocation that is not a canary
@@ -195,7 +202,7 @@ class Updates final : public Promise {
                                  update_between(*previous->job, *update.job, update.task_group) == Update::in_place;
     if (!is_proven && needs_promotion && !is_canary(update) && !is_only_renamed) return "before canaries are promoted";
     const auto under_way = std::ranges::count_if(group_in(state, first).allocs, [&](const Alloc& alloc) {
-      if (is_cancelled_handover(change.after, alloc->id)) return false;
+      if (is_cancelled_handover(change.after, alloc->id) || has_left_node(change.after, alloc->id)) return false;
       return deployment != nullptr && deployment->active() && alloc->deployment_id == deployment->id &&
              is_settled(state, *alloc) && is_canary(*alloc) == is_canary(update) && health_of(*alloc) != true;
     });

@@ -54,6 +54,26 @@ TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
   EXPECT_EQ(failure_of(draw_history(91000192, max_steps)), "");
 }
 
+// Plays a seed of `nomad-sim jobs`. `situation` shows that the seed still reaches what it was kept for.
+void expect_to_hold(std::uint64_t seed, std::string_view situation) {
+  io_sim::Choices choices(seed);
+  const Played played = play(choices, max_steps, {}, Telling::everything);
+  EXPECT_FALSE(played.broken) << played.story;
+  EXPECT_TRUE(played.story.contains(situation)) << played.story;
+}
+
+TEST(Histories, InstancesThatFilledAFailedVersionsCountAreReplacedUntilAPromotion) {
+  expect_to_hold(53015353, "gen-1.a[2] (95973670) on client-3, version 0: run, pending, replaces 6590c24d");
+}
+
+TEST(Histories, AnUpdateNeedNotKnowOfAnAllocStopDuringItsPlan) {
+  expect_to_hold(53016217, "version 2: run, running, migrating");
+}
+
+TEST(Histories, ASystemUpdateDoesNotWaitForANodeThatNoLongerMeetsItsConstraints) {
+  expect_to_hold(65001891, "set meta.release of client-4 to latest");
+}
+
 TEST(Histories, ASeedIsOneRun) {
   const Played first = play(draw_history(7, max_steps), {}, Telling::everything);
   EXPECT_EQ(first.story, play(draw_history(7, max_steps), {}, Telling::everything).story);
