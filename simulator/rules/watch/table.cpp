@@ -23,6 +23,7 @@
 #include "simulator/rules/raft/state_hash.hpp"
 #include "simulator/rules/raft/steady.hpp"
 #include "simulator/rules/raft/trust.hpp"
+#include "simulator/rules/tasks/cut_off.hpp"
 #include "simulator/rules/tasks/dns_answers.hpp"
 #include "simulator/rules/tasks/early_fetches.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
@@ -149,6 +150,9 @@ constexpr RuleRow cluster_rows[] = {
     {"FETCHED",
      "A replacement that reports its images and artifacts as fetched has them before its predecessor is signalled.",
      Scope::region, [](RuleSetup& setup) { return make_early_fetches(*setup.cluster); }},
+    {"CUTOFF",
+     "A client without servers stops allocations when `stop_on_client_after` ends, even across agent restarts.",
+     Scope::region, [](RuleSetup& setup) { return make_cut_off(*setup.cluster, *setup.scenario); }},
     {"VOLUMES", "Tasks start with their volumes and sticky data.", Scope::region,
      rule_from<TaskVolumes, &RuleSetup::cluster, &RuleSetup::coverage>},
     {"SECRETS", "Secrets from the provider `sim` reach the task, but not the client's log or disk.", Scope::region,
