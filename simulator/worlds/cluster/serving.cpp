@@ -161,7 +161,10 @@ InstanceCounts count_instances(const Cluster& cluster, const core::state::State&
   InstanceCounts out;
   state.allocs_of_job(namespace_, job_id, [&](const core::state::Ref<core::model::Allocation>& alloc) {
     if (alloc->server_terminal()) return true;
-    const ServingTruth truth = serving_truth(cluster, *alloc);
+    // A machine with a copied data directory can take over the node, which then has another name than at placement.
+    const auto node = state.node(alloc->node_id);
+    const auto host = node != nullptr ? cluster.find(node->name) : std::nullopt;
+    const ServingTruth truth = host ? serving_truth(cluster, *host, *alloc) : serving_truth(cluster, *alloc);
     out.running += truth.has_process ? 1 : 0;
     out.serving += truth.serves() ? 1 : 0;
     return true;
