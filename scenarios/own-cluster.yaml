@@ -24,7 +24,7 @@ vault_secrets:
   legacy/store: {password: first}
 vault_kv_versions: {legacy: 1}
 timeline:
-  - {at: 8s, run: jobs/store/store.nomad, var_files: jobs/store/production.vars, vars: {memory: 2000000}}
+  - {at: 8s, run: store/store.nomad, var_files: store/production.vars, vars: {memory: 2000000}}
   - at: 50s
     operator: alloc fs -namespace shop -job store app/local/settings
     says: hello blue first second second listen 80 limits.conf,server.conf
