@@ -35,6 +35,7 @@ constexpr Remedy remedies[] = {
     {"privileged mode is disabled", needs_privileged},
     {"does not allow the following capabilities", "`allow_caps` in the driver's `plugin` block in `config`"},
     {"requested runtime", "`plugin: {docker: {config: {allow_runtimes: [...]}}}` in `config`"},
+    {"Missing: file(", "`files` for the source in `artifacts`, or `writes` in `tasks`"},
     {"function is disabled", "`template: {function_denylist: []}` in `config`"}};
 
 // The texts between each `opening` and the next of the characters `closing`.

@@ -9,8 +9,9 @@
 
 namespace simulator {
 
+namespace json = boost::json;
+
 void Director::begin_contents() {
-  namespace json = boost::json;
   for (std::size_t region = 0; region < cluster_.regions().size(); ++region)
     for (const std::string& name : scenario_.namespaces)
       contents_.push_back({region, "/v1/namespace/" + name, json::serialize(json::object{{"Name", name}}),

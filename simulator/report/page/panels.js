@@ -87,7 +87,7 @@ function fillRun() {
     return made;
   };
   panel.append(element("h2", { text: "This run" }), table(run.facts));
-  if (run.unplaced.length) panel.append(element("h2", { text: "Never placed" }), ...run.unplaced.map(text => element("p", { text })));
+  if (run.unplaced.length) panel.append(element("h2", { text: "Never ran" }), ...run.unplaced.map(text => element("p", { text })));
   if (run.replay) panel.append(element("h2", { text: "Run it again" }), element("code", { text: run.replay }));
   if (run.scenario.file) panel.append(element("h2", { text: "Scenario" }), element("code", { text: run.scenario.file }));
   panel.append(element("h2", { text: "Leaders" }), table(reigns.slice(0, 200).map(reign => [`term ${reign.term}`, reign.server.name, `${clock(reign.from)} to ${clock(reign.to)}`])));
