@@ -1,4 +1,4 @@
-// The restrictions that a namespace puts on jobs. Internal to this folder.
+// The restrictions that a namespace puts on jobs.
 #pragma once
 
 #include <string>

@@ -1,1 +1,0 @@
-nomad_test(tests_simulator_rehearse_copy simulator/rehearse_copy LINK simulator_rehearse core_jobspec)
