@@ -78,7 +78,8 @@ class GroupDoubts {
 
   void doubt_times(const GroupOutcome& group, const GroupTraits& traits, const UsedTimes& times) {
     using enum Departure::Cause;
-    const std::int32_t updates = departures_for(group, updated);
+    // An instance of a system job has no successor, so one that is updated counts as stopped.
+    const std::int32_t updates = departures_for(group, group.type == "system" ? stopped : updated);
     const std::int32_t drains = departures_for(group, drained);
     // Drains and updates replace one instance after the other, so their delays add up.
     const std::int32_t rounds = std::max(updates + drains, 1);

@@ -58,7 +58,8 @@ Duration TaskScript::start_time(const model::Allocation& alloc, const model::Tas
                             (!task.lifecycle && traits.has_checks && !own.includes_checks);
   used.has_unknown_pull |= traits.pulls_images && !task.lifecycle && !own.starts.empty() && !own.includes_pull &&
                            core::WallTime{alloc.create_time} > replica_.taken;
-  const Duration longer_run = must_finish ? range_of(own.runs) : Duration{};
+  const Duration longer_run =
+      must_finish && !own.runs.empty() ? range_of(own.runs) + std::ranges::max(own.runs) / 4 : Duration{};
   if (!own.starts.empty())
     used.longer_start = std::max(used.longer_start, std::ranges::max(own.starts) * 5 / 4 - out + longer_run);
   used.longer_stop =
