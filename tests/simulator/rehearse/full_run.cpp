@@ -66,8 +66,11 @@ class Witness final : public simulator::Visitor {
     if (first_index_ == 0) first_index_ = state_.index();
     if (state_.index() != index || simulator::may_have_changed(*cluster_, world.now() - count_interval))
       for (const auto& [id, file] : trial_.jobs) count(id);
-    for (auto& [id, job] : out_.jobs)
+    for (auto& [id, job] : out_.jobs) {
+      // A peak must last for two counts, or a task that crashes as it starts would make one.
+      job.highest = std::max(job.highest, std::min(job.last, std::exchange(counted_before_[id], job.last)));
       if (job.last < std::min(job.count, job.highest)) job.below_count_for += count_interval;
+    }
     world.at(world.now() + count_interval, [this] { count(); });
   }
 
@@ -88,7 +91,7 @@ class Witness final : public simulator::Visitor {
     if (spec->type == "system") job.count = std::max(working_homes(id, is_new), std::min<std::int64_t>(job.highest, 1));
     job.last = serving;
     job.lowest = std::min(job.lowest, serving);
-    job.highest = std::max(job.highest, serving);
+    if (is_new) job.highest = serving;
     job.lacked_room = job.lacked_room || queued > job.queued_before;
   }
 
@@ -128,6 +131,7 @@ class Witness final : public simulator::Visitor {
   core::state::State state_;  // of the latest leader
   std::uint64_t first_index_ = 0;
   std::map<std::string, std::vector<io_sim::NodeId>> homes_;  // by system job
+  std::map<std::string, std::int64_t> counted_before_;        // by job
   FullRun out_;
   std::string error_ = "the capture did not finish";
 };
