@@ -54,12 +54,13 @@ bool Proposal::grow(const Outcome& outcome) {
     if (const std::int32_t least = least_of(group, outcome); group.lowest < least && !did_not_fit) {
       if (group.restarted > 0 && group.before - group.lost >= least)
         calm_restarts(group, subject.key);
-      else if (group.type == "service")
+      else if (group.type == "service" && group.preempted == 0)
         keep_instances(group, subject.key, least);
     }
+    // With enough room, nothing is preempted.
+    const std::int32_t victims = forbids_preemption || loses_all_instances(group) ? group.preempted : 0;
     // Without a leader nothing is replaced, so the outcome does not show whether there is room.
-    std::int32_t instances =
-        has_leader ? std::max(missing_instances(group), forbids_preemption ? group.preempted : 0) : 0;
+    std::int32_t instances = has_leader ? std::max(missing_instances(group), victims) : 0;
     if (const auto own = change_.groups.find(subject.key);
         own != change_.groups.end() && (instances > 0 || did_not_fit))
       instances = std::max({instances, own->second.count.value_or(group.count) - group.after, 1});

@@ -102,6 +102,8 @@ Trial try_change(const RemedySearch& search, const SurveyedLoss& loss, const Sit
   if (!out.harm.empty()) return out;
   remedy.changes = instructions_of(change, site, search.capture);
   remedy.doubts = outcome->doubts;
+  // The change itself starts instances, and is meant to have settled.
+  std::erase_if(remedy.doubts, [](const std::string& doubt) { return doubt.contains("are being started"); });
   return out;
 }
 
