@@ -84,14 +84,14 @@ function axis(end) {
   const step = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800].find(one => end / one <= 7) || Math.ceil(end / 7 / 3600) * 3600;
   const ticks = make("div.axis");
   for (let at = 0; at < end * 0.95; at += step) ticks.appendChild(make("span", spanText(at))).style.left = `${100 * at / end}%`;
-  return [make("span"), ticks, make("span.dim", end < answer.length && `no change until ${spanText(answer.length)}`)];
+  return [make("span"), ticks, make("span.dim", end < answer.length && `then unchanged until ${spanText(answer.length)}`)];
 }
 
 // The axis ends soon after the last change. On an axis of ten minutes, most outages would be too thin to see.
 function bars(all, most) {
   const drawn = all.filter(bar => bar.steps.length > 0);
   const lastChange = drawn.reduce((latest, bar) => Math.max(latest, bar.steps[bar.steps.length - 1][0]), 0);
-  const end = lastChange < 1 ? answer.length : Math.min(answer.length, Math.max(lastChange * 1.3, 10));
+  const end = Math.min(answer.length, Math.max(lastChange * 1.3, 5));
   return firstAndRest(drawn, some => make("div.bars", some.map(bar => barRow(bar, end)), axis(end)), most);
 }
 
@@ -127,9 +127,10 @@ function headline() {
 function header() {
   const tone = tones[answer.verdict] || "plain";
   const [title, ...rest] = headline();
+  const cause = answer.story && answer.story.events.filter(([time]) => time === "0s").map(([, text]) => text).join("; ");
   return make(`header.${tone}`,
     finding(tone, answer.verdict.replace("-", " ").toUpperCase(), make("span.dim", `exit code ${answer.exit} · ${answer.heading}`)),
-    make("h1", title), rest);
+    cause && make("p.cause", `Rehearsed: ${cause}`), make("h1", title), rest);
 }
 
 function judgements() {
@@ -155,7 +156,7 @@ function weakSpot(loss) {
   return make("article.card",
     make("h3", `Loss of ${loss.what} `, loss.like && make("span.dim", `not simulated, like ${loss.like}`)),
     consequences(loss.consequences),
-    details && [bars(details.bars, 5), sideEffects(details, "h4")],
+    details && [bars(details.bars, 5), sideEffects({ ...details, data: details.data.filter(one => !one.lost) }, "h4")],
     loss.remedy && remedy(loss.remedy),
     folded("Details", () => [details && table(details.groups),
       make("p", "To see this loss alone: ", make("code", `nomad operator rehearse -kill ${shellWord(loss.kill)}`))]));
