@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures the CPU time of a rehearsal (1,000 nodes, 10,000 allocations) and a survey (100 nodes, 1,000 allocations).
 
-    python3 tests/benchmarks/rehearse_bench.py build/release/bin [story] [survey]
+    python3 tests/benchmarks/rehearse_bench.py build/release/bin [story] [survey] [--survey-nodes 100,200,400]
 
 A dev agent runs one allocation. A fake HTTP API then serves copies of its node, job and allocation, so the figures
 include parsing responses of realistic size. They exclude the servers' response time.
@@ -136,6 +136,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("programs", help="the folder with nomad and nomad-sim")
     parser.add_argument("kinds", nargs="*", default=["story", "survey"], help="story, survey")
+    parser.add_argument("--survey-nodes", default="100", help="the sizes of the surveyed clusters, with commas between them")
     arguments = parser.parse_args()
     real = samples(os.path.join(arguments.programs, "nomad"))
     simulator = os.path.join(arguments.programs, "nomad-sim")
@@ -143,10 +144,13 @@ def main() -> None:
         seconds, answer = measure(simulator, answers(real, 1000), ["-kill", "meta.rack=r3", "-expect", "recovered"])
         print(f"10 minutes after the loss of a rack, {answer['Nodes']} nodes, {answer['Allocations']} allocations, "
               f"{len(answer['Outcome']['Moves'])} moves: {seconds:.1f} s (goal: 10 s)")
-    if "survey" in arguments.kinds:
-        seconds, answer = measure(simulator, answers(real, 100), ["-survey"])
+    for nodes in arguments.survey_nodes.split(",") if "survey" in arguments.kinds else []:
+        seconds, answer = measure(simulator, answers(real, int(nodes)), ["-survey"])
+        played = sum(not loss.get("SameAs") for loss in answer["Survey"])
+        trials = sum((loss.get("Remedy") or {}).get("Trials", 0) for loss in answer["Survey"])
         print(f"a survey of {answer['Nodes']} nodes, {answer['Allocations']} allocations, "
-              f"{len(answer['Survey'])} losses of 10 minutes: {seconds:.1f} s (goal: 60 s)")
+              f"{len(answer['Survey'])} losses of 10 minutes, {played} simulated, {trials} trials of remedies: "
+              f"{seconds:.1f} s (goal for 100 nodes: 60 s)")
 
 
 if __name__ == "__main__":
