@@ -91,6 +91,7 @@ SIMULATOR = {
     "tools/commands": "mutants options.hpp report rules rules/coverage run scenario search search/explore search/shards "
                       "tools/debug tools/load tools/records worlds/gossip",
     "tools/rehearse": "drive/faults report report/page rules/jobs rules/watch run scenario search tools/commands worlds/cluster",
+    "tools/try": "report run scenario tools/commands worlds/cluster",
     "package/released": "property rules rules/jobs search worlds/cluster worlds/leader",
 }
 # Simulated agents have the agent's real settings, and simulated operators type the real commands.

@@ -36,12 +36,14 @@ target_link_libraries(simulator_explore PUBLIC simulator_property core_raft PRIV
 simulator_library(simulator_load tools/load)
 target_link_libraries(simulator_load PUBLIC core_agent io_sim PRIVATE agent_config Boost::json)
 
-# These two and `simulator` link to each other, because its table of commands calls them.
+# These three and `simulator` link to each other, because its table of commands calls them.
 simulator_library(simulator_shards search/shards)
 target_link_libraries(simulator_shards PUBLIC agent_cli simulator)
 simulator_library(simulator_rehearse tools/rehearse)
 target_link_libraries(simulator_rehearse PUBLIC agent_cli simulator
   PRIVATE core_api core_client core_jobspec core_migration core_server core_template simulator_page PkgConfig::re2)
+simulator_library(simulator_try tools/try)
+target_link_libraries(simulator_try PUBLIC agent_cli simulator PRIVATE core_drivers core_jobspec core_template PkgConfig::re2)
 
 simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft package/released
   drive/expect drive/faults drive/workload
@@ -53,7 +55,7 @@ target_link_libraries(simulator
   PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state core_wire_protobuf
     simulator_api simulator_generated simulator_mutants simulator_promises simulator_property
   PRIVATE agent_cli core_client core_gossip core_server core_wire_rpc core_wire_serf
-    simulator_explore simulator_load simulator_page simulator_quick simulator_rehearse simulator_shards
+    simulator_explore simulator_load simulator_page simulator_quick simulator_rehearse simulator_shards simulator_try
     Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
 
 add_custom_target(simulator_build_id BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp

@@ -40,6 +40,7 @@ int refuse(std::string_view command, std::string_view error);
 int run(const Invocation& invocation);
 int replay(const Invocation& invocation);
 int rehearse_story(const Invocation& invocation);  // in simulator/tools/rehearse
+int try_job(const Invocation& invocation);         // in simulator/tools/try
 int schema(const Invocation& invocation);
 int shard(const Invocation& invocation);
 int shrink(const Invocation& invocation);

@@ -1,0 +1,198 @@
+#include "simulator/tools/try/blame.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/describe/text.hpp"
+#include "core/scheduler/constraint.hpp"
+#include "io-sim/world.hpp"
+#include "simulator/tools/try/job_traits.hpp"
+
+namespace simulator::trial {
+namespace {
+
+namespace model = core::model;
+
+template <class Predicate>
+const Instance* find_after(const Evidence& seen, Predicate matches) {
+  const auto& all = seen.record.after.instances;
+  const auto found = std::ranges::find_if(
+      all, [&](const Instance& one) { return one.alloc->task_group == seen.group.name && matches(*one.alloc); });
+  return found == all.end() ? nullptr : &*found;
+}
+
+template <class Predicate>
+const model::VolumeRequest* find_volume(const model::TaskGroup& group, Predicate matches) {
+  for (const auto& [label, request] : group.volumes)
+    if (matches(request)) return &request;
+  return nullptr;
+}
+
+bool has_single_writer(const model::VolumeRequest& volume) {
+  return !volume.per_alloc && volume.type == "csi" && volume.access_mode.starts_with("single-node");
+}
+
+// Returns the event that best tells why a task does not run: the first that is an error, or else the last.
+std::string task_trouble(const model::Allocation& alloc) {
+  std::string waiting;
+  for (const auto& [name, task] : alloc.task_states) {
+    for (const model::TaskEvent& event : task.events)
+      if (event.fails_task || event.type.contains("Fail") || event.type == "Restart Signaled")
+        return fmt::format(R"(task "{}": {})", name, event.display_message);
+    if (task.state == model::TaskRunState::pending && !task.events.empty() &&
+        (waiting.empty() || task.events.back().type != "Received"))
+      waiting = fmt::format(R"(task "{}" waits: {})", name, task.events.back().display_message);
+  }
+  return waiting;
+}
+
+Blame blame_for_placement(const Evidence& seen, const std::string& failure) {
+  for (const model::Constraint& one : constraints_of(seen.job, seen.group)) {
+    const std::string text = fmt::format("{} {} {}", one.l_target, one.operand, one.r_target);
+    if (core::scheduler::Target(one.l_target).is_unique() && !core::scheduler::looks_at_allocations(one) &&
+        !seen.step.node.empty())
+      return {"pinned", fmt::format(R"(the constraint "{}" allows no other node)", text), "allow a second node"};
+  }
+  for (const model::Port& port : ports_of(seen.group))
+    if (port.value > 0 && failure.contains("port collision") && failure.contains(std::to_string(port.value)))
+      return {"static_port", fmt::format("static port {} is taken on every node that fits", port.value),
+              "use a dynamic port"};
+  const auto* const sticky = find_volume(seen.group, [](const model::VolumeRequest& one) { return one.sticky; });
+  if (sticky != nullptr && !seen.step.node.empty())
+    return {"sticky_volume", fmt::format(R"(the sticky volume "{}" is on that node)", sticky->source), ""};
+  if (const auto* const volume = find_volume(seen.group, has_single_writer);
+      volume != nullptr && failure.contains("CSI"))
+    return {"single_node_volume", fmt::format(R"(the volume "{}" is {})", volume->source, volume->access_mode),
+            seen.step.node.empty() ? "set per_alloc, or a multi-node access_mode" : ""};
+  return {"unplaced", "no node fits: " + failure, ""};
+}
+
+Blame blame_for_single_instance(const Evidence& seen) {
+  const auto* const replacement = find_after(seen, [&](const model::Allocation& alloc) {
+    return seen.before(alloc.id) == nullptr && alloc.handover && !alloc.handover->overlaps();
+  });
+  if (replacement != nullptr)
+    return {"no_overlap",
+            "start_before_stop could not overlap the instances: " + replacement->alloc->handover->obstacle, ""};
+  if (const auto* const volume = find_volume(seen.group, has_single_writer))
+    return {"count_one", fmt::format(R"(count = 1, and the volume "{}" is {})", volume->source, volume->access_mode),
+            ""};
+  const char* const other_way = seen.step.kind == Step::Kind::update  ? " or update.start_before_stop"
+                                : seen.step.kind == Step::Kind::drain ? " or migrate.start_before_stop"
+                                                                      : "";
+  return {"count_one", "count = 1", fmt::format("set count = 2{}", other_way)};
+}
+
+Blame blame_for_update(const Evidence& seen) {
+  const std::int64_t instances = seen.serving_before();
+  const std::int32_t max_parallel = seen.group.update ? seen.group.update->max_parallel : 0;
+  if (max_parallel == 0)
+    return {"max_parallel", "update.max_parallel = 0 replaces all instances at once", "set it to 1"};
+  if (max_parallel >= instances)
+    return {"max_parallel",
+            fmt::format("update.max_parallel = {} replaces all {} instances at once", max_parallel, instances),
+            fmt::format("set it to {} or less", instances - 1)};
+  if (seen.group.update->health_check == "task_states")
+    return {"health_check", R"(update.health_check = "task_states" does not wait for checks)", R"(set it to "checks")"};
+  return {};
+}
+
+}  // namespace
+
+std::int64_t Evidence::on_the_node() const {
+  return record.before.count(
+      group.name, [&](const Instance& one) { return one.runs_main_tasks() && one.alloc->node_name == step.node; });
+}
+
+const model::Allocation* Evidence::before(const std::string& alloc_id) const {
+  for (const Instance& one : record.before.instances)
+    if (one.alloc->id == alloc_id) return one.alloc.get();
+  return nullptr;
+}
+
+std::string Evidence::restart_reason() const {
+  const std::int64_t since = io_sim::world_began_unix_ns + step.begins.count();
+  std::string out;
+  for (const Instance& one : record.after.instances)
+    for (const auto& [name, task] : one.alloc->task_states)
+      for (const model::TaskEvent& event : task.events)
+        if (one.alloc->task_group == group.name && event.time >= since && event.type == "Restart Signaled")
+          out = event.display_message;
+  return out;
+}
+
+Blame blame_for_outage(const Evidence& seen) {
+  const bool is_update = seen.step.kind == Step::Kind::update;
+  const bool is_hit = is_update || seen.on_the_node() == seen.serving_before();
+  if (is_hit && seen.serving_before() == 1) {
+    if (count_of(seen.group) == 1 && !runs_on_every_node(seen.job)) return blame_for_single_instance(seen);
+    return {"one_node", "the job fits on only one node", "allow a second node"};
+  }
+  if (Blame blame = is_update ? blame_for_update(seen) : Blame{}; !blame.code.empty()) return blame;
+  if (is_hit && !is_update)
+    return {"no_spread", fmt::format("all {} instances were on that node", seen.serving_before()),
+            "add a spread or a distinct_hosts constraint"};
+  const std::string reason = seen.restart_reason();
+  if (reason.starts_with("Template"))
+    return {"template_restart", "a template changed, and restarted the instances together",
+            R"(set its max_parallel = 1, or change_mode = "signal")"};
+  return reason.empty() ? Blame{} : Blame{"restart", "its tasks were restarted: " + reason, ""};
+}
+
+Blame blame_for_shortfall(const Evidence& seen) {
+  const auto& failures = seen.record.after.placement_failures;
+  if (const auto failure = failures.find(seen.group.name); failure != failures.end())
+    return blame_for_placement(seen, failure->second);
+  if (find_after(seen, [](const model::Allocation& one) {
+        return one.client_status == model::ClientStatus::unknown && one.next_allocation.empty() &&
+               !one.server_terminal();
+      }) != nullptr) {
+    const auto& disconnect = seen.group.disconnect;
+    if (disconnect && disconnect->replace == false)
+      return {"not_replaced",
+              fmt::format("disconnect.replace = false waits for lost_after = {}",
+                          core::describe::duration_text(disconnect->lost_after)),
+              "set replace = true, or shorten lost_after"};
+    const auto& policy = seen.group.reschedule_policy;
+    if (policy && !policy->unlimited && policy->attempts == 0)
+      return {"reschedule_disabled", "reschedule.attempts = 0 keeps a disconnected instance from being replaced",
+              "allow an attempt"};
+  }
+  for (const Instance& one : seen.record.after.instances)
+    if (one.alloc->task_group == seen.group.name && one.runs_main_tasks() &&
+        one.truth.status == ServingTruth::Status::checks_failing) {
+      const auto& checks = one.alloc->unhealthy_checks;
+      return {"check_fails", checks.empty() ? "a check fails" : fmt::format(R"(the check "{}" fails)", checks[0].check),
+              ""};
+    }
+  const Instance* const troubled = find_after(seen, [&](const model::Allocation& one) {
+    const model::Allocation* const earlier = seen.before(one.id);
+    return (earlier == nullptr || !earlier->terminal()) && !task_trouble(one).empty();
+  });
+  if (troubled != nullptr) return {"task_fails", task_trouble(*troubled->alloc), ""};
+  if (runs_on_every_node(seen.job) && seen.on_the_node() > 0)
+    return {"one_node", "the job fits on only one node", "allow a second node"};
+  return {};
+}
+
+Blame blame_for_lost_data(const Evidence& seen) {
+  const Instance* const moved = find_after(seen, [&](const model::Allocation& one) {
+    const model::Allocation* const previous = seen.before(one.previous_allocation);
+    return seen.before(one.id) == nullptr && previous != nullptr && previous->node_id != one.node_id;
+  });
+  if (moved == nullptr) return {};
+  const auto* const volume = find_volume(
+      seen.group, [](const model::VolumeRequest& one) { return one.type != "csi" && !one.read_only && !one.sticky; });
+  if (volume != nullptr)
+    return {"host_volume", fmt::format(R"(the host volume "{}" is another folder on each node)", volume->source),
+            "use a sticky or a CSI volume"};
+  const auto& disk = seen.group.ephemeral_disk;
+  if (!disk || (!disk->sticky && !disk->migrate)) return {};
+  if (seen.step.kind == Step::Kind::lost_node)
+    return {"ephemeral_disk", "the ephemeral_disk is lost with its node", "keep lasting data in a CSI volume"};
+  if (disk->migrate) return {};
+  return {"ephemeral_disk", "the ephemeral_disk is sticky, but does not migrate", "set migrate = true"};
+}
+
+}  // namespace simulator::trial

@@ -1,0 +1,221 @@
+#include "simulator/tools/try/request.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include <fmt/format.h>
+#include <boost/json/serialize.hpp>
+
+#include "agent/cli/files.hpp"
+#include "core/drivers/driver.hpp"
+#include "core/jobspec/jobspec.hpp"
+#include "core/jobspec/support.hpp"
+#include "simulator/scenario/files.hpp"
+#include "simulator/tools/try/draft.hpp"
+#include "simulator/tools/try/job_traits.hpp"
+
+namespace simulator::trial {
+namespace {
+
+namespace cli = agent::cli;
+namespace fs = std::filesystem;
+namespace json = boost::json;
+namespace model = core::model;
+using core::jobspec::VariableInput;
+
+constexpr std::string_view variable_prefix = "NOMAD_VAR_";
+
+std::unexpected<Refusal> invalid_input(std::string reason) {
+  return std::unexpected(Refusal{Refusal::Kind::invalid, std::move(reason)});
+}
+
+// Standard input and pipes can be read only once, but the job is read several times.
+void remember_input(cli::Streams& io, const std::string& path) {
+  std::error_code ignored;
+  if (path == "-") {
+    io.read_all = [bytes = io.read_all()] { return bytes; };
+  } else if (fs::is_fifo(path, ignored)) {
+    io.read_file = [path, bytes = cli::read_file(io, path, cli::max_input_bytes)](const std::string& wanted) {
+      return wanted == path ? bytes : cli::read_file({}, wanted, cli::max_input_bytes);
+    };
+  }
+}
+
+// The format is recognised by content, because --json selects the output format.
+std::expected<json::value, std::string> read_any_format(cli::Call& call, cli::JobFileFlags& flags,
+                                                        json::value& source) {
+  flags.json = false;
+  auto job = cli::read_job(call, call.args[0], flags, &source);
+  if (job) return job;
+  const auto document = cli::parse_json_file(cli::text(source, "Source"));
+  flags.json = document && (cli::at(*document, "Job").is_object() || cli::has(*document, "TaskGroups"));
+  return flags.json ? cli::read_job(call, call.args[0], flags, &source) : job;
+}
+
+// Describes what no simulated client has, and puts something playable in its place.
+void substitute_in_task(json::value& task, const std::string& subject, std::vector<std::string>& out) {
+  json::object* const fields = task.if_object();
+  if (fields == nullptr) return;
+  if (const std::string driver = cli::text(task, "Driver");
+      !driver.empty() && core::drivers::find_row(driver) == nullptr) {
+    out.push_back(fmt::format(R"({} uses the external driver "{}")", subject, driver));
+    (*fields)["Driver"] = "raw_exec";
+    (*fields)["Config"] = json::object{{"command", "/bin/" + driver}};
+  }
+  if (const auto devices = cli::items(cli::at(task, "Resources"), "Devices"); !devices.empty()) {
+    out.push_back(fmt::format(R"({} needs the device "{}")", subject, cli::text(devices.front(), "Name")));
+    block(*fields, "Resources").erase("Devices");
+    block(*fields, "Resources").erase("NUMA");
+  }
+}
+
+std::vector<std::string> substitute_unsupported(const model::Job& job, json::value& written) {
+  std::vector<std::string> out;
+  const auto substitute_at = [&](const std::string& pointer, const std::string& subject) {
+    boost::system::error_code missing;
+    if (json::value* const task = written.find_pointer(pointer, missing)) substitute_in_task(*task, subject, out);
+  };
+  for (std::size_t g = 0; g < job.task_groups.size(); ++g) {
+    const model::TaskGroup& group = job.task_groups[g];
+    for (std::size_t i = 0; i < group.tasks.size(); ++i)
+      substitute_at(fmt::format("/TaskGroups/{}/Tasks/{}", g, i), fmt::format(R"(task "{}")", group.tasks[i].name));
+    for (std::size_t i = 0; i < group.services.size(); ++i)
+      substitute_at(fmt::format("/TaskGroups/{}/Services/{}/Connect/SidecarTask", g, i),
+                    fmt::format(R"(the proxy of service "{}")", group.services[i].name));
+  }
+  return out;
+}
+
+void drop_nulls(json::value& value) {
+  if (json::array* const list = value.if_array())
+    for (json::value& item : *list) drop_nulls(item);
+  if (!value.is_object()) return;
+  json::object kept;
+  for (auto& field : value.get_object()) {
+    if (field.key() != "Config") drop_nulls(field.value());
+    if (!field.value().is_null()) kept[field.key()] = std::move(field.value());
+  }
+  value = std::move(kept);
+}
+
+std::expected<model::Job, std::string> valid_job(const json::value& written, const cli::ApiOptions& options) {
+  auto job = core::jobspec::job_from_json(written.as_object());
+  if (!job) return job;
+  core::jobspec::canonicalize(*job, options.region, options.name_space);
+  if (std::string why = core::jobspec::refused_here(*job); !why.empty()) return std::unexpected(std::move(why));
+  const core::jobspec::Validation found = core::jobspec::validate(*job);
+  return found.ok() ? std::move(job) : std::unexpected(found.error_text());
+}
+
+std::string relative_to_scenario(const std::string& path, const Request& request) {
+  const fs::path folder = fs::path(request.scenario_file).parent_path();
+  std::error_code error;
+  if (folder.empty() || fs::path(path).is_absolute()) return path;
+  const fs::path relative = fs::relative(fs::absolute(path, error).parent_path(), folder, error);
+  return (relative / fs::path(path).filename()).lexically_normal().string();
+}
+
+bool is_readable_by_scenarios(const std::string& path) {
+  std::error_code error;
+  return fs::is_regular_file(path, error) && fs::file_size(path, error) <= Files::max_bytes &&
+         !path.starts_with("/dev/");
+}
+
+// Makes `run` name the user's own files, so that the scenario follows their changes. Returns false if the keys of `run`
+// cannot express the command line.
+bool refer_to_files(cli::Call& call, const cli::JobFileFlags& flags, Request& request) {
+  const std::string& path = call.args[0];
+  if (!flags.strict || !is_readable_by_scenarios(path)) return false;
+  json::object variables;
+  json::array variable_files;
+  for (const VariableInput& input : flags.variables) {
+    if (input.from == VariableInput::From::flag) continue;
+    if (!is_readable_by_scenarios(input.name)) return false;
+    variable_files.emplace_back(relative_to_scenario(input.name, request));
+  }
+  for (const auto& [name, value] : call.io().environment) {
+    if (flags.json || !name.starts_with(variable_prefix)) continue;
+    // The environment may have variables that the job does not declare, but `vars` may not.
+    cli::JobFileFlags with_it = flags;
+    with_it.variables.push_back({VariableInput::From::flag, name.substr(variable_prefix.size()), value});
+    if (!cli::read_job(call, path, with_it)) continue;
+    if (!variable_files.empty()) return false;  // they override the environment, but not `vars`
+    variables[with_it.variables.back().name] = value;
+  }
+  for (const VariableInput& input : flags.variables)
+    if (input.from == VariableInput::From::flag) variables[input.name] = input.text;
+  request.run["run"] = relative_to_scenario(path, request);
+  if (flags.json) request.run["json"] = true;
+  if (!flags.json && !variables.empty()) request.run["vars"] = std::move(variables);
+  if (!flags.json && !variable_files.empty()) request.run["var_files"] = std::move(variable_files);
+  return true;
+}
+
+void include_in_scenario(json::value written, Request& request) {
+  constexpr const char* name = "tried-job.json";
+  drop_nulls(written);
+  request.files[name] = json::serialize(written) + '\n';
+  request.run = {{"run", name}, {"json", true}};
+}
+
+// A job that an autoscaler starts from zero would otherwise prove nothing.
+void raise_zero_counts(Request& request) {
+  std::vector<model::TaskGroup>& groups = request.job.task_groups;
+  if (std::ranges::any_of(groups, [](const model::TaskGroup& group) { return count_of(group) > 0; })) return;
+  for (model::TaskGroup& group : groups) group.count = 1;
+  request.run["count"] = 1;
+  request.assumptions.emplace_back("Every group has count = 0, and is played with count = 1");
+}
+
+}  // namespace
+
+void TryFlags::add_own(agent::config::Flags& flags) {
+  flags.add("json", json, "Print the result as JSON. The format of the job file is detected.")
+      .add("scenario", scenario_file, "Write the scenario to this file. With -, print it instead of the result.",
+           "file")
+      .add("seed", seed, "The seed of the run. Default 1.")
+      .add("start-time", start_time, "Time from a task's start until it answers requests and checks. Default 3s.")
+      .add("substitute", substitute, "Play tasks of external drivers with raw_exec, and leave out devices.")
+      .add("verbose", verbose, "Also print the assumptions and the events of the run.");
+}
+
+void TryFlags::add_those_of_job_run(agent::config::Flags& flags) {
+  const auto ignore = [](std::string_view) { return std::expected<void, std::string>(); };
+  job_file.add_to(flags);
+  for (const char* const name : {"detach", "policy-override", "preserve-counts", "preserve-resources"})
+    flags.add(name, "", "Has no effect.", ignore);
+  for (const char* const name : {"check-index", "eval-priority"}) flags.add(name, "value", "Has no effect.", ignore);
+}
+
+std::expected<Request, Refusal> read_request(cli::Call& call, const TryFlags& flags) {
+  if (flags.seed < 0) return invalid_input("--seed must not be negative");
+  if (flags.start_time < core::Duration{} || flags.start_time > std::chrono::hours(1))
+    return invalid_input("--start-time must be from 0s to 1h");
+  remember_input(call.io(), call.args[0]);
+  cli::JobFileFlags job_file = flags.job_file;
+  json::value source;
+  auto written = read_any_format(call, job_file, source);
+  if (!written) return invalid_input(written.error());
+  auto job = valid_job(*written, call.api().options());
+  if (!job) return invalid_input("the job is invalid: " + job.error());
+  const std::vector<std::string> unsupported = substitute_unsupported(*job, *written);
+  if (!unsupported.empty() && !flags.substitute)
+    return std::unexpected(
+        Refusal{Refusal::Kind::unsupported,
+                unsupported.front() + ", which this agent does not support; --substitute plays the rest of the job"});
+  if (!unsupported.empty()) job = valid_job(*written, call.api().options());
+  if (!job) return invalid_input("the job is invalid after --substitute: " + job.error());
+
+  Request out{.job = std::move(*job), .seed = static_cast<std::uint64_t>(flags.seed), .start_time = flags.start_time};
+  out.scenario_file = flags.scenario_file.empty() || flags.scenario_file == "-" ? "try.yaml" : flags.scenario_file;
+  for (const std::string& what : unsupported) out.assumptions.push_back("Substituted: " + what);
+  if (!unsupported.empty() || !refer_to_files(call, job_file, out)) include_in_scenario(*written, out);
+  if (out.job.namespace_ != "default" && cli::text(*written, "Namespace").empty())
+    out.run["namespace"] = out.job.namespace_;
+  if (out.job.region != "global") out.run["region"] = out.job.region;
+  raise_zero_counts(out);
+  return out;
+}
+
+}  // namespace simulator::trial
