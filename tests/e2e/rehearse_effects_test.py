@@ -66,7 +66,8 @@ class Effects(Rehearsing):
         self.assertEqual(set(groups), {"cache", "web", "rolls"})
         self.rehearse(0, "-drain", "b.example.com", "-expect", "rolls >= 1", "-expect", "reader >= 1", "-expect", "recovered")
 
-        story = self.write("story.yaml", "timeline:\n  - {at: 5s, operator: var put -force nomad/jobs/reader colour=red}\nuntil: 1m\n")
+        step = "{at: 5s, operator: var put -force nomad/jobs/reader colour=red}"
+        story = self.write("story.yaml", f"timeline:\n  - {step}\nuntil: 1m\n")
         said = self.rehearse(1, "-json", "-expect", "reader >= 1", story)
         self.assertEqual(self.chains(json.loads(said)["Outcome"]), ["a variable changes, reader.work restarts"])
         self.assertNotIn("do-not-read-this", said)

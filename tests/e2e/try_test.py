@@ -170,6 +170,11 @@ class Blames(Trying):
         answer = self.assert_blames(job(count=1, task=f"service {{\n{check}}}"), 1, [f"{step}: check_fails" for step in STEPS])
         self.assertIn('"alive"', answer["findings"][0]["cause"])
 
+    def test_a_check_that_only_warns_serves(self):
+        check = block("check", type="script", command="/bin/false", interval="5s", timeout="1s")
+        ran = self.simulate("try", "--json", self.write("web.nomad", job(task=f"service {{\n{check}}}")))
+        self.assertEqual(json.loads(ran.stdout)["violations"], [])
+
     def test_a_check_of_an_undeclared_port_is_unproven(self):
         service = 'service {\n port = "5000"\n' + block("check", type="tcp", interval="5s", timeout="1s") + "}"
         findings = json.loads(self.simulate("try", "--json", self.write("web.nomad", job(group=service))).stdout)["findings"]

@@ -22,7 +22,7 @@ void print_help() {
   fmt::print(
       "\nRun nomad-sim COMMAND --help for a command's options, or nomad-sim --version for the build.\n\nExit codes\n  "
       "0  every invariant held\n  1  an invariant failed\n  2  invalid scenario, file or command line\n  3  not "
-      "deterministic: two runs with the same choices differed\n  4  unproven: a job was never placed, or a `require` "
+      "deterministic: two runs with the same choices differed\n  4  unproven: a job never ran, or a `require` "
       "was not met\n  5  stopped early by the time limit or a signal\n");
 }
 

@@ -95,7 +95,8 @@ class AllocProcesses {
     std::vector<std::string> argv{check.command};
     argv.insert(argv.end(), check.args.begin(), check.args.end());
     const io_sim::CommandResult result = io_sim::run_command(argv, run->is_healthy(now_));
-    note_result(*run, result.exit_code == 0 && result.takes < check.timeout);
+    // The exit code 1 is Consul's `warning`, which counts as passing.
+    note_result(*run, (result.exit_code == 0 || result.exit_code == 1) && result.takes < check.timeout);
   }
 
   void note_result(const io_sim::HostTask& run, bool passes) {
