@@ -165,7 +165,11 @@ class VerdictTrials(support.TestCase):
 
     def bad_update(self):
         flags, update = self.updated(script="exit 1")
-        return [*flags[:2], "-fails", *flags[2:]], update
+
+        def update_and_roll_back():
+            update()
+            wait_until(lambda: self.statuses("web")[2:] == ["successful"], "the rollback ends", PATIENCE)
+        return [*flags[:2], "-fails", *flags[2:]], update_and_roll_back
 
     def verdicts(self, flags, expectations):
         expect = [word for expectation in expectations for word in ("-expect", expectation)]
