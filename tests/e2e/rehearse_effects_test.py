@@ -64,7 +64,9 @@ class Effects(Rehearsing):
         self.assertEqual([groups["web"][key] for key in ("Before", "Lowest", "After", "Restarted")], [2, 0, 2, 2])
         self.assertEqual([groups["rolls"][key] for key in ("Lowest", "Restarted")], [1, 2])
         self.assertEqual(set(groups), {"cache", "web", "rolls"})
-        self.rehearse(0, "-drain", "b.example.com", "-expect", "rolls >= 1", "-expect", "reader >= 1", "-expect", "recovered")
+        self.rehearse(0, "-drain", "b.example.com", "-expect", "rolls >= 1", "-expect", "reader >= 1",
+                      "-expect", "recovered within 2m")
+        self.assertIn("b.example.com dies, cache.work moves to a, rolls.work restarts in turns", self.chains(outcome))
 
         step = "{at: 5s, operator: var put -force nomad/jobs/reader colour=red}"
         story = self.write("story.yaml", f"timeline:\n  - {step}\nuntil: 1m\n")
@@ -77,6 +79,22 @@ class Effects(Rehearsing):
         self.assertIn("UNPROVEN: A template may restart proxy.work", said)
         self.assertIn("UNPROVEN: proxy >= 1", said)
         self.assertIn("HELD: rolls >= 1", said)
+
+    def test_templates_that_would_fail_or_wait(self):
+        self.deploy("queue", group=on("b.example.com") + service("queue"))
+        first = '{{ with index (nomadService "queue") 0 }}{{ .Port }}{{ end }}'
+        self.deploy("worker", group=on("a"), task=template(first, 'change_mode = "noop"'))
+        said = self.rehearse(4, "-drain", "b.example.com", "-deadline", "10s", "-expect", "worker >= 1")
+        self.assertIn("UNPROVEN: A template of worker.work may fail while queue.work has no instance", said)
+
+        for name in ("worker", "queue"):
+            self.assertEqual(self.server.nomad("job", "stop", "-detach", name)[0], 0)
+        self.assertEqual(self.server.nomad("var", "put", "nomad/jobs/conf", "colour=red")[0], 0)
+        self.deploy("conf", group=on("a", 100), task=template('{{ with nomadVar "/nomad/jobs/conf" }}{{ .colour }}{{ end }}'))
+        self.assertIn("Assumed: New instances can read the variables", self.rehearse(0, "-kill", "a", "-expect", "recovered"))
+        self.assertEqual(self.server.nomad("var", "purge", "nomad/jobs/conf")[0], 0)
+        self.assertIn("UNPROVEN: A new instance of conf.work may wait for the variable nomad/jobs/conf",
+                      self.rehearse(4, "-kill", "a", "-expect", "recovered"))
 
     def test_data_preemption_and_every_job_type(self):
         volume = 'volume "data" {\n type = "host"\n source = "data"\n }\n'
@@ -113,7 +131,7 @@ class Effects(Rehearsing):
         check = 'check {\n type = "tcp"\n interval = "1s"\n timeout = "1s"\n }'
         self.deploy("web", group=on("a", 100) + service("web", check), script=LISTENER, memory=64)
         self.assertIn("HELD", self.rehearse(0, "-drain", "a", "-expect", "recovered within 1m"))
-        self.assertIn("UNPROVEN: Heartbeats and start times vary", self.rehearse(4, "-kill", "a", "-expect", self.just_in_time()))
+        self.assertIn("UNPROVEN: Heartbeats, start times", self.rehearse(4, "-kill", "a", "-expect", self.just_in_time()))
         # An in-place update overwrites the time at which the instance became healthy.
         self.deploy("web", group=on("a", 100) + service("web", 'tags = ["new"]\n' + check), script=LISTENER, memory=64)
         said = self.rehearse(4, "-drain", "a", "-expect", "recovered within 1m", "-expect", "recovered")

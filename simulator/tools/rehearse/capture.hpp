@@ -4,6 +4,7 @@
 #include <expected>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -53,6 +54,8 @@ struct Capture {
   std::set<std::pair<std::string, std::string>> held_jobs;  // by namespace and ID
   /// The fields that a job sets and that this release does not know, by namespace and ID.
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> unknown_job_fields;
+  /// The namespace and path of every Nomad variable. Unset if some may be hidden.
+  std::optional<std::set<std::pair<std::string, std::string>>> variable_paths;
 };
 
 /// Reads all namespaces, using only GET requests. Returns an error message on failure.

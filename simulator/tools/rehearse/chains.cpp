@@ -13,7 +13,8 @@ namespace {
 
 using Links = std::vector<std::string>;
 
-std::string restart_text(const GroupOutcome& group) {
+std::string restart_text(const GroupOutcome& group, bool at_once) {
+  if (!at_once && group.restarted > 1) return group.name() + " restarts in turns";
   if (group.restarted >= std::max(group.before, group.after))
     return fmt::format("{}{} restarts", group.restarted > 1 ? "all of " : "", group.name());
   return fmt::format("{} of {} instances of {} restart", group.restarted, std::max(group.before, group.after),
@@ -78,7 +79,7 @@ class ChainFinder {
     else if (variables_changed_)
       out = {"a variable changes"};
     visiting_.erase(key);
-    out.push_back(restart_text(*changed_.at(key)));
+    out.push_back(restart_text(*changed_.at(key), dependencies_.dependents().at(key).restarts_at_once));
     return out;
   }
 

@@ -52,22 +52,30 @@ bool may_end_task(const model::Template& one) {
          one.change_signal != "SIGUSR2";
 }
 
-void add_task_needs(Dependencies::Dependent& into, const model::Job& job, const model::TaskGroup& group,
-                    const model::Task& task) {
-  for (const auto& [name, value] : task.env) add_dns_names(into, value, job.namespace_);
-  add_dns_names(into, boost::json::serialize(task.config), job.namespace_);
-  for (const model::Template& one : task.templates) {
-    add_dns_names(into, one.embedded_tmpl, job.namespace_);
-    const TemplateReads reads = reads_of(one, shared_environment(job, group, &task));
-    const bool restarts = restarts_task(one) || may_end_task(one);
-    const auto kind = restarts ? Dependencies::Kind::restarts : Dependencies::Kind::uses;
-    for (const ServiceQuery& service : reads.services) into.needs.insert({job.namespace_, service, kind});
-    if (!restarts) continue;
-    const bool reads_variables = !reads.variables.empty() || !reads.variable_prefixes.empty();
-    into.restarts_for_variables |= reads_variables;
-    into.restarts_for_unknown_services |= reads.has_unknown_services;
-    into.restarts_for_unknown_variables |= reads.has_unknown_variables || (reads_variables && may_end_task(one));
-  }
+void add_template_needs(Dependencies::Dependent& into, const model::Template& written, const TemplateReads& reads,
+                        const std::string& own_namespace) {
+  add_dns_names(into, written.embedded_tmpl, own_namespace);
+  const bool restarts = restarts_task(written) || may_end_task(written);
+  const auto kind = restarts ? Dependencies::Kind::restarts : Dependencies::Kind::uses;
+  for (const ServiceQuery& service : reads.services) into.needs.insert({own_namespace, service, kind});
+  into.may_fail_without_service |= reads.may_fail_on_empty_list && !reads.services.empty();
+  if (!restarts) return;
+  const bool reads_variables = !reads.variables.empty() || !reads.variable_prefixes.empty();
+  into.restarts_for_variables |= reads_variables;
+  into.restarts_for_unknown_services |= reads.has_unknown_services;
+  into.restarts_for_unknown_variables |= reads.has_unknown_variables || (reads_variables && may_end_task(written));
+  into.restarts_at_once |= written.max_parallel == 0 && (reads_variables || !reads.services.empty());
+  into.has_unplayed_restarts |= may_end_task(written) || std::ranges::any_of(reads.services, &ServiceQuery::in_consul);
+}
+
+// Parses "PATH[@NAMESPACE[.REGION]]". Returns nullopt if it names a region, which may be another one.
+std::optional<std::pair<std::string, std::string>> variable_named(const std::string& text,
+                                                                  const std::string& own_namespace) {
+  static const re2::RE2 form(R"(\s*/*([^@]*?)/*(?:@([\w-]+))?\s*)");
+  std::string path;
+  std::string name_space;
+  if (!re2::RE2::FullMatch(text, form, &path, &name_space) || path.empty()) return std::nullopt;
+  return std::pair(name_space.empty() ? own_namespace : name_space, path);
 }
 
 }  // namespace
@@ -120,7 +128,16 @@ void Dependencies::add(const model::Job& job) {
     }
     for (const model::Task& task : group.tasks) {
       for (const model::Service& service : task.services) offers_[key].insert(offer_of(job, group, &task, service));
-      add_task_needs(dependent, job, group, task);
+      for (const auto& [name, value] : task.env) add_dns_names(dependent, value, job.namespace_);
+      add_dns_names(dependent, boost::json::serialize(task.config), job.namespace_);
+      if (!task.secrets.empty()) awaited_[key];
+      for (const model::Template& one : task.templates) {
+        const TemplateReads reads = reads_of(one, shared_environment(job, group, &task));
+        add_template_needs(dependent, one, reads, job.namespace_);
+        if (reads.reads_stored_values) awaited_[key];
+        for (const std::string& text : reads.awaited_variables)
+          if (const auto variable = variable_named(text, job.namespace_)) awaited_[key].insert(*variable);
+      }
     }
     for (const Need& need : dependent.needs)
       if (need.kind == Kind::restarts) watched_.insert(need);

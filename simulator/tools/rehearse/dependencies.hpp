@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "core/model/job.hpp"
@@ -41,6 +42,9 @@ class Dependencies {
     bool restarts_for_variables = false;
     bool restarts_for_unknown_services = false;
     bool restarts_for_unknown_variables = false;
+    bool restarts_at_once = false;       // a restarting template has no `max_parallel`
+    bool has_unplayed_restarts = false;  // by a signal, or for a service of Consul
+    bool may_fail_without_service = false;
   };
   /// A service of a group.
   struct Offer {
@@ -61,6 +65,8 @@ class Dependencies {
   /// Returns the strongest kind of dependency, or nullopt if there is none.
   std::optional<Kind> between(const GroupKey& dependent, const GroupKey& provider) const;
   bool offers_services(const GroupKey& group) const { return offers_.contains(group); }
+  /// For each group whose tasks wait for variables, keys or secrets: the known variables, by namespace and path.
+  const std::map<GroupKey, std::set<std::pair<std::string, std::string>>>& awaited() const { return awaited_; }
   /// Returns the queries of restarting templates that the service answers.
   std::set<ServiceQuery> watchers_of(const Offer& offer) const;
 
@@ -71,6 +77,7 @@ class Dependencies {
   std::map<GroupKey, Dependent> dependents_;
   std::map<GroupKey, std::set<Offer>> offers_;
   std::set<Need> watched_;
+  std::map<GroupKey, std::set<std::pair<std::string, std::string>>> awaited_;
 };
 
 }  // namespace simulator::rehearse

@@ -320,6 +320,17 @@ class ApiReader {
     if (token && cli::text(*token, "Type") == "client" && cli::text(*token, "AccessorID") != "acls-disabled")
       out_.notes.assumptions.emplace_back(
           "The token's policies do not deny access to any namespace that has allocations.");
+    else if (token && !cli::text(*token, "AccessorID").empty())
+      read_variable_paths();
+  }
+
+  // The list has no values. It omits what the token may not list, so it is useful only without restrictions.
+  void read_variable_paths() {
+    const Json list = get("/v1/vars", all_, "list on variables", If::allowed);
+    if (!list.is_array()) return;
+    out_.variable_paths.emplace();
+    for (const Json& one : cli::items(list))
+      out_.variable_paths->emplace(cli::text(one, "Namespace"), cli::text(one, "Path"));
   }
 
   cli::Api& api_;

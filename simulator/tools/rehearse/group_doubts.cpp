@@ -35,11 +35,17 @@ class GroupDoubts {
       if (const auto needs = dependencies().dependents().find(key);
           needs != dependencies().dependents().end() && group.stays_up() && group.before > 0)
         doubt_dependencies(group, traits, needs->second);
+      if (const auto awaited = dependencies().awaited().find(key); awaited != dependencies().awaited().end() &&
+                                                                   facts_.times.contains(key) &&
+                                                                   (group.restarted == 0 || departures_.contains(key)))
+        doubt_stored_values(group, awaited->second);
       if (departures_.contains(key) && replica_.data.contains(key)) doubt_data(group);
     }
     std::move(doubts_).finish();
     assume(with_failing_checks_, "Instances of ",
            " that fail their checks keep failing and are not counted. Their replacements pass.");
+    if (reads_stored_values_)
+      outcome_.assumptions.emplace_back("New instances can read the variables, keys and secrets that they need.");
     assume(without_their_data_, "New instances of ", " work without the data of their predecessors.");
     assume(without_their_services_, "The tasks of ", " keep running while a service that they use is gone.");
   }
@@ -81,8 +87,8 @@ class GroupDoubts {
     // An instance of a system job has no successor, so one that is updated counts as stopped.
     const std::int32_t updates = departures_for(group, group.type == "system" ? stopped : updated);
     const std::int32_t drains = departures_for(group, drained);
-    // Drains and updates replace one instance after the other, so their delays add up.
-    const std::int32_t rounds = std::max(updates + drains, 1);
+    // Drains, updates and restarts may take one instance after the other, so their delays add up.
+    const std::int32_t rounds = std::max({updates + drains, group.restarted, 1});
     // A slower start lowers the count only if a later step of the story does not wait for it.
     const bool has_steps = !plot_.scenario.file.empty();
     const Uncertainty unknown{.lowest = has_steps, .delay = rounds * traits.start_limit.value_or(unbounded_delay)};
@@ -96,16 +102,27 @@ class GroupDoubts {
     const bool lost_a_node = departures_for(group, node_died) + departures_for(group, node_cut_off) > 0;
     const bool was_stopped = !lost_a_node || updates + drains + group.restarted > 0;
     const Duration chance = rounds * (times.longer_start + (was_stopped ? times.longer_stop : Duration{})) +
-                            (lost_a_node ? facts_.later_detection : Duration{}) +
-                            (group.restarted > 0 ? traits.restart_splay : Duration{});
-    doubts_.add_if_touching(
-        group, {"Heartbeats and start times vary, so ", fmt::format(" may recover up to {} later.", span_text(chance))},
-        {.delay = chance});
+                            (lost_a_node ? facts_.later_detection : Duration{}) + further_restarts(group, traits);
+    doubts_.add_if_touching(group,
+                            {"Heartbeats, start times and stop times (up to kill_timeout) vary, so ",
+                             fmt::format(" may recover up to {} later.", span_text(chance))},
+                            {.delay = chance});
+  }
+
+  // Returns how much longer the group could be below its count if each change of a service restarted it separately.
+  Duration further_restarts(const GroupOutcome& group, const GroupTraits& traits) const {
+    if (group.restarted == 0) return {};
+    std::int64_t changes = 0;
+    for (const GroupOutcome* const provider : providers_)
+      if (dependencies().between(group_key_of(group), group_key_of(*provider)) == Dependencies::Kind::restarts)
+        changes += std::ssize(provider->serving) - 1;
+    changes = std::max<std::int64_t>(changes, 1);
+    return changes * traits.restart_splay + (changes - 1) * group.below_count_for;
   }
 
   void doubt_dependencies(const GroupOutcome& group, const GroupTraits& traits, const Dependencies::Dependent& needs) {
     const Uncertainty restarts{.lowest = true, .outages = true};
-    if (group.restarted > 0 && !traits.restarts_take_turns)
+    if (group.restarted > 0 && needs.restarts_at_once)
       doubts_.add_if_touching(group, {"The instances of ", " restart at random times, so all may be down at once."},
                               {.lowest = true});
     if ((needs.restarts_for_unknown_services && !providers_.empty()) ||
@@ -114,18 +131,35 @@ class GroupDoubts {
     for (const GroupOutcome* const provider : providers_) {
       const auto kind = dependencies().between(group_key_of(group), group_key_of(*provider));
       if (!kind) continue;
-      // Consul reports changes sooner than the copy does, also without a leader and across namespaces.
-      if (kind == Dependencies::Kind::restarts && group.restarted == 0)
-        doubts_.add(group, {"A template may restart ", fmt::format(" when {} changes.", provider->name())}, restarts);
-      else if (kind == Dependencies::Kind::restarts)
-        doubts_.add_if_touching(group, {"A template may restart ", " more often than in this run."}, {.outages = true});
+      // Consul reports changes sooner than the copy does, also without a leader and across namespaces. Other restarts
+      // are played, but a short change may be over before the template's `wait`.
+      const DoubtList::Sentence may_restart{"A template may restart ", " when " + provider->name() + " changes."};
+      if (kind == Dependencies::Kind::restarts && group.restarted == 0 && needs.has_unplayed_restarts)
+        doubts_.add(group, may_restart, restarts);
+      else if (kind == Dependencies::Kind::restarts && group.restarted == 0)
+        doubts_.add_if_touching(group, may_restart, restarts);
       if (provider == &group || !has_outage(*provider)) continue;
-      if (traits.has_checks)
-        doubts_.add(group, {"The checks of ", fmt::format(" may fail while {} has no instance.", provider->name())},
-                    {.recovery = provider->after == 0, .lowest = true, .outages = true});
+      const std::string may_fail = fmt::format(" may fail while {} has no instance.", provider->name());
+      const Uncertainty fails{.recovery = provider->after == 0, .lowest = true, .outages = true};
+      if (needs.may_fail_without_service)
+        doubts_.add(group, {"A template of ", may_fail}, fails);
+      else if (traits.has_checks)
+        doubts_.add(group, {"The checks of ", may_fail}, fails);
       else
         add_new(without_their_services_, {group.name()});
     }
+  }
+
+  // A running task keeps the last value of a deleted variable, but its replacement waits for it.
+  void doubt_stored_values(const GroupOutcome& group, const std::set<std::pair<std::string, std::string>>& variables) {
+    reads_stored_values_ = true;
+    if (!replica_.variable_paths) return;
+    for (const auto& variable : variables)
+      if (!replica_.variable_paths->contains(variable))
+        doubts_.add(group,
+                    {"A new instance of ",
+                     fmt::format(" may wait for the variable {}, which does not exist.", variable.second)},
+                    {.recovery = true, .lowest = true, .outages = true});
   }
 
   void doubt_data(const GroupOutcome& group) {
@@ -150,6 +184,7 @@ class GroupDoubts {
   std::map<GroupKey, std::vector<const Departure*>> departures_;
   std::vector<const GroupOutcome*> providers_;  // the groups with services whose instances changed
   std::vector<std::string> with_failing_checks_;
+  bool reads_stored_values_ = false;
   std::vector<std::string> without_their_data_;
   std::vector<std::string> without_their_services_;
 };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -50,6 +51,7 @@ struct Replica {
   std::map<GroupKey, std::set<LocalData>> data;
   std::map<std::string, model::Namespace> namespaces;  // the real ones; those in `rows` allow the stand-ins' driver
   Duration settling_time{};                            // until the restarts that the copy's own start causes are over
+  std::optional<std::set<std::pair<std::string, std::string>>> variable_paths;  // as in the Capture
   std::vector<std::string> risks;
   std::vector<std::string> doubts;
   std::set<GroupKey> unsettled;  // see unsettled_groups()

@@ -62,11 +62,8 @@ void add_traits(GroupTraits& into, const model::TaskGroup& group) {
     into.start_limit = std::max(into.start_limit.value_or(Duration{}), group.update->healthy_deadline);
   for (const model::Task& task : group.tasks) {
     into.pulls_images |= task.driver == "docker" || task.driver == "podman";
-    for (const model::Template& one : task.templates) {
-      if (!restarts_task(one)) continue;
-      into.restart_splay = std::max(into.restart_splay, one.splay);
-      into.restarts_take_turns &= one.max_parallel > 0;
-    }
+    for (const model::Template& one : task.templates)
+      if (restarts_task(one)) into.restart_splay = std::max(into.restart_splay, one.splay);
   }
 }
 

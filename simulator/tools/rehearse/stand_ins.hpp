@@ -29,7 +29,6 @@ struct GroupTraits {
   bool pulls_images = false;
   std::optional<Duration> start_limit;  // an instance that takes longer to start would fail its deployment
   Duration restart_splay{};             // the longest of its restarting templates
-  bool restarts_take_turns = true;      // all of those have `max_parallel`
 };
 
 /// Whether an allocation's health in a deployment tells that all its checks pass.

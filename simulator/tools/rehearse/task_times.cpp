@@ -22,10 +22,14 @@ std::optional<Duration> time_to_pass_checks(const model::Allocation& alloc, cons
   if (!has_checks(group)) return Duration{};
   const auto& status = alloc.deployment_status;
   if (!health_includes_checks(group) || !status || status->healthy != true) return std::nullopt;
-  // An in-place update judges the health again, and a restart overwrites the time of the start.
+  // An in-place update judges the health again.
   if (alloc.job->job_modify_index > alloc.create_index) return std::nullopt;
   core::WallTime started;
-  for (const auto& [name, task] : alloc.task_states) started = std::max(started, task.started_at);
+  for (const auto& [name, task] : alloc.task_states) {
+    // A restart overwrites `started_at`, but the first start stays among the events for a while.
+    const auto first = std::ranges::find(task.events, "Started", &model::TaskEvent::type);
+    started = std::max(started, first == task.events.end() ? task.started_at : core::WallTime{first->time});
+  }
   if (status->timestamp < started) return std::nullopt;
   // Without a deployment, the health was judged for a migration.
   const Duration min_healthy_time =

@@ -15,6 +15,13 @@ namespace {
 namespace templates = core::templates;
 using OperandKind = templates::Operand::Kind;
 
+// These fail on an empty list or on its length, and a template that fails kills its task.
+constexpr std::string_view partial_functions[] = {"index",     "slice",     "divide",      "modulo",
+                                                  "sprig_div", "sprig_mod", "sprig_slice", "sprig_fail"};
+// With these, a task does not start until the value exists.
+constexpr std::string_view awaiting_functions[] = {"nomadVar", "nomadVarListSafe", "key",    "safeLs",
+                                                   "safeTree", "secret",           "pkiCert"};
+
 // Parses "[TAG.]NAME[@PLACE][~NEAR][|FILTER]". Another region or datacenter is taken for this one.
 ServiceQuery service_query_of(std::string_view text, bool in_consul) {
   ServiceQuery out{.in_consul = in_consul, .only_serving = in_consul || text.ends_with("|serving")};
@@ -31,6 +38,7 @@ class ReadsFinder {
 
   TemplateReads find_in(const templates::Definitions& definitions) && {
     for (const auto& [name, statements] : definitions) visit(statements);
+    for (const std::string& path : tested_variables_) out_.awaited_variables.erase(path);
     return std::move(out_);
   }
 
@@ -74,6 +82,10 @@ class ReadsFinder {
     if (function == "nomadServices" || function == "services" || function == "nodes" || function == "node")
       out_.has_unknown_services = true;
     if (function == "nomadVar" || function == "nomadVarExists") note_variable(first(), out_.variables);
+    if (function == "nomadVar") note_variable(first(), out_.awaited_variables);
+    if (function == "nomadVarExists") note_variable(first(), tested_variables_);
+    out_.may_fail_on_empty_list |= std::ranges::count(partial_functions, function) > 0;
+    out_.reads_stored_values |= std::ranges::count(awaiting_functions, function) > 0;
     if (function == "nomadVarList" || function == "nomadVarListSafe")
       note_variable(arguments.empty() && piped.empty() ? "" : first(), out_.variable_prefixes);
   }
@@ -125,6 +137,7 @@ class ReadsFinder {
 
   const std::map<std::string, std::string>& environment_;
   TemplateReads out_;
+  std::set<std::string> tested_variables_;
 };
 
 }  // namespace

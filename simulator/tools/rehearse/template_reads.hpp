@@ -25,6 +25,9 @@ struct TemplateReads {
   // It may read others, because a name is computed at run time or the template's text is in a file.
   bool has_unknown_services = false;
   bool has_unknown_variables = false;
+  std::set<std::string> awaited_variables{};  // those of `variables` without which the task does not start
+  bool may_fail_on_empty_list = false;        // it calls a function such as `index`
+  bool reads_stored_values = false;           // variables, Consul keys or secrets
 };
 
 /// `environment` has the variables that are the same for all instances of the task.
