@@ -87,7 +87,7 @@ class Lacks {
     if (std::ranges::count(found_, key) == 0) found_.emplace_back(key);
   }
   template <class Has>
-  void need_client(Has has, const std::string& key) {
+  void need_client(const Has& has, const std::string& key) {
     if (std::ranges::none_of(clients_, has)) add(key);
   }
   void need_consul() {
