@@ -184,7 +184,9 @@ class HashiCorpArchive(support.TestCase):
         return output
 
     def test_it_is_the_cluster_as_it_was(self):
-        said = self.rehearse(0, "-add", "1", "-like", "oak", "-expect", "web >= 2", "-expect", "billing/ledger >= 1")
+        said = self.rehearse(1, "-kill", "oak", "-expect", "web >= 2", "-expect", "leader")
+        self.assertIn("FAILED: web >= 2: web.front drops to an instance count of 1", said)
+        self.assertIn("HELD: leader", said)
         self.assertIn("1 server, 2 nodes, 6 allocations", said)
         self.assertIn("The cluster runs HashiCorp's Nomad 2.0.5", said)
         self.assertIn("HashiCorp's Nomad binds a sticky volume to the group", self.rehearse(1, "-kill", "elm", "-expect", "room"))

@@ -178,6 +178,13 @@ class VerdictTrials(support.TestCase):
         found = re.findall(r"^(HELD|FAILED|UNPROVEN): ([^:\n]+)", output, re.MULTILINE)
         return {expectation: verdict for verdict, expectation in found}, output
 
+    def is_idle(self, census):
+        """Whether the schedulers have no work, and every allocation that should run has its process."""
+        wanted = [alloc for alloc in self.server.read("/v1/allocations")
+                  if alloc["DesiredStatus"] == "run" and alloc["ClientStatus"] in ("pending", "running")]
+        due = [one for one in self.server.read("/v1/evaluations?status=pending") if not one.get("WaitUntil")]
+        return not due and len(wanted) <= census.last.total()
+
     def perform(self, act, census):
         """Returns each expectation, and whether it was true."""
         old_evals = {one["ID"] for one in self.server.read("/v1/evaluations")}
@@ -185,7 +192,8 @@ class VerdictTrials(support.TestCase):
         self.addCleanup(census.ends.set)
         act()
         acted = time.monotonic()
-        wait_until(lambda: time.monotonic() > max(acted, census.changed) + QUIET_SECONDS, "nothing changes", PATIENCE)
+        wait_until(lambda: time.monotonic() > max(acted, census.changed) + QUIET_SECONDS and self.is_idle(census),
+                   "nothing changes", PATIENCE)
         census.ends.set()
         census.join()
         new_evals = [one for one in self.server.read("/v1/evaluations") if one["ID"] not in old_evals]
