@@ -210,11 +210,7 @@ class Input(Trying):
 
     def test_refusals_name_their_cause(self):
         contradiction = "".join(block("constraint", attribute="${meta.rack}", value=value) for value in "ab")
-        proxy = block("network", mode="bridge") + (
-            'service {\n port = "80"\n connect {\n sidecar_service {}\n' + block("sidecar_task", driver="lxc") + "}\n}")
-        for code, words, text in ((4, 'external driver "lxc"', job(driver="lxc")),
-                                  (4, 'proxy of service "web-api" uses the external driver', job(group=proxy)),
-                                  (4, 'device "nvidia/gpu"', job(task='resources {\n device "nvidia/gpu" {}\n}')),
+        for code, words, text in ((2, '"dokcer" (did you mean docker?)', job(driver="dokcer")),
                                   (4, "${meta.rack} = a and ${meta.rack} = b", job(group=contradiction)),
                                   (2, "web.nomad:4", job(count="var.n")),
                                   (2, "negative", job(count=-1))):
@@ -222,6 +218,17 @@ class Input(Trying):
                 ran = self.simulate("try", self.write("web.nomad", text))
                 self.assertEqual((ran.returncode, ran.stdout), (code, ""))
                 self.assertIn(words, ran.stderr)
+
+    def test_external_drivers_and_devices_are_played_but_unproven(self):
+        proxy = block("network", mode="bridge") + (
+            'service {\n port = "80"\n connect {\n sidecar_service {}\n' + block("sidecar_task", driver="lxc") + "}\n}")
+        for words, text in (('external driver "exec2"', job(driver="exec2")),
+                            ('proxy of service "web-api" uses the external driver', job(group=proxy)),
+                            ('device "nvidia/gpu"', job(task='resources {\n device "nvidia/gpu" {}\n}'))):
+            with self.subTest(words=words):
+                answer = self.answer(4, self.write("web.nomad", text))
+                self.assertIn(words, answer["doubts"][0])
+                self.assert_all_played(answer, "api")
 
     def test_substitutes(self):
         text = job(driver="lxc", task='resources {\n device "nvidia/gpu" {}\n}')

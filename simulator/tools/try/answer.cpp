@@ -61,7 +61,8 @@ json::object finding_json(const core::model::Job& job, const Finding& finding) {
 int Answer::exit_code() const {
   const auto has = [&](Finding::Level level) { return std::ranges::count(findings, level, &Finding::level) > 0; };
   if (has(Finding::Level::failed) || !trial.result.violations.empty()) return commands::exit_fell;
-  return has(Finding::Level::unproven) || trial.result.unproven() ? commands::exit_uncovered : commands::exit_held;
+  const bool is_unproven = has(Finding::Level::unproven) || trial.result.unproven() || !request.doubts.empty();
+  return is_unproven ? commands::exit_uncovered : commands::exit_held;
 }
 
 std::string Answer::text(bool with_assumptions) const {
@@ -72,6 +73,8 @@ std::string Answer::text(bool with_assumptions) const {
   for (const checkers::Violation& violation : trial.result.violations)
     out += printed_line(fmt::format("{:<9}the simulator's rule {} at {}: {}", name_of(Finding::Level::failed),
                                     violation.invariant, time_text(violation.at), violation.what));
+  for (const std::string& doubt : request.doubts)
+    out += printed_line(fmt::format("{:<9}{}", name_of(Finding::Level::unproven), doubt));
   if (with_assumptions)
     for (const std::string& assumption : trial.assumptions) out += printed_line("assumed  " + assumption + '.');
   return out +
@@ -94,6 +97,7 @@ std::string Answer::json_text() const {
                           {"trace", fmt::format("{:016x}", trial.result.trace_hash)},
                           {"findings", std::move(all_findings)},
                           {"violations", std::move(violations)},
+                          {"doubts", json::array(request.doubts.begin(), request.doubts.end())},
                           {"assumptions", json::array(trial.assumptions.begin(), trial.assumptions.end())}}) +
          '\n';
 }

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "agent/cli/files.hpp"
+#include "core/base/nearest.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/jobspec/jobspec.hpp"
 #include "core/jobspec/support.hpp"
@@ -85,6 +86,22 @@ std::vector<std::string> substitute_unsupported(const model::Job& job, json::val
                     fmt::format(R"(the proxy of service "{}")", group.services[i].name));
   }
   return out;
+}
+
+// Returns an error if a task's driver is unknown and nearly that of a built-in driver. "exec2" is a real plugin.
+std::string misspelt_driver(const model::Job& job) {
+  std::vector<std::string_view> known;
+  for (const core::drivers::Row& row : core::drivers::rows()) known.push_back(row.name);
+  for (const model::TaskGroup& group : job.task_groups) {
+    for (const model::Task& task : group.tasks) {
+      if (core::drivers::find_row(task.driver) != nullptr || task.driver == "exec2") continue;
+      if (const std::string near = core::base::nearest(task.driver, known); !near.empty())
+        return fmt::format(
+            R"(task "{}" has the unknown driver "{}" (did you mean {}?); for a plugin, add --substitute)", task.name,
+            task.driver, near);
+    }
+  }
+  return "";
 }
 
 void drop_nulls(json::value& value) {
@@ -176,7 +193,7 @@ void TryFlags::add_own(agent::config::Flags& flags) {
            "file")
       .add("seed", seed, "The seed of the run. Default 1.")
       .add("start-time", start_time, "Time from a task's start until it answers requests and checks. Default 3s.")
-      .add("substitute", substitute, "Play tasks of external drivers with raw_exec, and leave out devices.")
+      .add("substitute", substitute, "Accept that external drivers are played as raw_exec, and devices are left out.")
       .add("verbose", verbose, "Also print the assumptions and the events of the run.");
 }
 
@@ -199,17 +216,20 @@ std::expected<Request, Refusal> read_request(cli::Call& call, const TryFlags& fl
   if (!written) return invalid_input(written.error());
   auto job = valid_job(*written, call.api().options());
   if (!job) return invalid_input("the job is invalid: " + job.error());
+  if (const std::string typo = misspelt_driver(*job); !typo.empty() && !flags.substitute) return invalid_input(typo);
   const std::vector<std::string> unsupported = substitute_unsupported(*job, *written);
-  if (!unsupported.empty() && !flags.substitute)
-    return std::unexpected(
-        Refusal{Refusal::Kind::unsupported,
-                unsupported.front() + ", which this agent does not support; --substitute plays the rest of the job"});
   if (!unsupported.empty()) job = valid_job(*written, call.api().options());
-  if (!job) return invalid_input("the job is invalid after --substitute: " + job.error());
+  if (!job) return invalid_input("the job is invalid without its external drivers and devices: " + job.error());
 
   Request out{.job = std::move(*job), .seed = static_cast<std::uint64_t>(flags.seed), .start_time = flags.start_time};
   out.scenario_file = flags.scenario_file.empty() || flags.scenario_file == "-" ? "try.yaml" : flags.scenario_file;
-  for (const std::string& what : unsupported) out.assumptions.push_back("Substituted: " + what);
+  for (const std::string& what : unsupported) {
+    if (flags.substitute)
+      out.assumptions.push_back("Substituted: " + what);
+    else
+      out.doubts.push_back(what +
+                           ", which this agent does not support; --substitute accepts that it is played without");
+  }
   if (!unsupported.empty() || !refer_to_files(call, job_file, out)) include_in_scenario(*written, out);
   if (out.job.namespace_ != "default" && cli::text(*written, "Namespace").empty())
     out.run["namespace"] = out.job.namespace_;

@@ -39,6 +39,7 @@ struct Request {
   std::string scenario_file{};
   std::uint64_t seed = 1;
   core::Duration start_time{};
+  std::vector<std::string> doubts{};  // each makes the trial unproven
 };
 
 /// Reads the job that `call.args[0]` names, exactly as `job run` does.

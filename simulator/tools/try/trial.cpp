@@ -240,6 +240,7 @@ class Planner {
     else
       register_version("");
     settle(Settling::Goal::running);
+    now_ += 1s;  // so that the step does not race with the start of the tasks
   }
 
   // Takes one node after the other away, until every group has lost an instance.
