@@ -21,6 +21,7 @@ namespace {
 namespace cli = agent::cli;
 using cli::Json;
 
+constexpr std::uint16_t status_without_acls = 400;
 constexpr std::uint16_t status_forbidden = 403;
 constexpr std::uint16_t status_not_found = 404;
 
@@ -320,7 +321,7 @@ class ApiReader {
     if (token && cli::text(*token, "Type") == "client" && cli::text(*token, "AccessorID") != "acls-disabled")
       out_.notes.assumptions.emplace_back(
           "The token's policies do not deny access to any namespace that has allocations.");
-    else if (token && !cli::text(*token, "AccessorID").empty())
+    else if (token || token.error().status == status_without_acls)
       read_variable_paths();
   }
 
