@@ -85,9 +85,11 @@ settle: 20s
   ASSERT_EQ(result.verdict, Verdict::fell);
   ASSERT_EQ(result.violations.size(), 1U) << "an evaluation that waits for its time is no EVALEND";
   EXPECT_EQ(result.violations[0].invariant, "COUNT");
-  ASSERT_EQ(timeline.causes.size(), 1U) << "it names the job, and no server";
-  const CauseChain& chain = timeline.causes[0];
+  ASSERT_EQ(timeline.causes.size(), 2U) << "it names the job and a failed allocation, and no server";
+  const bool job_is_first = timeline.causes[0].title == "history of job fleet";
+  const CauseChain& chain = timeline.causes[job_is_first ? 0 : 1];
   EXPECT_EQ(chain.title, "history of job fleet");
+  EXPECT_TRUE(timeline.causes[job_is_first ? 1 : 0].title.contains("fleet.fleet["));
   ASSERT_GT(chain.steps.size(), TimelineRecorder::latest_deeds);
   EXPECT_TRUE(chain.steps.front().what.starts_with("observes the commit: ")) << chain.steps.front().what;
   const auto beginning = std::ranges::find_if(chain.steps, [](const CauseStep& step) {

@@ -22,7 +22,8 @@ TEST(Scenario, AJobRunsInARegionThatIsThere) {
   ASSERT_FALSE(read.has_value());
   EXPECT_EQ(read.error(),
             "a.yaml:4:19: found \"a.nomad\", a job for region \"mars\", expected a region that has servers: eu, set in "
-            "the job file or with \"region:\"");
+            "the job file or with \"region:\". The scenario may need: `clients` in `cluster`; `region: mars` in "
+            "`cluster`");
   files.set("a.yaml", head_of_it + "  - {at: 5s, run: a.nomad, region: eu}\n");
   EXPECT_TRUE(load_scenario("a.yaml", files).has_value());
 }
