@@ -6,6 +6,7 @@ import { can, canOn, capabilities, isManager, settings } from '../lib/session.js
 import { peek, redraw } from '../lib/store.js';
 import { externalLink, notice } from './basics.js';
 import { overlays } from './dialog.js';
+import { dock } from './dock.js';
 import { icon } from './icons.js';
 import { searchBox } from './search.js';
 
@@ -113,6 +114,7 @@ export function shell(page) {
     sidebar(),
     h('div.column', topBar(),
       h('main', { id: 'main', tabindex: -1 }, connectionNotice(), h('div.stack', { key: location.pathname }, page))),
+    dock(),
     overlays(),
   ];
 }
