@@ -57,7 +57,10 @@ interface Metric {
 }
 interface Plan {
   JobModifyIndex: number; Diff: Diff; Warnings: string; FailedTGAllocs: Dict<Metric> | null;
-  Annotations: { DesiredTGUpdates: Dict<Dict<number>> | null } | null;
+  Annotations: { DesiredTGUpdates: Dict<Dict<number>> | null; PreemptedAllocs?: { JobID: string; Namespace: string }[] | null } | null;
+  /** Only /v1/jobs/plan has the following. */
+  Causes?: Dict<string>; Rollout?: Dict<{ Canaries: number; AutoPromote: boolean; MaxParallel: number }>;
+  Changes?: { Update: string; AllocID: string; Name: string; NodeName: string; ToNodeName: string }[]; ChangeCount?: number;
 }
 interface DeploymentGroup {
   Promoted: boolean; DesiredCanaries: number; DesiredTotal: number; PlacedAllocs: number; HealthyAllocs: number;

@@ -49,11 +49,11 @@ export function jobDiff(diff) {
   return diff.Type === 'None' ? h('p.muted.padded', 'Nothing in the definition changes.') : h('div.diff', changes(diff));
 }
 
-/** @param {Dict<Metric> | null | undefined} failures by group */
-export function placementFailures(failures) {
+/** @param {Dict<Metric> | null | undefined} failures by group @param {Dict<string>} [causes] the servers' words for them */
+export function placementFailures(failures, causes) {
   return Object.entries(failures ?? {}).map(([group, metric]) => notice('warn',
     h('strong', `Group "${group}": ${counted(metric.CoalescedFailures + 1, 'allocation')} cannot be placed`),
-    h('ul',
+    causes?.[group] ? `: ${causes[group]}.` : h('ul',
       (metric.VolumeWaits ?? []).map((wait) => h('li', `${wait}.`)),
       metric.NodesEvaluated === 0 && h('li', 'No node is ready in the job\'s node pool and datacenters.'),
       Object.entries(metric.ConstraintFiltered ?? {}).map(([name, nodes]) =>

@@ -52,6 +52,15 @@ function controls(deployment) {
   ];
 }
 
+/**
+ * The buttons that apply to the deployment now: promote, pause, fail and revert.
+ * @param {Deployment} deployment @param {Job | undefined} job
+ */
+export function deploymentButtons(deployment,
+  job = peek(path`/v1/job/${deployment.JobID}`, { namespace: deployment.Namespace }).data) {
+  return [isActive(deployment) && controls(deployment), job && revertButton(deployment, job)];
+}
+
 /** @param {DeploymentGroup} group */
 function progress({ HealthyAllocs, UnhealthyAllocs, PlacedAllocs, DesiredTotal }) {
   const pending = Math.max(0, PlacedAllocs - HealthyAllocs - UnhealthyAllocs);
@@ -73,7 +82,7 @@ export function deploymentCard(deployment, job) {
         : `${group.DesiredCanaries}${group.Promoted ? ', promoted' : ''}`, 'roomy'],
       isActive(deployment) && ['Progress deadline', ([, group]) => ago(group.RequireProgressBy) || '–', 'wide'],
     ]),
-  ], [isActive(deployment) && controls(deployment), revertButton(deployment, job)]);
+  ], deploymentButtons(deployment, job));
 }
 
 /** @param {Job} job */
