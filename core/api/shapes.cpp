@@ -3,6 +3,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include "core/api/nodes/node_address.hpp"
 #include "core/api/shape_builder.hpp"
 #include "core/describe/json.hpp"
 #include "core/state/state.hpp"
@@ -140,12 +141,6 @@ JsonShape make_node_shape() {
   return out;
 }
 
-json::value node_address(const model::Node& node) {
-  std::string_view address = std::string_view(node.http_addr).substr(0, node.http_addr.rfind(':'));
-  if (address.starts_with('[') && address.ends_with(']')) address = address.substr(1, address.size() - 2);
-  return json::string(address);
-}
-
 const void* os_attributes(const void* node, JsonScratch& scratch) {
   json::object out;
   for (const auto& [name, value] : static_cast<const model::Node*>(node)->attributes)
@@ -157,7 +152,7 @@ JsonShape make_node_stub_shape(bool with_resources, bool with_os) {
   using model::Node;
   JsonShape node = node_shape();
   JsonShape out;
-  out.add(built_member<Node>("Address", [](const Node& row) { return node_address(row); }));
+  out.add(built_member<Node>("Address", [](const Node& row) { return json::value(node_address(row)); }));
   pick_members(out, node, {"ID"});
   if (with_os) {
     out.add(describe::computed("Attributes", describe::tree_shape(), os_attributes));

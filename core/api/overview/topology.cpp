@@ -1,11 +1,14 @@
 // Implements /v1/nodes/topology, which returns each node's capacity and the jobs that use it.
 #include <algorithm>
 #include <map>
+#include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include <boost/json/array.hpp>
 
+#include "core/api/nodes/node_address.hpp"
 #include "core/api/overview/routes.hpp"
 #include "core/describe/json.hpp"
 
@@ -47,14 +50,71 @@ boost::json::array largest_shares_json(std::vector<NodeShare> shares, const std:
   return out;
 }
 
-boost::json::value node_topology_json(const Call& call, const model::Node& node) {
-  const bool with_jobs = call.query.flag("jobs");
+/// Orders nodes by how much attention they need, lowest first.
+int attention_rank(const model::Node& node) {
+  if (node.status == model::NodeStatus::down) return 0;
+  if (node.status == model::NodeStatus::disconnected) return 1;
+  if (node.drain_strategy) return 2;
+  return node.ready() ? 4 : 3;
+}
+
+std::int64_t rounded_percent(std::int64_t part, std::int64_t whole) {
+  return whole > 0 ? (100 * part + whole / 2) / whole : 0;
+}
+
+/// `text` is a part of a job's ID, or a whole ID followed by "@" and the namespace.
+bool is_highlighted(const model::Allocation& alloc, std::string_view text) {
+  const std::size_t at = text.rfind('@');
+  return alloc.job_id.contains(text) || (at != std::string_view::npos && alloc.job_id == text.substr(0, at) &&
+                                         alloc.namespace_ == text.substr(at + 1));
+}
+
+/// The parameters that decide which fields a row has.
+struct TopologyFields {
+  explicit TopologyFields(const Query& query)
+      : with_jobs(query.flag("jobs")),
+        with_meta(query.flag("meta") || query.get("filter").contains("Meta") || query.get("sort").contains("Meta")),
+        first(query.get("first")),
+        highlight(query.get("highlight")) {}
+
+  bool with_jobs;
+  bool with_meta;
+  std::string first;
+  std::string highlight;
+};
+
+boost::json::object node_identity_json(const model::Node& node, const TopologyFields& fields) {
+  const auto version = node.attributes.find("nomad.version");
+  boost::json::object out{{"ID", node.id},
+                          {"Name", node.name},
+                          {"Address", node_address(node)},
+                          {"Version", version != node.attributes.end() ? version->second : ""},
+                          {"Datacenter", node.datacenter},
+                          {"NodePool", node.node_pool},
+                          {"NodeClass", node.node_class},
+                          {"Status", describe::to_json(node.status)},
+                          {"StatusUpdatedAt", node.status_updated_at},
+                          {"Drain", node.drain_strategy.has_value()},
+                          {"SchedulingEligibility", describe::to_json(node.scheduling_eligibility)},
+                          {"Rank", attention_rank(node)},
+                          {"CreateIndex", node.create_index}};
+  if (fields.with_meta) {
+    boost::json::object& meta = out["Meta"].emplace_object();
+    for (const auto& [key, value] : node.meta) meta[key] = value;
+  }
+  return out;
+}
+
+boost::json::value node_topology_json(const Call& call, const model::Node& node, const TopologyFields& fields) {
   NodeShare total;
+  std::int64_t highlighted = 0;
   std::map<std::pair<std::string_view, std::string_view>, NodeShare> by_job;
   call.state().live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->terminal()) return spend_on_row(call.budget);
     total.add(*alloc);
-    if (with_jobs && call.may_see(alloc->namespace_))
+    if (!fields.highlight.empty() && is_highlighted(*alloc, fields.highlight) && call.may_see(alloc->namespace_))
+      ++highlighted;
+    if (fields.with_jobs && call.may_see(alloc->namespace_))
       by_job.try_emplace({alloc->namespace_, alloc->job_id}, NodeShare{alloc->namespace_, alloc->job_id})
           .first->second.add(*alloc);
     return call.budget.spend(100);
@@ -62,22 +122,20 @@ boost::json::value node_topology_json(const Call& call, const model::Node& node)
   std::vector<NodeShare> shares;
   shares.reserve(by_job.size());
   for (const auto& [key, share] : by_job) shares.push_back(share);
-  return boost::json::object{
-      {"ID", node.id},
-      {"Name", node.name},
-      {"Datacenter", node.datacenter},
-      {"NodePool", node.node_pool},
-      {"NodeClass", node.node_class},
-      {"Status", describe::to_json(node.status)},
-      {"Drain", node.drain_strategy.has_value()},
-      {"SchedulingEligibility", describe::to_json(node.scheduling_eligibility)},
-      {"CPU", node.node_resources.cpu.cpu_shares - node.reserved_resources.cpu.cpu_shares},
-      {"MemoryMB", node.node_resources.memory.memory_mb - node.reserved_resources.memory.memory_mb},
-      {"AllocatedCPU", total.cpu},
-      {"AllocatedMemoryMB", total.memory_mb},
-      {"CreateIndex", node.create_index},
-      {"JobCount", by_job.size()},
-      {"Jobs", largest_shares_json(std::move(shares), call.query.get("first"))}};
+  const std::int64_t cpu = node.node_resources.cpu.cpu_shares - node.reserved_resources.cpu.cpu_shares;
+  const std::int64_t memory_mb = node.node_resources.memory.memory_mb - node.reserved_resources.memory.memory_mb;
+  boost::json::object out = node_identity_json(node, fields);
+  out.insert({{"CPU", cpu},
+              {"MemoryMB", memory_mb},
+              {"AllocatedCPU", total.cpu},
+              {"AllocatedMemoryMB", total.memory_mb},
+              {"CPUShare", rounded_percent(total.cpu, cpu)},
+              {"MemoryShare", rounded_percent(total.memory_mb, memory_mb)},
+              {"Allocations", total.allocs},
+              {"JobCount", by_job.size()},
+              {"Jobs", largest_shares_json(std::move(shares), fields.first)}});
+  if (!fields.highlight.empty()) out["Highlighted"] = highlighted;
+  return out;
 }
 
 }  // namespace
@@ -85,6 +143,7 @@ boost::json::value node_topology_json(const Call& call, const model::Node& node)
 Outcome nodes_topology(Call& call) {
   auto page = Page::of(call);
   if (!page) return page.error();
+  const TopologyFields fields(call.query);
   const std::uint64_t index = std::max(index_of(call, state::Table::nodes), index_of(call, state::Table::allocs));
   return read(call, index, {everything(state::Table::nodes), everything(state::Table::allocs)}, [&] {
     // Sort by datacenter and name.
@@ -96,7 +155,7 @@ Outcome nodes_topology(Call& call) {
     std::ranges::sort(nodes, {}, [](const auto& entry) { return std::string_view(entry.first); });
     for (const auto& entry : nodes)
       page->add(*entry.second, entry.first, entry.second->create_index,
-                [&call, node = entry.second] { return node_topology_json(call, *node); });
+                [&call, &fields, node = entry.second] { return node_topology_json(call, *node, fields); });
     return page->answer(call);
   });
 }
