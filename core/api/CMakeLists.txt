@@ -13,6 +13,7 @@ target_sources(core_api
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
     operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/rebalance.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
     overview/activity.cpp overview/caller.cpp overview/causes.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
+    overview/instances.cpp
     search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
@@ -22,7 +23,7 @@ target_sources(core_api
     allocs/alloc_health.hpp allocs/content_type.hpp allocs/purged.hpp
     jobs/equivalent_job.hpp jobs/gateway_entries.hpp jobs/job_holds.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/parsed_job.hpp jobs/payload.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
-    nodes/usage.hpp
+    nodes/node_address.hpp nodes/usage.hpp
     operator/archive_route.hpp
     overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
     search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp

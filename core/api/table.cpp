@@ -37,6 +37,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/job/:id/deployment", By::follower, in_namespace("read-job"), job_latest_deployment,
      Waits::for_a_change},
     {Method::get, "/v1/job/:id/summary", By::follower, in_namespace("read-job"), job_summary, Waits::for_a_change},
+    {Method::get, "/v1/job/:id/instances", By::follower, in_namespace("read-job"), job_instances, Waits::for_a_change},
     {Method::get, "/v1/job/:id/submission", By::follower, in_namespace("read-job"), job_submission,
      Waits::for_a_change},
     {Method::get, "/v1/job/:id/actions", By::follower, in_namespace("read-job"), job_actions, Waits::for_a_change},

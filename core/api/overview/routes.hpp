@@ -9,6 +9,8 @@ namespace core::api {
 Outcome cluster_overview(Call& call);
 Outcome jobs_health(Call& call);
 Outcome state_index(Call& call);
+// instances.cpp
+Outcome job_instances(Call& call);
 // topology.cpp
 Outcome nodes_topology(Call& call);
 // caller.cpp
