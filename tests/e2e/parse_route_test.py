@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import pathlib
 import unittest
 from typing import Any
@@ -45,6 +46,11 @@ RARE_SETTINGS = support.job("rare", group="""
       max     = 20
       enabled = false
     }""")
+
+NAMES = ("env", "file", "flag", "later")
+WITH_VARIABLES = "".join(f'variable "{name}" {{ default = "default" }}\n' for name in NAMES) + """
+variable "zones" { type = list(string) }
+""" + support.job("shop", more='meta {\nzones = join("+", var.zones)\n%s}' % "".join(f"{one} = var.{one}\n" for one in NAMES))
 
 
 def job_files() -> list[pathlib.Path]:
@@ -110,6 +116,40 @@ class ParseRouteTest(support.TestCase):
 
     def test_rare_settings(self) -> None:
         self.assertTrue(self.compare(pathlib.Path(self.write("rare.nomad", RARE_SETTINGS))))
+
+    def parse(self, source: str, **more: Any) -> support.Response:
+        return self.server.request("POST", "/v1/jobs/parse", {"JobHCL": source, **more})
+
+    def test_a_submission_gives_the_job_again_wherever_its_values_came_from(self) -> None:
+        environment = {f"NOMAD_VAR_{name}": "env" for name in (*NAMES, "undeclared")} | {"NOMAD_VAR_zones": '["a", "b"]'}
+        files = [self.write("a.hcl", 'file = "file"\nflag = "file"\nlater = <<E\nfile\nE'),
+                 self.write("b.json", '{"later": "second \\/ file"}')]
+        code, _, errors = support.run(
+            ["job", "run", "-detach", "-var", "flag=flag", *(f"-var-file={file}" for file in files), "-"],
+            environment | {"NOMAD_ADDR": self.server.address}, stdin=WITH_VARIABLES)
+        self.assertEqual(code, 0, errors)
+        expected = {"env": "env", "file": "file", "flag": "flag", "later": "second / file", "zones": "a+b"}
+        self.assertEqual(self.server.read("/v1/job/shop")["Meta"], expected)
+        stored = self.server.read("/v1/job/shop/submission?version=0")
+        self.assertEqual(stored["VariableFlags"], {"env": "env", "flag": "flag", "zones": '["a", "b"]'})
+        parsed = self.parse(stored["Source"], Variables=stored["Variables"], VariableFlags=stored["VariableFlags"])
+        self.assertEqual(parsed.status, 200, parsed.text())
+        self.assertEqual(parsed.json()["Meta"], expected)
+        self.assertIn("Attribute redefined", self.parse(stored["Source"], Variables=stored["Variables"]).text())
+
+    def test_a_job_reads_only_the_files_that_were_sent(self) -> None:
+        on_disk = self.write("motd", "on the agent's disk")
+        source = support.job("shop", more=f'meta {{\n text = file("{on_disk}")\n bytes = filebase64("logo")\n}}')
+        files = {on_disk: base64.b64encode("grüße".encode()).decode(), "logo": "/wA="}
+        parsed = self.parse(source, Files=files)
+        self.assertEqual(parsed.status, 200, parsed.text())
+        self.assertEqual(parsed.json()["Meta"], {"text": "grüße", "bytes": "/wA="})
+        for more, words in (({}, "cannot be called here"), ({"Files": {}}, f'the file "{on_disk}" was not supplied'),
+                            ({"Files": files | {on_disk: "/wA="}}, "not valid UTF-8"), ({"Files": {"a": "?"}}, "not Base64"),
+                            ({"Files": []}, "Files: expected an object"), ({"VariableFlags": {"a": 1}}, "string values")):
+            refused = self.parse(source, **more)
+            self.assertEqual(refused.status, 400)
+            self.assertIn(words, refused.text())
 
 
 if __name__ == "__main__":

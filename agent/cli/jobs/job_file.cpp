@@ -1,5 +1,8 @@
 #include "agent/cli/jobs/job_file.hpp"
 
+#include <algorithm>
+#include <set>
+
 #include <fmt/format.h>
 
 #include "agent/cli/files.hpp"
@@ -42,16 +45,52 @@ std::expected<Json, std::string> read_api_json(const std::string& text, const st
   return job;
 }
 
-Json source_of(const std::string& bytes, const JobFileFlags& flags) {
-  boost::json::object set;
+std::set<std::string> declared_variables(const std::string& job_file) {
+  const auto parsed = core::hcl::parse_any("", job_file);
+  core::hcl::Diagnostics ignored;
+  std::set<std::string> out;
+  for (const auto& block : core::hcl::find_blocks(*parsed.file.body, "variable", 1, ignored))
+    out.emplace(block.label());
+  for (const auto& block : core::hcl::find_blocks(*parsed.file.body, "variables", 0, ignored))
+    for (const auto& attribute : block.body->attributes()) out.insert(attribute.name);
+  return out;
+}
+
+// Rewrites a JSON variable file as HCL, because JSON cannot be joined to another file.
+std::string as_attributes(const core::hcl::Body& file) {
+  core::hcl::Budget budget;
+  core::hcl::Diagnostics ignored;
+  std::string out;
+  for (const auto& attribute : file.attributes())
+    if (const auto value = core::hcl::evaluate(*attribute.value, {.budget = &budget}, ignored))
+      out += fmt::format("{} = {}\n", attribute.name, core::hcl::to_hcl(*value));
+  return out;
+}
+
+// Builds the submission that is stored with the job, from which the job can be parsed again. Like Nomad, it stores
+// values from the environment as flags. Unlike Nomad, it leaves out those that the job did not use: one that a file
+// overrides would win as a flag, and one that the job does not declare may be another job's secret.
+Json source_of(const std::string& bytes, const std::vector<VariableInput>& given, bool is_json) {
+  using From = VariableInput::From;
+  const bool has_environment = !is_json && std::ranges::count(given, From::environment, &VariableInput::from) > 0;
+  const bool has_several_files = std::ranges::count(given, From::file, &VariableInput::from) > 1;
+  auto from_environment = has_environment ? declared_variables(bytes) : std::set<std::string>{};
   std::string files;
-  for (const VariableInput& input : flags.variables)
-    if (input.from == VariableInput::From::flag)
+  for (const VariableInput& input : given) {
+    if (input.from != From::file) continue;
+    const std::string content = core::hcl::decode_text(input.text);
+    const auto parsed = core::hcl::parse_any(input.name, content);
+    for (const auto& attribute : parsed.file.body->attributes()) from_environment.erase(attribute.name);
+    const auto first = content.find_first_not_of(" \t\r\n");
+    const bool is_object = first != std::string::npos && content[first] == '{';
+    files += (is_object && has_several_files ? as_attributes(*parsed.file.body) : content) + '\n';
+  }
+  boost::json::object set;
+  for (const VariableInput& input : given)
+    if (input.from == From::flag || (input.from == From::environment && from_environment.contains(input.name)))
       set[input.name] = input.text;
-    else
-      files += core::hcl::decode_text(input.text) + '\n';
   return boost::json::object{{"Source", core::hcl::decode_text(bytes)},
-                             {"Format", flags.json ? "json" : "hcl2"},
+                             {"Format", is_json ? "json" : "hcl2"},
                              {"VariableFlags", std::move(set)},
                              {"Variables", std::move(files)}};
 }
@@ -121,7 +160,7 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
     }
     bytes = std::move(*read);
   }
-  if (source != nullptr) *source = source_of(bytes, flags);
+  if (source != nullptr) *source = source_of(bytes, inputs(call, flags), flags.json);
   const auto name = path == "-" ? std::string("stdin") : is_url(path) ? shown.substr(0, shown.find('?')) : path;
   if (flags.json) return read_api_json(core::hcl::decode_text(std::move(bytes)), name);
   const auto functions = job_functions(call.io(), is_url(path) ? "-" : path);

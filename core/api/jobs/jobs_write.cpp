@@ -12,6 +12,7 @@
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
+#include "core/api/jobs/job_text.hpp"
 #include "core/api/jobs/parsed_job.hpp"
 #include "core/api/jobs/server_fields.hpp"
 #include "core/api/jobs/spec.hpp"
@@ -340,15 +341,12 @@ Outcome jobs_register(Call& call) { return job_register(call); }
 Outcome jobs_parse(Call& call) {
   const auto body = body_object(call.request);
   if (!body) return body.error();
-  const auto text = text_member(*body, "JobHCL");
-  if (!text) return text.error();
-  if (text->empty()) return failure(400, "Job spec is empty");
-  const auto variables = text_member(*body, "Variables");
-  if (!variables) return variables.error();
+  const auto text = job_text_in(*body);
+  if (!text) return failure(400, text.error());
   const auto canonicalize = bool_member(*body, "Canonicalize");
   if (!canonicalize) return canonicalize.error();
   json::object as_written;
-  auto job = job_of_text(*text, *variables, call.rng, call.budget, *canonicalize ? nullptr : &as_written);
+  auto job = job_of_text(*text, call.rng, call.budget, *canonicalize ? nullptr : &as_written);
   if (!job) return failure(400, job.error());
   if (!*canonicalize) return json_answer(call, parsed_job_json(std::move(as_written)));
   if (auto refusal = refusal_of_names(*job)) return std::move(*refusal);

@@ -1,7 +1,7 @@
 #include "core/api/jobs/spec.hpp"
 
+#include "core/api/jobs/job_text.hpp"
 #include "core/describe/json.hpp"
-#include "core/hcl/hcl.hpp"
 #include "core/jobspec/jobspec.hpp"
 #include "core/jobspec/support.hpp"
 
@@ -37,21 +37,7 @@ std::string warnings_text(const std::vector<std::string>& warnings) { return job
 
 std::expected<model::Job, std::string> job_of_text(const std::string& text, const std::string& variables, Rng& rng,
                                                    base::Budget& budget, boost::json::object* as_written) {
-  // The parser rejects files larger than max_source_bytes. The syntax tree uses up to 150 times the size of the source
-  // (core/hcl/limits.hpp).
-  const std::uint64_t parsed =
-      std::min(text.size(), hcl::max_source_bytes) + std::min(variables.size(), hcl::max_source_bytes);
-  if (!budget.spend(30 * parsed, 100 * parsed)) return std::unexpected("");
-  const std::uint64_t steps = std::min(hcl::max_evaluation_steps, budget.steps_left() + 1);
-  hcl::Budget evaluation(steps);
-  hcl::Functions functions;
-  functions["uuidv4"].call = [&rng](hcl::Arguments, hcl::Budget&) -> hcl::CallResult { return hcl::Value(rng.uuid()); };
-  jobspec::ParseJobOptions options{.functions = &functions, .as_written = as_written, .budget = &evaluation};
-  if (!variables.empty()) options.variables.push_back({jobspec::VariableInput::From::file, "variables.hcl", variables});
-  auto job = jobspec::parse_job(text, "input.hcl", options);
-  budget.spend(steps - evaluation.left(), steps - evaluation.left());
-  if (!job) return std::unexpected("Failed to parse job: " + hcl::one_line(job.error()));
-  return std::move(*job);
+  return job_of_text(JobText{text, variables}, rng, budget, as_written);
 }
 
 boost::json::value diff_json(const model::Job* before, const model::Job* after,
