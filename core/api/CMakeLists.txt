@@ -14,7 +14,7 @@ target_sources(core_api
     operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/rebalance.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
     overview/activity.cpp overview/caller.cpp overview/causes.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
     overview/instances.cpp
-    search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/search.cpp
+    search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/row_order.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp read_ahead.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
@@ -26,7 +26,7 @@ target_sources(core_api
     nodes/node_address.hpp nodes/usage.hpp
     operator/archive_route.hpp
     overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
-    search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp
+    search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp search/row_order.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
 target_link_libraries(core_api PUBLIC core_acl core_consul core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)
 add_subdirectory(volumes)

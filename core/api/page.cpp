@@ -4,6 +4,8 @@
 #include <charconv>
 
 #include <fmt/format.h>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
 
 #include "core/api/call.hpp"
 #include "core/api/variables/variable_access.hpp"
@@ -49,8 +51,26 @@ std::expected<Page, Answer> Page::of(const Call& call, Order order, From from) {
   out.per_page_ = *per_page;
   out.reverse_ = call.query.flag("reverse") != (order == Order::newest_first);
   out.filter_ = std::move(*filter);
-  out.read_token(call.query.get("next_token"));
+  if (auto error = out.read_order(call)) return std::unexpected(failure(400, std::move(*error)));
+  if (!out.visits_all_rows()) out.read_token(call.query.get("next_token"));
   return out;
+}
+
+std::optional<std::string> Page::read_order(const Call& call) {
+  if (call.query.has("count_by")) {
+    auto field = RowField::parse(call.query.get("count_by"));
+    if (!field) return "failed to read count_by: " + field.error();
+    count_by_ = std::move(*field);
+    return std::nullopt;
+  }
+  auto sort = RowOrder::parse(call.query, call.budget);
+  if (!sort) return std::move(sort.error());
+  sort_ = std::move(*sort);
+  if (!sort_ || call.query.get("next_token").empty()) return std::nullopt;
+  const auto offset = call.query.number("next_token", 0);
+  if (!offset) return fmt::format("the next_token of a sorted list must be a number, not \"{}\"", offset.error());
+  offset_ = *offset;
+  return std::nullopt;
 }
 
 // A page resumes at the token's sort position, so it works even if that row has been deleted.
@@ -98,6 +118,10 @@ bool Page::comes_before(const Place& a, const Place& b) const {
   return reverse_ ? order > 0 : order < 0;
 }
 
+bool Page::sorts_before(const Entry& a, const Entry& b) const {
+  return a.rank != b.rank ? a.rank < b.rank : comes_before(a.place, b.place);
+}
+
 bool Page::is_before_token(const Place& place) const {
   Key token(token_key_);
   if (!place.key.namespace_.empty()) {
@@ -110,6 +134,7 @@ bool Page::is_before_token(const Place& place) const {
 bool Page::has_place_for(const Place& place) {
   if (!call_->budget.spend(offered_row_steps)) is_complete_ = true;
   if (is_complete_ || (skips_ && is_before_token(place))) return false;
+  if (visits_all_rows()) return true;
   if (failed_ && !comes_before(place, failed_->place)) return false;
   return per_page_ == 0 || kept_.size() <= per_page_ || comes_before(place, kept_.front().place);
 }
@@ -118,20 +143,27 @@ bool Page::has_place_for(const Place& place) {
 void Page::take(Entry entry, const describe::JsonShape* filtered) {
   if (is_in_given_order()) skips_ = false;
   boost::json::value tree;
+  if (filtered == nullptr && (filter_ || visits_all_rows())) {
+    tree = entry.built->make();
+    spend_on_json(call_->budget, tree, false);
+  }
+  const auto row = filtered == nullptr ? describe::view_of(tree) : describe::JsonView{filtered, entry.shown.at};
   if (filter_) {
-    if (filtered == nullptr) {
-      tree = entry.built->make();
-      spend_on_json(call_->budget, tree, false);
-    }
-    const auto row = filtered == nullptr ? describe::view_of(tree) : describe::JsonView{filtered, entry.shown.at};
     auto said = filter_->matches(row, call_->view.state(), call_->budget);
     if (!said) {
       error_ = std::move(said.error());
       failed_ = std::move(entry);
-      is_complete_ = is_in_given_order();
+      is_complete_ = is_in_given_order() || visits_all_rows();
       return;
     }
     if (!*said) return;
+  }
+  if (visits_all_rows()) {
+    if (auto error = rank_or_count(std::move(entry), row)) {
+      error_ = std::move(*error);
+      is_complete_ = true;
+    }
+    return;
   }
   if (!is_in_given_order()) return keep(std::move(entry));
   if (!tree.is_null()) entry.shown = describe::view_of(tree);
@@ -145,16 +177,36 @@ void Page::take_built(const Place& place, std::function<boost::json::value()> ma
   take({own, {}, std::move(built)}, nullptr);
 }
 
+std::optional<std::string> Page::rank_or_count(Entry entry, describe::JsonView row) {
+  ++total_;
+  if (count_by_) {
+    auto value = count_by_->of(row, call_->view.state(), call_->budget);
+    if (!value) return std::move(value.error());
+    // Different texts can have the same sort key.
+    std::string key = sort_key(*value) + boost::json::serialize(*value);
+    const auto [place, is_new] = counts_.try_emplace(std::move(key), std::move(*value), 0);
+    ++place->second.second;
+    call_->budget.spend(kept_row_cost.steps, is_new ? kept_row_cost.bytes + 2 * place->first.size() : 0);
+  } else if (sort_) {
+    auto rank = sort_->rank(row, call_->view.state(), call_->budget);
+    if (!rank) return std::move(rank.error());
+    entry.rank = std::move(*rank);
+    keep(std::move(entry));
+  }
+  return std::nullopt;
+}
+
 void Page::keep(Entry entry) {
-  const auto by_place = [this](const Entry& a, const Entry& b) { return comes_before(a.place, b.place); };
-  const bool replaces = per_page_ != 0 && kept_.size() > per_page_;
-  call_->budget.spend(kept_row_cost.steps, replaces ? 0 : kept_row_cost.bytes);
+  const auto in_order = [this](const Entry& a, const Entry& b) { return sorts_before(a, b); };
+  const bool replaces = per_page_ != 0 && kept_.size() > offset_ && kept_.size() - offset_ > per_page_;
+  if (replaces && !sorts_before(entry, kept_.front())) return;
+  call_->budget.spend(kept_row_cost.steps, replaces ? 0 : kept_row_cost.bytes + entry.rank.size());
   if (replaces) {
-    std::ranges::pop_heap(kept_, by_place);
+    std::ranges::pop_heap(kept_, in_order);
     kept_.pop_back();
   }
   kept_.push_back(std::move(entry));
-  if (per_page_ != 0) std::ranges::push_heap(kept_, by_place);
+  if (per_page_ != 0) std::ranges::push_heap(kept_, in_order);
 }
 
 // Writes a row to the response. If the page is already full, the row's key becomes the next page's token instead.
@@ -163,6 +215,7 @@ void Page::write(const Entry& entry) {
     const Key& key = entry.place.key;
     next_token_ = order_ == Order::by_key ? "" : fmt::format("{}.", entry.place.index);
     *next_token_ += fmt::format("{}{}{}", key.namespace_, key.namespace_.empty() ? "" : ".", key.id);
+    if (sort_) next_token_ = std::to_string(offset_ + per_page_);
     is_complete_ = true;
   } else if (entry.shown.shape != nullptr) {
     is_complete_ = !list_.add(entry.shown);
@@ -173,15 +226,20 @@ void Page::write(const Entry& entry) {
 }
 
 Answer Page::answer(const Call& call) {
-  std::ranges::sort(kept_, [this](const Entry& a, const Entry& b) { return comes_before(a.place, b.place); });
-  for (const Entry& entry : kept_) {
-    if (is_complete_ || (failed_ && comes_before(failed_->place, entry.place))) break;
-    write(entry);
+  std::ranges::sort(kept_, [this](const Entry& a, const Entry& b) { return sorts_before(a, b); });
+  for (std::size_t at = std::min<std::uint64_t>(offset_, kept_.size()); at < kept_.size(); ++at) {
+    if (is_complete_ || (failed_ && comes_before(failed_->place, kept_[at].place))) break;
+    write(kept_[at]);
+  }
+  for (const auto& [key, counted] : counts_) {
+    const boost::json::value row = boost::json::object{{"Value", counted.first}, {"Count", counted.second}};
+    if (!list_.add(describe::view_of(row))) break;
   }
   if (call.budget.is_used_up()) return over_budget(call.budget);
-  if (failed_ && !next_token_) return failure(400, "failed to read result page: " + error_);
+  if (!error_.empty() && !next_token_) return failure(400, "failed to read result page: " + error_);
   Answer out = list_.answer();
   if (next_token_) out.headers["X-Nomad-NextToken"] = std::move(*next_token_);
+  if (visits_all_rows()) out.headers["X-Nomad-Total"] = std::to_string(total_);
   return out;
 }
 

@@ -6,6 +6,9 @@
 //
 // A Page holds at most one row more than it returns. In ascending key order it writes each row immediately and stops
 // when full. In other orders it visits every row and keeps the rows that sort first.
+//
+// With `sort` (search/row_order.hpp) it also counts the rows, and a page's token is the number of rows before it. With
+// `count_by` it returns the values of one field with their counts, instead of the rows.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +24,7 @@
 
 #include "core/api/api.hpp"
 #include "core/api/search/row_filter.hpp"
+#include "core/api/search/row_order.hpp"
 #include "core/describe/json_text.hpp"
 
 namespace core::api {
@@ -110,6 +114,7 @@ class Page {
     describe::JsonView shown;
     std::unique_ptr<Built> built{};
     std::shared_ptr<const void> owner{};  // keeps the row alive
+    std::string rank{};                   // from `sort_`
   };
 
   explicit Page(const Call& call) : call_(&call), list_(call) {}
@@ -125,15 +130,20 @@ class Page {
   }
   bool is_visible_in(const std::string& namespace_);
 
-  bool is_in_given_order() const { return order_ == Order::by_key && !reverse_; }
+  bool visits_all_rows() const { return sort_ || count_by_; }
+  bool is_in_given_order() const { return order_ == Order::by_key && !reverse_ && !visits_all_rows(); }
+  bool sorts_before(const Entry& a, const Entry& b) const;
   bool comes_before(const Place& a, const Place& b) const;
   bool is_before_token(const Place& place) const;
   bool has_place_for(const Place& place);
   void take(Entry entry, const describe::JsonShape* filtered);
   void take_built(const Place& place, std::function<boost::json::value()> make);
+  /// Applies `sort_` or `count_by_` to a row. Returns an error message if the row lacks a field that they name.
+  std::optional<std::string> rank_or_count(Entry entry, describe::JsonView row);
   void keep(Entry entry);
   void write(const Entry& entry);
   void read_token(std::string token);
+  std::optional<std::string> read_order(const Call& call);
 
   const Call* call_;
   Order order_ = Order::by_key;
@@ -147,8 +157,8 @@ class Page {
   std::uint64_t token_index_ = 0;
   std::string token_key_;
 
-  /// The rows to sort: at most one page plus one row. If `per_page_` is set, this is a heap whose top is the row that
-  /// sorts last.
+  /// The rows to sort: those before the page, the page, and one more. If `per_page_` is set, this is a heap whose top
+  /// is the row that sorts last.
   std::vector<Entry> kept_;
   /// The first row on which the filter failed. The error is reported only if the page reaches that row.
   std::optional<Entry> failed_;
@@ -157,6 +167,12 @@ class Page {
   JsonList list_;
   std::optional<std::string> next_token_;
   bool is_complete_ = false;
+
+  std::optional<RowOrder> sort_;
+  std::uint64_t offset_ = 0;  // the number of sorted rows before this page
+  std::uint64_t total_ = 0;
+  std::optional<RowField> count_by_;
+  std::map<std::string, std::pair<boost::json::value, std::uint64_t>> counts_;  // by sort key and JSON text
 };
 
 }  // namespace core::api

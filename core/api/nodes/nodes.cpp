@@ -82,17 +82,17 @@ Outcome node_read(Call& call) {
 }
 
 Outcome node_allocations(Call& call) {
+  auto page = Page::of(call);
+  if (!page) return page.error();
   const AllocHealth health(call);
   const std::uint64_t index = health.index(call.state().table_index(Table::allocs));
   return read(call, index, health.watched({watch::node_allocs(call.id)}), [&] {
     const std::string namespace_ = call.query.get("namespace");
-    JsonList out(call);
     call.state().allocs_of_node(call.id, [&](const auto& alloc) {
       const bool is_wanted = namespace_.empty() || namespace_ == "*" || alloc->namespace_ == namespace_;
-      if (!is_wanted || !call.may_see(alloc->namespace_)) return true;
-      return out.add({&health.whole(), alloc.get()});
+      return !is_wanted || page->add(*alloc, alloc->id, alloc->create_index, {health.whole(), health.whole()});
     });
-    return out.answer();
+    return page->answer(call);
   });
 }
 
