@@ -3,32 +3,42 @@
 import argparse
 import gzip
 import hashlib
+import os
 import pathlib
 import subprocess
+import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 CONTENT_TYPES = {".html": "text/html; charset=utf-8", ".js": "text/javascript; charset=utf-8",
                  ".css": "text/css; charset=utf-8", ".svg": "image/svg+xml", ".txt": "text/plain; charset=utf-8"}
 
 
-def files(esbuild: str, xterm: pathlib.Path) -> dict[str, bytes]:
-    """Returns the contents of the UI files that the agent serves, keyed by file name."""
-    def bundle(entry: pathlib.Path, *flags: str) -> bytes:
-        command = [esbuild, str(entry), "--bundle", "--minify", "--log-level=warning", *flags]
-        return subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout
+def bundles(esbuild: str, entries: list[str], libraries: dict[str, pathlib.Path]) -> dict[str, bytes]:
+    """Bundles each NAME=PATH of `entries`. `libraries` gives the file or folder that each bare import stands for."""
+    with tempfile.TemporaryDirectory(prefix="nomad-ui-") as folder:
+        links, output = pathlib.Path(folder, "libraries"), pathlib.Path(folder, "output")
+        links.mkdir()
+        for name, target in libraries.items():
+            (links / name).symlink_to(target)
+        subprocess.run([esbuild, *entries, "--bundle", "--minify", "--log-level=warning", "--format=esm", "--target=es2020",
+                        '--define:process.env.NODE_ENV="production"', "--legal-comments=none", f"--outdir={output}",
+                        "--banner:js=/*! Licences: see licenses.txt */"],
+                       check=True, env=os.environ | {"NODE_PATH": str(links)})
+        return {file.name: file.read_bytes() for file in sorted(output.iterdir())}
 
-    styles = xterm.with_suffix(".css")  # location of the style sheet in xterm.js 3
-    if not styles.exists():
-        styles = xterm.parents[1] / "css/xterm.css"
-    script = ("--format=esm", "--target=es2020")
-    return {
-        "index.html": (HERE / "index.html").read_bytes(),
-        "icon.svg": (HERE / "icon.svg").read_bytes(),
-        "licenses.txt": (HERE / "licenses.txt").read_bytes(),
-        "app.js": bundle(HERE / "main.js", *script),
-        "app.css": bundle(styles) + bundle(HERE / "styles/main.css"),
-        "xterm.js": bundle(xterm, *script, "--banner:js=/*! xterm.js, Expat licence: see licenses.txt */"),
-    }
+
+def files(esbuild: str, xterm: pathlib.Path, modules: pathlib.Path, codemirror: pathlib.Path) -> dict[str, bytes]:
+    """Returns the contents of the UI files that the agent serves, keyed by file name."""
+    xterm_styles = xterm.with_suffix(".css")  # location of the style sheet in xterm.js 3
+    if not xterm_styles.exists():
+        xterm_styles = xterm.parents[1] / "css/xterm.css"
+    libraries = {name: modules / name for name in ("react", "react-dom", "scheduler", "diff")}
+    libraries |= {"codemirror": codemirror, "xterm-script.js": xterm, "xterm-styles.css": xterm_styles}
+    on_demand = sorted((HERE / "on-demand").glob("*.js"))
+    entries = [f"app={HERE / 'main.js'}", f"app={HERE / 'styles/main.css'}", *(f"{file.stem}={file}" for file in on_demand)]
+    plain = {name: (HERE / name).read_bytes() for name in ("index.html", "icon.svg", "licenses.txt")}
+    # loadOnDemand() always asks for a style sheet.
+    return plain | {f"{file.stem}.css": b"" for file in on_demand} | bundles(esbuild, entries, libraries)
 
 
 def source(contents: dict[str, bytes]) -> str:
@@ -48,9 +58,13 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--esbuild", default="esbuild")
     parser.add_argument("--xterm", type=pathlib.Path, required=True, help="xterm.js of Debian's node-xterm")
+    parser.add_argument("--modules", type=pathlib.Path, default=pathlib.Path("/usr/share/nodejs"),
+                        help="the folder that contains react, react-dom, scheduler and diff")
+    parser.add_argument("--codemirror", type=pathlib.Path, default=pathlib.Path("/usr/share/javascript/codemirror"))
     parser.add_argument("output", type=pathlib.Path)
     arguments = parser.parse_args()
-    arguments.output.write_text(source(files(arguments.esbuild, arguments.xterm)), encoding="utf-8")
+    contents = files(arguments.esbuild, arguments.xterm, arguments.modules, arguments.codemirror)
+    arguments.output.write_text(source(contents), encoding="utf-8")
 
 
 if __name__ == "__main__":

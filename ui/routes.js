@@ -1,15 +1,16 @@
 // Maps paths to pages. The paths match Nomad's UI, so that links and bookmarks keep working.
-import { url } from './lib/location.js';
+import { pagePath, url } from './lib/location.js';
 import { administrationPage } from './pages/access/administration.js';
 import { signInPage } from './pages/access/sign-in.js';
 import { variableEditPage, variablePage, variablesPage } from './pages/access/variables.js';
 import { allocationPage } from './pages/allocs/allocation.js';
 import { allocationsPage } from './pages/allocs/list.js';
 import { clientPage } from './pages/cluster/client.js';
+import { clientsPage } from './pages/cluster/clients.js';
 import { nodePoolsPage } from './pages/cluster/node-pools.js';
 import { serverPage, serversPage } from './pages/cluster/servers.js';
 import { pluginPage, storagePage, volumePage } from './pages/cluster/storage.js';
-import { clientsPage, topologyPage } from './pages/cluster/topology.js';
+import { topologyPage } from './pages/cluster/topology.js';
 import { deploymentPage } from './pages/jobs/deployments.js';
 import { runPage } from './pages/jobs/editor.js';
 import { evaluationPage, evaluationsPage } from './pages/jobs/evaluations.js';
@@ -55,7 +56,7 @@ const ROUTES = [
   ['/settings/:tab?', signInPage],
 ];
 
-const PATTERNS = ROUTES.map(([pattern]) => new RegExp(`^/ui${pattern.replace(/\/([:*])(\w+)(\??)/g,
+const PATTERNS = ROUTES.map(([pattern]) => new RegExp(`^${pattern.replace(/\/([:*])(\w+)(\??)/g,
   (all, kind, name, optional) => `(?:/(?<${name}>${kind === '*' ? '.+?' : '[^/]+'}))${optional}`)}/?$`));
 
 /** @param {string} segment */
@@ -69,7 +70,7 @@ function decode(segment) {
 
 export function currentPage() {
   for (const [at, pattern] of PATTERNS.entries()) {
-    const match = pattern.exec(location.pathname);
+    const match = pattern.exec(pagePath());
     if (!match) continue;
     return ROUTES[at][1](Object.fromEntries(Object.entries(match.groups ?? {}).map(([name, text]) =>
       [name, decode(text ?? '')])));

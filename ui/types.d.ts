@@ -25,7 +25,8 @@ interface Overview {
 interface JobHealth {
   ID: string; Namespace: string; Name: string; Type: string; Periodic: boolean; Parameterized: boolean; Version: number;
   SubmitTime: number; Health: string; Desired: number; Running: number; Starting: number; Failing: number;
-  Complete: number; Unplaced: number; Problems: Problem[];
+  Complete: number; Unplaced: number; Problems: Problem[]; NodePool: string; Label?: string; NextLaunch?: number | null;
+  LastRunResult?: string; LastRunTime?: number | null;
 }
 
 interface Service { Name: string; Provider: string; Tags: string[] | null; PortLabel: string; Checks: unknown[] | null }

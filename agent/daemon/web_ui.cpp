@@ -40,12 +40,22 @@ std::string_view request_header(const http::HttpRequest& request, const char* na
   return found == request.headers.end() ? std::string_view() : found->second;
 }
 
+/// Every page is index.html, which refers to its files as "@assets/NAME", relative to the page.
+std::string_view ui_file_name(std::string_view path) {
+  const std::string_view folder = path.substr(0, path.rfind('/') + 1);
+  const bool is_asset = folder.starts_with("/ui/assets/") || folder.ends_with("/@assets/");
+  return is_asset ? path.substr(folder.size()) : "index.html";
+}
+
 std::optional<core::world::ApiAnswered> ui_answer(const http::HttpRequest& request, const std::string& policy) {
   const std::string_view path = std::string_view(request.target).substr(0, request.target.find('?'));
-  if (!path.starts_with("/ui/") || (request.method != "GET" && request.method != "HEAD")) return std::nullopt;
-  // Paths outside /ui/assets/ get index.html, and the UI's JavaScript renders the requested page.
-  constexpr std::string_view assets = "/ui/assets/";
-  const std::string_view name = path.starts_with(assets) ? path.substr(assets.size()) : "index.html";
+  if (request.method != "GET" && request.method != "HEAD") return std::nullopt;
+  // A browser gets a relative redirect, which keeps any path that a proxy has removed.
+  if ((path == "/" || path == "/ui") && request_header(request, "accept").contains("text/html"))
+    return core::world::ApiAnswered{.status = 307,
+                                    .headers = {{"Location", "ui/" + request.target.substr(path.size())}}};
+  if (!path.starts_with("/ui/")) return std::nullopt;
+  const std::string_view name = ui_file_name(path);
   const auto files = ui_files();
   const auto file = std::ranges::find(files, name, &UiFile::name);
   if (file == files.end()) return core::world::ApiAnswered{.status = 404, .body = "file not found"};

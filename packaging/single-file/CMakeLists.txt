@@ -6,7 +6,8 @@ set(archives
   boost_json=libboost1.81-dev boost_url=libboost1.81-dev cap=libcap-dev crypt=libcrypt-dev crypto=libssl-dev
   re2=libre2-dev ssl=libssl-dev xxhash=libxxhash-dev z=zlib1g-dev zstd=libzstd-dev)
 # Packages whose code is included through headers, the compiler or the web UI.
-set(other_packages libc6-dev libfmt-dev libspdlog-dev libstdc++-12-dev node-xterm)
+set(other_packages libc6-dev libfmt-dev libspdlog-dev libstdc++-12-dev libjs-codemirror node-diff node-react-dom
+  node-xterm)
 
 add_library(older_glibc OBJECT older_glibc.cpp)
 add_library(fmt_and_spdlog OBJECT EXCLUDE_FROM_ALL fmt_and_spdlog.cpp)

@@ -1,5 +1,5 @@
 // Sends requests to the agent's HTTP API, with the user's token and the current page's region.
-import { query, withQuery } from './location.js';
+import { PREFIX, query, withQuery } from './location.js';
 
 const TOKEN_KEY = 'nomadTokenSecret';
 export const READ_TIMEOUT_MS = 30000;
@@ -35,7 +35,7 @@ export function path(parts, ...values) {
 
 /** @param {string} target @param {Query} parameters */
 export function apiUrl(target, parameters = {}) {
-  return withQuery(target, { region: query('region'), ...parameters });
+  return withQuery(PREFIX + target, { region: query('region'), ...parameters });
 }
 
 /**

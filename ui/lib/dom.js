@@ -1,48 +1,37 @@
-// Builds element descriptions with h() and updates the document to match. Strings only become text nodes and attribute
-// values, so user input cannot inject markup.
+// Builds element descriptions with h(), and lets React update the document to match. React owns the tree: it matches
+// children by key and keeps the focus. Properties are set here, so that they have the DOM's own names and events.
+// Strings only become text nodes and attribute values, so user input cannot inject markup.
+import { cloneElement, createElement, isValidElement } from 'react';
+import { flushSync } from 'react-dom';
+import { createRoot } from 'react-dom/client';
 
 /**
  * Attributes, `on...` handlers, `style` as an object, and:
- * `key`: the element is replaced when its key changes. `initial`: a field's value when it is created.
+ * `key`: identifies the element among its siblings. `initial`: a field's value when it is created.
  * `mount`: called with the new element. `updated`: called after each change. `opaque`: other code owns the children.
  * @typedef {Dict<any>} Props
  */
+/** @typedef {import('react').ReactElement} VNode */
 
-const SVG_TAGS = new Set(['svg', 'path']);
-
-export class VNode {
-  /** @param {string} tag @param {Props} props @param {(VNode | string)[]} children */
-  constructor(tag, props, children) {
-    this.tag = tag;
-    this.props = props;
-    this.children = children;
-  }
-}
-
-/** @type {WeakMap<Node, VNode>} */
-const drawnAs = new WeakMap();
+/** @type {WeakMap<Element, Props>} */
+const drawnWith = new WeakMap();
+/** @type {WeakMap<Element, import('react-dom/client').Root>} */
+const roots = new WeakMap();
 
 /**
- * An absent child keeps its place as empty text, so that its siblings keep their elements and the focus.
- * @param {unknown[]} children @returns {(VNode | string)[]}
+ * Drops what cannot be drawn, but keeps its place. A repeated key is made unique, because React would lose elements.
+ * @param {unknown[]} children @returns {unknown[]}
  */
-function flatten(children) {
-  return children.flat(Infinity).map(child => {
-    if (child instanceof VNode) return child;
-    return typeof child === 'string' || typeof child === 'number' ? String(child) : '';
+function drawable(children) {
+  const keys = new Set();
+  return children.map((child, at) => {
+    if (Array.isArray(child)) return drawable(child);
+    if (!isValidElement(child)) return typeof child === 'string' || typeof child === 'number' ? child : null;
+    if (child.key === null) return child;
+    if (keys.has(child.key)) return cloneElement(child, { key: `${child.key} ${at}` });
+    keys.add(child.key);
+    return child;
   });
-}
-
-/**
- * h('a.button', {href}, 'text'): the properties may be left out.
- * @param {string} selector @param {(Props | Child)[]} rest
- */
-export function h(selector, ...rest) {
-  const [tag, ...classes] = selector.split('.');
-  const hasProps = rest[0] instanceof Object && Object.getPrototypeOf(rest[0]) === Object.prototype;
-  const props = hasProps ? { .../** @type {Props} */ (rest.shift()) } : {};
-  props.class = [...classes, props.class].filter(Boolean).join(' ') || undefined;
-  return new VNode(tag, props, flatten(rest));
 }
 
 /** @param {any} element @param {string} name @param {any} value */
@@ -53,7 +42,7 @@ function setProp(element, name, value) {
   } else if (name === 'style') {
     element.removeAttribute('style');
     for (const [property, text] of Object.entries(value ?? {})) element.style.setProperty(property, text);
-  } else if (name === 'checked' || name === 'selected') {
+  } else if (name === 'checked' || name === 'selected' || name === 'indeterminate') {
     element[name] = Boolean(value);
   } else if (name === 'value') {
     if (element !== document.activeElement) element.value = value ?? '';
@@ -64,54 +53,45 @@ function setProp(element, name, value) {
   }
 }
 
-/** @param {Element} element @param {VNode} wanted */
-function update(element, wanted) {
-  const before = drawnAs.get(element)?.props ?? {};
-  for (const name of Object.keys({ ...before, ...wanted.props }))
-    if (before[name] !== wanted.props[name]) setProp(element, name, wanted.props[name]);
-  drawnAs.set(element, wanted);
-  if (!wanted.props.opaque) patch(element, wanted.children);
-  wanted.props.updated?.(element);
-}
-
-/** @param {VNode | string} wanted */
-function create(wanted) {
-  if (typeof wanted === 'string') return document.createTextNode(wanted);
-  const element = SVG_TAGS.has(wanted.tag)
-    ? document.createElementNS('http://www.w3.org/2000/svg', wanted.tag) : document.createElement(wanted.tag);
-  update(element, wanted);
-  if (wanted.props.initial !== undefined) /** @type {HTMLInputElement} */ (element).value = wanted.props.initial;
-  if (wanted.props.mount) queueMicrotask(() => wanted.props.mount(element));
-  return element;
-}
-
-/** @param {Element} parent @param {(VNode | string)[]} children */
-function patch(parent, children) {
-  let node = parent.firstChild;
-  for (const wanted of children) {
-    const next = node?.nextSibling ?? null;
-    const drawn = node && drawnAs.get(node);
-    if (!node) {
-      parent.append(create(wanted));
-    } else if (typeof wanted === 'string' && node instanceof Text) {
-      if (node.data !== wanted) node.data = wanted;
-    } else if (typeof wanted !== 'string' && drawn?.tag === wanted.tag && drawn.props.key === wanted.props.key) {
-      if (drawn !== wanted) update(/** @type {Element} */ (node), wanted);
-    } else {
-      node.replaceWith(create(wanted));
-    }
-    node = next;
+/** @param {Element} element @param {Props} props */
+function setProps(element, props) {
+  const before = drawnWith.get(element);
+  drawnWith.set(element, props);
+  for (const name of Object.keys({ ...before, ...props }))
+    if (before?.[name] !== props[name]) setProp(element, name, props[name]);
+  // React would remove the whole page after an exception.
+  try {
+    props.updated?.(element);
+  } catch (error) {
+    setTimeout(() => { throw error; });
   }
-  while (node) {
-    const next = node.nextSibling;
-    node.remove();
-    node = next;
-  }
+  if (before) return;
+  if (props.initial !== undefined) /** @type {HTMLInputElement} */ (element).value = props.initial;
+  if (props.mount) queueMicrotask(() => props.mount(element));
 }
 
-/** @param {Element} root @param {Child} content */
-export function render(root, content) {
-  patch(root, flatten([content]));
+/**
+ * h('a.button', {href}, 'text'): the properties may be left out.
+ * @param {string} selector @param {(Props | Child)[]} rest @returns {VNode}
+ */
+export function h(selector, ...rest) {
+  const [tag, ...classes] = selector.split('.');
+  const hasProps = rest[0] instanceof Object && Object.getPrototypeOf(rest[0]) === Object.prototype && !isValidElement(rest[0]);
+  const props = hasProps ? { .../** @type {Props} */ (rest.shift()) } : {};
+  props.class = [...classes, props.class].filter(Boolean).join(' ') || undefined;
+  const ref = (/** @type {Element | null} */ element) => element && setProps(element, props);
+  const children = props.opaque || rest.length === 0 ? undefined : drawable(rest);
+  return createElement(tag, /** @type {any} */ ({ key: props.key ?? undefined, ref, children }));
+}
+
+/**
+ * The document has changed when this returns.
+ * @param {Element} element @param {Child} content
+ */
+export function render(element, content) {
+  const root = roots.get(element) ?? createRoot(element);
+  roots.set(element, root);
+  flushSync(() => root.render(/** @type {any} */ (drawable([content]))));
 }
 
 /**

@@ -1,5 +1,19 @@
 // A page's state is stored in its URL. This module reads and changes the URL, and builds links.
 
+/** The path that a proxy has put before the agent's own paths, or "". */
+export const PREFIX = location.pathname.slice(0, Math.max(0, location.pathname.search(/\/ui(\/|$)/)));
+const ROOT = `${PREFIX}/ui`;
+
+/** The current path below /ui. */
+export function pagePath() {
+  return location.pathname.slice(ROOT.length);
+}
+
+/** @param {string} name */
+export function assetUrl(name) {
+  return `${ROOT}/assets/${name}`;
+}
+
 /** @param {string} name */
 export function query(name) {
   return new URLSearchParams(location.search).get(name) ?? '';
@@ -21,7 +35,7 @@ export function withQuery(target, parameters) {
  * @param {string} page below /ui @param {Query} parameters
  */
 export function url(page, parameters = {}) {
-  return withQuery(`/ui${page}`, { region: query('region'), ...parameters });
+  return withQuery(ROOT + page, { region: query('region'), ...parameters });
 }
 
 /**
@@ -92,8 +106,10 @@ export function webUrl(text) {
 export function interceptLinks() {
   addEventListener('popstate', () => dispatchEvent(new Event('navigated')));
   addEventListener('click', event => {
-    const href = event.target instanceof Element && event.target.closest('a')?.getAttribute('href');
-    if (!href || !href.startsWith('/ui/') || href.startsWith('/ui/assets/')) return;
+    const link = event.target instanceof Element && event.target.closest('a');
+    const href = link && link.getAttribute('href');
+    if (event.defaultPrevented || !link || !href) return;
+    if (!href.startsWith(`${ROOT}/`) || href.startsWith(assetUrl('')) || link.target) return;
     if (event.button !== 0 || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
     navigate(href);

@@ -1,11 +1,12 @@
 // The signed-in user and their permissions. The servers enforce permissions; pages use them only to hide forbidden
 // actions.
 import { put, request, storeToken } from './api.js';
-import { navigate, query, urlWith } from './location.js';
+import { navigate, pagePath, query, url, urlWith } from './location.js';
 import { forgetAll, need, peek } from './store.js';
 
 const OIDC_KEY = 'nomadOidcLogin';
-const REDIRECT_URI = `${location.origin}/ui/settings/tokens`;
+const SIGN_IN_PAGE = '/settings/tokens';
+const SIGN_IN_URL = url(SIGN_IN_PAGE, { region: undefined });
 
 /** The error of a sign-in that was started through the URL. */
 export const signInFailure = { message: '' };
@@ -74,10 +75,10 @@ export function signOut() {
  */
 export async function beginOidc(method) {
   const nonce = Array.from(crypto.getRandomValues(new Uint8Array(20)), byte => byte.toString(16).padStart(2, '0')).join('');
-  const login = { AuthMethodName: method, ClientNonce: nonce, RedirectURI: REDIRECT_URI };
+  const login = { AuthMethodName: method, ClientNonce: nonce, RedirectURI: location.origin + SIGN_IN_URL };
   const { AuthURL } = await put('/v1/acl/oidc/auth-url', {}, login);
   if (!/^https?:\/\//i.test(AuthURL)) throw new Error('The sign-in URL of the identity provider is not an HTTP or HTTPS URL.');
-  const back = location.pathname === '/ui/settings/tokens' ? '/ui/' : location.pathname + location.search;
+  const back = pagePath() === SIGN_IN_PAGE ? url('/') : location.pathname + location.search;
   sessionStorage.setItem(OIDC_KEY, JSON.stringify({ login, back }));
   location.assign(AuthURL);
 }
@@ -87,7 +88,7 @@ async function completeOidc() {
   const answer = { State: query('state'), Code: query('code'), Iss: query('iss') };
   const refusal = query('error_description') || query('error');
   sessionStorage.removeItem(OIDC_KEY);
-  navigate('/ui/settings/tokens', true);
+  navigate(SIGN_IN_URL, true);
   if (!begun) throw new Error('This sign-in was not started in this tab. Start it again.');
   if (refusal) throw new Error(`The identity provider refused the sign-in: ${refusal}`);
   storeToken((await put('/v1/acl/oidc/complete-auth', {}, { ...begun.login, ...answer })).SecretID);
@@ -101,13 +102,13 @@ export async function signInFromUrl() {
     if (oneTimeToken) {
       navigate(urlWith({ ott: undefined }), true);
       storeToken((await put('/v1/acl/token/onetime/exchange', {}, { OneTimeSecretID: oneTimeToken })).Token.SecretID);
-    } else if (location.pathname === '/ui/settings/tokens' && (query('code') || query('error'))) {
+    } else if (pagePath() === SIGN_IN_PAGE && (query('code') || query('error'))) {
       await completeOidc();
     }
   } catch (error) {
     const { message } = /** @type {Error} */ (error);
     signInFailure.message = oneTimeToken
       ? `The one-time token was refused (${message}). Run "nomad ui -authenticate" again.` : message;
-    navigate('/ui/settings/tokens', true);
+    navigate(SIGN_IN_URL, true);
   }
 }

@@ -21,6 +21,8 @@ class Read {
     /** @type {ApiError | undefined} */
     this.error = undefined;
     this.nextToken = '';
+    /** @type {number | undefined} the number of rows on all pages of a sorted list */
+    this.total = undefined;
     this.isLoading = false;
     this.isOutdated = false;
     this.timer = options.everyMs && setInterval(() => document.hidden || this.isLoading || this.load(), options.everyMs);
@@ -38,6 +40,7 @@ class Read {
       const { as } = this.options;
       this.data = await (as === 'text' ? response.text() : as === 'bytes' ? response.arrayBuffer() : response.json());
       this.nextToken = fromHeader(response.headers.get('X-Nomad-NextToken') ?? '');
+      this.total = response.headers.has('X-Nomad-Total') ? Number(response.headers.get('X-Nomad-Total')) : undefined;
       this.error = undefined;
     } catch (error) {
       this.error = error instanceof ApiError ? error : new ApiError(0, 'The response was truncated.');

@@ -1,7 +1,7 @@
 // The layout around every page: navigation, top bar and connection status.
 import { connection, token } from '../lib/api.js';
 import { h, valueOf } from '../lib/dom.js';
-import { navigate, query, url } from '../lib/location.js';
+import { assetUrl, navigate, pagePath, query, url } from '../lib/location.js';
 import { can, canOn, capabilities, isManager, settings } from '../lib/session.js';
 import { peek, redraw } from '../lib/store.js';
 import { externalLink, notice } from './basics.js';
@@ -54,7 +54,7 @@ function navigationLinks() {
   } catch (error) {
     return [];  // the page shows the error
   }
-  const section = `/${location.pathname.split('/')[2] ?? ''}`;
+  const section = `/${pagePath().split('/')[1] ?? ''}`;
   const allowed = NAVIGATION.filter(entry => typeof entry === 'string' || entry[3]());
   return allowed.map((entry, at) => typeof entry === 'string'
     ? at < allowed.length - 1 && h('p', entry)
@@ -64,7 +64,7 @@ function navigationLinks() {
 function sidebar() {
   const { Consul, Vault } = settings() ?? {};
   return h('nav.sidebar', { id: 'menu', 'aria-label': 'Main', class: isMenuOpen && 'open' },
-    h('a.brand', { href: url('/') }, h('img', { src: '/ui/assets/icon.svg', alt: '', width: 26, height: 26 }), 'Nomad'),
+    h('a.brand', { href: url('/') }, h('img', { src: assetUrl('icon.svg'), alt: '', width: 26, height: 26 }), 'Nomad'),
     h('div.sections', navigationLinks()),
     h('div.sections.last',
       Consul?.BaseUIURL && externalLink('Consul', Consul.BaseUIURL), Vault?.BaseUIURL && externalLink('Vault', Vault.BaseUIURL)));

@@ -1,7 +1,7 @@
 // Renders the page for signing in with a token or OIDC, and shows the current token.
 import { token } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { navigate, url } from '../../lib/location.js';
+import { navigate, pagePath, url } from '../../lib/location.js';
 import { beginOidc, signIn, signInFailure, signOut } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, button, card, facts, notice, pageHeader, tags } from '../../parts/basics.js';
@@ -29,7 +29,7 @@ function signInForm(title) {
       button(`Sign in with ${Name}`, () => act(() => beginOidc(Name)))),
     run: async values => {
       await signIn(values.text('secret').trim());
-      if (location.pathname.startsWith('/ui/settings')) navigate(url('/'));
+      if (pagePath().startsWith('/settings')) navigate(url('/'));
     },
   }));
 }

@@ -3,8 +3,11 @@ import { h } from '../../lib/dom.js';
 import { allOf, contains, equals } from '../../lib/format.js';
 import { query } from '../../lib/location.js';
 import { ago, allocLink, badge, card, nodeLink, pageHeader } from '../../parts/basics.js';
+import {
+  expressionFilter, filters, listedNamespace, namespaceFilter, searchFilter, selectFilter,
+} from '../../parts/filters.js';
 import { emptyState } from '../../parts/states.js';
-import { filters, listedNamespace, namespaceFilter, paged, searchFilter, selectFilter, table } from '../../parts/table.js';
+import { list, table } from '../../parts/table.js';
 
 /** @type {Dict<[string, string]>} */
 const NOT_SERVING = {
@@ -32,20 +35,49 @@ export function byAge(a, b) {
   return b.CreateIndex - a.CreateIndex || a.Name.localeCompare(b.Name, 'en', { numeric: true });
 }
 
-/** @param {Alloc[]} allocs @param {'job' | 'node' | 'all'} page the page that shows the table */
-export function allocTable(allocs, page, order = byAge) {
+const NO_ALLOCATIONS = emptyState('No allocations',
+  'No allocation matches, none has been placed yet, or all were garbage collected.');
+
+/** Allocations that should run and do not, and then the other live ones. A replaced failure is no longer a problem. */
+const PROBLEMS_FIRST = [
+  'DesiredStatus == "run" and NextAllocation == "" and ClientStatus != "complete" and Serving != "serving"',
+  'ClientStatus == "running"',
+];
+
+/** @typedef {'job' | 'node' | 'all'} AllocPage the page that shows the table */
+
+/** @param {AllocPage} page @returns {import('../../parts/table.js').Column<Alloc>[]} */
+function allocColumns(page) {
   /** @param {Alloc} alloc */
   const restarts = alloc => Object.values(alloc.TaskStates ?? {}).reduce((sum, task) => sum + task.Restarts, 0);
-  return table([...allocs].sort(order), [
+  return [
     ['ID', alloc => allocLink(alloc.ID)],
     ['Name', alloc => [alloc.Name, page !== 'job' && alloc.Namespace !== 'default' && h('span.muted', ` @${alloc.Namespace}`)],
-      'main'],
-    ['Status', allocBadges],
-    page !== 'node' && ['Client', alloc => nodeLink(alloc.NodeID, alloc.NodeName), 'roomy'],
-    ['Version', alloc => alloc.JobVersion ?? alloc.Job?.Version, 'wide'],
-    ['Restarts', restarts, 'wide'],
-    ['Created', alloc => ago(alloc.CreateTime), 'wide'],
-  ], emptyState('No allocations', 'No allocation matches, none has been placed yet, or all were garbage collected.'));
+      'main', 'Name'],
+    ['Status', allocBadges, '', 'ClientStatus'],
+    page !== 'node' && ['Client', alloc => nodeLink(alloc.NodeID, alloc.NodeName), 'roomy', 'NodeName'],
+    ['Version', alloc => alloc.JobVersion ?? alloc.Job?.Version, 'wide', '-Job.Version'],
+    ['Restarts', restarts, 'wide', '-TaskStates.*.Restarts'],
+    ['Created', alloc => ago(alloc.CreateTime), 'wide', '-CreateTime'],
+  ];
+}
+
+/**
+ * For the few allocations that are part of another response.
+ * @param {Alloc[]} allocs @param {AllocPage} page
+ */
+export function allocTable(allocs, page, order = byAge) {
+  return table([...allocs].sort(order), allocColumns(page), NO_ALLOCATIONS);
+}
+
+/** @param {string} target a route that lists allocations @param {Query} parameters @param {AllocPage} page */
+export function allocList(target, parameters, page, size = 50) {
+  return list(target, { ...parameters, health: true }, allocColumns(page),
+    { empty: NO_ALLOCATIONS, sort: '-CreateIndex,Name', first: PROBLEMS_FIRST, size });
+}
+
+export function allocExpressionFilter() {
+  return expressionFilter('NodeName contains "worker"', 'Serving == "checks-failing"', 'Job.Version == 3', 'TaskGroup == "web"');
 }
 
 export function statusFilter() {
@@ -56,8 +88,7 @@ export function allocationsPage() {
   const filter = allOf(equals('ClientStatus', query('status')), contains('Name', query('search')));
   return [
     pageHeader({ title: 'Allocations' }),
-    filters(searchFilter('Filter by name'), namespaceFilter(), statusFilter()),
-    card('', paged('/v1/allocations', { namespace: listedNamespace(), reverse: true, filter, health: true },
-      allocs => allocTable(allocs, 'all'))),
+    filters(searchFilter('Filter by name'), namespaceFilter(), statusFilter(), allocExpressionFilter()),
+    card('', allocList('/v1/allocations', { namespace: listedNamespace(), filter }, 'all')),
   ];
 }

@@ -3,12 +3,12 @@
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { openSession } from '../../lib/exec.js';
+import { loadOnDemand } from '../../lib/on-demand.js';
 import { redraw, remember, whileShown } from '../../lib/store.js';
 import { button, card } from '../../parts/basics.js';
 import { checkbox, field, form, selectField } from '../../parts/forms.js';
 import { emptyState } from '../../parts/states.js';
 
-const EMULATOR_URL = '/ui/assets/xterm.js';
 const SCROLLBAR_WIDTH = 16;
 
 /**
@@ -89,8 +89,7 @@ export function terminalTab(alloc, chosenTask) {
     submit: 'Connect',
     run: async values => {
       const page = location.pathname;
-      const library = (await import(EMULATOR_URL)).default;
-      const Emulator = library.Terminal ?? library;
+      const Emulator = (await loadOnDemand('xterm')).Terminal;
       const parameters = { task: values.text('task'), tty: true, command: JSON.stringify(words(values.text('command'))) };
       state.title = `${values.text('command')} in ${parameters.task}`;
       if (location.pathname !== page) return;

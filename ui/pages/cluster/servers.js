@@ -1,5 +1,5 @@
 // Renders the pages that show the servers, their Raft and gossip health, and the regions.
-import { put } from '../../lib/api.js';
+import { connection, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { counted } from '../../lib/format.js';
 import { query, url } from '../../lib/location.js';
@@ -46,6 +46,12 @@ function members() {
   return [...need('/v1/agent/members', {}, POLL).Members].sort((a, b) => a.Name.localeCompare(b.Name));
 }
 
+/** The name of the server that answers, in gossip. */
+function ownName() {
+  const { ServerName, ServerRegion } = need('/v1/agent/members', {}, POLL);
+  return `${ServerName}.${ServerRegion}`;
+}
+
 /** @param {Member} member */
 function raftOf(member) {
   return autopilot()?.Servers?.find(server => server.Name === member.Name);
@@ -74,13 +80,27 @@ function raftBadges(member) {
     : '–';
 }
 
+/**
+ * Gossip takes a while to notice failures when most members are gone, so without a leader "alive" proves nothing.
+ * @param {Member} member
+ */
+function isUnconfirmed(member) {
+  return member.Status === 'alive' && (!connection.online || (!connection.hasLeader && member.Name !== ownName()));
+}
+
+/** @param {Member} member */
+function gossipBadge(member) {
+  return isUnconfirmed(member) ? badge('unconfirmed', 'warn') : badge(member.Status);
+}
+
 /** @param {Member[]} all */
 function regions(all) {
   /** @param {string} name */
   const servers = name => all.filter(member => member.Tags.region === name);
   return card('Regions', table([...new Set(all.map(member => member.Tags.region))].sort(), [
     ['Region', name => link(name, url('/', { region: name })), 'main'],
-    ['Servers alive', name => `${servers(name).filter(member => member.Status === 'alive').length} of ${servers(name).length}`],
+    ['Servers alive', name => servers(name).some(isUnconfirmed) ? `unknown, of ${servers(name).length}`
+      : `${servers(name).filter(member => member.Status === 'alive').length} of ${servers(name).length}`],
   ]));
 }
 
@@ -96,9 +116,10 @@ export function serversPage() {
     }),
     serverProblems().length > 0 && card('', problemList(serverProblems())),
     card('', table(all.filter(member => member.Tags.region === region), [
-      ['Server', member => link(member.Name, url(`/servers/${encodeURIComponent(member.Name)}`)), 'main'],
-      ['Gossip', member => badge(member.Status)],
+      ['Server', member => link(member.Name, url(`/servers/${encodeURIComponent(member.Name)}`)), 'main', 'Name'],
+      ['Gossip', gossipBadge, '', 'Status'],
       ['Raft', raftBadges],
+      ['Version', member => member.Tags.build, 'wide', 'Tags.build'],
       ['Last contact', member => raftOf(member)?.LastContact.replace(/\.\d+/, ''), 'wide'],
       ['Log index', member => raftOf(member)?.LastIndex, 'wide'],
       ['Address', member => h('code', `${member.Addr}:${member.Tags.port}`), 'wide'],
@@ -115,7 +136,7 @@ export function serverPage({ name, tab }) {
   const here = `/servers/${encodeURIComponent(name)}`;
   const raft = raftOf(member);
   return [
-    pageHeader({ title: name, parents: [['Servers', url('/servers')]], status: badge(member.Status),
+    pageHeader({ title: name, parents: [['Servers', url('/servers')]], status: gossipBadge(member),
       actions: serverButton(member) }),
     tabs([['Overview', url(here), !tab], canOn('Agent', 'read') && ['Agent log', url(`${here}/monitor`), tab === 'monitor']]),
     tab === 'monitor' ? monitorTab({ server_id: name }) : [

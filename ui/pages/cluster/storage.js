@@ -1,14 +1,15 @@
 // Renders the pages for host volumes, CSI volumes and CSI plugins.
 import { path, remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { bytes } from '../../lib/format.js';
-import { navigate, splitName, url } from '../../lib/location.js';
+import { bytes, contains } from '../../lib/format.js';
+import { navigate, query, splitName, url } from '../../lib/location.js';
 import { can, canOn } from '../../lib/session.js';
 import { need } from '../../lib/store.js';
 import { badge, button, card, facts, link, nodeLink, pageHeader, tabs } from '../../parts/basics.js';
 import { ask } from '../../parts/dialog.js';
-import { emptyState } from '../../parts/states.js';
-import { listedNamespace, namespaceFilter, paged, table } from '../../parts/table.js';
+import { expressionFilter, filters, listedNamespace, namespaceFilter, searchFilter } from '../../parts/filters.js';
+import { emptyState, guard } from '../../parts/states.js';
+import { list, table } from '../../parts/table.js';
 import { allocTable } from '../allocs/list.js';
 
 /** @param {Volume} volume */
@@ -24,33 +25,43 @@ function capacity(volume) {
 
 /** @param {boolean} isHost */
 function volumeList(isHost) {
-  const parameters = { type: isHost ? 'host' : 'csi', namespace: listedNamespace() };
-  return paged('/v1/volumes', parameters, (/** @type {Volume[]} */ volumes) => table(volumes, [
+  const parameters = { type: isHost ? 'host' : 'csi', namespace: listedNamespace(), filter: contains('Name', query('search')) };
+  /** @type {import('../../parts/table.js').Column<Volume>[]} */
+  const columns = [
     ['Volume', one => link(one.Name || one.ID,
-      url(`/storage/volumes/${isHost ? 'dynamic' : 'csi'}/${encodeURIComponent(one.ID)}@${one.Namespace}`)), 'main'],
-    ['Status', volumeBadge], ['Namespace', one => one.Namespace, 'roomy'], ['Plugin', one => one.PluginID, 'wide'],
-    isHost && ['Client', one => nodeLink(one.NodeID ?? ''), 'roomy'], isHost && ['Capacity', capacity, 'wide'],
-  ], emptyState('No volumes',
-    'Create one with "nomad volume create". Volumes of a client\'s configuration are on that client\'s page.')));
+      url(`/storage/volumes/${isHost ? 'dynamic' : 'csi'}/${encodeURIComponent(one.ID)}@${one.Namespace}`)), 'main', 'Name'],
+    ['Status', volumeBadge, '', isHost ? 'State' : 'Schedulable'], ['Namespace', one => one.Namespace, 'roomy', 'Namespace'],
+    ['Plugin', one => one.PluginID, 'wide', 'PluginID'],
+    isHost && ['Client', one => nodeLink(one.NodeID ?? ''), 'roomy'], isHost && ['Capacity', capacity, 'wide', '-CapacityBytes'],
+  ];
+  return list('/v1/volumes', parameters, columns, {
+    empty: emptyState('No volumes',
+      'Create one with "nomad volume create". Volumes of a client\'s configuration are on that client\'s page.'),
+    sort: 'Name', first: [isHost ? 'State != "ready"' : 'Schedulable == false'],
+  });
 }
 
 function pluginList() {
-  return paged('/v1/plugins', { type: 'csi' }, (/** @type {CsiPlugin[]} */ plugins) => table(plugins, [
-    ['Plugin', one => link(one.ID, url(`/storage/plugins/${encodeURIComponent(one.ID)}`)), 'main'],
-    ['Provider', one => one.Provider, 'wide'],
-    ['Healthy controllers', one => `${one.ControllersHealthy}/${one.ControllersExpected}`],
-    ['Healthy nodes', one => `${one.NodesHealthy}/${one.NodesExpected}`],
-  ], emptyState('No CSI plugins', 'Run a job whose task has a "csi_plugin" block.')));
+  /** @type {import('../../parts/table.js').Column<CsiPlugin>[]} */
+  const columns = [
+    ['Plugin', one => link(one.ID, url(`/storage/plugins/${encodeURIComponent(one.ID)}`)), 'main', 'ID'],
+    ['Provider', one => one.Provider, 'wide', 'Provider'],
+    ['Healthy controllers', one => `${one.ControllersHealthy}/${one.ControllersExpected}`, '', 'ControllersHealthy'],
+    ['Healthy nodes', one => `${one.NodesHealthy}/${one.NodesExpected}`, '', 'NodesHealthy'],
+  ];
+  return guard('plugins', () => table(need('/v1/plugins', { type: 'csi' }) ?? [], columns,
+    emptyState('No CSI plugins', 'Run a job whose task has a "csi_plugin" block.')));
 }
 
 /** @type {Page} */
 export function storagePage(params) {
   const tab = params.tab || (can('host-volume-read') ? 'host' : 'volumes');
   return [
-    pageHeader({ title: 'Storage', actions: tab !== 'plugins' && namespaceFilter() }),
+    pageHeader({ title: 'Storage' }),
     tabs([can('host-volume-read') && ['Host volumes', url('/storage'), tab === 'host'],
       can('csi-list-volume') && ['CSI volumes', url('/storage/volumes'), tab === 'volumes'],
       canOn('Plugin', 'list') && ['CSI plugins', url('/storage/plugins'), tab === 'plugins']]),
+    tab !== 'plugins' && filters(searchFilter('Filter by name'), namespaceFilter(), expressionFilter('PluginID == "mkdir"')),
     card('', tab === 'plugins' ? pluginList() : volumeList(tab === 'host')),
   ];
 }

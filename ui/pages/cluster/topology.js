@@ -1,10 +1,10 @@
-// Shows all clients as a diagram of their allocations, and as a list.
+// Shows all clients as a diagram of their allocations.
 import { h } from '../../lib/dom.js';
 import { allOf, colorOf, contains, equals, mebibytes, megahertz } from '../../lib/format.js';
 import { jobUrl, query } from '../../lib/location.js';
 import { badge, card, nodeLink, pageHeader } from '../../parts/basics.js';
 import { emptyState } from '../../parts/states.js';
-import { filters, paged, searchFilter, selectFilter, table } from '../../parts/table.js';
+import { filters, paged, searchFilter, selectFilter } from '../../parts/table.js';
 
 /** @param {NodeState} node */
 export function nodeBadges({ Status, Drain, SchedulingEligibility }) {
@@ -72,25 +72,5 @@ export function topologyPage() {
     pageHeader({ title: 'Topology', about: 'Reserved and free resources on each client.' }),
     filters(nodeControls(), searchFilter('Highlight a job', 'job')),
     paged('/v1/nodes/topology', { jobs: true, first: query('job'), filter: nodeFilter(), per_page: 48 }, picture),
-  ];
-}
-
-/** @param {number} used @param {number} total */
-function share(used, total) {
-  const percent = Math.round(100 * used / Math.max(1, total));
-  return h('span.meter', h('span.bar', h(percent > 90 ? 'span.warn' : 'span.busy', { style: { width: `${percent}%` } })),
-    h('span', `${percent}%`));
-}
-
-export function clientsPage() {
-  return [
-    pageHeader({ title: 'Clients', about: query('pool') && `In node pool ${query('pool')}` }),
-    filters(nodeControls()),
-    card('', paged('/v1/nodes/topology', { filter: nodeFilter() }, (/** @type {NodeUsage[]} */ nodes) => table(nodes, [
-      ['Client', node => nodeLink(node.ID, node.Name), 'main'], ['Status', nodeBadges],
-      ['Datacenter', node => node.Datacenter, 'roomy'], ['Node pool', node => node.NodePool, 'wide'],
-      ['Memory reserved', node => share(node.AllocatedMemoryMB, node.MemoryMB), 'roomy'],
-      ['CPU reserved', node => share(node.AllocatedCPU, node.CPU), 'wide'],
-    ], noClients()))),
   ];
 }

@@ -5,19 +5,26 @@ import { query, url } from '../../lib/location.js';
 import { need } from '../../lib/store.js';
 import { ago, badge, card, evalLink, facts, jobLink, nodeLink, pageHeader } from '../../parts/basics.js';
 import { placementFailures } from '../../parts/diff.js';
+import { expressionFilter, filters, listedNamespace, namespaceFilter, selectFilter } from '../../parts/filters.js';
 import { emptyState, guard } from '../../parts/states.js';
-import { filters, listedNamespace, namespaceFilter, paged, selectFilter, table } from '../../parts/table.js';
+import { list } from '../../parts/table.js';
 import { allocTable } from '../allocs/list.js';
 
 /** @param {Query} parameters */
 export function evaluationList(parameters) {
-  return paged('/v1/evaluations', { reverse: true, ...parameters }, (/** @type {Evaluation[]} */ evals) => table(evals, [
+  /** @type {import('../../parts/table.js').Column<Evaluation>[]} */
+  const columns = [
     ['ID', one => evalLink(one.ID)],
-    !parameters.job && ['Job', one => jobLink(one.JobID, one.Namespace)],
-    ['Status', one => [badge(one.Status), one.FailedTGAllocs && badge('unplaced')]],
-    ['Triggered by', one => one.TriggeredBy, 'roomy'],
-    ['Created', one => ago(one.CreateTime), parameters.job ? '' : 'roomy'],
-  ], emptyState('No evaluations', 'No evaluation matches, or all were garbage collected.')));
+    !parameters.job && ['Job', one => jobLink(one.JobID, one.Namespace), '', 'JobID'],
+    ['Status', one => [badge(one.Status), one.FailedTGAllocs && badge('unplaced')], '', 'Status'],
+    ['Triggered by', one => one.TriggeredBy, 'roomy', 'TriggeredBy'],
+    ['Priority', one => one.Priority, 'wide', '-Priority'],
+    ['Created', one => ago(one.CreateTime), parameters.job ? '' : 'roomy', '-CreateIndex'],
+  ];
+  return list('/v1/evaluations', parameters, columns, {
+    empty: emptyState('No evaluations', 'No evaluation matches, or all were garbage collected.'),
+    sort: '-CreateIndex', first: ['Status == "blocked" or Status == "failed"'],
+  });
 }
 
 /** @type {Page} */
@@ -44,9 +51,10 @@ export function evaluationPage({ id }) {
 export function evaluationsPage() {
   if (query('currentEval')) return evaluationPage({ id: query('currentEval') });
   return [
-    pageHeader({ title: 'Evaluations', about: 'Scheduler runs for each job, newest first.' }),
+    pageHeader({ title: 'Evaluations', about: 'Scheduler runs for each job. Blocked and failed ones come first.' }),
     filters(namespaceFilter(),
-      selectFilter('Status', 'status', [['', 'Any status'], 'blocked', 'pending', 'complete', 'failed', 'canceled'])),
+      selectFilter('Status', 'status', [['', 'Any status'], 'blocked', 'pending', 'complete', 'failed', 'canceled']),
+      expressionFilter('TriggeredBy == "node-update"', 'JobID == "shop"', 'Type == "batch"')),
     card('', evaluationList({ namespace: listedNamespace(), status: query('status') })),
   ];
 }

@@ -6,9 +6,9 @@ import { can } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, badge, card, pageHeader, tabs } from '../../parts/basics.js';
 import { emptyState, forbidden, guard, loading } from '../../parts/states.js';
-import { filters, paged, selectFilter } from '../../parts/table.js';
+import { filters, selectFilter } from '../../parts/table.js';
 import { variableList } from '../access/variables.js';
-import { allocTable, statusFilter } from '../allocs/list.js';
+import { allocExpressionFilter, allocList, statusFilter } from '../allocs/list.js';
 import { logViewer } from '../allocs/logs.js';
 import { dispatchForm, jobButtons } from './commands.js';
 import { deploymentsTab } from './deployments.js';
@@ -24,9 +24,9 @@ import { versionsTab } from './versions.js';
 function allocationsTab(job, group = query('group')) {
   const filter = allOf(equals('ClientStatus', query('status')), equals('TaskGroup', group));
   return [
-    filters(statusFilter(), selectFilter('Group', 'group', [['', 'All groups'], ...job.TaskGroups.map(one => one.Name)])),
-    card('', paged(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace, filter, health: true },
-      allocs => allocTable(allocs, 'job'))),
+    filters(statusFilter(), selectFilter('Group', 'group', [['', 'All groups'], ...job.TaskGroups.map(one => one.Name)]),
+      allocExpressionFilter()),
+    card('', allocList(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace, filter }, 'job')),
   ];
 }
 

@@ -2,9 +2,12 @@
 import { h } from '../../lib/dom.js';
 import { query, url } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
-import { ago, badge, card, jobLink, linkButton, pageHeader, statusBar } from '../../parts/basics.js';
+import { ago, badge, card, jobLink, link, linkButton, pageHeader, statusBar, toneOf } from '../../parts/basics.js';
+import {
+  expressionFilter, filters, listedNamespace, namespaceFilter, searchFilter, selectFilter,
+} from '../../parts/filters.js';
 import { emptyState } from '../../parts/states.js';
-import { filters, listedNamespace, namespaceFilter, paged, searchFilter, selectFilter, table } from '../../parts/table.js';
+import { list } from '../../parts/table.js';
 
 /** @param {JobHealth} job */
 export function allocationBar(job) {
@@ -20,39 +23,55 @@ export function typeOf(job) {
   return job.Periodic ? 'periodic' : job.Parameterized ? 'parameterized' : job.Type;
 }
 
-/** @param {JobHealth[]} jobs @param {Child} empty */
-export function jobTable(jobs, empty) {
-  return table(jobs, [
-    ['Job', job => [jobLink(job.ID, job.Namespace), job.Problems[0] && h('p.cause', job.Problems[0].Cause)], 'main'],
-    ['Health', job => badge(job.Health)],
-    ['Allocations', allocationBar, 'roomy'],
-    ['Type', typeOf, 'wide'],
-    ['Version', job => job.Version, 'wide'],
-    ['Submitted', job => ago(job.SubmitTime), 'wide'],
-  ], empty);
+/** @param {JobHealth} job */
+function schedule({ NextLaunch, LastRunResult, LastRunTime }) {
+  return [LastRunResult && h('div', badge(LastRunResult), ago(LastRunTime)),
+    NextLaunch && h('div.muted', 'next ', ago(NextLaunch))];
+}
+
+/**
+ * Jobs with problems come first. Among a parent's children, the newest do.
+ * @param {Query} parameters of /v1/jobs/health @param {Child} empty
+ */
+export function jobList(parameters, empty) {
+  /** @type {import('../../parts/table.js').Column<JobHealth>[]} */
+  const columns = [
+    ['Job', job => [jobLink(job.ID, job.Namespace), job.Problems[0] && h('p.cause', job.Problems[0].Cause)], 'main', 'ID'],
+    ['Health', job => badge(job.Label ?? job.Health, toneOf(job.Health)), '', 'Rank'],
+    ['Allocations', job => job.Periodic || job.Parameterized ? schedule(job) : allocationBar(job), 'roomy', '-Desired'],
+    !parameters.parent && ['Type', typeOf, 'wide', 'Type'],
+    !parameters.parent && ['Node pool', job => job.NodePool, 'wide', 'NodePool'],
+    !parameters.parent && ['Version', job => job.Version, 'wide', '-Version'],
+    ['Submitted', job => ago(job.SubmitTime), 'wide', '-SubmitTime'],
+  ];
+  return list('/v1/jobs/health', parameters, columns, parameters.parent
+    ? { empty, sort: '-CreateIndex' } : { empty, sort: 'ID', first: ['Health == "failing"', 'Health == "degraded"'] });
 }
 
 function noJobs() {
-  if (['search', 'health', 'type', 'namespace', 'pool'].some(query))
-    return emptyState('No job matches', 'Change the filters, or clear them.', linkButton('Clear the filters', url('/jobs')));
+  if (['search', 'health', 'type', 'pool', 'cause'].some(query) || listedNamespace() !== '*')
+    return emptyState('No job matches', 'Change the filters, or clear them.',
+      linkButton('Clear the filters', url('/jobs', { namespace: '*' })));
   return emptyState('No jobs yet', 'Run a job here, or with "nomad job run".');
 }
 
 /** A token with only `list-jobs` is not allowed to see why a job fails. */
 function namesOnly() {
-  return paged('/v1/jobs', { namespace: listedNamespace(), prefix: query('search') }, jobs => table(jobs, [
-    ['Job', job => jobLink(job.ID, job.Namespace), 'main'], ['Status', job => badge(job.Status)], ['Type', job => job.Type],
-  ], noJobs()));
+  return list('/v1/jobs', { namespace: listedNamespace(), prefix: query('search') }, [
+    ['Job', job => jobLink(job.ID, job.Namespace), 'main', 'ID'], ['Status', job => badge(job.Status), '', 'Status'],
+    ['Type', job => job.Type, '', 'Type'],
+  ], { empty: noJobs(), sort: 'ID' });
 }
 
 export function jobsPage() {
   const health = query('health') === 'problems' ? ['failing', 'degraded'] : query('health');
   const parameters = { namespace: listedNamespace(), search: query('search'), type: query('type'), node_pool: query('pool'),
-    health };
+    health, cause: query('cause') };
   return [
     pageHeader({
       title: 'Jobs',
-      about: query('pool') && `In node pool ${query('pool')}`,
+      about: query('cause') ? ['Affected by one problem of the overview. ', link('Show all jobs', url('/jobs'))]
+        : query('pool') && `In node pool ${query('pool')}`,
       actions: can('register-job') && linkButton('Run a job', url('/jobs/run'), 'primary'),
     }),
     filters(searchFilter('Filter by name'), namespaceFilter(), can('read-job') && [
@@ -60,7 +79,8 @@ export function jobsPage() {
         [['', 'Any health'], ['problems', 'With problems'], 'healthy', 'deploying', 'starting', 'scheduled', 'held',
           'complete', 'stopped']),
       selectFilter('Type', 'type', [['', 'Any type'], 'service', 'batch', 'system', 'sysbatch', 'periodic', 'parameterized']),
+      expressionFilter('Meta.team == "payments"', '"dc1" in Datacenters', 'NodePool == "default"', 'Unplaced != 0'),
     ]),
-    card('', can('read-job') ? paged('/v1/jobs/health', parameters, jobs => jobTable(jobs, noJobs())) : namesOnly()),
+    card('', can('read-job') ? jobList(parameters, noJobs()) : namesOnly()),
   ];
 }

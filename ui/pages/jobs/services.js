@@ -5,7 +5,7 @@ import { settings } from '../../lib/session.js';
 import { allocLink, badge, card, externalLink, tags } from '../../parts/basics.js';
 import { checksOf } from '../../parts/problems.js';
 import { emptyState } from '../../parts/states.js';
-import { paged, table } from '../../parts/table.js';
+import { list, table } from '../../parts/table.js';
 import { servicesOf } from './summary.js';
 
 const MOST_INSTANCES = 20;
@@ -30,14 +30,17 @@ export function servicesTab(job) {
   const declared = job.TaskGroups.flatMap(servicesOf);
   if (declared.length === 0) return card('', emptyState('No services', 'Add a "service" block to a group or a task.'));
   const inConsul = declared.filter(service => service.Provider !== 'nomad');
+  /** @type {import('../../parts/table.js').Column<Registration>[]} */
+  const columns = [
+    ['Service', one => one.ServiceName, '', 'ServiceName'],
+    ['Address', one => h('code', `${one.Address.includes(':') ? `[${one.Address}]` : one.Address}:${one.Port}`), '', 'Address'],
+    ['Checks', checks], ['Tags', one => tags(one.Tags), 'roomy'], ['Allocation', one => allocLink(one.AllocID), 'wide'],
+  ];
+  const empty = emptyState('No instance is registered',
+    'Services are registered while their allocations run. With "only_serving", their checks must also pass.');
   return [
-    inConsul.length < declared.length && card('', paged(path`/v1/job/${job.ID}/services`,
-      { namespace: job.Namespace, per_page: MOST_INSTANCES }, (/** @type {Registration[]} */ instances) => table(instances, [
-        ['Service', one => one.ServiceName],
-        ['Address', one => h('code', `${one.Address.includes(':') ? `[${one.Address}]` : one.Address}:${one.Port}`)],
-        ['Checks', checks], ['Tags', one => tags(one.Tags), 'roomy'], ['Allocation', one => allocLink(one.AllocID), 'wide'],
-      ], emptyState('No instance is registered',
-        'Services are registered while their allocations run. With "only_serving", their checks must also pass.')))),
+    inConsul.length < declared.length && card('', list(path`/v1/job/${job.ID}/services`, { namespace: job.Namespace }, columns,
+      { empty, sort: 'ServiceName', size: MOST_INSTANCES })),
     inConsul.length > 0 && consulServices(inConsul),
   ];
 }

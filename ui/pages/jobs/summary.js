@@ -7,11 +7,11 @@ import { need, peek } from '../../lib/store.js';
 import { card, externalLink, facts, link } from '../../parts/basics.js';
 import { problemList } from '../../parts/problems.js';
 import { emptyState, guard } from '../../parts/states.js';
-import { keyValueTable, paged, table } from '../../parts/table.js';
+import { keyValueTable, table } from '../../parts/table.js';
 import { allocTable, byAge } from '../allocs/list.js';
 import { actionsCard } from './actions.js';
 import { deploymentCard } from './deployments.js';
-import { allocationBar, jobTable } from './list.js';
+import { allocationBar, jobList } from './list.js';
 import { scaleButton } from './scaling.js';
 
 const MOST_ALLOCS = 200;
@@ -80,8 +80,7 @@ function groups(job) {
 function children(job, health) {
   const advice = health.Periodic ? 'It starts on its schedule, or with "Launch now".' : 'Start one with "Dispatch".';
   return card(health.Periodic ? 'Launches' : 'Dispatched jobs',
-    paged('/v1/jobs/health', { namespace: job.Namespace, parent: job.ID },
-    jobs => jobTable(jobs, emptyState('No runs yet', advice))));
+    jobList({ namespace: job.Namespace, parent: job.ID }, emptyState('No runs yet', advice)));
 }
 
 /** @param {Job} job @param {JobHealth} health */
