@@ -1,15 +1,16 @@
 // Starts the UI: completes any sign-in from the URL's parameters, renders the page for the current path, and keeps the
 // page up to date.
-import { token } from './lib/api.js';
+import { token, TOKEN_KEY } from './lib/api.js';
 import { render } from './lib/dom.js';
 import { followChanges } from './lib/live.js';
 import { interceptLinks } from './lib/location.js';
+import { applyPreferences } from './lib/preferences.js';
 import { capabilities, signInFromUrl } from './lib/session.js';
 import { drawNow, forgetAll, forgetPage, onDraw, peek } from './lib/store.js';
 import { signInPage } from './pages/access/sign-in.js';
 import { closeDialog } from './parts/dialog.js';
 import { listenForShortcuts } from './parts/keyboard.js';
-import { applyTheme, closeMenu, shell } from './parts/shell.js';
+import { closeMenu, shell } from './parts/shell.js';
 import { guard } from './parts/states.js';
 import { currentPage } from './routes.js';
 
@@ -20,8 +21,8 @@ function mustSignIn() {
 }
 
 async function start() {
-  applyTheme();
-  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', applyTheme);
+  applyPreferences();
+  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', applyPreferences);
   await signInFromUrl();
   const root = /** @type {HTMLElement} */ (document.getElementById('app'));
   onDraw(() => render(root, shell(guard('page', () => mustSignIn() ? signInPage() : currentPage()))));
@@ -37,8 +38,8 @@ async function start() {
     scrollTo(0, 0);
     return document.getElementById('main')?.focus({ preventScroll: true });
   });
-  // Another tab has changed the theme, or has signed in or out.
-  addEventListener('storage', event => event.key === 'nomadTheme' ? applyTheme() : forgetAll());
+  // Another tab has changed a preference, or has signed in or out.
+  addEventListener('storage', event => event.key && event.key !== TOKEN_KEY ? applyPreferences() : forgetAll());
   interceptLinks();
   listenForShortcuts();
   drawNow();

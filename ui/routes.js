@@ -1,5 +1,5 @@
 // Maps paths to pages. The paths match Nomad's UI, so that links and bookmarks keep working.
-import { pagePath, url } from './lib/location.js';
+import { navigate, pagePath, url } from './lib/location.js';
 import { administrationPage } from './pages/access/administration.js';
 import { signInPage } from './pages/access/sign-in.js';
 import { variableEditPage, variablePage, variablesPage } from './pages/access/variables.js';
@@ -18,14 +18,23 @@ import { execPage, jobPage } from './pages/jobs/job.js';
 import { jobsPage } from './pages/jobs/list.js';
 import { overviewPage } from './pages/overview.js';
 import { linkButton, pageHeader } from './parts/basics.js';
-import { emptyState } from './parts/states.js';
+import { allowedNavigation } from './parts/navigation.js';
+import { emptyState, loading } from './parts/states.js';
+
+/** A token that may not see the overview begins on the first page that it may see. */
+function firstPage() {
+  const first = allowedNavigation()[0][1];
+  if (first === '/') return overviewPage();
+  queueMicrotask(() => navigate(url(first), true));
+  return loading();
+}
 
 /**
  * ":name" is one segment, ":name?" an optional one, "*name" any number. The first match wins.
  * @type {[string, Page][]}
  */
 const ROUTES = [
-  ['', overviewPage],
+  ['', firstPage],
   ['/jobs', jobsPage],
   ['/jobs/run', runPage],
   ['/jobs/run/templates/:name?', runPage],

@@ -183,6 +183,7 @@ class Case(unittest.TestCase):
             self.ui.load("/ui/")
         self.ui.events.clear()
         self.ui.go("/settings/tokens")
+        self.ui.run("sessionStorage.removeItem('nomadNamespace')")
         self.ui.use_token(MANAGEMENT)
 
     def tearDown(self):

@@ -1,7 +1,7 @@
 // Sends requests to the agent's HTTP API, with the user's token and the current page's region.
 import { PREFIX, query, withQuery } from './location.js';
 
-const TOKEN_KEY = 'nomadTokenSecret';
+export const TOKEN_KEY = 'nomadTokenSecret';
 export const READ_TIMEOUT_MS = 30000;
 
 export class ApiError extends Error {

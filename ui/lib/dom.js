@@ -85,6 +85,15 @@ export function h(selector, ...rest) {
 }
 
 /**
+ * Whether content has an element with this tag.
+ * @param {unknown} content @param {string} tag @returns {boolean}
+ */
+export function contains(content, tag) {
+  if (Array.isArray(content)) return content.some(child => contains(child, tag));
+  return isValidElement(content) && (content.type === tag || contains(/** @type {Props} */ (content.props).children, tag));
+}
+
+/**
  * The document has changed when this returns.
  * @param {Element} element @param {Child} content
  */

@@ -2,6 +2,8 @@
 import { h } from '../lib/dom.js';
 import { relative, shortId, toDate } from '../lib/format.js';
 import { allocUrl, jobUrl, url, webUrl } from '../lib/location.js';
+import { showsExactTimes } from '../lib/preferences.js';
+import { canOn } from '../lib/session.js';
 import { icon } from './icons.js';
 
 /** @type {Dict<string[]>} */
@@ -70,14 +72,27 @@ export function evalLink(id) {
 
 /** @param {string} id @param {string} [name] */
 export function nodeLink(id, name) {
-  return link(name ?? shortId(id), url(`/clients/${id}`));
+  return canOn('Node', 'read') ? link(name ?? shortId(id), url(`/clients/${id}`)) : h('span', name ?? shortId(id));
 }
 
-/** @param {number | string | null | undefined} time */
-export function ago(time) {
+const CLOCK = new Intl.DateTimeFormat([], { hour: '2-digit', minute: '2-digit', second: '2-digit' });
+const DAY = new Intl.DateTimeFormat([], { year: 'numeric', month: 'short', day: 'numeric' });
+
+/**
+ * The day is left out if it is today.
+ * @param {Date} date
+ */
+function exactTime(date) {
+  return date.toDateString() === new Date().toDateString() ? CLOCK.format(date) : `${DAY.format(date)} ${CLOCK.format(date)}`;
+}
+
+/** @param {number | string | null | undefined} time @param {boolean} showsBoth the exact and the relative time */
+export function ago(time, showsBoth = false) {
   const date = time && toDate(time);
   if (!date || date.getTime() <= 0) return '';
-  return h('time', { datetime: date.toISOString(), title: date.toLocaleString() }, relative(date));
+  const [exact, near] = [exactTime(date), relative(date)];
+  return h('time', { datetime: date.toISOString(), title: showsExactTimes() ? near : exact },
+    showsBoth ? `${exact} · ${near}` : showsExactTimes() ? exact : near);
 }
 
 /** @param {{title: string, parents?: [string, string][], status?: Child, about?: Child, actions?: Child}} page */
@@ -126,18 +141,18 @@ export function code(text) {
 
 /**
  * A stacked bar chart.
- * @param {[string, number][]} parts a status and its count @param {number} total
+ * @param {[string, number, string?][]} parts a status, its count, and a tone other than its usual one @param {number} total
  */
 export function statusBar(parts, total = 0) {
   const shown = parts.filter(([, count]) => count > 0);
   const whole = Math.max(total, shown.reduce((sum, [, count]) => sum + count, 0));
   const label = shown.map(([status, count]) => `${count} ${status}`).join(', ') || 'none';
   return h('span.bar', { role: 'img', 'aria-label': label, title: label },
-    shown.map(([status, count]) => h(`span.${toneOf(status)}`, { style: { width: `${100 * count / whole}%` } })));
+    shown.map(([status, count, tone = toneOf(status)]) => h(`span.${tone}`, { style: { width: `${100 * count / whole}%` } })));
 }
 
 /** @param {{time: number | string, tone: string, title: Child, text: Child}[]} events newest first */
 export function timeline(events) {
   return h('ol.timeline', events.map(event =>
-    h(`li.${event.tone}`, h('div', h('strong', event.title), ago(event.time)), h('p', event.text))));
+    h(`li.${event.tone}`, h('div', h('strong', event.title), ago(event.time, true)), h('p', event.text))));
 }

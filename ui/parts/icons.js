@@ -17,6 +17,8 @@ const PATHS = {
   search: 'M11 4a7 7 0 1 0 0 14a7 7 0 1 0 0-14M16 16l5 5',
   menu: 'M4 6h16M4 12h16M4 18h16',
   theme: 'M20 14A8.5 8.5 0 1 1 10 4a7 7 0 0 0 10 10',
+  clock: `${CIRCLE}M12 7v5l3.5 2`,
+  keyboard: 'M3 6h18v12H3zM7 10h.01M11 10h.01M15 10h2M7 14.5h10',
   user: 'M12 4a4 4 0 1 0 0 8a4 4 0 1 0 0-8M4 21c1-8 15-8 16 0',
   external: 'M14 4h6v6M20 4l-9 9M18 14v6H4V6h6',
   ok: `${CIRCLE}M8 12l3 3 5-6`,

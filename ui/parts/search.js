@@ -1,6 +1,6 @@
-// The global search box, which matches any part of a name or an ID prefix.
+// The global search box, which matches any part of a name, an address or a client's metadata, or the start of an ID.
 import { h, valueOf } from '../lib/dom.js';
-import { shortId } from '../lib/format.js';
+import { contains, shortId } from '../lib/format.js';
 import { allocUrl, jobUrl, navigate, url, variableUrl } from '../lib/location.js';
 import { peek, redraw } from '../lib/store.js';
 import { icon } from './icons.js';
@@ -41,25 +41,60 @@ const BY_ID = {
 const state = { text: '', chosen: 0, isOpen: false, timer: 0, opensOnAnswer: false };
 
 /**
- * Returns undefined while a response is pending.
- * @param {string} text @returns {Result[] | undefined}
+ * Servers and the addresses and metadata of clients, which the API's search does not know.
+ * @param {string} text
+ */
+function findMachines(text) {
+  const filter = `${contains('Address', text)} or (any Meta as name, value { ${contains('value', text)} })`;
+  const clients = peek('/v1/nodes/topology', { filter, meta: true, per_page: MOST_OF_A_KIND }, { once: true });
+  const servers = peek('/v1/agent/members', {}, { once: true });
+  const has = (/** @type {string} */ value) => value.toLowerCase().includes(text.toLowerCase());
+  /** @type {Result[]} */
+  const results = [
+    ...(servers.data?.Members ?? []).filter((/** @type {Member} */ one) => has(one.Name) || has(one.Addr))
+      .slice(0, MOST_OF_A_KIND).map((/** @type {Member} */ one) =>
+        ({ kind: 'Server', name: one.Name, detail: one.Addr, href: url(`/servers/${encodeURIComponent(one.Name)}`) })),
+    ...(clients.data ?? []).map((/** @type {ClientNode & {Address: string}} */ one) => ({
+      kind: 'Client', name: one.Name, href: url(`/clients/${one.ID}`),
+      detail: has(one.Address) ? one.Address : Object.entries(one.Meta ?? {}).find(([, value]) => has(value))?.join(' = '),
+    })),
+  ];
+  return { results, isLoading: clients.isLoading || servers.isLoading };
+}
+
+/**
+ * Returns undefined while a response is pending, and an error if the search failed.
+ * @param {string} text @returns {Result[] | Error | undefined}
  */
 function find(text) {
-  /** @param {string} target @param {object} body */
-  const search = (target, body) =>
-    peek(target, { namespace: '*' }, { method: 'PUT', body: { ...body, Context: 'all' }, once: true });
+  /** @param {string} target @param {object} body @param {string} namespace */
+  const search = (target, body, namespace = '*') =>
+    peek(target, { namespace }, { method: 'PUT', body: { ...body, Context: 'all' }, once: true });
+  const [, name, namespace] = /^(.{2,})@([\w-]+)$/.exec(text) ?? [];
   const names = search('/v1/search/fuzzy', { Text: text });
+  const qualified = name ? search('/v1/search/fuzzy', { Text: name }, namespace) : undefined;
   const ids = /^[0-9a-f-]+$/i.test(text) ? search('/v1/search', { Prefix: text.toLowerCase() }) : undefined;
-  if (names.isLoading || ids?.isLoading) return undefined;
+  const machines = findMachines(text);
+  if ([names, qualified, ids, machines].some(one => one?.isLoading)) return undefined;
+  if (names.error && (names.error.status === 0 || names.error.status >= 500)) return names.error;
   /** @param {any} answer @param {string} context @returns {any[]} */
   const matches = (answer, context) => (answer?.Matches[context] ?? []).slice(0, MOST_OF_A_KIND);
-  const byName = Object.entries(BY_NAME).flatMap(([context, [kind, place]]) => matches(names.data, context).map(match => {
+  /** @param {any} answer */
+  const named = answer => Object.entries(BY_NAME).flatMap(([context, [kind, place]]) => matches(answer, context).map(match => {
     const [href, detail] = place(match.Scope ?? [], match.ID);
     return { kind, name: match.ID, detail, href };
   }));
+  const byName = [...named(names.data), ...named(qualified?.data).filter(one => one.kind !== 'Client')];
+  const others = machines.results.filter(one => !byName.some(known => known.href === one.href));
   const byId = Object.entries(BY_ID).flatMap(([context, [kind, page]]) =>
     matches(ids?.data, context).map(id => ({ kind, name: id, href: url(`${page}/${id}`) })));
-  return text.length < 6 ? [...byName, ...byId] : [...byId, ...byName];
+  return text.length < 6 ? [...byName, ...byId, ...others] : [...byId, ...byName, ...others];
+}
+
+/** @param {Result[] | Error | undefined} found */
+function emptyMessage(found) {
+  if (found instanceof Error) return `The search failed. ${found.message}`;
+  return found ? 'Nothing that your token can read has this name, ID, address or metadata.' : 'Searching…';
 }
 
 /** @returns {HTMLInputElement} */
@@ -100,8 +135,9 @@ function onKey(event, results) {
 
 export function searchBox() {
   const isShown = state.isOpen && state.text.length >= 2;
-  const results = isShown ? find(state.text) : [];
-  if (results && state.opensOnAnswer) {
+  const found = isShown ? find(state.text) : [];
+  const results = Array.isArray(found) ? found : [];
+  if (found && state.opensOnAnswer) {
     state.opensOnAnswer = false;
     const result = results[state.chosen];
     if (result) queueMicrotask(() => open(result));
@@ -121,16 +157,16 @@ export function searchBox() {
     icon('search'),
     h('input', {
       id: 'search', role: 'combobox', autocomplete: 'off', spellcheck: 'false', placeholder: 'Search names and IDs',
-      'aria-label': 'Search names and IDs', 'aria-expanded': String(isShown), 'aria-controls': 'results',
+      'aria-label': 'Search names and IDs', 'aria-expanded': String(results.length > 0), 'aria-controls': 'results',
       'aria-keyshortcuts': '/',
-      'aria-activedescendant': results?.[state.chosen] && `result-${state.chosen}`,
+      'aria-activedescendant': results[state.chosen] && `result-${state.chosen}`,
       oninput, onfocus: () => change({ isOpen: true }), onblur: () => change({ isOpen: false }),
-      onkeydown: (/** @type {KeyboardEvent} */ event) => onKey(event, results ?? []),
+      onkeydown: (/** @type {KeyboardEvent} */ event) => onKey(event, results),
     }),
     h('kbd.wide', { 'aria-hidden': 'true' }, '/'),
-    h('ul', { id: 'results', role: 'listbox', 'aria-label': 'Results', hidden: !isShown, onmousedown: () => false },
-      results?.length ? results.map(option)
-        : h('li.muted', results ? 'No object that your token can read has this name or ID.' : 'Searching…')));
+    h('div.found', { hidden: !isShown, onmousedown: () => false },
+      h('ul', { id: 'results', role: 'listbox', 'aria-label': 'Results', hidden: results.length === 0 }, results.map(option)),
+      results.length === 0 && h('p.muted', { role: 'status' }, emptyMessage(found))));
 }
 
 export function focusSearch() {

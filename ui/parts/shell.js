@@ -1,51 +1,22 @@
 // The layout around every page: navigation, top bar and connection status.
 import { connection, token } from '../lib/api.js';
-import { h, valueOf } from '../lib/dom.js';
+import { contains, h, valueOf } from '../lib/dom.js';
 import { assetUrl, navigate, pagePath, query, url } from '../lib/location.js';
-import { can, canOn, capabilities, isManager, settings } from '../lib/session.js';
+import { showsExactTimes, toggleExactTimes, toggleTheme } from '../lib/preferences.js';
+import { capabilities, settings } from '../lib/session.js';
 import { peek, redraw } from '../lib/store.js';
 import { externalLink, notice } from './basics.js';
 import { overlays } from './dialog.js';
 import { dock } from './dock.js';
 import { icon } from './icons.js';
+import { showShortcuts } from './keyboard.js';
+import { allowedNavigation } from './navigation.js';
 import { searchBox } from './search.js';
-
-const THEME_KEY = 'nomadTheme';
-
-/**
- * Each entry is a heading, or a link with its label, path, icon, visibility check, and the key that follows "g".
- * @type {(string | [string, string, import('./icons.js').IconName, () => boolean, string])[]}
- */
-export const NAVIGATION = [
-  ['Overview', '/', 'overview', () => true, 'o'],
-  ['Jobs', '/jobs', 'jobs', () => can('list-jobs') || can('read-job'), 'j'],
-  ['Allocations', '/allocations', 'allocations', () => can('read-job'), 'a'],
-  ['Evaluations', '/evaluations', 'evaluations', () => can('read-job'), 'e'],
-  ['Variables', '/variables', 'variables', () => true, 'v'],
-  ['Storage', '/storage', 'storage', () => can('host-volume-read') || can('csi-list-volume'), 'r'],
-  'Cluster',
-  ['Topology', '/topology', 'topology', () => canOn('Node', 'read'), 't'],
-  ['Clients', '/clients', 'clients', () => canOn('Node', 'read'), 'c'],
-  ['Node pools', '/node-pools', 'pools', () => canOn('NodePool', 'read'), 'p'],
-  ['Servers', '/servers', 'servers', () => canOn('Node', 'read'), 's'],
-  ['Administration', '/administration', 'access', isManager, 'm'],
-];
 
 let isMenuOpen = false;
 
 export function closeMenu() {
   isMenuOpen = false;
-}
-
-/** Uses the system theme until the user chooses one. */
-export function applyTheme() {
-  const system = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
-  document.documentElement.dataset.theme = localStorage.getItem(THEME_KEY) ?? system;
-}
-
-function toggleTheme() {
-  localStorage.setItem(THEME_KEY, document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark');
-  applyTheme();
 }
 
 function navigationLinks() {
@@ -55,7 +26,7 @@ function navigationLinks() {
     return [];  // the page shows the error
   }
   const section = `/${pagePath().split('/')[1] ?? ''}`;
-  const allowed = NAVIGATION.filter(entry => typeof entry === 'string' || entry[3]());
+  const allowed = allowedNavigation();
   return allowed.map((entry, at) => typeof entry === 'string'
     ? at < allowed.length - 1 && h('p', entry)
     : h('a', { href: url(entry[1]), 'aria-current': entry[1] === section && 'page' }, icon(entry[2]), entry[0]));
@@ -87,13 +58,17 @@ function topBar() {
     isMenuOpen = !isMenuOpen;
     redraw();
   };
-  return h('header.topbar',
+  return h('div.topbar',
     h('button.quiet.menu', { 'aria-label': 'Menu', 'aria-controls': 'menu', 'aria-expanded': String(isMenuOpen),
       onclick: toggleMenu },
       icon('menu')),
     searchBox(),
     Label?.Text && h('span.label', { style: { 'background-color': Label.BackgroundColor, color: Label.TextColor } }, Label.Text),
     regionSwitch(),
+    h('button.quiet.roomy', { 'aria-label': 'Keyboard shortcuts', title: 'Keyboard shortcuts', onclick: showShortcuts },
+      icon('keyboard')),
+    h('button.quiet', { 'aria-label': 'Show exact times', title: 'Exact or relative times',
+      'aria-pressed': String(showsExactTimes()), onclick: toggleExactTimes }, icon('clock')),
     h('button.quiet', { 'aria-label': 'Switch between light and dark', title: 'Light or dark', onclick: toggleTheme },
       icon('theme')),
     name && h('a.quiet', { href: url('/settings/tokens'), 'aria-label': name }, icon('user'), h('span.wide', name)));
@@ -112,8 +87,11 @@ export function shell(page) {
   return [
     h('a.skip', { href: '#main' }, 'Skip to the content'),
     sidebar(),
-    h('div.column', topBar(),
-      h('main', { id: 'main', tabindex: -1 }, connectionNotice(), h('div.stack', { key: location.pathname }, page))),
+    h('div.column', h('header.top', topBar(), connectionNotice()),
+      h('main', { id: 'main', tabindex: -1 },
+        // A page that could not be drawn has only the heading of its message.
+        contains(page, 'h2') && !contains(page, 'h1') && h('h1.hidden', 'Nomad'),
+        h('div.stack', { key: location.pathname }, page))),
     dock(),
     overlays(),
   ];

@@ -12,9 +12,11 @@ import { list } from '../../parts/table.js';
 /** @param {JobHealth} job */
 export function allocationBar(job) {
   if (job.Desired === 0 && job.Running === 0) return h('span.muted', '–');
-  /** @type {[string, number][]} */
-  const parts = [['running', job.Running], ['complete', job.Complete], ['starting', job.Starting], ['failing', job.Failing],
-    ['unplaced', job.Unplaced]];
+  // What is missing has the colour of the job's badge.
+  const tone = job.Health === 'failing' ? 'bad' : 'warn';
+  /** @type {[string, number, string?][]} */
+  const parts = [['running', job.Running], ['complete', job.Complete], ['starting', job.Starting], ['failing', job.Failing, tone],
+    ['unplaced', job.Unplaced, tone]];
   return h('span.meter', statusBar(parts, job.Desired), h('span', `${job.Running + job.Complete}/${job.Desired}`));
 }
 
