@@ -73,6 +73,14 @@ class ListOrder(support.TestCase):
             for sort, expected in (("-TaskStates.*.Restarts", ["once", "calm"]), ("TaskStates.*.Restarts", ["calm", "once"])):
                 self.assertEqual([row["JobID"] for row in self.all_pages(path, 2, sort=sort, per_page=1)], expected)
 
+    def test_a_filter_can_name_a_field_that_json_omits_when_empty(self):
+        self.run_job(self.api, "calm")
+        self.api.running("calm")
+        for expression, count in (('NextAllocation == ""', 1), ("NextAllocation is not empty", 0)):
+            answer = self.ask("/v1/allocations", filter=expression)
+            self.assertEqual(answer.status, 200, answer.text())
+            self.assertEqual(len(answer.json()), count)
+
     def test_mistakes_are_refused_with_their_cause(self):
         self.run_job(self.api, "one", count=0)
         for parameters, cause in (({"sort": "Nme"}, 'there is no field "Nme"'), ({"sort": "ID,,Name"}, "not the name of a field"),

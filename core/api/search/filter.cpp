@@ -130,7 +130,9 @@ class Evaluation {
       if (found.at == &scratch.tree) spend_on_json(budget_, scratch.tree, false);
       if (found.shape != nullptr) return found;
     }
-    return {};
+    // A field of the row that JSON omits when it is empty still exists.
+    if (part != 0 || resolved.members.empty() || resolved.members.front()->get != nullptr) return {};
+    return {resolved.members.front(), static_cast<const char*>(object.at) + resolved.members.front()->offset};
   }
 
   // Looks up a key in a map or a JSON tree.

@@ -17,7 +17,8 @@ class RowFilter {
   /// Parses a filter. The message for a syntax error includes its position in `text`.
   static std::expected<RowFilter, std::string> parse(std::string_view text, base::Budget& budget);
 
-  /// Equivalent to Filter::matches on the row's JSON. `context` is passed to the shape's getters.
+  /// Equivalent to Filter::matches on the row's JSON, except that the row's empty fields exist even if JSON omits them.
+  /// `context` is passed to the shape's getters.
   std::expected<bool, std::string> matches(describe::JsonView row, const void* context, base::Budget& budget);
 
  private:
