@@ -35,7 +35,7 @@ ALLOWED = {
     "core/server": ["core/cron", "core/crypto", "core/describe", "core/gossip", "core/hcl", "core/keyring", "core/model", "core/parts", "core/raft", "core/scheduler", "core/state",
                     "core/storage", "core/wire", "core/world"],
     "core/migration": ["core/acl", "core/crypto", "core/describe", "core/hcl", "core/jobspec", "core/keyring", "core/model",
-                       "core/server", "core/state", "core/wire/serf"],
+                       "core/scheduler", "core/server", "core/state", "core/wire/serf"],
     "core/drivers": ["core/describe", "core/model", "core/world"],
     "core/client": ["core/artifact", "core/consul", "core/crypto", "core/describe", "core/drivers", "core/hcl", "core/model", "core/parts", "core/template", "core/vault", "core/wire", "core/world"],
     "core/api": ["core/acl", "core/consul", "core/crypto", "core/describe", "core/hcl", "core/jobspec", "core/keyring", "core/model", "core/scheduler", "core/server",

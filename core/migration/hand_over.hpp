@@ -1,8 +1,12 @@
 // Prepares the state of a running cluster to seed a new cluster, while the old one keeps running.
 //
-// Nodes are marked down until their clients migrate, and non-terminal allocations are marked lost. Service jobs are
-// evaluated and wait for nodes. Jobs that are unsafe to run in both clusters do not start automatically: periodic jobs,
-// unfinished batch jobs, and jobs that write to a volume.
+// An import keeps allocations as they are, and their nodes are awaited (core/state/arrivals.hpp). If the old cluster
+// was not paused, it may still launch periodic jobs and place what is missing. The jobs for which that is unsafe are
+// then held.
+//
+// An export marks nodes down and allocations lost. Service jobs are evaluated and wait for nodes. Jobs that are unsafe
+// to run in both clusters do not start automatically: periodic jobs, unfinished batch jobs, and jobs that write to a
+// volume.
 #pragma once
 
 #include <string>
@@ -23,10 +27,19 @@ struct WaitingJob {
   std::string why;
 };
 
+struct PausedDeployment {
+  std::string namespace_;
+  std::string job_id;
+  std::string id;
+};
+
 struct HandedOver {
   state::State state;
   std::vector<WaitingJob> waiting;
   std::vector<std::string> left_behind;  // formatted as "object: reason"
+  // The rest is set only by an import.
+  bool was_paused = false;  // the old cluster processed no evaluations when it was saved
+  std::vector<PausedDeployment> paused_deployments{};
 };
 
 HandedOver hand_over(const state::State& running, Destination destination, WallTime now);

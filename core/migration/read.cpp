@@ -77,6 +77,7 @@ class StateReader {
     if (kind == nullptr) return std::unexpected(fmt::format("Nomad 1.9 to 2.0 have no records of type {}", type));
     if (type == index_record) take_index(tree);
     if (type == cluster_record) head_.cluster_id = string_of(tree, "ClusterID");
+    if (type == service_record) return take_service(tree);
     if (kind->record.empty()) return {};
     if (!tree.is_object()) return std::unexpected(fmt::format("{}: expected a map", kind->name));
     const std::string title = title_of(*kind, tree);
@@ -89,6 +90,34 @@ class StateReader {
     const std::uint64_t index = value.is_int64() ? std::max<std::int64_t>(value.get_int64(), 0) : 0;
     head_.index = std::max(head_.index, index);
     if (string_of(tree, "Key") == "acl_token_bootstrap") bootstrap_index_ = index;
+  }
+
+  // Nomad has a table of service registrations, whereas ours are part of their allocations.
+  Read take_service(json::value& tree) {
+    if (!tree.is_object()) return std::unexpected("ServiceRegistration: expected a map");
+    const json::value name = member_of(tree, "ServiceName");
+    tree.get_object()["Name"] = name;
+    model::ServiceInstance instance;
+    if (const Read read = read_go(describe::type_of<model::ServiceInstance>(), tree, &instance, reading_); !read)
+      return std::unexpected("ServiceRegistration: " + read.error());
+    const std::string alloc_id(string_of(tree, "AllocID"));
+    if (!reading_.spend(2 * sizeof(instance) + alloc_id.size())) return std::unexpected(too_much_memory);
+    services_[alloc_id].push_back(std::move(instance));
+    return {};
+  }
+
+  void attach_services(state::AllocRecord& record) {
+    auto found = services_.extract(record.alloc->id);
+    if (!found || record.alloc->terminal()) return;
+    auto alloc = std::make_shared<model::Allocation>(*record.alloc);
+    alloc->services = std::move(found.mapped());
+    for (model::ServiceInstance& instance : alloc->services)
+      instance.while_pending = alloc->client_status == model::ClientStatus::pending;
+    const state::AllocRecord with_services{std::move(alloc), record.job};
+    if (const std::string why = server::refusal_of_rows(state::PutRows{{{with_services}}, {}}); !why.empty())
+      out_.left_behind.push_back(base::valid_utf8(fmt::format("Services of allocation {}: {}", found.key(), why)));
+    else
+      record = with_services;
   }
 
   Read take_row(const RecordKind& kind, const std::string& title, json::value& tree) {
@@ -203,6 +232,8 @@ class StateReader {
     const auto keys =
         state_of([](const state::Record& record) { return base::holds_alternative<state::RootKeyRecord>(record); });
     if (!keys) return std::unexpected(keys.error());
+    for (state::Record& record : records_)
+      if (auto* const alloc = base::get_if<state::AllocRecord>(&record)) attach_services(*alloc);
     std::vector<state::Record> kept;
     for (state::Record& record : records_)
       if (auto* const variable = base::get_if<state::VariableRecord>(&record); !variable || reseal(*keys, *variable))
@@ -223,6 +254,7 @@ class StateReader {
   std::vector<state::Record> records_;
   std::map<std::string, std::uint64_t> job_numbers_;
   std::uint64_t embedded_jobs_ = 0;
+  std::map<std::string, std::vector<model::ServiceInstance>> services_;  // by allocation ID
   std::map<std::uint64_t, Tally> tallies_;
   NomadState out_;
 };

@@ -91,8 +91,8 @@ void variable_to_nomad(json::object& row) {
   if (string_of(row["Lock"], "ID").empty()) row["Lock"] = nullptr;
 }
 
-// CSI claims are not migrated, because the allocations that hold them stay in the old cluster. The other fields removed
-// below are derived from plugins and claims.
+// An import recreates CSI claims from the allocations. The other fields removed below are derived from plugins and
+// claims.
 constexpr std::array claim_maps{"ReadAllocs", "WriteAllocs", "ReadClaims", "WriteClaims", "PastClaims"};
 void csi_volume_to_ours(json::object& row) {
   for (const char* const key : claim_maps) row.erase(key);
@@ -135,7 +135,7 @@ constexpr RecordKind all_record_kinds[] = {
     {17, "CSIPlugin", "csi_plugins"},
     {18, "CSIVolume", "csi_volumes", "CsiVolumeRecord", false, csi_volume_to_ours, csi_volume_to_nomad},
     {19, "ScalingEvents", "scaling_event", "ScalingEventsRecord", true, events_to_ours, events_to_nomad},
-    {21, "ServiceRegistration", "service_registrations"},
+    {service_record, "ServiceRegistration", "service_registrations"},
     {22, "Variables", "variables", "VariableRecord", false, nullptr, variable_to_nomad},
     {23, "VariablesQuota"},
     {root_key_meta_record, "RootKeyMeta"},

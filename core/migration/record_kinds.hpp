@@ -20,6 +20,7 @@ enum NomadRecord : std::uint8_t {
   alloc_record = 4,
   cluster_record = 14,
   scaling_policy_record = 16,
+  service_record = 21,
   root_key_meta_record = 24,
   root_key_record = 30,
   last_open_record = 64,  // higher types belong to Nomad Enterprise

@@ -8,6 +8,7 @@
 #include "core/model/serving.hpp"
 #include "core/scheduler/balance.hpp"
 #include "core/scheduler/job_diff.hpp"
+#include "core/state/arrivals.hpp"
 
 namespace core::scheduler {
 namespace {
@@ -33,6 +34,27 @@ bool is_ephemeral_path(std::string_view path) {
   return !path.contains("..") && (first == "local" || first == "secrets" || first == "alloc" || first == "tmp");
 }
 
+std::string data_kept_by(const model::TaskGroup& group) {
+  if (!group.volumes.empty()) return fmt::format("it uses the volume \"{}\"", group.volumes.begin()->first);
+  if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
+    return "its ephemeral disk is sticky";
+  for (const model::Task& task : group.tasks) {
+    if (task.csi_plugin_config) return fmt::format("task \"{}\" is a CSI plugin", task.name);
+    if (mounts_host_data(task)) return fmt::format("task \"{}\" mounts data from its node", task.name);
+  }
+  return "";
+}
+
+std::string_view change_under_way(const state::State& state, const model::Job& job, const model::Allocation& alloc) {
+  const auto node = state.node(alloc.node_id);
+  if (!model::is_serving(alloc, node.get())) return "does not serve";
+  if (state::is_awaited(*node)) return "is on a node that has not moved to this cluster";
+  if (node->drain_strategy || alloc.desired_transition.migrate.value_or(false)) return "is being migrated";
+  return is_older(alloc, job) ? "has an older job version" : "";
+}
+
+}  // namespace
+
 bool mounts_host_data(const model::Task& task) {
   const auto is_ephemeral_volume = [](const boost::json::value& volume) {
     return volume.is_string() && is_ephemeral_path(volume.get_string());
@@ -48,26 +70,6 @@ bool mounts_host_data(const model::Task& task) {
          !config_text(task.config, "volume_driver").empty() || !config_values(task.config, "devices").empty() ||
          (!disk_image.empty() && !is_ephemeral_path(disk_image));
 }
-
-std::string data_kept_by(const model::TaskGroup& group) {
-  if (!group.volumes.empty()) return fmt::format("it uses the volume \"{}\"", group.volumes.begin()->first);
-  if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
-    return "its ephemeral disk is sticky";
-  for (const model::Task& task : group.tasks) {
-    if (task.csi_plugin_config) return fmt::format("task \"{}\" is a CSI plugin", task.name);
-    if (mounts_host_data(task)) return fmt::format("task \"{}\" mounts data from its node", task.name);
-  }
-  return "";
-}
-
-std::string_view change_under_way(const state::State& state, const model::Job& job, const model::Allocation& alloc) {
-  const auto node = state.node(alloc.node_id);
-  if (!model::is_serving(alloc, node.get())) return "does not serve";
-  if (node->drain_strategy || alloc.desired_transition.migrate.value_or(false)) return "is being migrated";
-  return is_older(alloc, job) ? "has an older job version" : "";
-}
-
-}  // namespace
 
 std::string reason_to_stay(const state::State& state, const model::Job& job, const model::TaskGroup& group) {
   if (job.type != "service") return fmt::format("it belongs to a {} job", job.type);

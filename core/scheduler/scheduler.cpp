@@ -4,6 +4,7 @@
 
 #include "core/scheduler/follow_ups.hpp"
 #include "core/scheduler/pass.hpp"
+#include "core/state/arrivals.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::scheduler {
@@ -68,6 +69,11 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
     return out;
   }
   if (state::is_held(snapshot, *job)) return out;
+  // The node's arrival or removal creates the next evaluation. A dry run shows what will happen then.
+  if (const auto awaited = eval.annotate_plan ? nullptr : state::awaited_alloc_of(snapshot, *job)) {
+    out.eval.status_description = fmt::format("waiting for node \"{}\" to move to this cluster", awaited->node_name);
+    return out;
+  }
   nodes.update(snapshot);
   Pass pass(snapshot, nodes, eval, *job, rng, now, config);
   pass.out().plan.job = job;

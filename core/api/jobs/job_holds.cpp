@@ -4,9 +4,12 @@
 
 #include <fmt/format.h>
 
+#include "core/api/jobs/equivalent_job.hpp"
 #include "core/api/jobs/server_fields.hpp"
 #include "core/describe/text.hpp"
+#include "core/state/arrivals.hpp"
 #include "core/state/holds.hpp"
+#include "core/state/spec.hpp"
 
 namespace core::api {
 namespace {
@@ -41,8 +44,25 @@ Outcome job_release(Call& call) {
 }
 
 std::optional<std::string> held_warning(const state::State& state, const model::Job& job) {
-  if (!state::is_held(state, job)) return std::nullopt;
-  return fmt::format("job \"{}\" is held: no allocations will start until you run \"nomad job release\"", job.id);
+  if (state::is_held(state, job))
+    return fmt::format("job \"{}\" is held: no allocations will start until you run \"nomad job release\"", job.id);
+  const auto stored = state.job(job.namespace_, job.id);
+  // Every allocation is of another version than a job that has none yet.
+  model::Job next;
+  next.namespace_ = job.namespace_;
+  next.id = job.id;
+  next.type = job.type;
+  auto awaited = state::awaited_alloc_of(state, next);
+  if (awaited != nullptr && stored != nullptr) {
+    next = job;
+    keep_if_equivalent(next, stored.get());
+    next.nomad_token_id = stored->nomad_token_id;
+    if (!state::spec_changed(*stored, next)) awaited = state::awaited_alloc_of(state, *stored);
+  }
+  if (awaited == nullptr) return std::nullopt;
+  return fmt::format(
+      "job \"{}\" runs on node \"{}\", which has not moved to this cluster yet: the change will wait for it", job.id,
+      awaited->node_name);
 }
 
 }  // namespace core::api

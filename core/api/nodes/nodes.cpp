@@ -8,6 +8,7 @@
 #include "core/api/shapes.hpp"
 #include "core/server/leader/node_leave.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/state/arrivals.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -166,6 +167,8 @@ Outcome node_drain(Call& call) {
   if (node == nullptr) return no_such_node(call.id);
   const auto drain = drain_in(*body, *node, call.now.wall);
   if (!drain) return drain.error();
+  if (*drain && state::is_awaited(*node))
+    return failure(400, "the node has not moved to this cluster yet, so its allocations cannot be stopped");
   state::DrainNode command{.node_id = node->id, .drain = *drain, .mark_eligible = *mark_eligible, .meta = {}};
   command.time = call.now.wall;
   if (const json::value* const meta = member(*body, "Meta"); meta != nullptr) {

@@ -13,6 +13,7 @@
 #include "core/server/leader/node_leave.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/requests/row_limits.hpp"
+#include "core/state/arrivals.hpp"
 
 namespace core::server {
 namespace {
@@ -62,7 +63,7 @@ Nodes::Nodes(Leader& leader)
 
 void Nodes::begin(Now now, Effects&) {
   leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
-    if (node->status != model::NodeStatus::down) heartbeats_.inherit(now, node->id);
+    if (node->status != model::NodeStatus::down && !state::is_awaited(*node)) heartbeats_.inherit(now, node->id);
     return true;
   });
 }
@@ -175,7 +176,8 @@ bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRe
 
 void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat& body, Effects& effects) {
   const auto node = leader_.state().node(body.node_id);
-  if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
+  // An awaited node arrives only by registering, which its client does after this answer.
+  if (!node || state::is_awaited(*node)) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
   if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
   if (is_second_agent(caller, body.node_id, twins_.beats(now.instant, body.node_id, body.life, body.stamp), effects))
     return;

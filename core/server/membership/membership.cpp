@@ -41,6 +41,13 @@ std::map<std::string, std::string> with_cluster(std::map<std::string, std::strin
   return tags;
 }
 
+// During a migration, HashiCorp's servers may share the gossip pool with ours, but they speak another RPC protocol.
+// Every release of ours has a revision that begins with "cpp-".
+bool is_other_implementation(const gossip::Member& member, const std::string& own_revision) {
+  const auto revision = member.tags().find("revision");
+  return own_revision.starts_with("cpp-") && revision != member.tags().end() && !revision->second.starts_with("cpp-");
+}
+
 gossip::Config gossip_config(const Config& config, std::map<std::string, std::string> tags, const GossipFiles& files) {
   gossip::Config out;
   out.name = config.node_name + "." + config.region;
@@ -152,6 +159,12 @@ Membership::Membership(const Config& config, const std::string& server_id, std::
 void Membership::update(const gossip::Member& member, world::Effects& effects) {
   const auto server = server_of(member);
   if (!server || server->region != region_name_) return;
+  if (is_other_implementation(member, tags_.at("revision"))) {
+    // It may have replaced one of ours on the same machine.
+    for (auto& [id, known] : region_)
+      if (known.name == server->name) known.status = gossip::MemberStatus::failed;
+    return;
+  }
   // Under its old name with another id: it has lost its disk, and who it was is nobody now.
   if (const auto before = id_of_.find(server->name); before != id_of_.end() && before->second != server->id)
     if (const ServerMember* old = find(before->second); old != nullptr && old->name == server->name)

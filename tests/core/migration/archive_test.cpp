@@ -16,12 +16,14 @@
 #include "core/keyring/items.hpp"
 #include "core/migration/go_struct.hpp"
 #include "core/migration/hand_over.hpp"
+#include "core/migration/losses.hpp"
 #include "core/migration/msgpack_tree.hpp"
 #include "core/migration/read.hpp"
 #include "core/migration/write.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/garbage.hpp"
+#include "core/state/arrivals.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/spec.hpp"
 #include "tests/support/paths.hpp"
@@ -43,6 +45,8 @@ WallTime saved_at() { return WallTime{shop().job("default", "catalog")->submit_t
 state::State imported_shop() { return hand_over(shop(), Destination::here, saved_at()).state; }
 std::string token_of(const char* whose) { return std::string(string_of(json::parse(data_file("tokens.json")), whose)); }
 
+constexpr std::uint64_t any_type = 255;
+
 /// Returns the archive with every record of one type changed and `more` appended.
 server::ArchiveFiles shop_with(std::uint64_t changed, const std::function<void(json::object&)>& change,
                                std::string_view more = "") {
@@ -53,7 +57,7 @@ server::ArchiveFiles shop_with(std::uint64_t changed, const std::function<void(j
   while (!in.rest().empty()) {
     const std::uint64_t type = in.read_uint();
     json::value tree = read_tree(in);
-    if (type == changed) change(tree.as_object());
+    if (type == changed || (changed == any_type && tree.is_object())) change(tree.as_object());
     out.uint(type);
     write_tree(out, tree);
   }
@@ -110,10 +114,12 @@ TEST(NomadArchive, SurvivesAnExportAndASecondImport) {
   expect_the_shop(second);
   first.jobs("*", "", [&](const state::Ref<model::Job>& job) {
     model::Job again = *second.job(job->namespace_, job->id);
-    // The export stops a held job, which changes the job's submit time.
-    if (state::is_held(first, *job)) again.submit_time = job->submit_time;
+    // The export ends all allocations, and stops the jobs that must not run twice, which changes their submit time.
+    const bool is_unsafe = job->id == "backfill" || job->id == "ledger";
+    if (is_unsafe) again.submit_time = job->submit_time;
+    again.status = job->status;
     EXPECT_EQ(describe::to_json(again), describe::to_json(*job));
-    EXPECT_EQ(state::is_held(second, *job), state::is_held(first, *job)) << job->id;
+    EXPECT_EQ(state::is_held(second, *job), is_unsafe || state::is_held(first, *job)) << job->id;
     return true;
   });
 }
@@ -261,15 +267,13 @@ state::State shop_after_failed_update(bool with_canaries) {
 }
 
 TEST(HandOver, ListsAJobWhoseFailedVersionWouldBePlacedAlone) {
-  const auto is_listed = [](bool with_canaries, Destination destination) {
-    return hand_over(shop_after_failed_update(with_canaries), destination, saved_at())
-        .left_behind.at(0)
-        .starts_with("Older versions of default/catalog");
-  };
-  EXPECT_TRUE(is_listed(false, Destination::here));
-  EXPECT_TRUE(is_listed(false, Destination::nomad));
-  EXPECT_FALSE(is_listed(true, Destination::here));
-  EXPECT_TRUE(is_listed(true, Destination::nomad));
+  for (const bool with_canaries : {false, true}) {
+    const state::State state = shop_after_failed_update(with_canaries);
+    EXPECT_TRUE(hand_over(state, Destination::nomad, saved_at())
+                    .left_behind.at(0)
+                    .starts_with("Older versions of default/catalog"));
+    EXPECT_EQ(hand_over(state, Destination::here, saved_at()).left_behind.size(), 1U);
+  }
 }
 
 TEST(HandOver, KeepsNomadFromOpeningADeploymentThatWouldFail) {
@@ -303,28 +307,65 @@ TEST(HandOver, LeavesOutAnUnfinishedRestore) {
   EXPECT_TRUE(read.state.job("default", "other") == nullptr);
 }
 
-TEST(HandOver, HoldsWhatMustNotRunTwice) {
+TEST(HandOver, KeepsAllocationsOnAwaitedNodes) {
   const HandedOver moved = hand_over(shop(), Destination::here, saved_at());
-  std::map<std::string, std::string> held;
-  for (const WaitingJob& job : moved.waiting) held[job.id] = job.why;
-  EXPECT_EQ(held["backfill"], "it has not ended");
-  EXPECT_EQ(held["ledger"], "it writes to a volume");
-  EXPECT_EQ(held["report"], "it is periodic");
-  for (const char* const id : {"web", "collector", "convert", "setup", "sweep"}) EXPECT_FALSE(held.contains(id)) << id;
-  ASSERT_EQ(moved.left_behind.size(), 2U);
-  EXPECT_TRUE(moved.left_behind[0].starts_with("Deployment of default/catalog"));
-  EXPECT_TRUE(moved.left_behind[1].starts_with("Lock on default/leader"));
+  ASSERT_EQ(moved.waiting.size(), 1U);
+  EXPECT_EQ(moved.waiting[0].id, "report");
+  ASSERT_EQ(moved.left_behind.size(), 1U);
+  EXPECT_EQ(kind_of_loss(moved.left_behind[0]), "locks");
+  EXPECT_EQ(moved.state.deployment(moved.paused_deployments.at(0).id)->status, model::DeploymentStatus::paused);
 
-  moved.state.allocs("", [](const state::Ref<model::Allocation>& alloc) {
-    EXPECT_TRUE(alloc->client_terminal());
+  shop().allocs("", [&](const state::Ref<model::Allocation>& saved) {
+    const auto alloc = moved.state.alloc(saved->id);
+    EXPECT_EQ(alloc->client_status, saved->client_status);
+    EXPECT_EQ(alloc->services.size(), alloc->job_id == "web" ? 1U : 0U);
+    EXPECT_TRUE(state::is_on_awaited_node(moved.state, *alloc));
     return true;
   });
   std::set<std::string> evaluated;
   moved.state.evals("", [&](const auto& eval) { return eval->terminal() || evaluated.insert(eval->job_id).second; });
-  EXPECT_EQ(evaluated, (std::set<std::string>{"catalog", "mesh", "web"}));
+  EXPECT_EQ(evaluated, std::set<std::string>{"catalog"});
   int claims = 0;
   moved.state.rows<state::HostVolumeClaims>("", [&](const auto& claim) { return claims += claim->job_id == "ledger"; });
   EXPECT_EQ(claims, 1);
+}
+
+TEST(HandOver, HoldsUnplacedWorkWithDataUnlessTheOldClusterIsPaused) {
+  state::State old = shop();
+  model::Job job = *old.job("default", "web");
+  job.id = "db";
+  job.task_groups[0].tasks[0].config = json::object{{"volumes", json::array{"/mnt/share:/data"}}};
+  ASSERT_EQ(applied(old, state::RegisterJob{.job = job, .time = saved_at()}), "");
+  EXPECT_TRUE(state::is_held(hand_over(old, Destination::here, saved_at()).state, job));
+  ASSERT_EQ(
+      applied(old, state::SetSchedulerConfig{{.preemption_config = {}, .pause_eval_broker = true}, {}, saved_at()}),
+      "");
+  EXPECT_TRUE(hand_over(old, Destination::here, saved_at()).waiting.empty());
+}
+
+TEST(HandOver, ClaimsTheCsiVolumesOfRunningAllocations) {
+  const auto with_csi = [](json::object& row) {
+    if (row.contains("CSINodePlugins"))
+      row["CSINodePlugins"] = json::parse(R"({"disks": {"PluginID": "disks", "NodeInfo": {"ID": "i-1"}}})");
+    if (row.contains("TaskStates") && row["JobID"] == "ledger")
+      row["Job"].at("TaskGroups").at(0).at("Volumes").at("data").at("Type") = "csi";
+  };
+  wire::serf::Writer volume;
+  volume.uint(18);
+  write_tree(volume, json::parse(R"({"ID": "ledger", "Namespace": "billing", "PluginID": "disks"})"));
+  const state::State old = read_nomad_state(shop_with(any_type, with_csi, volume.take())).value().state;
+  const state::State state = hand_over(old, Destination::here, saved_at()).state;
+  const auto& claims = state.row<state::CsiVolumes>(state::pair_key("billing", "ledger"))->claims;
+  ASSERT_EQ(claims.size(), 1U);
+  EXPECT_EQ(state.alloc(claims.begin()->first)->job_id, "ledger");
+  EXPECT_EQ(claims.begin()->second.external_node_id, "i-1");
+}
+
+TEST(Losses, AreSortedByTheirRecordsAndReasons) {
+  EXPECT_EQ(kind_of_loss("Job default/Lock: its field Job.X does not exist here"), "fields");
+  EXPECT_EQ(kind_of_loss("Job default/its field x does not exist here: it is too large"), "records");
+  EXPECT_EQ(kind_of_loss("Variables default/a: its root key or the active root key cannot be imported"), "keys");
+  EXPECT_EQ(kind_of_loss("Variables default/a: the encrypted data is corrupt"), "records");
 }
 
 void bring_nodes_over(state::State& state) {
@@ -334,16 +375,18 @@ void bring_nodes_over(state::State& state) {
   });
 }
 
-TEST(HandOver, KeepsIdentitiesValidUntilTheirNodeHasMoved) {
+TEST(HandOver, KeepsIdentitiesValid) {
   state::State state = imported_shop();
-  EXPECT_EQ(applied(state, server::garbage_of(state, saved_at() + 12h, {})), "");
+  EXPECT_EQ(applied(state, server::garbage_of(state, saved_at() + 100h, {})), "");
+  EXPECT_EQ(state.node_count(), 2U);
   EXPECT_TRUE(keyring::workload_of(state, token_of("Workload"), saved_at()));
   bring_nodes_over(state);
-  EXPECT_FALSE(keyring::workload_of(state, token_of("Workload"), saved_at()));
+  EXPECT_TRUE(keyring::workload_of(state, token_of("Workload"), saved_at()));
 }
 
 TEST(HeldJob, IsNeitherPlacedNorCollectedUntilItIsReleased) {
-  state::State state = imported_shop();
+  state::State state =
+      hand_over(hand_over(shop(), Destination::nomad, saved_at()).state, Destination::here, saved_at()).state;
   bring_nodes_over(state);
   model::Evaluation eval{};
   eval.id = "e";
