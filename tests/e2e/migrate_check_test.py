@@ -170,8 +170,8 @@ class AddressTest(support.TestCase):
         self.serve()
         report = self.report(3)
         self.assertEqual(findings(report["Jobs"][0]["Findings"]), [("note", "held")])
-        self.assertEqual([one["Message"].split(": ")[1] for one in report["Cluster"]],
-                         ["Deployment of team/shop", "Lock on team/leader"])
+        self.assertEqual(findings(report["Cluster"]), [("differs", "import"), ("note", "deployment")])
+        self.assertIn("Lock on team/leader", report["Cluster"][0]["Message"])
         answers["/v1/acl/policies"] = [{"Name": "odd"}]
         answers["/v1/acl/policy/odd"] = {"Name": "odd", "Rules": 'namespace "a" { policy = "some" }'}
         self.assertIn("ACLPolicy odd", self.report(2)["Cluster"][0]["Message"])

@@ -50,8 +50,7 @@ class MovingConnectTest(support.TestCase):
         self.run_files(self.theirs)
         archive = os.path.join(self.folder, "theirs.snap")
         self.theirs.type("operator", "snapshot", "save", archive)
-        # -leave-behind is needed because the cluster has no nodes, so its deployments are unfinished.
-        self.ours.type("operator", "snapshot", "restore", "-leave-behind", archive)
+        self.ours.type("operator", "snapshot", "restore", archive)
         self.expect_files_change_nothing(self.ours, ALL_JOBS)
         self.move_to_nomad()
 

@@ -16,7 +16,11 @@ int operator_api(Call& call);
 int client_state(Call& call);
 int operator_debug(Call& call);
 int operator_metrics(Call& call);
+int operator_migrate_abandon(Call& call);
 int operator_migrate_check(Call& call);
+int operator_migrate_prepare(Call& call);
+int operator_migrate_resume(Call& call);
+int operator_migrate_status(Call& call);
 int operator_rehearse(Call& call);
 int operator_root_keyring_list(Call& call);
 int operator_root_keyring_remove(Call& call);
@@ -120,6 +124,13 @@ constexpr Command operator_commands[] = {
      .run = operator_metrics,
      .examples = "nomad operator metrics -format prometheus"},
     family("operator migrate", "Migrate a cluster from HashiCorp's Nomad"),
+    {.name = "operator migrate abandon",
+     .arguments = "[options] <node>",
+     .synopsis = "Stop waiting for a machine that will not move",
+     .help = "Purges an imported node whose machine has not moved, so that its allocations are replaced on other\n"
+             "nodes. Stop the machine's tasks first, or they run twice.",
+     .run = operator_migrate_abandon,
+     .examples = "nomad operator migrate abandon 4d2ba53b"},
     {.name = "operator migrate check",
      .arguments = "[options] <address>|<archive>",
      .synopsis = "Check whether a Nomad cluster can be migrated",
@@ -131,6 +142,30 @@ constexpr Command operator_commands[] = {
      .run = operator_migrate_check,
      .examples = "nomad operator migrate check http://127.0.0.1:4646\n"
                  "nomad operator migrate check -json backup.snap"},
+    {.name = "operator migrate prepare",
+     .arguments = "[options] <old address> [<file>]",
+     .synopsis = "Pause a Nomad cluster and save its state",
+     .help = "Pauses the evaluation broker of a HashiCorp Nomad cluster and makes it reject job registrations, so\n"
+             "that it does not replace the allocations of moved machines. Its tasks keep running. Then saves its\n"
+             "state to the file, if one is named. Requires a management token if ACLs are enabled.",
+     .run = operator_migrate_prepare,
+     .examples = "nomad operator migrate prepare http://127.0.0.1:4646 nomad.snap"},
+    {.name = "operator migrate resume",
+     .arguments = "[options] <old address>",
+     .synopsis = "Resume a paused Nomad cluster",
+     .help = "Undoes `operator migrate prepare`. Run it after all machines are back in the old cluster. It purges\n"
+             "the periodic launches that have waited during the pause, because the new cluster has run them.",
+     .run = operator_migrate_resume,
+     .examples = "nomad operator migrate resume http://127.0.0.1:4646"},
+    {.name = "operator migrate status",
+     .arguments = "[options] <old address> <file>",
+     .synopsis = "Show the progress of a migration",
+     .help = "Compares this cluster with the old one, and with the snapshot that was imported. Shows which machines\n"
+             "have moved, what has changed in the old cluster since the snapshot, and which jobs are held. The old\n"
+             "cluster needs no leader. Requires a management token if ACLs are enabled.",
+     .run = operator_migrate_status,
+     .examples = "nomad operator migrate status http://10.0.0.3:4646 nomad.snap\n"
+                 "nomad operator migrate status -release http://10.0.0.3:4646 nomad.snap"},
     family("operator raft", "Manage Raft peers and inspect Raft data"),
     {.name = "operator raft info",
      .arguments = "[options] <path>",
@@ -252,8 +287,8 @@ constexpr Command operator_commands[] = {
      .help = "Restores a snapshot from `operator snapshot save` on all servers. The Raft peers do not change.\n"
              "Jobs registered after the snapshot are lost, and clients stop tasks that are not in the snapshot,\n"
              "so save the current state first.\n\n"
-             "A snapshot from HashiCorp's Nomad 1.9 to 2.0 is imported. Its nodes are down until their clients\n"
-             "are migrated, and jobs that must not run twice are held. See docs/operating/migration.md.\n\n"
+             "A snapshot from HashiCorp's Nomad 1.9 to 2.0 is imported. Its allocations wait until their\n"
+             "machines have moved. See docs/operating/migration.md.\n\n"
              "Send snapshots larger than 32 MiB directly to the leader with -address. The limit is 1 GiB.",
      .run = snapshot_restore},
     {.name = "operator snapshot save",

@@ -32,7 +32,7 @@ std::string job_type(const Json& job) {
 bool is_held(const Json& job) { return truth(at(job, {"JobSummary", "Held"})); }
 
 std::string job_state(const Json& job) {
-  return text(job, "Status") + (truth(job, "Stop") ? " (stopped)" : is_held(job) ? " (held)" : "");
+  return text(job, "Status") + (truth(job, "Stop") ? " (stopped)" : "") + (is_held(job) ? " (held)" : "");
 }
 
 std::string format_summary(const Json& summary, const Style& style) {

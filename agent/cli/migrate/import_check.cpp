@@ -40,7 +40,13 @@ void check_import(const core::state::State& state, const std::vector<std::string
   for (const std::string& entry : moved.left_behind) cluster.add(Severity::differs, "import", left_by_import + entry);
   for (const core::migration::WaitingJob& job : moved.waiting)
     add(fmt::format("Job {}/{}", job.namespace_, job.id),
-        {Severity::note, "held", "The imported job is held until you run \"nomad job release\": " + job.why});
+        {Severity::note, "held",
+         "Unless \"nomad operator migrate prepare\" saves the state, the imported job is held: " + job.why});
+  for (const core::migration::PausedDeployment& deployment : moved.paused_deployments)
+    add(fmt::format("Job {}/{}", deployment.namespace_, deployment.job_id),
+        {Severity::note, "deployment",
+         fmt::format("The deployment of {}/{} is still active, and the import will pause it", deployment.namespace_,
+                     deployment.job_id)});
   for (JobFindings& job : found.jobs)
     std::ranges::stable_sort(job.findings, std::ranges::greater{}, &Finding::severity);
 }

@@ -1,13 +1,18 @@
 #include "agent/cli/operator/nomad_archive.hpp"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "agent/cli/files.hpp"
 #include "agent/cli/output/columns.hpp"
 #include "core/api/operator/archive_route.hpp"
 #include "core/migration/hand_over.hpp"
+#include "core/migration/losses.hpp"
 #include "core/migration/read.hpp"
 #include "core/migration/write.hpp"
 #include "core/server/consensus/snapshots.hpp"
@@ -24,23 +29,40 @@ std::string format_waiting(std::string_view heading, const std::vector<migration
   return fmt::format("\n{}\n{}", heading, format_table(rows));
 }
 
-// Returns an error message if the snapshot is from a different region, or "". Identities and jobs both refer to the
-// region by name.
-std::string refusal_of_region(Call& call, const core::state::State& state) {
-  std::string region;
-  state.jobs("*", "", [&](const core::state::Ref<core::model::Job>& job) {
-    region = job->region;
-    return false;
-  });
-  if (region.empty()) return "";
-  const auto members = call.api().get("/v1/agent/members");
-  if (!members) return members.error().text;
-  const std::string here = text(*members, "ServerRegion");
-  return here == region ? ""
-                        : fmt::format(
-                              "the snapshot is from region {}, but this region is {}: configure the new servers with "
-                              "the same region name",
-                              agent::cli::quoted(region), agent::cli::quoted(here));
+std::string format_paused(const std::vector<migration::PausedDeployment>& deployments) {
+  if (deployments.empty()) return "";
+  std::vector<Row> rows{{"Namespace", "Job ID", "ID"}};
+  for (const migration::PausedDeployment& one : deployments)
+    rows.push_back({one.namespace_, one.job_id, limit(one.id, short_id_length)});
+  return "\nDeployments paused until \"nomad deployment resume\"\n" + format_table(rows);
+}
+
+std::set<std::string, std::less<>> kinds_in(std::string_view list) {
+  std::set<std::string, std::less<>> kinds;
+  for (const auto part : std::views::split(list, ','))
+    kinds.insert(trimmed(std::string_view(part.begin(), part.end())));
+  return kinds;
+}
+
+// Returns an error message if the operator has not agreed to leave all the entries behind, or "".
+std::string refusal_of_losses(const std::vector<std::string>& entries, std::string_view leave_behind) {
+  auto agreed = kinds_in(leave_behind);
+  if (agreed.erase(leave_all_behind) > 0) return "";
+  for (const std::string& kind : agreed)
+    if (std::ranges::count(migration::loss_kinds, kind) == 0)
+      return fmt::format("-leave-behind: found {}, expected {} or {}", quoted(kind),
+                         fmt::join(migration::loss_kinds, ", "), leave_all_behind);
+  std::map<std::string_view, std::vector<std::string>> refused;
+  for (const std::string& entry : entries)
+    if (const std::string_view kind = migration::kind_of_loss(entry); !agreed.contains(kind))
+      refused[kind].push_back(entry);
+  if (refused.empty()) return "";
+  std::string out = "some records cannot be imported\n";
+  for (const auto& [kind, of_kind] : refused) {
+    out += fmt::format("\nLeft behind ({})\n  * {}\n", kind, fmt::join(of_kind, "\n  * "));
+    agreed.emplace(kind);
+  }
+  return fmt::format("{}\nNothing was changed. Use -leave-behind={} to import the rest.", out, fmt::join(agreed, ","));
 }
 
 // Returns an error message if the cluster has jobs or variables, or "". A second import would undo all changes since
@@ -64,37 +86,85 @@ std::string format_left_behind(const std::vector<std::string>& entries) {
   return entries.empty() ? "" : fmt::format("\nLeft behind\n  * {}", fmt::join(entries, "\n  * "));
 }
 
-int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, ImportOptions options) {
-  const auto fail = [&](const std::string& why) { return call.fail("Error importing the snapshot: " + why); };
+void add_leave_behind_flag(Call& call, std::string& kinds) {
+  const auto set = [&kinds](std::string_view value) -> std::expected<void, std::string> {
+    if (const auto all = config::parse_bool(value))
+      kinds = *all ? leave_all_behind : "";
+    else if (!value.empty())
+      kinds += fmt::format("{}{}", kinds.empty() ? "" : ",", value);
+    return {};
+  };
+  call.flags.add("leave-behind", "",
+                 fmt::format("Import a snapshot from HashiCorp's Nomad even if some records must be skipped. "
+                             "`-leave-behind=KIND,...` agrees only to these kinds: {}.",
+                             fmt::join(migration::loss_kinds, ", ")),
+                 set);
+}
+
+std::expected<core::server::ArchiveFiles, std::string> open_nomad_archive(Call& call, const std::string& path) {
+  const auto packed = open_packed_file(call.io(), path);
+  auto files = packed ? core::server::unpack_files(*packed) : std::unexpected(packed.error());
+  if (!files) return std::unexpected(fmt::format("{}: {}", path, files.error()));
+  if (!files->is_of_nomad) return std::unexpected(path + " was saved by this program, not by HashiCorp's Nomad");
+  return files;
+}
+
+std::expected<ImportedState, std::string> convert_nomad_archive(Call& call, const core::server::ArchiveFiles& files,
+                                                                std::string_view leave_behind) {
   auto read = migration::read_nomad_state(files);
-  if (!read) return fail(read.error());
-  const core::WallTime now{call.io().now()};
-  migration::HandedOver moved = migration::hand_over(read->state, migration::Destination::here, now);
+  if (!read) return std::unexpected(read.error());
+  migration::HandedOver moved = migration::hand_over(read->state, migration::Destination::here, {call.io().now()});
   std::vector<std::string>& left = read->left_behind;
   left.insert(left.end(), moved.left_behind.begin(), moved.left_behind.end());
-  if (!left.empty() && !options.leave_behind)
-    return fail(
-        fmt::format("some records cannot be imported\n{}\n\nNothing was changed. Use -leave-behind to import the rest.",
-                    format_left_behind(left)));
-  if (const std::string why = refusal_of_region(call, moved.state); !why.empty()) return fail(why);
+  if (std::string why = refusal_of_losses(left, leave_behind); !why.empty()) return std::unexpected(std::move(why));
+  std::set<std::string_view> kinds;
+  for (const std::string& entry : left) kinds.insert(migration::kind_of_loss(entry));
+  std::vector<std::string> notes{format_waiting("Held until \"nomad job release\"", moved.waiting),
+                                 format_paused(moved.paused_deployments), format_left_behind(left)};
+  if (!moved.was_paused)
+    notes.emplace_back(
+        "\nThe old cluster was not paused when it was saved, so it would replace the allocations of moved machines.\n"
+        "Run \"nomad operator migrate prepare\" before you move one.");
+  std::erase(notes, "");
+  return ImportedState{std::move(moved.state), join(notes, "\n"), fmt::format("{}", fmt::join(kinds, ","))};
+}
+
+std::string refusal_of_region(const core::state::State& state, const std::string& here) {
+  std::string region;
+  state.jobs("*", "", [&](const core::state::Ref<core::model::Job>& job) {
+    region = job->region;
+    return false;
+  });
+  if (region.empty() || region == here) return "";
+  return fmt::format(
+      "the snapshot is from region {}, but this region is {}: configure the new servers with the same region name",
+      quoted(region), quoted(here));
+}
+
+int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, const ImportOptions& options) {
+  const auto fail = [&](const std::string& why) { return call.fail("Error importing the snapshot: " + why); };
+  auto moved = convert_nomad_archive(call, files, options.leave_behind);
+  if (!moved) return fail(moved.error());
+  const auto members = call.api().get("/v1/agent/members");
+  if (!members) return fail(members.error().text);
+  if (const std::string why = refusal_of_region(moved->state, text(*members, "ServerRegion")); !why.empty())
+    return fail(why);
   if (!options.replace)
     if (const std::string why = refusal_of_used_cluster(call); !why.empty()) return fail(why);
 
   core::raft::SnapshotMeta meta;
-  meta.index = {moved.state.index()};
+  meta.index = {moved->state.index()};
   meta.term = {files.meta.term};
   // The archive format requires at least one server, so add a placeholder. A restore ignores the server list.
   meta.configuration.servers.push_back({"imported", "nowhere"});
-  core::server::SaveArchive save(std::move(moved.state), std::move(meta), now);
+  core::server::SaveArchive save(std::move(moved->state), std::move(meta), {call.io().now()});
   save.run();
   auto bytes = save.take();
   if (!bytes) return fail(bytes.error());
   if (const auto done = call.api().put_bytes(core::api::archive_route, std::move(*bytes)); !done)
     return fail(done.error().text);
   call.output("Snapshot Restored");
-  for (const std::string& notes :
-       {format_waiting("Held until \"nomad job release\"", moved.waiting), format_left_behind(left)})
-    if (!notes.empty()) call.output(notes);
+  if (!moved->notes.empty()) call.output(moved->notes);
   return 0;
 }
 

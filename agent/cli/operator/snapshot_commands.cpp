@@ -25,6 +25,8 @@ namespace {
 constexpr core::base::Cost unlimited{std::uint64_t{1} << 62, std::uint64_t{1} << 62};
 
 constexpr const char* snapshot_path = "/v1/operator/snapshot";
+constexpr const char* cannot_redact_nomad =
+    "Failed to redact snapshot: it was saved by HashiCorp's Nomad; use HashiCorp's CLI to redact it";
 
 // Returns the UTC date and Unix seconds, such as "20261126-1795349797".
 std::string stamp(std::int64_t nanos) {
@@ -153,6 +155,30 @@ void keep_matching_rows(Json& tables, const core::api::Filter& filter) {
                   rows->end());
 }
 
+/// Verifies a snapshot now, so that corruption is found before a restore is needed, and converts it as the flags ask.
+/// A snapshot from HashiCorp's servers stays as it is.
+std::expected<void, std::string> convert_download(Call& call, std::string& bytes, bool redact, bool for_nomad,
+                                                  std::string& notes) {
+  const auto verified = core::server::VerifiedArchive::verify(bytes);
+  if (verified && verified->is_of_nomad()) {
+    if (redact) return std::unexpected(cannot_redact_nomad);
+    return {};
+  }
+  const auto archive = verified ? verified->open() : std::unexpected(verified.error());
+  if (!archive) return std::unexpected("Error verifying the downloaded snapshot: " + archive.error());
+  if (redact) {
+    auto redacted = redacted_archive(*archive);
+    if (!redacted) return std::unexpected("Failed to redact snapshot: " + redacted.error());
+    bytes = std::move(*redacted);
+  }
+  if (!for_nomad) return {};
+  auto exported = export_nomad_archive(call, *archive);
+  if (!exported) return std::unexpected("Error converting the snapshot: " + exported.error());
+  bytes = std::move(exported->bytes);
+  notes = std::move(exported->notes);
+  return {};
+}
+
 }  // namespace
 
 int snapshot_save(Call& call) {
@@ -172,21 +198,9 @@ int snapshot_save(Call& call) {
   if (file_exists(call.io(), path)) return call.usage("Destination file already exists: " + agent::cli::quoted(path));
   auto bytes = call.api().bytes(snapshot_path, stale ? Query{{"stale", "true"}} : Query{});
   if (!bytes) return call.fail("Error requesting a snapshot: " + bytes.error().text);
-  // Verify the snapshot now, so that corruption is found before a restore is needed.
-  const auto archive = core::server::open_archive(*bytes);
-  if (!archive) return call.fail("Error verifying the downloaded snapshot: " + archive.error());
-  if (redact) {
-    auto redacted = redacted_archive(*archive);
-    if (!redacted) return call.fail("Failed to redact snapshot: " + redacted.error());
-    *bytes = std::move(*redacted);
-  }
   std::string notes;
-  if (format == "nomad") {
-    auto exported = export_nomad_archive(call, *archive);
-    if (!exported) return call.fail("Error converting the snapshot: " + exported.error());
-    *bytes = std::move(exported->bytes);
-    notes = std::move(exported->notes);
-  }
+  if (const auto converted = convert_download(call, *bytes, redact, format == "nomad", notes); !converted)
+    return call.fail(converted.error());
   if (auto written = write_new_file(call.io(), path, *bytes); !written)
     return call.fail(fmt::format("Error writing snapshot file {}: {}", agent::cli::quoted(path), written.error()));
   call.output("State file written to " + path);
@@ -196,8 +210,7 @@ int snapshot_save(Call& call) {
 
 int snapshot_restore(Call& call) {
   ImportOptions options;
-  call.flags.add("leave-behind", options.leave_behind,
-                 "Import a snapshot from HashiCorp's Nomad even if some records must be skipped.");
+  add_leave_behind_flag(call, options.leave_behind);
   call.flags.add("replace", options.replace,
                  "Import a snapshot from HashiCorp's Nomad even if this cluster has jobs or variables. The existing "
                  "jobs and variables are deleted.");
@@ -262,8 +275,7 @@ int snapshot_redact(Call& call) {
   if (!call.parse_one("<file>")) return call.exit();
   const auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
-  if (opened->files.is_of_nomad)
-    return call.fail("Failed to redact snapshot: it was saved by HashiCorp's Nomad; use HashiCorp's CLI to redact it");
+  if (opened->files.is_of_nomad) return call.fail(cannot_redact_nomad);
   const auto redacted = redacted_archive(opened->archive);
   if (!redacted) return call.fail("Failed to redact snapshot: " + redacted.error());
   if (const auto done = replace_file(call.io(), call.args[0], *redacted); !done)

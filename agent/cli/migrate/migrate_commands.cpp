@@ -1,0 +1,130 @@
+// Implements `nomad operator migrate prepare`, `resume` and `abandon`.
+#include <map>
+#include <set>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "agent/cli/files.hpp"
+#include "agent/cli/lookup.hpp"
+#include "agent/cli/migrate/old_cluster.hpp"
+#include "agent/cli/operator/nomad_archive.hpp"
+#include "core/state/holds.hpp"
+
+namespace agent::cli {
+namespace {
+
+int save_paused_cluster(Call& call, Api& old, const std::string& path) {
+  const auto fail = [&](const std::string& why) {
+    return call.fail(
+        fmt::format("Error saving the old cluster: {}\n\nIt stays paused. Run this command again, or \"nomad operator "
+                    "migrate resume\".",
+                    why));
+  };
+  const auto bytes = old.bytes("/v1/operator/snapshot", {});
+  if (!bytes) return fail(bytes.error().text);
+  const auto files = core::server::unpack_files(*bytes);
+  if (!files) return fail(files.error());
+  const auto imported = convert_nomad_archive(call, *files, leave_all_behind);
+  if (!imported) return fail(imported.error());
+  if (const auto written = write_new_file(call.io(), path, *bytes); !written)
+    return fail(fmt::format("write {}: {}", path, written.error()));
+  call.output("State file written to " + path);
+  if (!imported->notes.empty()) call.output(imported->notes);
+  if (!imported->loss_kinds.empty())
+    call.output(fmt::format("\nTo import the rest, pass -leave-behind={}", imported->loss_kinds));
+  return 0;
+}
+
+// Returns the names of the nodes whose allocations the old cluster would replace as soon as it is resumed.
+std::expected<std::set<std::string>, ApiError> absent_nodes_of(Api& old) {
+  const auto nodes = migrate::list_all(old, "/v1/nodes");
+  if (!nodes) return std::unexpected(nodes.error());
+  const auto allocs = migrate::list_all(old, "/v1/allocations");
+  if (!allocs) return std::unexpected(allocs.error());
+  std::set<std::string> busy, absent;
+  for (const Json& alloc : *allocs)
+    if (migrate::is_live_alloc(alloc)) busy.insert(text(alloc, "NodeID"));
+  for (const Json& node : *nodes)
+    if (text(node, "Status") != "ready" && busy.contains(text(node, "ID"))) absent.insert(text(node, "Name"));
+  return absent;
+}
+
+// A paused cluster goes on launching periodic jobs, but does not place them. The new cluster has run those launches.
+std::expected<std::size_t, ApiError> purge_unplaced_launches(Api& old) {
+  const auto jobs = migrate::list_all(old, "/v1/jobs");
+  if (!jobs) return std::unexpected(jobs.error());
+  std::size_t purged = 0;
+  for (const Json& job : *jobs) {
+    if (!migrate::is_periodic_launch(job) || text(job, "Status") != "pending") continue;
+    const Query query{{"namespace", text(job, "Namespace")}, {"purge", "true"}};
+    if (const auto done = old.remove("/v1/job/" + url_escaped(text(job, "ID")), query); !done)
+      return std::unexpected(done.error());
+    ++purged;
+  }
+  return purged;
+}
+
+}  // namespace
+
+int operator_migrate_prepare(Call& call) {
+  if (!call.parse()) return call.exit();
+  if (call.args.empty() || call.args.size() > 2)
+    return call.usage("This command takes one or two arguments: <old address> [<file>]");
+  const bool saves = call.args.size() == 2;
+  if (saves && file_exists(call.io(), call.args[1]))
+    return call.usage("Destination file already exists: " + quoted(call.args[1]));
+  auto old = migrate::connect_to_old_cluster(call, call.args[0]);
+  const auto paused = old ? migrate::pause_old_cluster(*old) : std::unexpected(old.error());
+  if (!paused)
+    return call.fail(fmt::format(
+        "Error pausing the old cluster: {}\n\nMove no machine yet: the old cluster would replace its allocations.",
+        paused.error()));
+  call.output("The old cluster is paused: its tasks keep running, but it places and replaces nothing");
+  return saves ? save_paused_cluster(call, *old, call.args[1]) : 0;
+}
+
+int operator_migrate_resume(Call& call) {
+  bool force = false;
+  call.flags.add("force", force, "Resume even if nodes are missing. The old cluster then replaces their allocations.");
+  if (!call.parse_one("<old address>")) return call.exit();
+  const auto fail = [&](const std::string& why) { return call.fail("Error resuming the old cluster: " + why); };
+  auto old = migrate::connect_to_old_cluster(call, call.args[0]);
+  if (!old) return fail(old.error());
+  const auto paused = migrate::is_paused(*old);
+  if (!paused) return fail(paused.error());
+  if (!*paused) {
+    call.output("The old cluster is not paused");
+    return 0;
+  }
+  const auto absent = absent_nodes_of(*old);
+  if (!absent) return fail(absent.error().text);
+  if (!absent->empty() && !force)
+    return fail(fmt::format(
+        "these nodes are not ready, and their allocations would be replaced: {}\n\nNothing was changed. Move them "
+        "back first, or use -force.",
+        fmt::join(*absent, ", ")));
+  const auto purged = purge_unplaced_launches(*old);
+  if (!purged) return fail(purged.error().text);
+  if (const auto resumed = migrate::resume_old_cluster(*old); !resumed) return fail(resumed.error());
+  if (*purged > 0) call.output(fmt::format("Periodic launches of the pause that were purged: {}", *purged));
+  call.output("The old cluster is resumed");
+  return 0;
+}
+
+int operator_migrate_abandon(Call& call) {
+  if (!call.parse_one("<node>")) return call.exit();
+  const auto id = find_node(call, call.args[0]);
+  if (!id) return id.error();
+  const auto node = call.api().get("/v1/node/" + *id);
+  if (!node) return call.fail("Error querying node: " + node.error().text);
+  const std::string name = quoted(text(*node, "Name"));
+  if (text(*node, "StatusDescription") != core::state::node_not_moved)
+    return call.fail(fmt::format("This cluster is not waiting for node {}: it is {}", name, text(*node, "Status")));
+  if (const auto purged = call.api().put("/v1/node/" + *id + "/purge"); !purged)
+    return call.fail("Error purging node: " + purged.error().text);
+  call.output(fmt::format("Node {} is abandoned, and its allocations will be replaced", name));
+  return 0;
+}
+
+}  // namespace agent::cli
