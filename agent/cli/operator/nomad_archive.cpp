@@ -141,9 +141,10 @@ std::string refusal_of_region(const core::state::State& state, const std::string
       quoted(region), quoted(here));
 }
 
-int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, const ImportOptions& options) {
+int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, ImportOptions options) {
   const auto fail = [&](const std::string& why) { return call.fail("Error importing the snapshot: " + why); };
-  auto moved = convert_nomad_archive(call, files, options.leave_behind);
+  if (options.leave_behind) options.leave_behind_kinds = leave_all_behind;
+  auto moved = convert_nomad_archive(call, files, options.leave_behind_kinds);
   if (!moved) return fail(moved.error());
   const auto members = call.api().get("/v1/agent/members");
   if (!members) return fail(members.error().text);

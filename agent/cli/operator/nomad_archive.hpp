@@ -33,11 +33,12 @@ std::expected<ImportedState, std::string> convert_nomad_archive(Call& call, cons
 std::string refusal_of_region(const core::state::State& state, const std::string& here);
 
 struct ImportOptions {
-  std::string leave_behind;
-  bool replace = false;  // import even if the cluster has jobs or variables
+  bool leave_behind = false;         // import even if parts of the archive must be skipped
+  bool replace = false;              // import even if the cluster has jobs or variables
+  std::string leave_behind_kinds{};  // the same as `leave_behind`, for these kinds only
 };
 /// Imports the archive into the region. Returns the exit code.
-int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, const ImportOptions& options);
+int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, ImportOptions options);
 
 struct ExportedArchive {
   std::string bytes;

@@ -210,7 +210,7 @@ int snapshot_save(Call& call) {
 
 int snapshot_restore(Call& call) {
   ImportOptions options;
-  add_leave_behind_flag(call, options.leave_behind);
+  add_leave_behind_flag(call, options.leave_behind_kinds);
   call.flags.add("replace", options.replace,
                  "Import a snapshot from HashiCorp's Nomad even if this cluster has jobs or variables. The existing "
                  "jobs and variables are deleted.");
