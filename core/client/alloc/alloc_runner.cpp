@@ -8,6 +8,7 @@
 #include "core/client/node/drivers.hpp"
 #include "core/client/services/consul_link.hpp"
 #include "core/client/volumes/volumes.hpp"
+#include "core/model/event_details.hpp"
 #include "core/model/serving.hpp"
 
 namespace core::client {
@@ -215,7 +216,8 @@ void AllocRunner::tell_tasks(Turn& turn, const TasksTold& request) {
 }
 
 void AllocRunner::check_failed(Turn& turn, const std::string& task, const std::string& check) {
-  const model::TaskEvent why = task_event::restart_signaled(fmt::format("healthcheck: check \"{}\" unhealthy", check));
+  model::TaskEvent why = task_event::restart_signaled(fmt::format("healthcheck: check \"{}\" unhealthy", check));
+  why.details[model::event_detail::failed_check] = check;
   for (auto& [name, one] : tasks_.all()) {
     const bool prepares = has_hook(one.spec(), "prestart") && !is_sidecar(one.spec());
     if (one.is_running() && (task.empty() ? !prepares : task == name))

@@ -16,6 +16,7 @@
 #include "core/base/base64.hpp"
 #include "core/client/options.hpp"
 #include "core/client/task/secret_program.hpp"
+#include "core/client/task/steps/missing_inputs.hpp"
 #include "core/client/task/steps/sealed_file.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
 #include "core/client/task/task_event.hpp"
@@ -256,11 +257,13 @@ class SecretsStep final : public Step {
   void report_missing(StepTurn& turn) {
     report_at_ = Instant::never();
     std::vector<std::string> names;
-    for (const auto& [index, read] : reads_)
+    std::vector<templates::Dependency> awaited;
+    for (const auto& [index, read] : reads_) {
       if (names.size() < max_secrets_named) names.push_back(read.dependency.shown());
+      awaited.push_back(read.dependency);
+    }
     if (reads_.size() > names.size()) names.push_back(fmt::format("and {} more", reads_.size() - names.size()));
-    turn.news.emplace_back(
-        StepNoted{task_event::of_source("Template", fmt::format("Missing: {}", fmt::join(names, ", ")))});
+    turn.news.emplace_back(StepNoted{missing_inputs_event(fmt::format("{}", fmt::join(names, ", ")), awaited)});
   }
 
   void fail_in(StepTurn& turn, const model::Secret& secret, const std::string& why) {

@@ -127,6 +127,7 @@ TemplateRendering::Result TemplateRendering::render(const Order& order, WallTime
   }
   if (const auto* missing = base::get_if<templates::Missing>(&*outcome)) {
     for (const templates::Dependency& dependency : missing->dependencies) out.missing.push_back(dependency.shown());
+    out.awaited = missing->dependencies;
     return out;
   }
   out.text = std::move(base::get<templates::Rendered>(*outcome).text);

@@ -57,7 +57,8 @@ class TemplateRendering final : public world::Work {
     std::optional<std::string> found;          // digest of Order::destination; empty if the file does not exist
     std::vector<std::string> missing;          // display names of the missing inputs
     std::map<std::string, std::string> variables;
-    std::optional<TimedText> timed;  // unset if the template uses neither the clock nor Setting::secret
+    std::optional<TimedText> timed;                // unset if the template uses neither the clock nor Setting::secret
+    std::vector<templates::Dependency> awaited{};  // the inputs that `missing` names
   };
 
   explicit TemplateRendering(Setting setting) : setting_(std::move(setting)) {}

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/client/task/steps/change_script.hpp"
+#include "core/client/task/steps/missing_inputs.hpp"
 #include "core/client/task/steps/template_files.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
 #include "core/client/task/steps/template_memory.hpp"
@@ -149,7 +150,7 @@ class Templates final : public Step {
     bool restarts = false;           // a change restarts the task
     TemplateSource::Answer source{};
     std::vector<templates::Dependency> used{};       // dependencies of the last complete rendering
-    std::vector<std::string> missing{};              // inputs missing in the last rendering
+    std::vector<templates::Dependency> missing{};    // inputs missing in the last rendering
     std::map<std::string, std::string> variables{};  // environment variables, if `env` is set
     std::string written_version{};                   // version of the last output that was completely written
     bool awaits_turn = false;                        // its restart is due, and waits for a turn
@@ -306,7 +307,7 @@ class Templates final : public Step {
     if (one.state.needs_its_file())
       order.destination = order.inputs.at(input_key(destination_file(one.destination))).answer;
     const bool lacks_source = !source.empty() && order.source == nullptr;
-    if (lacks_source) note_missing(turn, one, {source_file(source).shown()});
+    if (lacks_source) note_missing(turn, one, {source_file(source)});
     if (lacks_source || (one.state.needs_its_file() && order.destination == nullptr))
       one.state.lacks_inputs(turn.now.instant);
     else
@@ -336,7 +337,7 @@ class Templates final : public Step {
     if (result.found && !result.found->empty())
       result.found = memory_.digest_of(one.index, one.written_version).value_or(*result.found);
     if (result.found) one.state.found(*result.found, now, turn.rng);
-    note_missing(turn, one, std::move(result.missing));
+    note_missing(turn, one, std::move(result.awaited));
     if (!result.text) {
       one.state.lacks_inputs(now);
       if (use(turn, one, std::move(result.asked))) one.state.input_changed(now, true);
@@ -429,7 +430,7 @@ class Templates final : public Step {
         RestartWanted{task_event::restart_signaled("Template with change_mode restart re-rendered")});
   }
 
-  void note_missing(const StepTurn& turn, One& one, std::vector<std::string> missing) {
+  void note_missing(const StepTurn& turn, One& one, std::vector<templates::Dependency> missing) {
     one.missing = std::move(missing);
     if (!one.missing.empty()) report_missing_at_ = std::min(report_missing_at_, turn.now.instant + missing_told_after);
   }
@@ -438,7 +439,9 @@ class Templates final : public Step {
   void report_missing(StepTurn& turn) {
     report_missing_at_ = Instant::never();
     std::set<std::string> missing;
-    for (const One& one : all_) missing.insert(one.missing.begin(), one.missing.end());
+    std::vector<templates::Dependency> awaited;
+    for (const One& one : all_) awaited.insert(awaited.end(), one.missing.begin(), one.missing.end());
+    for (const templates::Dependency& dependency : awaited) missing.insert(dependency.shown());
     const std::string text = missing_text(missing);
     if (std::exchange(told_missing_, text) == text || text.empty()) return;
     // A restored task cannot restart before its templates have rendered, so it must not hold up its group.
@@ -446,7 +449,7 @@ class Templates final : public Step {
     if (all_have_rendered())
       log(turn, "template is waiting for missing dependencies", {"missing", text});
     else
-      turn.news.emplace_back(StepNoted{task_event::of_source("Template", "Missing: " + text)});
+      turn.news.emplace_back(StepNoted{missing_inputs_event(text, awaited)});
   }
 
   void fail(StepTurn& turn, const std::string& why, bool may_pass = false) {
