@@ -12,7 +12,9 @@ target_sources(core_api
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
     operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/rebalance.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
-    overview/activity.cpp overview/caller.cpp overview/causes.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
+    overview/activity.cpp overview/caller.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
+    overview/alloc_problems.cpp overview/cluster_facts.cpp overview/deployment_problems.cpp overview/placement_causes.cpp overview/problem.cpp
+    overview/root_causes.cpp overview/task_causes.cpp
     overview/instances.cpp
     search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/row_order.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
@@ -26,6 +28,7 @@ target_sources(core_api
     nodes/node_address.hpp nodes/usage.hpp
     operator/archive_route.hpp
     overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
+    overview/alloc_problems.hpp overview/cluster_facts.hpp overview/deployment_problems.hpp overview/problem.hpp overview/root_causes.hpp
     search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp search/row_order.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
 target_link_libraries(core_api PUBLIC core_acl core_consul core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)

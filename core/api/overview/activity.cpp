@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,6 +12,13 @@
 #include "core/api/overview/causes.hpp"
 
 namespace core::api {
+namespace {
+
+/// The same event on this many nodes becomes one entry, if no pause between two of them is longer than `burst_gap`.
+constexpr std::size_t min_burst_nodes = 4;
+constexpr Duration burst_gap = 2min;
+
+}  // namespace
 
 void ActivityFeed::insert(Entry entry) {
   const auto place = std::ranges::upper_bound(entries_, entry.time, std::greater<>(), &Entry::time);
@@ -36,14 +45,15 @@ void ActivityFeed::add(const model::Job& job) {
               &job});
     return spend_on_row(call_.budget);
   });
-  // Report all of a job's failures in one entry, so that a crash loop does not fill the feed.
+  // Report all of a job's failures in one entry, so that a crash loop does not fill the feed. Lost allocations are
+  // left out, because the entry of their nodes stands for them.
   const auto summary = state.job_summary(job.namespace_, job.id);
-  const auto has_failures = [](const auto& group) { return group.second.failed + group.second.lost > 0; };
+  const auto has_failures = [](const auto& group) { return group.second.failed > 0; };
   if (summary == nullptr || std::ranges::none_of(summary->summary, has_failures)) return;
   std::int64_t failures = 0;
   std::int64_t last = 0;
   state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->client_status == model::ClientStatus::failed || alloc->client_status == model::ClientStatus::lost) {
+    if (alloc->client_status == model::ClientStatus::failed) {
       ++failures;
       last = std::max(last, alloc->modify_time);
     }
@@ -54,14 +64,36 @@ void ActivityFeed::add(const model::Job& job) {
 
 void ActivityFeed::add(const model::Node& node) {
   for (const model::NodeEvent& event : node.events)
-    if (is_recent(event.timestamp.unix_ns))
-      insert({event.timestamp.unix_ns, event.message.contains("missed") ? "error" : "info", event.message, nullptr,
-              &node});
+    if (is_recent(event.timestamp.unix_ns) && spend_on_row(call_.budget))
+      node_events_[event.message].emplace_back(event.timestamp.unix_ns, &node);
+}
+
+std::vector<ActivityFeed::Entry> ActivityFeed::node_entries() const {
+  std::vector<Entry> out;
+  for (auto [message, events] : node_events_) {
+    // A node event has no type but its message.
+    const std::string_view level = message == "Node heartbeat missed" ? "error" : "info";
+    std::ranges::stable_sort(events, {}, [](const auto& event) { return event.first; });
+    for (std::size_t first = 0, end = 0; first < events.size(); first = end) {
+      std::set<std::string_view> nodes;
+      while (end < events.size() && (end == first || events[end].first - events[end - 1].first <= burst_gap.count()))
+        nodes.insert(events[end++].second->id);
+      const bool is_burst = nodes.size() >= min_burst_nodes;
+      for (std::size_t at = is_burst ? end - 1 : first; at < end; ++at)
+        out.push_back(
+            {events[at].first, level, std::string(message), nullptr, events[at].second, is_burst ? nodes.size() : 1});
+    }
+  }
+  return out;
 }
 
 boost::json::value ActivityFeed::json() const {
+  std::vector<Entry> entries = entries_;
+  std::ranges::move(node_entries(), std::back_inserter(entries));
+  std::ranges::stable_sort(entries, std::greater<>(), &Entry::time);
+  entries.resize(std::min(entries.size(), most_entries));
   boost::json::array out;
-  for (const Entry& entry : entries_) {
+  for (const Entry& entry : entries) {
     boost::json::object row{{"Time", entry.time}, {"Level", entry.level}, {"Text", entry.text}};
     if (entry.job != nullptr) {
       row["Namespace"] = entry.job->namespace_;
@@ -69,6 +101,7 @@ boost::json::value ActivityFeed::json() const {
     } else {
       row["NodeID"] = entry.node->id;
       row["NodeName"] = entry.node->name;
+      row["NodeCount"] = entry.nodes;
     }
     out.push_back(std::move(row));
   }

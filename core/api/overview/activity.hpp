@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <boost/json/value.hpp>
@@ -30,14 +32,17 @@ class ActivityFeed {
     std::string text;
     const model::Job* job = nullptr;
     const model::Node* node = nullptr;
+    std::size_t nodes = 1;  // how many had this event at about the same time; `node` is the last of them
   };
   static constexpr std::size_t most_entries = 30;
 
   bool is_recent(std::int64_t time) const { return entries_.size() < most_entries || time > entries_.back().time; }
   void insert(Entry entry);
+  std::vector<Entry> node_entries() const;
 
   const Call& call_;
-  std::vector<Entry> entries_;
+  std::vector<Entry> entries_;                                                                        // of jobs
+  std::map<std::string_view, std::vector<std::pair<std::int64_t, const model::Node*>>> node_events_;  // by message
 };
 
 }  // namespace core::api

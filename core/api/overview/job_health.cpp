@@ -1,76 +1,22 @@
 #include "core/api/overview/job_health.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "core/api/overview/causes.hpp"
-#include "core/describe/text.hpp"
-#include "core/model/serving.hpp"
+#include "core/api/overview/alloc_problems.hpp"
+#include "core/api/overview/deployment_problems.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::api {
 namespace {
 
-/// How long after its `min_healthy_time` an allocation may take to be reported healthy.
-constexpr Duration health_report_grace = 5s;
-/// How long a task may take to pass its checks, beyond their interval, before that is a problem.
-constexpr Duration first_pass_grace = 1min;
-
-void add_problem(std::vector<Problem>& problems, Problem problem) {
-  const auto same = std::ranges::find_if(
-      problems, [&](const Problem& other) { return other.kind == problem.kind && other.group == problem.group; });
-  if (same == problems.end()) return problems.push_back(std::move(problem));
-  problem.count += same->count;
-  if (problem.time > same->time)
-    *same = std::move(problem);
-  else
-    same->count = problem.count;
-}
-
-Problem alloc_problem(const model::Allocation& alloc, TaskCause cause) {
-  return {.kind = cause.kind,
-          .title = cause.title,
-          .cause = std::move(cause.text),
-          .time = cause.time,
-          .namespace_ = alloc.namespace_,
-          .job_id = alloc.job_id,
-          .group = alloc.task_group,
-          .task = std::move(cause.task),
-          .alloc_id = alloc.id,
-          .node_id = alloc.node_id,
-          .node_name = alloc.node_name};
-}
-
-WallTime last_start(const model::Allocation& alloc) {
-  WallTime last;
-  for (const auto& [name, task] : alloc.task_states) last = std::max(last, task.started_at);
-  return last;
-}
-
-Problem check_problem(const model::Allocation& alloc) {
-  const auto& checks = alloc.unhealthy_checks;
-  const model::UnhealthyCheck& worst = *std::ranges::min_element(checks, {}, &model::UnhealthyCheck::pending);
-  return alloc_problem(alloc, {"check-failing", "A check fails", "",
-                               fmt::format(R"(Group "{}" is running, but the check "{}" of service "{}" {}.)",
-                                           alloc.task_group, worst.check, worst.service,
-                                           worst.pending ? "has not passed since its task started" : "fails"),
-                               alloc.modify_time});
-}
-
-bool is_first_pass_overdue(const model::Allocation& alloc, WallTime now) {
-  const model::TaskGroup& group = *alloc.job->find_group(alloc.task_group);
-  Duration longest{};
-  const auto add = [&](const std::vector<model::Service>& services) {
-    for (const model::Service& service : services)
-      for (const model::ServiceCheck& check : service.checks) longest = std::max(longest, check.interval);
-  };
-  add(group.services);
-  for (const model::Task& task : group.tasks) add(task.services);
-  return now >= last_start(alloc) + longest + first_pass_grace;
-}
+bool is_system_job(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
+bool is_batch_job(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
+bool has_children(const model::Job& job) { return job.is_periodic() || job.is_parameterized(); }
 
 // An allocation whose main tasks have finished does not serve either, but it is not starting.
 bool is_starting(const model::Allocation& alloc, model::Serving serving) {
@@ -80,27 +26,39 @@ bool is_starting(const model::Allocation& alloc, model::Serving serving) {
                              [](const auto& task) { return task.second.state == model::TaskRunState::pending; });
 }
 
-bool is_system_job(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
+bool is_unstable(const Problem& problem) { return problem.kind == "restarts" && problem.facts.failures > 1; }
+bool is_revert(const Problem& problem) { return problem.kind == "reverted"; }
 
 class Diagnosis {
  public:
-  Diagnosis(const Call& call, const model::Job& job)
-      : call_(call), job_(job), deployment_(call.state().latest_deployment(job.namespace_, job.id)) {
-    if (deployment_ != nullptr && deployment_->job_create_index != job.create_index) deployment_ = nullptr;
-  }
+  Diagnosis(const Call& call, const model::Job& job, ClusterFacts& cluster)
+      : call_(call), job_(job), cluster_(cluster), deployment_(own_deployment()), judge_(call, cluster, deployment_) {}
 
   JobHealth run() && {
     count_allocs();
     find_unplaced();
-    judge_deployment();
+    if (deployment_ != nullptr)
+      if (auto problem = deployment_state_problem(job_, *deployment_)) out_.problems.push_back(std::move(*problem));
+    if (auto problem = revert_problem(call_, job_)) out_.problems.push_back(std::move(*problem));
+    link_consequences();
     for (const model::TaskGroup& group : job_.task_groups) out_.desired += group.count.value_or(0);
     if (is_system_job(job_)) out_.desired = out_.running + out_.starting + out_.failing + out_.complete + out_.unplaced;
     out_.health = verdict();
+    out_.label = label();
     return std::move(out_);
   }
 
  private:
-  bool is_deploying() const { return deployment_ != nullptr && deployment_->active(); }
+  struct GroupCounts {
+    std::int64_t serving = 0;
+    std::int64_t awaiting_replacement = 0;    // counted as failing, and perhaps as queued too
+    const model::Allocation* lost = nullptr;  // not replaced, and its node is still away
+  };
+
+  const model::Deployment* own_deployment() const {
+    const auto latest = call_.state().latest_deployment(job_.namespace_, job_.id);
+    return latest != nullptr && latest->job_create_index == job_.create_index ? latest.get() : nullptr;
+  }
 
   void count_allocs() {
     std::vector<const model::Allocation*> current;
@@ -121,10 +79,12 @@ class Diagnosis {
         index = std::max(index, alloc->create_index);
       }
     for (const model::Allocation* alloc : current) {
-      if (alloc->server_terminal()) continue;
       if (alloc->client_terminal() && (!is_still_wanted(*alloc) || newest[place_of(*alloc)] != alloc->create_index))
         continue;
-      count(*alloc);
+      if (!alloc->server_terminal())
+        count(*alloc);
+      else if (alloc->client_status == model::ClientStatus::lost)
+        note_lost(*alloc);
     }
   }
 
@@ -133,80 +93,31 @@ class Diagnosis {
     return alloc.next_allocation.empty() && group != nullptr && alloc.index() < group->count.value_or(0);
   }
 
+  void note_lost(const model::Allocation& alloc) {
+    if (cluster_.outage_of(alloc.node_id) == nullptr) return;
+    const model::Allocation*& lost = groups_[alloc.task_group].lost;
+    if (lost == nullptr || alloc.modify_index > lost->modify_index) lost = &alloc;
+  }
+
   void count(const model::Allocation& alloc) {
     const model::Serving serving = model::serving_of(alloc, call_.state().node(alloc.node_id).get());
-    if (serving == model::Serving::serving) ++out_.serving;
+    GroupCounts& group = groups_[alloc.task_group];
+    if (serving == model::Serving::serving) {
+      ++out_.serving;
+      ++group.serving;
+    }
     if (alloc.client_status == model::ClientStatus::complete) {
       ++out_.complete;
-    } else if (auto problem = problem_of(alloc, serving)) {
+    } else if (auto failure = judge_.failure(alloc, serving)) {
       ++out_.failing;
-      add_problem(out_.problems, std::move(*problem));
-    } else if (serving == model::Serving::checks_pending && is_first_pass_overdue(alloc, call_.now.wall)) {
-      ++out_.failing;
-      add_problem(out_.problems, check_problem(alloc));
+      const bool is_away = failure->kind == "node-unreachable";
+      if (is_away) note_lost(alloc);
+      if (is_away || alloc.client_terminal()) ++group.awaiting_replacement;
+      add_problem(out_.problems, std::move(*failure));
     } else {
       ++(is_starting(alloc, serving) ? out_.starting : out_.running);
+      if (auto warning = judge_.warning(alloc, serving)) add_problem(out_.problems, std::move(*warning));
     }
-  }
-
-  std::optional<Problem> problem_of(const model::Allocation& alloc, model::Serving serving) const {
-    const WallTime now = call_.now.wall;
-    if (serving == model::Serving::node_unreachable || alloc.client_status == model::ClientStatus::lost)
-      return alloc_problem(
-          alloc, {"node-unreachable", "Node is unreachable", "",
-                  fmt::format("Node \"{}\" stopped sending heartbeats.", alloc.node_name), alloc.modify_time});
-    if (auto cause = task_cause(alloc, now)) return alloc_problem(alloc, std::move(*cause));
-    if (alloc.client_status == model::ClientStatus::failed)
-      return alloc_problem(alloc,
-                           {"task-failed", "Allocation failed", "", alloc.client_description, alloc.modify_time});
-    if (serving == model::Serving::checks_failing) return check_problem(alloc);
-    const std::optional<bool> healthy = alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
-    if (healthy == true) return std::nullopt;
-    const WallTime started = last_start(alloc);
-    // A replacement inherits its predecessor's problem until it has run for recovery_time. Otherwise a repeatedly
-    // failing job would look healthy between failures.
-    if (!alloc.previous_allocation.empty() && (!started.is_set() || now < started + recovery_time)) {
-      const auto before = call_.state().alloc(alloc.previous_allocation);
-      if (before != nullptr && before->client_status == model::ClientStatus::failed && before->job != nullptr &&
-          before->job->version == alloc.job->version)
-        if (auto cause = task_cause(*before, now)) return alloc_problem(*before, std::move(*cause));
-    }
-    return health_problem(alloc, healthy.has_value(), started);
-  }
-
-  std::optional<Problem> health_problem(const model::Allocation& alloc, bool is_unhealthy, WallTime started) const {
-    if (deployment_ == nullptr || alloc.deployment_id != deployment_->id) return std::nullopt;
-    if (is_unhealthy) {
-      std::string why = "The allocation was marked unhealthy.";
-      for (const auto& [name, task] : alloc.task_states)
-        for (const model::TaskEvent& event : task.events)
-          if (event.type == "Alloc Unhealthy") why = event.display_message;
-      return alloc_problem(alloc, {"unhealthy", "Not healthy", "", std::move(why), alloc.modify_time});
-    }
-    const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
-    if (!is_deploying() || !started.is_set() || group == nullptr || !group->update ||
-        group->update->health_check == "manual")
-      return std::nullopt;
-    const Duration needed = group->update->min_healthy_time;
-    // An allocation that was updated in place is older than its deployment, and must become healthy again.
-    started = std::max(started, WallTime{deployment_->create_time});
-    if (call_.now.wall < started + needed + health_report_grace) return std::nullopt;
-    Problem problem = alloc_problem(
-        alloc, {"unhealthy", "Deployment is stuck", "",
-                fmt::format("Group \"{}\" is running, but its checks have not passed continuously for {}.",
-                            alloc.task_group, describe::duration_text(needed)),
-                started.unix_ns});
-    problem.is_critical = false;
-    return problem;
-  }
-
-  Problem job_problem(std::string_view kind, std::string_view title, std::string cause, std::int64_t time) const {
-    return {.kind = kind,
-            .title = title,
-            .cause = std::move(cause),
-            .time = time,
-            .namespace_ = job_.namespace_,
-            .job_id = job_.id};
   }
 
   void find_unplaced() {
@@ -219,17 +130,42 @@ class Diagnosis {
       const auto counts = summary->summary.find(group.name);
       const std::int64_t queued = counts == summary->summary.end() ? 0 : counts->second.queued;
       if (queued <= 0 && !runs_nowhere) continue;
-      out_.unplaced += queued;
-      const model::Evaluation* const eval = last_failed_placement(group.name);
-      if (eval == nullptr) continue;
-      Problem problem = job_problem("unplaced", "Cannot be placed",
-                                    fmt::format("Group \"{}\" cannot be placed: {}.", group.name,
-                                                placement_cause(job_, group, eval->failed_tg_allocs.at(group.name))),
-                                    eval->create_time);
-      problem.group = group.name;
-      problem.count = std::max<std::int64_t>(queued, 1);
-      out_.problems.push_back(std::move(problem));
+      const GroupCounts& own = groups_[group.name];
+      const std::int64_t unplaced =
+          std::max<std::int64_t>(0, queued - (is_system_job(job_) ? 0 : own.awaiting_replacement));
+      out_.unplaced += unplaced;
+      if (const model::Evaluation* const eval = last_failed_placement(group.name)) {
+        out_.problems.push_back(unplaced_problem(group, *eval, own.lost));
+        out_.problems.back().count = std::max<std::int64_t>(queued, 1);
+        out_.problems.back().own_count = unplaced;
+      } else if (runs_nowhere && own.lost != nullptr) {
+        out_.problems.push_back(judge_.unreachable(*own.lost));
+        out_.problems.back().own_count = 0;
+      }
     }
+  }
+
+  Problem unplaced_problem(const model::TaskGroup& group, const model::Evaluation& eval,
+                           const model::Allocation* lost) {
+    const model::AllocMetric& metric = eval.failed_tg_allocs.at(group.name);
+    Problem out =
+        job_problem(job_, "unplaced", "Cannot be placed",
+                    fmt::format("Group \"{}\" cannot be placed: {}.", group.name, placement_cause(job_, group, metric)),
+                    eval.create_time);
+    out.group = group.name;
+    out.facts = placement_facts(job_, group, metric, cluster_);
+    out.root_key = out.facts.shared_key.empty() ? out.root_key + '\n' + group.name : out.facts.shared_key;
+    const Outage* const outage = lost != nullptr                  ? cluster_.outage_of(lost->node_id)
+                                 : out.facts.reason == "no-nodes" ? cluster_.latest_outage_for(job_)
+                                                                  : nullptr;
+    if (outage == nullptr) return out;
+    out.root_key = outage->key;
+    out.facts.advice = "Bring the nodes back, or add others.";
+    if (lost == nullptr) return out;
+    out.node_id = lost->node_id;
+    out.node_name = lost->node_name;
+    out.cause = fmt::format("Node \"{}\" stopped sending heartbeats. {}", lost->node_name, out.cause);
+    return out;
   }
 
   const model::Evaluation* last_failed_placement(const std::string& group) const {
@@ -243,97 +179,136 @@ class Diagnosis {
     return last;
   }
 
-  void judge_deployment() {
-    if (deployment_ == nullptr || deployment_->job_version != job_.version) return;
-    const auto add = [&](std::string_view kind, std::string_view title, std::string_view text) {
-      out_.problems.push_back(
-          job_problem(kind, title, fmt::format("Version {}: {}.", job_.version, text), deployment_->modify_time));
-      out_.problems.back().is_critical = deployment_->status == model::DeploymentStatus::failed;
+  // An unhealthy allocation follows from another failure in its group, and a failed deployment from any failure.
+  void link_consequences() {
+    const auto depth = [](const Problem& one) {
+      if (one.kind == "deployment-failed") return 2;
+      return one.kind == "unhealthy" ? 1 : one.is_critical ? 0 : 3;
     };
-    const auto is_done = [](const auto& group) { return group.second.desired_canaries == 0 || group.second.is_done(); };
-    if (deployment_->status == model::DeploymentStatus::failed)
-      add("deployment-failed", "Deployment failed", deployment_->status_description);
-    else if (deployment_->status == model::DeploymentStatus::paused)
-      add("deployment-paused", "Deployment is paused", "the deployment does not continue until it is resumed");
-    else if (is_deploying() && deployment_->requires_promotion() && !deployment_->promotes_itself() &&
-             std::ranges::all_of(deployment_->task_groups, is_done))
-      add("needs-promotion", "Waiting for promotion", "the canaries are healthy and ready to be promoted");
+    std::vector<Problem>& problems = out_.problems;
+    std::ranges::stable_sort(problems, {}, depth);
+    for (auto one = problems.begin(); one != problems.end() && depth(*one) < 3; ++one) {
+      if (depth(*one) == 0) continue;
+      const auto cause = std::find_if(problems.begin(), one, [&](const Problem& other) {
+        return one->group.empty() || (other.group == one->group && !other.task.empty());
+      });
+      if (cause != one) one->root_key = cause->root_key;
+    }
+  }
+
+  bool is_short_of_instances() const {
+    if (is_batch_job(job_)) return out_.running + out_.complete < out_.desired;
+    if (out_.serving < out_.desired) return true;
+    // Extra instances in one group do not make up for another group. A system job needs at least one.
+    return std::ranges::any_of(job_.task_groups, [&](const model::TaskGroup& group) {
+      if (is_system_job(job_)) return out_.serving == 0 && group.count.value_or(0) > 0;
+      const auto found = groups_.find(group.name);
+      return (found != groups_.end() ? found->second.serving : 0) < group.count.value_or(0);
+    });
   }
 
   std::string_view verdict() const {
-    const bool is_critical = std::ranges::any_of(out_.problems, &Problem::is_critical);
-    if (is_critical) return out_.running == 0 ? "failing" : "degraded";
-    if (out_.failing > 0) return "degraded";
-    if (is_deploying()) return "deploying";
+    if (std::ranges::any_of(out_.problems, &Problem::is_critical)) return out_.running == 0 ? "failing" : "degraded";
+    if (out_.failing > 0 || std::ranges::any_of(out_.problems, is_unstable) ||
+        std::ranges::any_of(out_.problems, is_revert))
+      return "degraded";
+    if (deployment_ != nullptr && deployment_->active()) return "deploying";
     if (job_.status == model::JobStatus::dead) return job_.type == "service" ? "stopped" : "complete";
-    return out_.running + out_.complete < out_.desired ? "starting" : "healthy";
+    return is_short_of_instances() ? "starting" : "healthy";
+  }
+
+  std::string_view label() const {
+    if (out_.health == "failing" && job_.status == model::JobStatus::dead) return "failed";
+    if (out_.health != "degraded" || out_.failing > 0 || std::ranges::any_of(out_.problems, &Problem::is_critical))
+      return out_.health;
+    return std::ranges::any_of(out_.problems, is_revert) ? "reverted" : "unstable";
   }
 
   const Call& call_;
   const model::Job& job_;
-  state::Ref<model::Deployment> deployment_;
+  ClusterFacts& cluster_;
+  const model::Deployment* deployment_;
+  AllocJudge judge_;
+  std::map<std::string_view, GroupCounts> groups_;
   JobHealth out_;
 };
 
-// Returns the health of a periodic or parameterized job, based on its children. Of the finished children only the
-// latest counts, so a success clears an earlier failure.
-JobHealth parent_health(const Call& call, const model::Job& parent) {
+bool has_failed_allocs(const Call& call, const model::Job& job) {
+  const auto summary = call.state().job_summary(job.namespace_, job.id);
+  return summary != nullptr && std::ranges::any_of(summary->summary, [](const auto& group) {
+           return group.second.failed + group.second.lost > 0;
+         });
+}
+
+// Returns the health of a periodic or parameterized job, based on its children. A periodic job repeats the same work,
+// so a success clears an earlier failure. Dispatches are separate work, so each failure counts until its child is
+// stopped or collected.
+JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts& cluster) {
   JobHealth out;
   const auto add_child = [&](const model::Job& child) {
-    JobHealth its = job_health(call, child);
-    for (Problem& problem : its.problems) add_problem(out.problems, std::move(problem));
+    JobHealth its = job_health(call, child, cluster);
+    for (Problem& problem : its.problems) {
+      problem.runs = std::max<std::int64_t>(problem.runs, 1);
+      call.budget.spend(out.problems.size());
+      add_problem(out.problems, std::move(problem));
+    }
     out.running += its.running;
     out.serving += its.serving;
     out.starting += its.starting;
     out.failing += its.failing;
     out.unplaced += its.unplaced;
+    out.failed_runs += its.label == "failed" ? 1 : its.failed_runs;
+    return its.label;
   };
   const model::Job* last_ended = nullptr;
   call.state().jobs(parent.namespace_, parent.id + "/", [&](const state::Ref<model::Job>& child) {
     if (child->parent_id != parent.id) return spend_on_row(call.budget);
-    if (child->status != model::JobStatus::dead)
+    const model::Job* other = child.get();
+    if (child->status != model::JobStatus::dead) {
       add_child(*child);
-    else if (last_ended == nullptr || child->create_index > last_ended->create_index)
-      last_ended = child.get();
+      return spend_on_row(call.budget);
+    }
+    if (last_ended == nullptr || child->create_index > last_ended->create_index) std::swap(last_ended, other);
+    if (other != nullptr && parent.is_parameterized() && has_failed_allocs(call, *other)) add_child(*other);
     return spend_on_row(call.budget);
   });
-  if (last_ended != nullptr) add_child(*last_ended);
+  if (last_ended != nullptr) out.last_run = {last_ended->id, add_child(*last_ended), last_ended->submit_time};
   out.desired = out.running + out.starting + out.failing + out.unplaced;
-  out.health = out.problems.empty() ? "scheduled" : "degraded";
+  out.label = out.health = out.problems.empty() ? "scheduled" : "degraded";
+  if (parent.is_parameterized() && out.problems.empty()) out.label = out.desired > 0 ? "running" : "ready";
   return out;
 }
 
 }  // namespace
 
-boost::json::value problem_json(const Problem& problem) {
-  return boost::json::object{{"Kind", problem.kind},
-                             {"Title", problem.title},
-                             {"Severity", problem.is_critical ? "critical" : "warning"},
-                             {"Cause", problem.cause},
-                             {"Time", problem.time},
-                             {"Count", problem.count},
-                             {"Namespace", problem.namespace_},
-                             {"JobID", problem.job_id},
-                             {"Group", problem.group},
-                             {"Task", problem.task},
-                             {"AllocID", problem.alloc_id},
-                             {"NodeID", problem.node_id},
-                             {"NodeName", problem.node_name}};
+JobHealth job_health(const Call& call, const model::Job& job) {
+  ClusterFacts cluster(call);
+  return job_health(call, job, cluster);
 }
 
-JobHealth job_health(const Call& call, const model::Job& job) {
-  if (job.stop) return {.health = "stopped"};
-  JobHealth out = job.is_periodic() || job.is_parameterized() ? parent_health(call, job) : Diagnosis(call, job).run();
+JobHealth job_health(const Call& call, const model::Job& job, ClusterFacts& cluster) {
+  if (job.stop) return {.health = "stopped", .label = "stopped"};
+  JobHealth out = has_children(job) ? parent_health(call, job, cluster) : Diagnosis(call, job, cluster).run();
   if (!state::is_held(call.state(), job)) return out;
-  out.health = "held";
-  out.problems.push_back({.kind = "held",
-                          .title = "Job is held",
-                          .is_critical = false,
-                          .cause = "No allocations or child jobs start until the job is released.",
-                          .time = job.submit_time,
-                          .namespace_ = job.namespace_,
-                          .job_id = job.id});
+  out.label = out.health = "held";
+  out.problems.push_back(job_problem(job, "held", "Job is held",
+                                     "No allocations or child jobs start until the job is released.", job.submit_time));
+  out.problems.back().is_critical = false;
   return out;
+}
+
+int urgency_rank(const JobHealth& health) {
+  // The empty word stands for any other job that has a warning.
+  constexpr std::array<std::string_view, 9> order{"failing", "degraded",  "",         "deploying", "starting",
+                                                  "healthy", "scheduled", "complete", "stopped"};
+  const bool only_warns = !health.problems.empty() && health.health != "failing" && health.health != "degraded";
+  return static_cast<int>(std::ranges::find(order, only_warns ? "" : health.health) - order.begin());
+}
+
+bool is_listed_itself(const Call& call, const model::Job& job) {
+  if (job.parent_id.empty()) return true;
+  const auto parent = call.state().job(job.namespace_, job.parent_id);
+  return parent == nullptr || !has_children(*parent) || (parent->stop && job.status != model::JobStatus::dead);
 }
 
 }  // namespace core::api

@@ -1,15 +1,15 @@
 // Implements /v1/overview, /v1/jobs/health and /v1/status/index.
 #include <algorithm>
 #include <map>
-#include <tuple>
 #include <utility>
 
-#include <fmt/format.h>
 #include <boost/json/array.hpp>
 
 #include "core/api/overview/activity.hpp"
 #include "core/api/overview/job_health.hpp"
+#include "core/api/overview/root_causes.hpp"
 #include "core/api/overview/routes.hpp"
+#include "core/server/leader/launches.hpp"
 
 namespace core::api {
 namespace {
@@ -37,22 +37,6 @@ std::string_view node_condition(const model::Node& node) {
   return node.ready() ? "ready" : "ineligible";
 }
 
-std::optional<Problem> node_problem(const model::Node& node) {
-  const bool is_down = node.status == model::NodeStatus::down;
-  if (!is_down && node.status != model::NodeStatus::disconnected) return std::nullopt;
-  // Ignore ineligible nodes, because operators drain a node before a planned shutdown.
-  if (node.scheduling_eligibility != model::Eligibility::eligible) return std::nullopt;
-  return Problem{.kind = is_down ? "node-down" : "node-disconnected",
-                 .title = is_down ? "Node is down" : "Node is disconnected",
-                 .is_critical = is_down,
-                 .cause = fmt::format("Node \"{}\" stopped sending heartbeats. Check its agent, and the network "
-                                      "between it and the servers.",
-                                      node.name),
-                 .time = node.status_updated_at * 1'000'000'000,
-                 .node_id = node.id,
-                 .node_name = node.name};
-}
-
 json::array problems_json(const std::vector<Problem>& problems) {
   json::array out;
   for (const Problem& problem : problems)
@@ -62,6 +46,8 @@ json::array problems_json(const std::vector<Problem>& problems) {
 
 Answer overview_answer(const Call& call) {
   std::vector<Problem> problems;
+  ClusterFacts cluster(call);
+  RootCauses causes;
   ActivityFeed activity(call);
   std::map<std::string_view, std::int64_t> jobs;
   std::map<std::string_view, std::int64_t> allocs;
@@ -69,12 +55,9 @@ Answer overview_answer(const Call& call) {
   call.state().jobs(call.namespace_(), "", [&](const state::Ref<model::Job>& job) {
     if (!call.is_listed(job->namespace_)) return !call.budget.is_used_up();
     activity.add(*job);
-    // A child job is reported through its parent, unless the parent is stopped or deleted.
-    if (!job->parent_id.empty()) {
-      const auto parent = call.state().job(job->namespace_, job->parent_id);
-      if (parent != nullptr && !parent->stop) return true;
-    }
-    JobHealth health = job_health(call, *job);
+    if (!is_listed_itself(call, *job)) return true;
+    JobHealth health = job_health(call, *job, cluster);
+    causes.add(*job, health);
     ++jobs[health.health];
     allocs["running"] += health.running;
     allocs["starting"] += health.starting;
@@ -83,17 +66,21 @@ Answer overview_answer(const Call& call) {
     std::ranges::move(health.problems, std::back_inserter(problems));
     return true;
   });
-  const bool sees_nodes = call.identity.rights->on_nodes().may("read");
-  if (sees_nodes)
+  // Do not sort by time, because the list would keep reordering on screen.
+  std::ranges::stable_partition(problems, &Problem::is_critical);
+  const bool sees_nodes = cluster.may_read_nodes();
+  if (sees_nodes) {
     call.state().nodes("", [&](const state::Ref<model::Node>& node) {
       activity.add(*node);
       ++nodes[node_condition(*node)];
-      if (auto problem = node_problem(*node)) problems.push_back(std::move(*problem));
       return spend_on_row(call.budget);
     });
-  // Do not sort by time, because the list would keep reordering on screen.
-  std::ranges::stable_sort(problems, {},
-                           [](const Problem& one) { return std::pair(!one.is_critical, !one.job_id.empty()); });
+    const bool names_namespace = !call.query.get("namespace").empty() && call.namespace_() != "*";
+    for (const Outage& outage : cluster.outages()) {
+      causes.add(outage, names_namespace);
+      for (const model::Node* node : outage.nodes) problems.emplace_back(node_problem(*node)).root_key = outage.key;
+    }
+  }
   const auto counts = [](const std::map<std::string_view, std::int64_t>& all) {
     json::object out;
     for (const auto& [name, count] : all) out[name] = count;
@@ -104,11 +91,17 @@ Answer overview_answer(const Call& call) {
                                         {"Nodes", sees_nodes ? counts(nodes) : json::value()},
                                         {"ProblemCount", problems.size()},
                                         {"Problems", problems_json(problems)},
+                                        {"RootCauseCount", causes.size()},
+                                        {"RootCauses", causes.json(call)},
                                         {"Activity", activity.json()}});
 }
 
-json::value job_health_json(const Call& call, const model::Job& job) {
-  const JobHealth health = job_health(call, job);
+json::value job_health_json(const Call& call, const model::Job& job, ClusterFacts& cluster) {
+  const JobHealth health = job_health(call, job, cluster);
+  const auto next = server::next_launch(job, call.now.wall, call.view.job_limits().time_zones.get());
+  const FinishedRun& last = health.last_run;
+  json::object meta;
+  for (const auto& [key, value] : job.meta) meta[key] = value;
   return json::object{{"ID", job.id},
                       {"Namespace", job.namespace_},
                       {"Name", job.name},
@@ -128,34 +121,54 @@ json::value job_health_json(const Call& call, const model::Job& job) {
                       {"Failing", health.failing},
                       {"Complete", health.complete},
                       {"Unplaced", health.unplaced},
-                      {"Problems", problems_json(health.problems)}};
+                      {"Problems", problems_json(health.problems)},
+                      {"Label", health.label},
+                      {"Rank", urgency_rank(health)},
+                      {"NextLaunch", next && health.health != "held" ? json::value(next->unix_ns) : json::value()},
+                      {"LastRunID", last.job_id},
+                      {"LastRunResult", last.result},
+                      {"LastRunTime", last.job_id.empty() ? json::value() : json::value(last.time)},
+                      {"FailedRuns", health.failed_runs},
+                      {"Datacenters", json::array(job.datacenters.begin(), job.datacenters.end())},
+                      {"Meta", std::move(meta)}};
 }
 
 class JobSelection {
  public:
-  explicit JobSelection(const Call& call)
+  JobSelection(const Call& call, ClusterFacts& cluster)
       : call_(call),
+        cluster_(cluster),
         id_(call.query.get("job")),
         parent_(call.query.get("parent")),
         search_(call.query.get("search")),
         type_(call.query.get("type")),
         pool_(call.query.get("node_pool")),
+        cause_(call.query.get("cause")),
         health_(call.query.all("health")) {}
 
   const std::string& id_prefix() const { return id_.empty() ? parent_ : id_; }
 
   bool contains(const model::Job& job) const {
-    if (id_.empty() ? job.parent_id != parent_ : job.id != id_) return false;
+    if (!is_in_scope(job)) return false;
     if (!pool_.empty() && job.node_pool != pool_) return false;
     if (!type_.empty() && job.type != type_ && !(type_ == "periodic" && job.is_periodic()) &&
         !(type_ == "parameterized" && job.is_parameterized()))
       return false;
     if (!search_.empty() && !matches(job.id) && !matches(job.name)) return false;
-    return health_.empty() || (call_.budget.spend(health_.size()) &&
-                               std::ranges::find(health_, job_health(call_, job).health) != health_.end());
+    if (health_.empty() && cause_.empty()) return true;
+    const JobHealth health = job_health(call_, job, cluster_);
+    const auto has_cause = [&](const Problem& problem) { return cause_id(problem.root_key) == cause_; };
+    if (!cause_.empty() && std::ranges::none_of(health.problems, has_cause)) return false;
+    return health_.empty() ||
+           (call_.budget.spend(health_.size()) && std::ranges::find(health_, health.health) != health_.end());
   }
 
  private:
+  bool is_in_scope(const model::Job& job) const {
+    if (!id_.empty()) return job.id == id_;
+    return parent_.empty() ? is_listed_itself(call_, job) : job.parent_id == parent_;
+  }
+
   bool matches(const std::string& name) const {
     const auto folded = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
     return search_.size() <= name.size() && call_.budget.spend(1 + name.size() * search_.size() / 8) &&
@@ -163,11 +176,13 @@ class JobSelection {
   }
 
   const Call& call_;
+  ClusterFacts& cluster_;
   std::string id_;
   std::string parent_;
   std::string search_;
   std::string type_;
   std::string pool_;
+  std::string cause_;
   std::vector<std::string> health_;
 };
 
@@ -183,7 +198,8 @@ Outcome jobs_health(Call& call) {
   const bool lists_children = !call.query.get("parent").empty();
   auto page = Page::of(call, lists_children ? Page::Order::newest_first : Page::Order::by_key);
   if (!page) return page.error();
-  const JobSelection selection(call);
+  ClusterFacts cluster(call);
+  const JobSelection selection(call, cluster);
   return read_whole_state(call, [&](std::uint64_t /*index*/) {
     call.state().jobs_from(
         call.namespace_(), selection.id_prefix(),
@@ -192,7 +208,7 @@ Outcome jobs_health(Call& call) {
           // the jobs table.
           if (!call.is_listed(job->namespace_) || !selection.contains(*job)) return !call.budget.is_used_up();
           return page->add(*job, job->namespace_ + "," + job->id, job->create_index,
-                           [&call, job] { return job_health_json(call, *job); });
+                           [&call, &cluster, job] { return job_health_json(call, *job, cluster); });
         },
         page->first_key(','));
     return page->answer(call);

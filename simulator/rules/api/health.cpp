@@ -16,10 +16,16 @@ const char* health_word(const json::value& job, const json::value& deployment, c
   const bool is_critical = passes_filter("any Problems as one { one.Severity == critical }", shown);
   if (is_critical && at(shown, "Running") == 0) return "failing";
   if (is_critical || at(shown, "Failing") != 0) return "degraded";
+  if (passes_filter("any Problems as one { one.Kind == reverted }", shown)) return "degraded";
+  for (const json::value& problem : items_at(shown, "Problems"))
+    if (at(problem, "Kind") == "restarts" && number_at(problem, "Failures") > 1) return "degraded";
   if (is_active(deployment)) return "deploying";
   if (at(job, "Status") == "dead") return at(job, "Type") == "service" ? "stopped" : "complete";
-  return number_at(shown, "Running") + number_at(shown, "Complete") < number_at(shown, "Desired") ? "starting"
-                                                                                                  : "healthy";
+  if (has_word("batch sysbatch", text_at(job, "Type")))
+    return number_at(shown, "Running") + number_at(shown, "Complete") < number_at(shown, "Desired") ? "starting"
+                                                                                                    : "healthy";
+  const std::uint64_t needed = std::max(number_at(shown, "Desired"), number_at(job, "TaskGroups.0.Count"));
+  return number_at(shown, "Serving") < needed ? "starting" : "healthy";
 }
 
 // Without trouble, the counts are those of the allocations. With trouble, each live allocation is still counted once.
@@ -55,12 +61,18 @@ void add_alloc_counts(const Survey& survey, const json::value& job, const json::
   out["Complete"] = is_first ? complete : std::min(number_at(shown, "Complete"), complete);
 }
 
+// The other problems are about allocations that run again, that start slowly, or that have been stopped.
+bool is_present_failure(const json::value& problem) {
+  return !has_word("restarts reverted slow-start", text_at(problem, "Kind"));
+}
+
 // The operator's tasks fail to start, or they exit. The cause must then name the exit code.
 json::value alloc_problem(const Survey& survey, const json::value& shown) {
   const json::value& alloc = survey.find("allocation", text_at(shown, "AllocID"));
   json::object out = only(alloc, "Namespace JobID NodeID NodeName");
   out["AllocID"] = at(alloc, "ID");
   out["Group"] = at(alloc, "TaskGroup");
+  if (!is_present_failure(shown)) return out;
   if (!survey.reads.front().history.has_one_agent || at(alloc, "ClientStatus") != "failed") return out;
   out["Kind"] = at(alloc, "TaskStates.work.Restarts") == 0 ? "task-failed" : "crash-loop";
   out["Task"] = "work";
@@ -85,6 +97,18 @@ json::value failed_placement(const Survey& survey, const json::value& job) {
   return out;
 }
 
+std::uint64_t queued_of(const Survey& survey, const json::value& job) {
+  const json::value& stub = survey.find("job", text_at(job, "ID"), text_at(job, "Namespace"));
+  return number_at(stub, "JobSummary.Summary." + text_at(job, "TaskGroups.0.Name") + ".Queued");
+}
+
+// A child is listed beside the other jobs if its parent is gone, or if it outlives a stopped parent.
+bool is_top_level(const Survey& survey, const json::value& job) {
+  if (text_at(job, "ParentID").empty()) return true;
+  const json::value& parent = survey.find("whole-job", text_at(job, "ParentID"), text_at(job, "Namespace"));
+  return at(parent, "Periodic").is_null() || (at(parent, "Stop") == true && at(job, "Status") != "dead");
+}
+
 json::array problems_of(const Survey& survey, const json::value& job, const json::value& deployment,
                         const json::value& shown) {
   json::array out;
@@ -102,12 +126,20 @@ json::array problems_of(const Survey& survey, const json::value& job, const json
   }
   const json::array& problems = items_at(shown, "Problems");
   const json::array of_allocs = passing(problems, "AllocID is not empty");
-  for (const json::value& problem : of_allocs) out.push_back(alloc_problem(survey, problem));
-  if (sum_of(of_allocs, "Count") != number_at(shown, "Failing")) add("one for each failing allocation", any_value);
-  const bool may_be_unplaced = at(shown, "Unplaced") != 0 || (runs_on_all_nodes(job) && at(shown, "Desired") == 0);
+  std::uint64_t failing = 0;
+  for (const json::value& problem : of_allocs) {
+    out.push_back(alloc_problem(survey, problem));
+    if (is_present_failure(problem)) failing += number_at(problem, "Count");
+  }
+  // DIAGNOSIS judges whether a revert is shown.
+  if (!passing(problems, "Kind == reverted and AllocID is empty").empty()) add("reverted", "warning");
+  const bool runs_nowhere = runs_on_all_nodes(job) && at(shown, "Desired") == 0;
+  if (failing != number_at(shown, "Failing") && !runs_nowhere) add("one for each failing allocation", any_value);
+  const std::uint64_t queued = queued_of(survey, job);
+  const bool may_be_unplaced = queued != 0 || runs_nowhere;
   if (const json::value metrics = failed_placement(survey, job); may_be_unplaced && !metrics.is_null()) {
     add("unplaced", "critical");
-    out.back().as_object()["Count"] = std::max<std::uint64_t>(1, number_at(shown, "Unplaced"));
+    out.back().as_object()["Count"] = std::max<std::uint64_t>(1, queued);
     if (passes_filter("memory in DimensionExhausted", metrics) && passing(problems, "Cause contains memory").empty())
       out.back().as_object()["Cause"] = "a sentence about memory";
   }
@@ -120,8 +152,10 @@ json::object health_of(const Survey& survey, const json::value& job, const json:
   const json::value deployment = survey.latest_deployment(job);
   out["Health"] = at(job, "Stop") == true ? "stopped" : health_word(job, deployment, shown);
   if (at(job, "Stop") == true || !at(job, "Periodic").is_null()) return out;
-  const json::value& stub = survey.find("job", text_at(job, "ID"), text_at(job, "Namespace"));
-  out["Unplaced"] = number_at(stub, "JobSummary.Summary." + text_at(job, "TaskGroups.0.Name") + ".Queued");
+  // A failed allocation whose replacement is queued counts only as failing.
+  const std::uint64_t queued = queued_of(survey, job);
+  out["Unplaced"] =
+      std::clamp(number_at(shown, "Unplaced"), queued - std::min(queued, number_at(shown, "Failing")), queued);
   if (!runs_on_all_nodes(job)) out["Desired"] = sum_of(items_at(job, "TaskGroups"), "Count");
   add_alloc_counts(survey, job, shown, out);
   out["Problems"] = problems_of(survey, job, deployment, shown);
@@ -141,9 +175,15 @@ json::array activity_of(const Survey& survey, const Call& call) {
     if (std::ranges::none_of(out, [&](const json::value& one) { return difference(entry, one).empty(); }))
       out.insert(out.begin(), entry);
   };
+  // One entry stands for the same event on many nodes.
+  const auto is_in_burst = [&](const json::value& event) {
+    return std::ranges::any_of(out, [&](const json::value& one) {
+      return at(one, "Text") == at(event, "Message") && number_at(one, "NodeCount") > 1;
+    });
+  };
   for (const json::value& node : survey.all("whole-node"))
     for (const json::value& event : items_at(node, "Events"))
-      require(json::object{{"NodeID", at(node, "ID")}, {"Text", at(event, "Message")}});
+      if (!is_in_burst(event)) require(json::object{{"NodeID", at(node, "ID")}, {"Text", at(event, "Message")}});
   for (const json::value& job : survey.visible("job", call)) {
     const auto require_of_job = [&](const char* level, const json::value& time) {
       require(json::object{
@@ -168,8 +208,10 @@ Expected expected_health(const Survey& survey, const Call& call) {
     const auto fits = [&](const char* name, const std::string& value) {
       return !call.query.contains(name) || call.parameter(name) == value;
     };
-    if (text_at(job, "ParentID") != call.parameter("parent") || !fits("job", id) ||
-        !fits("node_pool", text_at(job, "NodePool")) || !id.contains(lower_case(call.parameter("search"))) ||
+    const bool is_in_scope = call.query.contains("parent") ? fits("parent", text_at(job, "ParentID"))
+                                                           : call.query.contains("job") || is_top_level(survey, job);
+    if (!is_in_scope || !fits("job", id) || !fits("node_pool", text_at(job, "NodePool")) ||
+        !id.contains(lower_case(call.parameter("search"))) ||
         !fits("health", text_at(survey.find("health", id, text_at(job, "Namespace")), "Health")))
       continue;
     if (!fits("type", text_at(job, "Type")) && (at(job, "Periodic").is_null() || !fits("type", "periodic"))) continue;
@@ -189,12 +231,7 @@ Expected expected_overview(const Survey& survey, const Call& call) {
     count_in(nodes, status != "ready" ? status : at(node, "Drain") == true ? "draining" : use);
   }
   json::object out{{"Nodes", nodes}, {"Activity", activity_of(survey, call)}};
-  // The list of health omits child jobs, but the overview counts those without a live parent.
-  const auto is_orphan = [&](const json::value& job) {
-    const std::string parent = text_at(job, "ParentID");
-    return !parent.empty() && at(survey.find("job", parent, text_at(job, "Namespace")), "Stop") != false;
-  };
-  if (!survey.has_steady_health || std::ranges::any_of(survey.all("job"), is_orphan)) return {200, std::move(out)};
+  if (!survey.has_steady_health) return {200, std::move(out)};
   const json::array health = survey.visible("health", call);
   json::object jobs;
   json::array problems;

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "core/api/overview/causes.hpp"
+#include "core/model/event_details.hpp"
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {
@@ -110,17 +111,20 @@ TEST_F(Overview, NamesTheCauseInATasksEvents) {
   EXPECT_EQ(cause_of(crashed()), R"(Task "t" exited with code 3 and was restarted 2 times.)");
   EXPECT_EQ(cause_of(task(pending, 1, {event_of("Driver Failure", "no such image"), event_of("Restarting")})),
             R"(Task "t" cannot start: no such image)");
-  EXPECT_EQ(cause_of(task(pending, 0, {event_of("Template", "Missing: nomad.var.block(app/db@prod.global)")})),
+  model::TaskEvent waiting = event_of("Template", "Missing: kv.block(a), kv.block(b)");
+  EXPECT_THAT(cause_of(task(pending, 0, {waiting})), testing::EndsWith("kv.block(a), kv.block(b)"));
+  waiting.details[model::event_detail::missing_variable] = "app/db";
+  EXPECT_EQ(cause_of(task(pending, 0, {waiting})),
             R"(Task "t" cannot start: a template needs the variable "app/db", which does not exist.)");
-  EXPECT_THAT(cause_of(task(pending, 0, {event_of("Template", "Missing: kv.block(a), kv.block(b)")})),
-              testing::EndsWith("kv.block(a), kv.block(b)"));
   model::TaskState starved = crashed();
   starved.events[1].details["oom_killed"] = "true";
   EXPECT_THAT(cause_of(starved), testing::HasSubstr("ran out of memory"));
-  EXPECT_THAT(
-      cause_of(task(pending, 1,
-                    {event_of("Restart Signaled", "healthcheck: check \"up\" unhealthy"), event_of("Terminated")})),
-      testing::HasSubstr("failing check"));
+  model::TaskEvent restart = event_of("Restart Signaled");
+  // Older clients do not name the check.
+  EXPECT_THAT(cause_of(task(dead, 1, {restart, event_of("Terminated"), event_of("Not Restarting")})),
+              testing::HasSubstr("a failing check"));
+  restart.details[model::event_detail::failed_check] = "up";
+  EXPECT_THAT(cause_of(task(pending, 1, {restart, event_of("Terminated")})), testing::HasSubstr(R"(check "up")"));
 }
 
 TEST_F(Overview, WhatWasAskedForOrIsOverIsNoProblem) {
@@ -147,6 +151,42 @@ TEST_F(Overview, AReplacementKeepsTheProblemUntilItHasRunForAWhile) {
   now.wall = now.wall + recovery_time;
   EXPECT_EQ(health().at("Health"), "healthy");
   EXPECT_EQ(health().at("Running"), 1);
+}
+
+TEST_F(Overview, RepeatedFailuresAreShownUntilTheNextOneIsOverdue) {
+  fill();
+  register_app();
+  std::vector<model::TaskEvent> events;
+  for (int round = 0; round < 2; ++round) {
+    now.wall = now.wall + 20min;
+    events.emplace_back(event_of("Terminated")).time = now.wall.unix_ns;
+    events.push_back(event_of("Started"));
+  }
+  place(model::ClientStatus::running, task(model::TaskRunState::running, 2, events));
+  now.wall = now.wall + 39min;
+  EXPECT_EQ(health().at("Health"), "degraded");
+  EXPECT_EQ(health().at("Label"), "unstable");
+  EXPECT_EQ(health().at("Running"), 1);
+  EXPECT_EQ(health().at_pointer("/Problems/0/Failures"), 2);
+  now.wall = now.wall + 1min;
+  EXPECT_EQ(health().at("Health"), "healthy");
+  EXPECT_EQ(health().at("Problems"), boost::json::array());
+}
+
+TEST_F(Overview, AFailedAllocationWhoseReplacementIsQueuedIsCountedOnce) {
+  fill();
+  register_app();
+  place(model::ClientStatus::failed, crashed());
+  model::Evaluation eval = *view.held.eval(eval_id);
+  eval.status = model::EvalStatus::complete;
+  eval.queued_allocations["g"] = 1;
+  eval.failed_tg_allocs["g"].dimension_exhausted["memory"] = 1;
+  ASSERT_EQ(apply(state::UpdateEvals{{eval}, now.wall}).error, "");
+  EXPECT_EQ(health().at("Failing"), 1);
+  EXPECT_EQ(health().at("Unplaced"), 0);
+  EXPECT_TRUE(health().at_pointer("/Problems/1").as_object().contains("Largest"));
+  sign_in_with(R"(namespace "default" { policy = "read" })");
+  EXPECT_FALSE(health().at_pointer("/Problems/1").as_object().contains("Largest"));
 }
 
 TEST_F(Overview, AFailedAllocationIsForgottenWhenItsPlaceIsGoneOrTheJobIsStopped) {

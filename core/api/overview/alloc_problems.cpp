@@ -1,0 +1,195 @@
+#include "core/api/overview/alloc_problems.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/describe/text.hpp"
+
+namespace core::api {
+namespace {
+
+/// How long after its `min_healthy_time` an allocation may take to be reported healthy.
+constexpr Duration health_report_grace = 5s;
+/// How long a task may take to pass its checks, beyond their interval, before that is a problem.
+constexpr Duration first_pass_grace = 1min;
+/// How long a prestart task of a service may run before that is a warning.
+constexpr Duration prestart_grace = 1min;
+/// How long anything else may delay a start, such as the download of an image.
+constexpr Duration start_grace = 10min;
+/// How long a failure is shown after the task runs again. Repeated failures are shown at least until the next one is
+/// overdue.
+constexpr Duration failure_shown_for = 10min;
+/// Failures within this time of the last one count as repeated.
+constexpr Duration repetition_window = 1h;
+
+WallTime last_start(const model::Allocation& alloc) {
+  WallTime last;
+  for (const auto& [name, task] : alloc.task_states) last = std::max(last, task.started_at);
+  return last;
+}
+
+const model::UnhealthyCheck& worst_check(const model::Allocation& alloc) {
+  return *std::ranges::min_element(alloc.unhealthy_checks, {}, &model::UnhealthyCheck::pending);
+}
+
+CauseFacts check_facts(const model::Allocation& alloc) {
+  if (alloc.unhealthy_checks.empty()) return {};
+  return {.reason = "check", .service = worst_check(alloc).service, .check = worst_check(alloc).check};
+}
+
+Problem check_problem(const model::Allocation& alloc) {
+  const model::UnhealthyCheck& worst = worst_check(alloc);
+  return alloc_problem(alloc, {"check-failing", "A check fails", "",
+                               fmt::format(R"(Group "{}" is running, but the check "{}" of service "{}" {}.)",
+                                           alloc.task_group, worst.check, worst.service,
+                                           worst.pending ? "has not passed since its task started" : "fails"),
+                               alloc.modify_time, check_facts(alloc)});
+}
+
+bool is_first_pass_overdue(const model::Allocation& alloc, WallTime now) {
+  const model::TaskGroup& group = *alloc.job->find_group(alloc.task_group);
+  Duration longest{};
+  const auto add = [&](const std::vector<model::Service>& services) {
+    for (const model::Service& service : services)
+      for (const model::ServiceCheck& check : service.checks) longest = std::max(longest, check.interval);
+  };
+  add(group.services);
+  for (const model::Task& task : group.tasks) add(task.services);
+  return now >= last_start(alloc) + longest + first_pass_grace;
+}
+
+Problem as_warning(Problem problem) {
+  problem.is_critical = false;
+  return problem;
+}
+
+}  // namespace
+
+TaskCause unhealthy_cause(const model::Allocation& alloc) {
+  if (auto cause = prestart_wait(alloc)) return std::move(*cause);
+  TaskCause out{"unhealthy",       "Not healthy",     "", "The allocation was marked unhealthy.",
+                alloc.modify_time, check_facts(alloc)};
+  for (const auto& [name, task] : alloc.task_states)
+    for (const model::TaskEvent& event : task.events)
+      if (event.type == "Alloc Unhealthy") out.text = event.display_message;
+  if (!out.facts.check.empty())
+    out.text =
+        fmt::format(R"(The check "{}" of service "{}" did not pass in time.)", out.facts.check, out.facts.service);
+  return out;
+}
+
+Problem AllocJudge::unreachable(const model::Allocation& alloc) const {
+  const Outage* const outage = cluster_.outage_of(alloc.node_id);
+  return alloc_problem(alloc, {"node-unreachable",
+                               "Node is unreachable",
+                               "",
+                               fmt::format("Node \"{}\" stopped sending heartbeats.", alloc.node_name),
+                               alloc.modify_time,
+                               {.shared_key = outage != nullptr ? outage->key : "",
+                                .shared_text = "Nodes stopped sending heartbeats."}});
+}
+
+const model::Allocation* AllocJudge::failed_predecessor(const model::Allocation& alloc) const {
+  if (alloc.previous_allocation.empty()) return nullptr;
+  const auto before = call_.state().alloc(alloc.previous_allocation);
+  const bool has_failed = before != nullptr && before->client_status == model::ClientStatus::failed &&
+                          before->job != nullptr && before->job->version == alloc.job->version;
+  return has_failed ? before.get() : nullptr;
+}
+
+std::optional<Problem> AllocJudge::failure(const model::Allocation& alloc, model::Serving serving) const {
+  const WallTime now = call_.now.wall;
+  if (serving == model::Serving::node_unreachable || alloc.client_status == model::ClientStatus::lost)
+    return unreachable(alloc);
+  if (auto cause = task_cause(alloc, now)) return alloc_problem(alloc, std::move(*cause));
+  if (alloc.client_status == model::ClientStatus::failed)
+    return alloc_problem(alloc, {"task-failed", "Allocation failed", "", alloc.client_description, alloc.modify_time});
+  if (serving == model::Serving::checks_failing) return check_problem(alloc);
+  if (!alloc.deployment_status || alloc.deployment_status->healthy != true) {
+    // A replacement inherits its predecessor's problem until it has run for recovery_time. Otherwise a repeatedly
+    // failing job would look healthy between failures.
+    if (const WallTime started = last_start(alloc); !started.is_set() || now < started + recovery_time)
+      if (const model::Allocation* const before = failed_predecessor(alloc))
+        if (auto cause = task_cause(*before, now)) return alloc_problem(*before, std::move(*cause));
+    if (auto problem = deployment_problem(alloc, serving)) return problem;
+  }
+  if (serving == model::Serving::checks_pending && is_first_pass_overdue(alloc, now)) return check_problem(alloc);
+  return std::nullopt;
+}
+
+std::optional<Problem> AllocJudge::deployment_problem(const model::Allocation& alloc, model::Serving serving) const {
+  if (deployment_ == nullptr || alloc.deployment_id != deployment_->id) return std::nullopt;
+  if (alloc.deployment_status && alloc.deployment_status->healthy == false) {
+    auto failed = failure_times(alloc).empty() ? std::nullopt : past_task_cause(alloc);
+    return alloc_problem(alloc, failed ? std::move(*failed) : unhealthy_cause(alloc));
+  }
+  const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+  if (!deployment_->active() || serving == model::Serving::tasks_not_running || group == nullptr || !group->update ||
+      group->update->health_check == "manual")
+    return std::nullopt;
+  const Duration needed = group->update->min_healthy_time;
+  WallTime started = last_start(alloc);
+  // An allocation that was updated in place is older than its deployment, and must become healthy again.
+  started = std::max(started, WallTime{deployment_->create_time});
+  if (call_.now.wall < started + needed + health_report_grace) return std::nullopt;
+  TaskCause cause{"unhealthy", "Deployment is stuck", "", "", started.unix_ns, check_facts(alloc)};
+  const std::string what = cause.facts.check.empty() ? "it has not been healthy"
+                                                     : fmt::format(R"(the check "{}" of service "{}" has not passed)",
+                                                                   cause.facts.check, cause.facts.service);
+  cause.text = fmt::format("Group \"{}\" is running, but {} continuously for {}.", alloc.task_group, what,
+                           describe::duration_text(needed));
+  return as_warning(alloc_problem(alloc, std::move(cause)));
+}
+
+std::optional<Problem> AllocJudge::warning(const model::Allocation& alloc, model::Serving serving) const {
+  if (serving == model::Serving::tasks_not_running)
+    if (auto problem = slow_start(alloc)) return problem;
+  return recent_failures(alloc);
+}
+
+std::optional<Problem> AllocJudge::slow_start(const model::Allocation& alloc) const {
+  const bool is_batch = alloc.job->type == "batch" || alloc.job->type == "sysbatch";
+  if (auto cause = prestart_wait(alloc)) {
+    if (call_.now.wall < WallTime{cause->time} + (is_batch ? start_grace : prestart_grace)) return std::nullopt;
+    return as_warning(alloc_problem(alloc, std::move(*cause)));
+  }
+  if (last_start(alloc).is_set() || call_.now.wall < WallTime{alloc.create_time} + start_grace) return std::nullopt;
+  TaskCause cause{"slow-start", "Slow start", "", "Its client has not reported on the allocation yet.",
+                  alloc.create_time};
+  std::int64_t latest = 0;
+  for (const auto& [name, task] : alloc.task_states) {
+    if (task.events.empty() || task.events.back().time <= latest) continue;
+    latest = task.events.back().time;
+    cause.task = name;
+    cause.text =
+        fmt::format("Task \"{}\" has not started yet. Its last event: {}", name, task.events.back().display_message);
+  }
+  return as_warning(alloc_problem(alloc, std::move(cause)));
+}
+
+std::optional<Problem> AllocJudge::recent_failures(const model::Allocation& alloc) const {
+  std::vector<WallTime> times = failure_times(alloc);
+  const model::Allocation* const failed = times.empty() ? failed_predecessor(alloc) : &alloc;
+  if (failed == nullptr) return std::nullopt;
+  if (alloc.reschedule_tracker)
+    for (const model::RescheduleEvent& event : alloc.reschedule_tracker->events)
+      times.push_back(WallTime{event.reschedule_time});
+  if (times.empty()) return std::nullopt;
+  std::ranges::sort(times, std::greater<>());
+  const WallTime last = times.front();
+  std::erase_if(times, [&](WallTime time) { return time + repetition_window < last; });
+  const Duration shown_for = times.size() > 1 ? std::max(failure_shown_for, 2 * (last - times[1])) : failure_shown_for;
+  auto cause = call_.now.wall < last + shown_for ? past_task_cause(*failed) : std::nullopt;
+  if (!cause) return std::nullopt;
+  cause->kind = "restarts";
+  cause->title = times.size() > 1 ? "Fails repeatedly" : "Failed recently";
+  cause->facts.failures = std::ssize(times);
+  // What kept an earlier allocation from starting does not hold up this one.
+  cause->facts.shared_key.clear();
+  return as_warning(alloc_problem(*failed, std::move(*cause)));
+}
+
+}  // namespace core::api

@@ -1,0 +1,110 @@
+#include "core/api/overview/cluster_facts.hpp"
+
+#include <algorithm>
+
+#include "core/base/glob.hpp"
+#include "core/model/node_pool.hpp"
+#include "core/model/serving.hpp"
+
+namespace core::api {
+namespace {
+
+/// Nodes that fail together are missed over some time, because their heartbeats are spread. A longer pause than this
+/// separates two outages.
+constexpr std::int64_t outage_gap_seconds = 120;
+
+void raise_to(model::Capacity& most, const model::Capacity& other) {
+  most.cpu = std::max(most.cpu, other.cpu);
+  most.memory_mb = std::max(most.memory_mb, other.memory_mb);
+  most.disk_mb = std::max(most.disk_mb, other.disk_mb);
+}
+
+}  // namespace
+
+bool is_missed(const model::Node& node) {
+  return !model::is_reachable(&node) && node.scheduling_eligibility == model::Eligibility::eligible;
+}
+
+const std::vector<Outage>& ClusterFacts::outages() {
+  if (outages_) return *outages_;
+  outages_.emplace();
+  std::vector<const model::Node*> missed;
+  call_.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (is_missed(*node)) missed.push_back(node.get());
+    return spend_on_row(call_.budget);
+  });
+  std::ranges::stable_sort(missed, {}, &model::Node::status_updated_at);
+  std::vector<const model::Node*> together;
+  for (const model::Node* node : missed) {
+    if (!together.empty() && node->status_updated_at > together.back()->status_updated_at + outage_gap_seconds)
+      add_outages(std::exchange(together, {}));
+    together.push_back(node);
+  }
+  add_outages(std::move(together));
+  return *outages_;
+}
+
+// Nodes of one datacenter are one outage. Otherwise each node pool has its own.
+void ClusterFacts::add_outages(std::vector<const model::Node*> nodes) {
+  const bool share_datacenter = std::ranges::all_of(
+      nodes, [&](const model::Node* node) { return node->datacenter == nodes.front()->datacenter; });
+  std::map<std::string_view, std::size_t> by_pool;
+  for (const model::Node* node : nodes) {
+    const std::string_view pool = share_datacenter ? std::string_view() : node->node_pool;
+    const auto [entry, is_new] = by_pool.try_emplace(pool, outages_->size());
+    if (is_new) outages_->push_back({"nodes\n" + node->id, {}});
+    (*outages_)[entry->second].nodes.push_back(node);
+    outage_of_node_[node->id] = latest_outage_[{node->node_pool, node->datacenter}] = entry->second;
+  }
+}
+
+const Outage* ClusterFacts::outage_of(std::string_view node_id) {
+  const std::vector<Outage>& all = outages();
+  const auto found = outage_of_node_.find(node_id);
+  return found != outage_of_node_.end() ? &all[found->second] : nullptr;
+}
+
+const Outage* ClusterFacts::latest_outage_for(const model::Job& job) {
+  const std::vector<Outage>& all = outages();
+  std::optional<std::size_t> latest;
+  for (const auto& [place, outage] : latest_outage_)
+    if (is_place_of(job, place)) latest = std::max(latest.value_or(0), outage);
+  return latest ? &all[*latest] : nullptr;
+}
+
+bool ClusterFacts::is_place_of(const model::Job& job, const Place& place) const {
+  if (!call_.budget.spend(1 + job.datacenters.size())) return false;
+  return (job.node_pool == model::pool_of_all || job.node_pool == place.first) &&
+         std::ranges::any_of(job.datacenters, [&](const auto& name) { return base::matches_glob(name, place.second); });
+}
+
+void ClusterFacts::measure_rooms() {
+  rooms_.emplace();
+  call_.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (!node->ready()) return spend_on_row(call_.budget);
+    Room& room = (*rooms_)[{node->node_pool, node->datacenter}];
+    model::Capacity left = model::capacity_of(*node);
+    raise_to(room.largest, left);
+    call_.state().live_allocs_of_node(node->id, [&](const state::Ref<model::Allocation>& alloc) {
+      if (!alloc->terminal()) left -= model::used_by(alloc->allocated_resources);
+      return spend_on_row(call_.budget);
+    });
+    raise_to(room.most_free, left);
+    return spend_on_row(call_.budget);
+  });
+}
+
+std::optional<ClusterFacts::Room> ClusterFacts::room_for(const model::Job& job) {
+  if (!may_read_nodes()) return std::nullopt;
+  if (!rooms_) measure_rooms();
+  std::optional<Room> out;
+  for (const auto& [place, room] : *rooms_) {
+    if (!is_place_of(job, place)) continue;
+    if (!out) out.emplace();
+    raise_to(out->largest, room.largest);
+    raise_to(out->most_free, room.most_free);
+  }
+  return out;
+}
+
+}  // namespace core::api

@@ -1,0 +1,64 @@
+// What the diagnosis of many jobs needs to know about the nodes. Each fact is computed when it is first needed, and
+// once per request, so a healthy job costs nothing here.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/api/call.hpp"
+#include "core/model/capacity.hpp"
+
+namespace core::api {
+
+/// Nodes that stopped sending heartbeats at about the same time, and that share a node pool or a datacenter.
+struct Outage {
+  std::string key;                        // for CauseFacts::shared_key
+  std::vector<const model::Node*> nodes;  // in the order in which they were missed; never empty
+};
+
+/// Whether the node is down or disconnected. An ineligible node is not, because operators drain a node before a planned
+/// shutdown.
+bool is_missed(const model::Node& node);
+
+class ClusterFacts {
+ public:
+  /// The largest value of each dimension among some nodes.
+  struct Room {
+    model::Capacity largest;
+    model::Capacity most_free;
+  };
+
+  explicit ClusterFacts(const Call& call) : call_(call) {}
+
+  bool may_read_nodes() const { return call_.identity.rights->on_nodes().may("read"); }
+
+  /// The caller of the API may lack the right to see these nodes.
+  const std::vector<Outage>& outages();
+  /// These return null if there is no such outage.
+  const Outage* outage_of(std::string_view node_id);
+  const Outage* latest_outage_for(const model::Job& job);
+
+  /// Of the ready nodes in the job's node pool and datacenters. Returns nullopt if there are none, or if the caller may
+  /// not read nodes.
+  std::optional<Room> room_for(const model::Job& job);
+
+ private:
+  using Place = std::pair<std::string_view, std::string_view>;  // node pool and datacenter
+
+  bool is_place_of(const model::Job& job, const Place& place) const;
+  void add_outages(std::vector<const model::Node*> nodes);
+  void measure_rooms();
+
+  const Call& call_;
+  std::optional<std::vector<Outage>> outages_;
+  std::map<std::string_view, std::size_t> outage_of_node_;  // these two hold indexes into `outages_`
+  std::map<Place, std::size_t> latest_outage_;
+  std::optional<std::map<Place, Room>> rooms_;
+};
+
+}  // namespace core::api

@@ -1,0 +1,182 @@
+// Explains a failed placement from the scheduler's counters, whose keys name what excluded a node.
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/api/overview/causes.hpp"
+#include "core/api/overview/cluster_facts.hpp"
+
+namespace core::api {
+namespace {
+
+constexpr std::size_t max_placement_reasons = 4;
+
+/// One counter of AllocMetric.
+struct Obstacle {
+  std::string text;
+  CauseFacts facts;
+  std::int32_t nodes = 0;
+};
+
+model::Capacity needs_of(const model::TaskGroup& group) {
+  model::AllocatedResources resources;
+  for (const model::Task& task : group.tasks) {
+    if (!task.resources) continue;
+    resources.tasks[task.name].cpu.cpu_shares = task.resources->cpu;
+    resources.tasks[task.name].memory.memory_mb = task.resources->memory_mb;
+    if (task.lifecycle) resources.task_lifecycles[task.name] = *task.lifecycle;
+  }
+  if (group.ephemeral_disk) resources.shared.disk_mb = group.ephemeral_disk->size_mb;
+  return model::used_by(resources);
+}
+
+struct Dimension {
+  std::string_view key;
+  std::string_view noun;
+  std::string_view unit;
+  std::int64_t model::Capacity::* amount;
+};
+constexpr Dimension measured_dimensions[] = {{"memory", "memory", "MiB", &model::Capacity::memory_mb},
+                                             {"cpu", "CPU", "MHz", &model::Capacity::cpu},
+                                             {"disk", "disk space", "MiB", &model::Capacity::disk_mb}};
+
+const Dimension* find_dimension(std::string_view key) {
+  const auto* const found = std::ranges::find(measured_dimensions, key, &Dimension::key);
+  return found != std::end(measured_dimensions) ? found : nullptr;
+}
+
+Obstacle exhaustion(const model::TaskGroup& group, const std::string& key) {
+  constexpr const char* make_room = "Request less, stop other jobs, or add nodes.";
+  if (const Dimension* const dimension = find_dimension(key)) {
+    const std::int64_t needed = needs_of(group).*dimension->amount;
+    return {fmt::format("there is not enough free {} ({} {} needed)", dimension->noun, needed, dimension->unit),
+            {.reason = "resources", .advice = make_room, .dimension = key, .needed = needed}};
+  }
+  if (key == "cores")
+    return {"there are not enough free cores", {.reason = "resources", .advice = make_room, .dimension = key}};
+  if (key == "max allocation exceeded")
+    return {"the limit of allocations is reached",
+            {.reason = "resources", .advice = "Raise node_max_allocs, or add nodes.", .dimension = "allocations"}};
+  if (key.starts_with("network: reserved port collision"))
+    return {fmt::format("a static port is taken ({})", key.substr(key.rfind(' ') + 1)),
+            {.reason = "port", .advice = "Use a dynamic port, or stop the job that has this one."}};
+  if (key.starts_with("network: "))
+    return {fmt::format("no port is available ({})", key),
+            {.reason = "port", .advice = "Check the clients' host networks and their range of dynamic ports."}};
+  return {fmt::format("a resource is exhausted ({})", key), {.reason = "resources", .advice = make_room}};
+}
+
+std::string volume_sources(const model::TaskGroup& group, bool csi) {
+  std::set<std::string_view> sources;
+  for (const auto& [name, volume] : group.volumes)
+    if ((volume.type == "csi") == csi) sources.insert(volume.source);
+  return fmt::format("{}", fmt::join(sources, ", "));
+}
+
+Obstacle exclusion(const model::TaskGroup& group, const std::string& key) {
+  if (key == "missing drivers") {
+    std::set<std::string_view> drivers;
+    for (const model::Task& task : group.tasks) drivers.insert(task.driver);
+    const std::string names = fmt::format("{}", fmt::join(drivers, ", "));
+    return {fmt::format("a driver ({}) is missing or unhealthy", names),
+            {.reason = "driver", .advice = "Install and enable the driver on the clients.", .driver = names}};
+  }
+  if (key == "missing compatible host volumes") {
+    const std::string names = volume_sources(group, false);
+    return {fmt::format("a host volume ({}) is missing, read-only or in use", names),
+            {.reason = "volume", .advice = "Create the volume on a node, or stop its other writer.", .volume = names}};
+  }
+  if (key.starts_with("CSI ") || key.starts_with("missing CSI "))
+    return {fmt::format("a CSI volume is not available ({})", key),
+            {.reason = "volume",
+             .advice = "Check the volume's claims and the health of its plugin.",
+             .volume = volume_sources(group, true)}};
+  if (key == "missing devices") return {"the scheduler found no devices", {.reason = "device"}};
+  if (key == "missing network" || key.starts_with("missing host network "))
+    return {fmt::format("the network is not available ({})", key),
+            {.reason = "network", .advice = "Check the group's network mode and the clients' host networks."}};
+  const bool is_distinct = key.starts_with("distinct_");
+  return {fmt::format("the constraint \"{}\" is not met", key),
+          {.reason = "constraint",
+           .advice = is_distinct ? "Lower the count, or add nodes."
+                                 : "Compare the constraint with the attributes and metadata of the nodes.",
+           .constraint = key}};
+}
+
+// The first obstacle is the main one. The scheduler tests constraints, then volumes and networks, then resources, so
+// the nodes that failed a later test are the closest to fitting.
+std::vector<Obstacle> obstacles_of(const model::TaskGroup& group, const model::AllocMetric& metric) {
+  std::vector<Obstacle> out;
+  for (const auto& [key, nodes] : metric.dimension_exhausted) out.emplace_back(exhaustion(group, key)).nodes = nodes;
+  for (const auto& [key, nodes] : metric.constraint_filtered) out.emplace_back(exclusion(group, key)).nodes = nodes;
+  std::ranges::stable_sort(out, std::greater<>(), [](const Obstacle& one) {
+    const std::string_view reason = one.facts.reason;
+    const int stage = reason == "resources" || reason == "port" ? 3
+                      : reason == "constraint"                  ? 0
+                      : reason == "driver"                      ? 1
+                                                                : 2;
+    return std::pair(one.facts.constraint.starts_with("distinct_") ? 2 : stage, one.nodes);
+  });
+  return out;
+}
+
+std::string no_nodes_text(const model::Job& job) {
+  return fmt::format(R"(no node is ready and eligible in node pool "{}" and datacenters "{}")", job.node_pool,
+                     fmt::join(job.datacenters, ", "));
+}
+
+/// Compares what the group needs with what the nodes have.
+void add_room(const Dimension& dimension, const ClusterFacts::Room& room, CauseFacts& facts) {
+  facts.largest = room.largest.*dimension.amount;
+  facts.most_free = room.most_free.*dimension.amount;
+  if (facts.needed > facts.largest) {
+    facts.reason = "too-large";
+    facts.advice =
+        fmt::format("The largest node has {} {}. Request less, or add a larger node.", *facts.largest, dimension.unit);
+    facts.shared_key.clear();
+  } else if (facts.needed > facts.most_free) {
+    facts.advice = fmt::format("The largest node has {0} {2}, and no node has more than {1} {2} free. {3}",
+                               *facts.largest, *facts.most_free, dimension.unit, facts.advice);
+  }
+}
+
+}  // namespace
+
+std::string placement_cause(const model::Job& job, const model::TaskGroup& group, const model::AllocMetric& metric) {
+  std::vector<std::string> reasons;
+  for (const Obstacle& obstacle : obstacles_of(group, metric))
+    if (reasons.size() < max_placement_reasons)
+      reasons.push_back(fmt::format("{} on {}", obstacle.text, counted(obstacle.nodes, "node")));
+  if (!metric.volume_waits.empty()) reasons.push_back(metric.volume_waits.front());
+  if (reasons.empty() && metric.nodes_evaluated == 0) return no_nodes_text(job);
+  if (reasons.empty()) return fmt::format("no suitable node was found ({} evaluated)", metric.nodes_evaluated);
+  return fmt::format("{}", fmt::join(reasons, "; "));
+}
+
+CauseFacts placement_facts(const model::Job& job, const model::TaskGroup& group, const model::AllocMetric& metric,
+                           ClusterFacts& cluster) {
+  std::vector<Obstacle> obstacles = obstacles_of(group, metric);
+  if (obstacles.empty() && metric.nodes_evaluated > 0) return {.node_pool = job.node_pool};
+  if (obstacles.empty())
+    obstacles.push_back({no_nodes_text(job),
+                         {.reason = "no-nodes", .advice = "Check the job's datacenters and node pool, or add nodes."}});
+  CauseFacts facts = std::move(obstacles.front().facts);
+  facts.node_pool = job.node_pool;
+  const Dimension* const dimension = find_dimension(facts.dimension);
+  const std::string what =
+      dimension != nullptr ? fmt::format("there is not enough free {}", dimension->noun) : obstacles.front().text;
+  facts.shared_text = facts.reason == "no-nodes"
+                          ? fmt::format("Allocations cannot be placed: {}.", what)
+                          : fmt::format("Allocations cannot be placed in node pool \"{}\": {}.", job.node_pool, what);
+  // A distinct_hosts or distinct_property constraint is about the job's own allocations.
+  if (!facts.constraint.starts_with("distinct_")) facts.shared_key = "placement\n" + facts.shared_text;
+  if (dimension != nullptr)
+    if (const auto room = cluster.room_for(job)) add_room(*dimension, *room, facts);
+  return facts;
+}
+
+}  // namespace core::api
