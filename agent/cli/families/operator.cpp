@@ -32,6 +32,7 @@ int raft_peers_json(Call& call);
 int raft_remove_peer(Call& call);
 int raft_state(Call& call);
 int raft_transfer_leadership(Call& call);
+int operator_problems(Call& call);
 int operator_rebalance(Call& call);
 int scheduler_get_config(Call& call);
 int scheduler_set_config(Call& call);
@@ -166,6 +167,15 @@ constexpr Command operator_commands[] = {
      .run = operator_migrate_status,
      .examples = "nomad operator migrate status http://10.0.0.3:4646 nomad.snap\n"
                  "nomad operator migrate status -release http://10.0.0.3:4646 nomad.snap"},
+    {.name = "operator problems",
+     .arguments = options,
+     .synopsis = "Show what is wrong with jobs and nodes, by root cause",
+     .help = "Lists the current problems of jobs and nodes with their causes, as the web UI's overview does (not in\n"
+             "Nomad). Problems with one root cause are one entry. It covers all namespaces unless one is given.\n\n"
+             "Exits with 2 if a problem is critical.",
+     .run = operator_problems,
+     .examples = "nomad operator problems\nnomad operator problems -namespace=shop -verbose\n"
+                 "nomad operator problems -t '{{range .}}{{.Kind}} {{.JobCount}}{{println}}{{end}}'"},
     family("operator raft", "Manage Raft peers and inspect Raft data"),
     {.name = "operator raft info",
      .arguments = "[options] <path>",

@@ -6,6 +6,7 @@
 #include "agent/cli/jobs/eval_format.hpp"
 #include "agent/cli/jobs/job_format.hpp"
 #include "agent/cli/jobs/monitor.hpp"
+#include "agent/cli/jobs/problem_format.hpp"
 #include "agent/cli/lookup.hpp"
 
 namespace agent::cli {
@@ -66,6 +67,11 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   read(parts.evaluations, job_path(id) + "/evaluations", "job evaluations");
   read(parts.deployment, job_path(id) + "/deployment", "latest job deployment");
   if (!failure.empty()) return call.fail(failure);
+  // HashiCorp's agents lack this route, and the other sections do not need it.
+  const auto health = call.api().get("/v1/jobs/health", {{"job", id}, {"namespace", text(parts.job, "Namespace")}});
+  for (const Json& row : health ? items(*health) : std::span<const Json>())
+    if (const std::string problems = format_job_problems(row, call.style(flags.verbose)); !problems.empty())
+      call.output(problems);
   call.output(format_job_parts(parts, flags.evaluations, call.style(flags.verbose)));
   return 0;
 }
