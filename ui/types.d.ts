@@ -16,11 +16,21 @@ interface Capabilities {
 interface Problem {
   Kind: string; Title: string; Severity: string; Cause: string; Time?: number; Count?: number; Namespace?: string;
   JobID?: string; Group?: string; Task?: string; AllocID?: string; NodeID?: string; NodeName?: string;
+  CauseID?: string; Reason?: string; Advice?: string; Variable?: string; VariableNamespace?: string; NodePool?: string;
+  DeploymentID?: string; AllocIDs?: string[]; Runs?: number; Failures?: number;
 }
-interface Activity { Time: number; Level: string; Text: string; JobID?: string; Namespace?: string; NodeID?: string; NodeName?: string }
+interface RootCause {
+  ID: string; Kind: string; Title: string; Severity: string; Cause: string; Advice: string; Time: number; Problems: Problem[];
+  JobCount: number; AllocCount: number; NodeCount: number; NodePool?: string; Nodes: { ID: string; Name: string }[];
+  Jobs: { ID: string; Namespace: string; Health: string; Label: string; AllocCount: number }[];
+}
+interface Activity {
+  Time: number; Level: string; Text: string; JobID?: string; Namespace?: string; NodeID?: string; NodeName?: string;
+  NodeCount?: number;
+}
 interface Overview {
   Jobs: Dict<number>; Allocations: Dict<number>; Nodes: Dict<number> | null;
-  ProblemCount: number; Problems: Problem[]; Activity: Activity[];
+  RootCauseCount: number; RootCauses: RootCause[]; Activity: Activity[];
 }
 interface JobHealth {
   ID: string; Namespace: string; Name: string; Type: string; Periodic: boolean; Parameterized: boolean; Version: number;

@@ -1,11 +1,12 @@
 // The overview page: current problems with their causes, and recent activity.
 import { h } from '../lib/dom.js';
 import { counted } from '../lib/format.js';
-import { url } from '../lib/location.js';
+import { query, url } from '../lib/location.js';
 import { can, canOn } from '../lib/session.js';
 import { need } from '../lib/store.js';
 import { card, jobLink, link, linkButton, nodeLink, pageHeader, statusBar, timeline, toneOf } from '../parts/basics.js';
-import { problemList } from '../parts/problems.js';
+import { jobProblemEntry } from '../parts/problems.js';
+import { rootCauseEntry } from '../parts/root-causes.js';
 import { emptyState, guard } from '../parts/states.js';
 import { listedNamespace, namespaceFilter } from '../parts/table.js';
 import { autopilot, serverProblems } from './cluster/servers.js';
@@ -39,19 +40,39 @@ function tiles({ Jobs, Allocations, Nodes }) {
 /** @param {Overview} overview */
 function problems(overview) {
   const ofServers = serverProblems();
-  const count = overview.ProblemCount + ofServers.length;
-  const hidden = overview.ProblemCount - overview.Problems.length;
+  const count = overview.RootCauseCount + ofServers.length;
+  const hidden = overview.RootCauseCount - overview.RootCauses.length;
+  const namespace = listedNamespace();
   if (count > 0)
-    return card(`${counted(count, 'problem')}`, [
-      problemList([...ofServers, ...overview.Problems]),
-      hidden > 0 && h('p.padded', link(`${hidden} more: list all jobs with problems`, url('/jobs', { health: 'problems' }))),
+    return card(counted(count, 'problem'), [
+      h('ul.problems', [...ofServers.map(problem => jobProblemEntry([problem], 0)),
+        ...overview.RootCauses.map((cause, at) => rootCauseEntry(cause, at, namespace))]),
+      hidden > 0 && h('p.padded', link(`Show ${hidden.toLocaleString('en')} more`, url('/', { namespace, all: true }))),
     ]);
   if (Object.keys(overview.Jobs).length === 0 && can('register-job'))
     return card('', emptyState('No jobs yet', 'Run your first job here, or with "nomad job run".',
       linkButton('Run a job', url('/jobs/run'), 'primary')));
-  const scope = can('read-job') && canOn('Node', 'read') ? 'All jobs are placed and running, and all nodes are responding.'
-    : 'No problems in the objects that your token can read.';
+  const scope = namespace !== '*' ? `No job in the namespace "${namespace}" has a problem.`
+    : can('read-job') && canOn('Node', 'read') ? 'All jobs are placed and running, and all nodes are responding.'
+      : 'No problems in the objects that your token can read.';
   return card('', emptyState('No problems', scope, undefined, 'ok'));
+}
+
+/**
+ * One root cause with all of its jobs and nodes.
+ * @param {RootCause | undefined} cause
+ */
+function oneCause(cause) {
+  const namespace = listedNamespace();
+  const back = link('All problems', url('/', { namespace }));
+  return cause ? card('Root cause', h('ul.problems', rootCauseEntry(cause, 0, namespace)), back)
+    : card('', emptyState('This problem is over', 'No job or node has it any more.', back, 'ok'));
+}
+
+/** @param {Activity} entry */
+function subjectOf({ JobID, Namespace, NodeID = '', NodeName, NodeCount = 1 }) {
+  if (JobID) return jobLink(JobID, Namespace);
+  return NodeCount > 1 ? link(counted(NodeCount, 'node'), url('/clients')) : nodeLink(NodeID, NodeName);
 }
 
 /** @param {Activity[]} entries */
@@ -60,7 +81,7 @@ function activity(entries) {
     : h('div.scroll', { tabindex: 0 }, timeline(entries.map(entry => ({
       time: entry.Time,
       tone: toneOf(entry.Level),
-      title: entry.JobID ? jobLink(entry.JobID, entry.Namespace) : nodeLink(entry.NodeID ?? '', entry.NodeName),
+      title: subjectOf(entry),
       text: entry.Text,
     })))));
 }
@@ -69,9 +90,11 @@ export function overviewPage() {
   return [
     pageHeader({ title: 'Overview', actions: namespaceFilter() }),
     guard('overview', () => {
+      const cause = query('cause');
       /** @type {Overview} */
-      const overview = need('/v1/overview', { namespace: listedNamespace() });
-      return h('div.overview', problems(overview), tiles(overview), activity(overview.Activity));
+      const overview = need('/v1/overview', { namespace: listedNamespace(), cause, all: query('all') });
+      return h('div.overview', cause ? oneCause(overview.RootCauses[0]) : problems(overview), tiles(overview),
+        activity(overview.Activity));
     }),
   ];
 }

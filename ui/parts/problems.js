@@ -5,13 +5,14 @@ import { counted, plainText } from '../lib/format.js';
 import { allocUrl, jobUrl, url } from '../lib/location.js';
 import { can, canOn, capabilities } from '../lib/session.js';
 import { peek } from '../lib/store.js';
-import { ago, code, jobLink, link, nodeLink } from './basics.js';
+import { ago, allocLink, code, jobLink, link, nodeLink } from './basics.js';
 import { icon } from './icons.js';
 
 const MOST_WITH_EVIDENCE = 10;
 const EVIDENCE_MS = 5000;
 const LOG_BYTES = 1500;
-const LOG_LINES = 4;
+const LOG_LINES = 3;
+const MOST_ALLOCATIONS = 5;
 
 /** @param {Problem} problem @param {string} type */
 function lastLines(problem, type) {
@@ -35,49 +36,110 @@ export function checkOutput({ Status, StatusCode, Output }) {
 }
 
 /** @param {Problem} problem */
+function hasRun({ Kind, Reason = '' }) {
+  return ['crash-loop', 'task-failed', 'prestart-waiting', 'unhealthy', 'check-failing'].includes(Kind) ||
+    ['exit', 'signal', 'out-of-memory', 'killed', 'check'].includes(Reason);
+}
+
+/**
+ * Quotes both streams, because programs print their last error on either.
+ * @param {Problem} problem
+ */
+function lastWords(problem) {
+  return ['stderr', 'stdout'].map(type => {
+    const lines = lastLines(problem, type);
+    return lines && h('div.quoted', { key: type }, h('span.muted', type), code(lines));
+  });
+}
+
+/** @param {Problem} problem */
 function evidence(problem) {
   if (!problem.AllocID) return undefined;
   if (['unhealthy', 'check-failing'].includes(problem.Kind))
     return checksOf(problem.AllocID).filter(check => check.Status === 'failure').map(check =>
       code(`Check "${check.Check}" of service "${check.Service}" fails: ${checkOutput(check)}`));
-  if (!['crash-loop', 'task-failed'].includes(problem.Kind) || !problem.Task ||
-    !can('read-logs', problem.Namespace)) return undefined;
-  const errors = lastLines(problem, 'stderr');
-  const lines = errors === '' ? lastLines(problem, 'stdout') : errors;
-  return lines && code(lines);
+  return hasRun(problem) && problem.Task && can('read-logs', problem.Namespace) && lastWords(problem);
 }
 
-/** @param {Problem} problem */
-function nextSteps({ Kind, Cause, JobID, Namespace, AllocID, Task, NodeID, NodeName }) {
-  const variable = Kind === 'template-blocked' && /(?:the variable "|nomad\.var\.block\()([^@)"]+)/.exec(Cause)?.[1];
-  const mayCreate = variable && capabilities()?.MayWriteVariables !== false;
-  const hasLogs = ['crash-loop', 'task-failed', 'unhealthy', 'check-failing'].includes(Kind) && can('read-logs', Namespace);
+/**
+ * Links to what can remove the cause. They hold for all jobs that share it.
+ * @param {Problem} problem
+ */
+export function remedies({ Kind, Reason = '', Variable, VariableNamespace, NodePool }) {
+  const pool = NodePool === 'all' ? '' : NodePool;
+  const nodes = Kind === 'unplaced' && canOn('Node', 'read');
   return [
-    mayCreate && link('Create the variable', url('/variables/new', { path: variable, namespace: Namespace })),
-    AllocID && hasLogs && link('Logs', allocUrl(AllocID, 'logs', { task: Task })),
-    AllocID && link('Allocation', allocUrl(AllocID)),
-    JobID && Kind === 'unplaced' && link('Evaluations', jobUrl(JobID, Namespace, 'evaluations')),
-    Kind === 'unplaced' && canOn('Node', 'read') && link('Free capacity', url('/topology')),
-    JobID && /deployment|promotion/.test(Kind) && link('Deployment', jobUrl(JobID, Namespace, 'deployments')),
-    JobID && NodeID && canOn('Node', 'read') && nodeLink(NodeID, `Node ${NodeName}`),
+    Variable && Kind === 'template-blocked' && capabilities()?.MayWriteVariables !== false &&
+      link('Create the variable', url('/variables/new', { path: Variable, namespace: VariableNamespace })),
+    nodes && ['resources', 'too-large'].includes(Reason) && link('Free capacity', url('/topology', { pool })),
+    nodes && ['constraint', 'driver', 'network', 'no-nodes'].includes(Reason) && link('Clients', url('/clients', { pool })),
+    Reason === 'volume' && link('Volumes', url('/storage')),
     Kind === 'servers' && link('Servers', url('/servers')),
   ];
 }
 
-/** @param {Problem[]} problems @param {string} [pageJob] the job that the page is about, which needs no link */
+/** @param {Problem[]} problems a cause and its consequences */
+function nextSteps(problems) {
+  const [problem] = problems;
+  const { Kind, JobID, Namespace, AllocID, AllocIDs, Task, NodeID, NodeName } = problem;
+  return [
+    remedies(problem),
+    AllocID && hasRun(problem) && can('read-logs', Namespace) && link('Logs', allocUrl(AllocID, 'logs', { task: Task })),
+    AllocIDs ? h('span.failed-allocations', 'Failed allocations:', AllocIDs.slice(0, MOST_ALLOCATIONS).map(id => allocLink(id)))
+      : AllocID && link('Allocation', allocUrl(AllocID)),
+    JobID && Kind === 'unplaced' && link('Evaluations', jobUrl(JobID, Namespace, 'evaluations')),
+    JobID && problems.some(one => one.DeploymentID) && link('Deployment', jobUrl(JobID, Namespace, 'deployments')),
+    JobID && Kind === 'reverted' && link('Versions', jobUrl(JobID, Namespace, 'versions')),
+    JobID && NodeID && canOn('Node', 'read') && nodeLink(NodeID, `Node ${NodeName}`),
+  ];
+}
+
+/**
+ * One entry of a list of problems.
+ * @param {{key: string, severity: string, title: Child, subject?: Child, extent?: Child, time?: number}} head
+ * @param {Child[]} body
+ */
+export function problemEntry({ key, severity, title, subject, extent, time }, ...body) {
+  const isCritical = severity === 'critical';
+  return h('li', { key, class: isCritical ? 'bad' : 'warn' },
+    icon(isCritical ? 'critical' : 'warning'),
+    h('div',
+      h('div.headline', h('h2', title), subject, h('span.muted.when', extent && [extent, ' · '], ago(time))),
+      body));
+}
+
+/**
+ * The entry for one cause in one job.
+ * @param {Problem[]} problems the cause, then its consequences
+ * @param {number} position in the list; only the first entries fetch log lines and check results
+ * @param {string} [pageJob] the job that the page is about, which needs no link
+ */
+export function jobProblemEntry(problems, position, pageJob) {
+  const [problem, ...consequences] = problems;
+  const { JobID, Count = 1, Runs = 0, Failures = 0 } = problem;
+  const extent = Failures > 1 ? counted(Failures, 'recent failure') : Runs > 1 ? counted(Runs, 'run')
+    : Count > 1 && counted(Count, 'allocation');
+  return problemEntry({
+    key: problem.CauseID ?? problem.Cause, severity: problem.Severity, title: problem.Title, extent, time: problem.Time,
+    subject: JobID && JobID !== pageJob && jobLink(JobID, problem.Namespace),
+  },
+  h('p', problem.Cause),
+  position < MOST_WITH_EVIDENCE && evidence(problem),
+  consequences.map(one => h('p.muted', h('strong', `${one.Title}. `), one.Cause)),
+  problem.Advice && h('p.muted', problem.Advice),
+  h('div.links', nextSteps(problems)));
+}
+
+/**
+ * Lists problems, each root cause once.
+ * @param {Problem[]} problems @param {string} [pageJob] the job that the page is about, which needs no link
+ */
 export function problemList(problems, pageJob) {
-  return h('ul.problems', problems.map((problem, at) => {
-    const { JobID, NodeID, Count = 1 } = problem;
-    const isCritical = problem.Severity === 'critical';
-    return h('li', { class: isCritical ? 'bad' : 'warn' },
-      icon(isCritical ? 'critical' : 'warning'),
-      h('div',
-        h('div.headline',
-          h('h3', problem.Title),
-          JobID ? JobID !== pageJob && jobLink(JobID, problem.Namespace) : NodeID && nodeLink(NodeID, problem.NodeName),
-          h('span.muted.when', Count > 1 && `${counted(Count, 'allocation')} · `, ago(problem.Time))),
-        h('p', problem.Cause),
-        at < MOST_WITH_EVIDENCE && evidence(problem),
-        h('div.links', nextSteps(problem))));
-  }));
+  /** @type {Map<string, Problem[]>} */
+  const causes = new Map();
+  for (const problem of problems) {
+    const id = problem.CauseID ?? problem.Cause;
+    causes.set(id, [...causes.get(id) ?? [], problem]);
+  }
+  return h('ul.problems', [...causes.values()].map((same, at) => jobProblemEntry(same, at, pageJob)));
 }
