@@ -21,6 +21,8 @@ constexpr std::size_t max_ended_children = 50;
 /// 12 hex digits and a hyphen: enough to be unique among millions of allocations.
 constexpr std::size_t short_instance_id_length = 13;
 
+bool runs_on_each_node(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
+
 std::string_view state_without_main_tasks(const model::Allocation& alloc) {
   bool any_waits = alloc.task_states.empty() || alloc.client_status == model::ClientStatus::pending;
   for (const auto& [name, task] : alloc.task_states) {
@@ -36,6 +38,10 @@ std::string_view instance_state(const model::Allocation& alloc, const model::Nod
   if (alloc.client_status == model::ClientStatus::complete) return "complete";
   if (alloc.client_status == model::ClientStatus::failed) return "failed";
   if (alloc.client_status == model::ClientStatus::lost) return "lost";
+  // An allocation on a node that is down is not always marked as lost while its replacement cannot be placed.
+  if (alloc.client_status != model::ClientStatus::unknown &&
+      (node == nullptr || node->status == model::NodeStatus::down))
+    return "lost";
   switch (model::serving_of(alloc, node)) {
     case model::Serving::serving:
       return "serving";
@@ -62,7 +68,8 @@ class InstanceSets {
     std::map<std::string_view, std::int64_t> awaiting_replacement;
     for (state::Ref<model::Allocation>& alloc : current_instances(job)) {
       const std::string_view shown = instance_state(*alloc, call_.state().node(alloc->node_id).get());
-      if (shown == "failed" || shown == "lost") ++awaiting_replacement[alloc->task_group];
+      if (shown == "failed" || shown == "lost" || (shown == "unreachable" && alloc->next_allocation.empty()))
+        ++awaiting_replacement[alloc->task_group];
       const bool is_canary = alloc->deployment_status && alloc->deployment_status->canary && !alloc->terminal();
       Set& set = sets_[{alloc->task_group, alloc->job->version, shown, is_canary}];
       ++set.count;
@@ -70,7 +77,8 @@ class InstanceSets {
     }
     const auto summary = call_.state().job_summary(job.namespace_, job.id);
     if (summary == nullptr || job.stop) return;
-    // A failed or lost allocation stands for its queued replacement, so that no instance appears twice.
+    if (runs_on_each_node(job)) awaiting_replacement.clear();  // no other node takes over
+    // A failed, lost or unreachable allocation stands for its queued replacement, so that no instance appears twice.
     for (const auto& [group, counts] : summary->summary)
       if (const std::int64_t unplaced = counts.queued - awaiting_replacement[group];
           unplaced > 0 && job.find_group(group) != nullptr)
@@ -117,14 +125,17 @@ class InstanceSets {
 
   /// Returns the allocations that have not ended, and those that have ended and still lack a replacement.
   Allocs current_instances(const model::Job& job) const {
-    const bool is_per_node = job.type == "system" || job.type == "sysbatch";
+    const bool is_per_node = runs_on_each_node(job);
     Allocs out;
     // For each name (and node, in a system job): an allocation that should run, or else the newest one.
     std::map<std::pair<std::string, std::string>, state::Ref<model::Allocation>> holders;
     const auto precedence = [](const model::Allocation& one) { return std::pair(!one.terminal(), one.create_index); };
     call_.state().allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
       if (alloc->job == nullptr || alloc->job->create_index != job.create_index) return spend_on_row(call_.budget);
-      if (!alloc->client_terminal()) out.push_back(alloc);
+      // An unreachable node may never confirm that it has stopped an allocation.
+      if (!alloc->terminal() ||
+          (!alloc->client_terminal() && model::is_reachable(call_.state().node(alloc->node_id).get())))
+        out.push_back(alloc);
       auto& holder = holders[{alloc->name, is_per_node ? alloc->node_id : ""}];
       if (holder == nullptr || precedence(*holder) < precedence(*alloc)) holder = alloc;
       return call_.budget.spend(200, 256);
