@@ -19,6 +19,7 @@ import { jobsPage } from './pages/jobs/list.js';
 import { overviewPage } from './pages/overview.js';
 import { linkButton, pageHeader } from './parts/basics.js';
 import { allowedNavigation } from './parts/navigation.js';
+import { withShortIds } from './parts/short-ids.js';
 import { emptyState, loading } from './parts/states.js';
 
 /** A token that may not see the overview begins on the first page that it may see. */
@@ -40,15 +41,15 @@ const ROUTES = [
   ['/jobs/run/templates/:name?', runPage],
   ['/jobs/:job/:tab?/:service?', jobPage],
   ['/exec/:job/:group?/:task?', execPage],
-  ['/deployments/:id', deploymentPage],
+  ['/deployments/:id', withShortIds('deployment', '/v1/deployments', deploymentPage)],
   ['/evaluations', evaluationsPage],
-  ['/evaluations/:id', evaluationPage],
+  ['/evaluations/:id', withShortIds('evaluation', '/v1/evaluations', evaluationPage)],
   ['/allocations', allocationsPage],
-  ['/allocations/:id', allocationPage],
-  ['/allocations/:id/*rest', allocationPage],
+  ['/allocations/:id', withShortIds('allocation', '/v1/allocations', allocationPage)],
+  ['/allocations/:id/*rest', withShortIds('allocation', '/v1/allocations', allocationPage)],
   ['/topology', topologyPage],
   ['/clients', clientsPage],
-  ['/clients/:id/:tab?', clientPage],
+  ['/clients/:id/:tab?', withShortIds('client', '/v1/nodes', clientPage)],
   ['/node-pools/:name?', nodePoolsPage],
   ['/servers', serversPage],
   ['/servers/:name/:tab?', serverPage],

@@ -41,10 +41,13 @@ interface JobHealth {
 
 interface Service { Name: string; Provider: string; Tags: string[] | null; PortLabel: string; Checks: unknown[] | null }
 interface Task {
+  Lifecycle: { Hook: string; Sidecar: boolean } | null; Leader: boolean;
+  VolumeMounts: { Volume: string; Destination: string; ReadOnly: boolean }[] | null;
   Name: string; Driver: string; Config: Dict<unknown> | null; Resources: { CPU: number; MemoryMB: number };
   Services: Service[] | null; Actions: { Name: string; Command: string; Args: string[] | null }[] | null;
 }
 interface Group {
+  Volumes: Dict<VolumeRequest> | null;
   Name: string; Count: number; Tasks: Task[]; Services: Service[] | null; Scaling: { Min: number; Max: number } | null;
   ReschedulePolicy: { Attempts: number; Unlimited: boolean } | null;
 }
@@ -54,6 +57,7 @@ interface Job {
   TaskGroups: Group[]; Meta: Dict<string> | null; VersionTag: { Name: string } | null; JobModifyIndex: number;
   Periodic: { Spec: string; Specs: string[] | null; TimeZone: string } | null;
   ParameterizedJob: { Payload: string; MetaRequired: string[] | null; MetaOptional: string[] | null } | null;
+  Payload: string | null;
   UI: { Description: string; Links: { Label: string; Url: string }[] | null } | null;
 }
 interface Submission { Source: string; Format: string; Variables: string; VariableFlags: Dict<string> | null }
@@ -84,13 +88,13 @@ interface Deployment {
 interface Evaluation {
   ID: string; Namespace: string; JobID: string; Status: string; StatusDescription?: string; TriggeredBy: string;
   Priority: number; CreateTime: number; CreateIndex: number; NodeID?: string; PreviousEval?: string; NextEval?: string;
-  BlockedEval?: string; FailedTGAllocs?: Dict<Metric> | null;
+  WaitUntil?: string; BlockedEval?: string; FailedTGAllocs?: Dict<Metric> | null;
 }
 interface ScalingEvent { Time: number; Count: number | null; PreviousCount: number; Message: string; Error: boolean }
 interface Registration { ID: string; ServiceName: string; Address: string; Port: number; Tags: string[] | null; AllocID: string }
 
 interface TaskEvent { Type: string; Time: number; DisplayMessage: string; FailsTask: boolean; ExitCode: number }
-interface TaskState { State: string; Failed: boolean; Restarts: number; Events: TaskEvent[] | null }
+interface TaskState { State: string; Failed: boolean; Restarts: number; StartedAt: string | null; Events: TaskEvent[] | null }
 /** Lists have JobVersion; a whole allocation has Job and AllocatedResources. */
 interface Alloc {
   ID: string; Name: string; Namespace: string; JobID: string; TaskGroup: string; NodeID: string; NodeName: string;
@@ -98,21 +102,24 @@ interface Alloc {
   CreateIndex: number; CreateTime: number; TaskStates: Dict<TaskState> | null; JobVersion?: number; Job?: Job;
   DeploymentStatus?: { Healthy: boolean | null; Canary: boolean } | null; PreviousAllocation?: string; NextAllocation?: string;
   Serving?: string; UnhealthyChecks?: { Service: string; Check: string }[] | null;
+  FollowupEvalID?: string; RescheduleTracker?: { Events: { PrevAllocID: string }[] | null } | null;
+  PreemptedAllocations?: string[] | null; PreemptedByAllocation?: string;
   AllocatedResources?: {
-    Tasks: Dict<{ Cpu: { CpuShares: number }; Memory: { MemoryMB: number } }>;
-    Shared: { Ports: { Label: string; Value: number; HostIP: string }[] | null };
+    Tasks: Dict<{ Cpu: { CpuShares: number }; Memory: { MemoryMB: number; MemoryMaxMB?: number } }>;
+    Shared: { DiskMB: number; Ports: { Label: string; Value: number; To: number; HostIP: string }[] | null };
   };
 }
 interface Check { Check: string; Service: string; Status: string; Output: string; StatusCode?: number }
 interface AllocStats {
-  Tasks: Dict<{ ResourceUsage: { CpuStats: { TotalTicks: number }; MemoryStats: { RSS: number; Usage: number } } }> | null;
+  Tasks: Dict<{ ResourceUsage: Usage }> | null;
 }
 interface AllocFile { Name: string; IsDir: boolean; Size: number; ModTime: string }
 
 interface NodeState { ID: string; Name: string; Status: string; Drain: boolean; SchedulingEligibility: string }
 interface NodeUsage extends NodeState {
   Datacenter: string; NodePool: string; NodeClass: string; CPU: number; MemoryMB: number; AllocatedCPU: number;
-  AllocatedMemoryMB: number;
+  AllocatedMemoryMB: number; CPUShare: number; MemoryShare: number; Allocations: number; Version: string; Address: string;
+  StatusUpdatedAt: number; Meta?: Dict<string>; Highlighted?: number;
   JobCount: number; Jobs: { ID: string; Namespace: string; Allocations: number; CPU: number; MemoryMB: number }[];
 }
 interface ClientNode extends NodeState {
@@ -145,3 +152,10 @@ interface Token {
 }
 /** A policy, a role, a namespace or a node pool. */
 interface Named { ID?: string; Name: string; Description: string; Rules?: string; Policies?: { Name: string }[] | null }
+
+/** An allocation's ID, its index, the position of its node in `Nodes`, and its job if that is a child. */
+type InstanceRow = [string, number, number, string?];
+interface InstanceSet { Group: string; Version: number; State: string; Canary: boolean; Count: number; Allocations: InstanceRow[] }
+interface Instances { Sets: InstanceSet[]; Nodes: string[] }
+interface VolumeRequest { Type: string; Source: string; ReadOnly: boolean; PerAlloc: boolean; Sticky: boolean; AccessMode: string }
+interface Usage { CpuStats: { TotalTicks: number }; MemoryStats: { RSS: number; Usage: number } }

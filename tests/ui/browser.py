@@ -9,7 +9,7 @@ from support import wait_until
 
 PATIENCE = float(os.environ.get("NOMAD_UI_PATIENCE", 60))  # seconds for each step
 WIDTHS = (390, 820, 1440)
-KEYS = {"Enter": 13, "Escape": 27, "Tab": 9, "ArrowDown": 40}
+KEYS = {"Enter": 13, "Escape": 27, "Tab": 9, "ArrowDown": 40, "ArrowRight": 39, "PageDown": 34, "End": 35}
 
 
 class Browser(Chromium):

@@ -13,8 +13,9 @@ class Cluster(stage.Case):
         self.ui.go("/topology")
         self.ui.see("Datacenter dc1", "Datacenter dc2", "free of 2 GiB")
         self.ui.fill("Highlight a job", "postgres")
-        self.ui.see("shop", where=".tag.dimmed")
-        self.ui.click("postgres", near=node)
+        self.ui.see("shop", where=".node-jobs .dimmed")
+        self.ui.see(node, where=".node:has(.highlighted)")
+        self.ui.click("postgres")
         self.ui.see("postgres", where="h1")
 
     def test_eligibility_and_drain(self):

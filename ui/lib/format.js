@@ -19,6 +19,7 @@ export function mebibytes(count) {
 
 /** @param {number} count */
 export function megahertz(count) {
+  if (count >= 1e6) return `${Number((count / 1e6).toFixed(1))} THz`;
   return count < 1000 ? `${Math.round(count)} MHz` : `${Number((count / 1000).toFixed(1))} GHz`;
 }
 
@@ -41,6 +42,20 @@ export function relative(date) {
   const [divisor, unit] = size < 60 ? [1, 's'] : size < 3600 ? [60, 'm'] : size < 86400 ? [3600, 'h'] : [86400, 'd'];
   const text = `${Math.floor(size / divisor)}${unit}`;
   return seconds > 0 ? `${text} ago` : `in ${text}`;
+}
+
+/**
+ * Rounds the durations in a message: "24.527196949s" becomes "25s", and "1m59.96s" becomes "2m0s".
+ * @param {string} text
+ */
+export function roundDurations(text) {
+  return text.replace(/\b(?:(\d+)h)?(?:(\d+)m)?(\d+\.\d{2,})(ms|s)\b/g, (_, hours = 0, minutes = 0, rest, unit) => {
+    if (unit === 'ms') return `${Math.round(rest)}ms`;
+    const exact = 3600 * hours + 60 * minutes + Number(rest);
+    if (exact < 10) return `${Number(exact.toFixed(1))}s`;
+    const all = Math.round(exact);
+    return `${all >= 3600 ? `${Math.floor(all / 3600)}h` : ''}${all >= 60 ? `${Math.floor(all / 60) % 60}m` : ''}${all % 60}s`;
+  });
 }
 
 /** @param {string} id */

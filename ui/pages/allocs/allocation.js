@@ -1,13 +1,11 @@
-// Renders the allocation page: its header and tabs, and each task's charts and events.
+// Renders the allocation page: its header, its tabs, and the cards of its overview.
 import { path, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { bytes, megahertz, shortId } from '../../lib/format.js';
+import { mebibytes, shortId } from '../../lib/format.js';
 import { allocUrl, jobUrl, query, url } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
-import { ago, allocLink, badge, button, card, evalLink, facts, nodeLink, pageHeader, tabs,
-  timeline } from '../../parts/basics.js';
-import { chart, SAMPLE_MS } from '../../parts/chart.js';
+import { ago, badge, button, card, evalLink, externalLink, facts, nodeLink, pageHeader, tabs } from '../../parts/basics.js';
 import { ask } from '../../parts/dialog.js';
 import { selectField } from '../../parts/forms.js';
 import { checkOutput, checksOf, problemList } from '../../parts/problems.js';
@@ -16,6 +14,8 @@ import { table } from '../../parts/table.js';
 import { filesTab } from './files.js';
 import { allocBadges } from './list.js';
 import { logViewer } from './logs.js';
+import { chainCard, preemptionCard, volumesCard } from './relations.js';
+import { lifecycleCard, taskCards } from './tasks.js';
 import { terminalTab } from './terminal.js';
 
 /** @param {Alloc} alloc @param {string} task empty for all */
@@ -48,39 +48,24 @@ function askStop(alloc) {
   });
 }
 
-/** @param {TaskEvent} event */
-function eventTone({ Type, FailsTask, ExitCode }) {
-  if (FailsTask || /fail|unhealthy/i.test(Type) || (Type === 'Terminated' && ExitCode !== 0)) return 'bad';
-  return Type === 'Started' ? 'good' : /Restart|Template/.test(Type) ? 'warn' : 'neutral';
+/** @param {Alloc} alloc @param {string} task */
+function taskButtons(alloc, task) {
+  return can('alloc-lifecycle', alloc.Namespace) &&
+    [button('Signal', () => askSignal(alloc, task), 'small'), button('Restart task', () => askRestart(alloc, task), 'small')];
 }
 
-/** @param {Alloc} alloc @param {string} name */
-function taskCharts(alloc, name) {
-  const read = peek(path`/v1/client/allocation/${alloc.ID}/stats`, {}, { everyMs: SAMPLE_MS });
-  /** @type {AllocStats | undefined} */
-  const sample = read.error ? undefined : read.data;
-  const usage = sample?.Tasks?.[name]?.ResourceUsage;
-  const reserved = alloc.AllocatedResources?.Tasks[name];
-  return h('div.charts',
-    chart({ key: name, title: 'CPU', sample, value: usage?.CpuStats.TotalTicks, limit: reserved?.Cpu.CpuShares ?? 0,
-      format: megahertz }),
-    chart({
-      key: name, title: 'Memory', sample, value: usage && (usage.MemoryStats.RSS || usage.MemoryStats.Usage),
-      limit: (reserved?.Memory.MemoryMB ?? 0) * 2 ** 20, format: bytes,
-    }),
-    read.error && h('p.muted', `Failed to read resource usage: ${read.error.message}`));
-}
-
-/** @param {Alloc} alloc @param {string} name @param {TaskState} task */
-function taskCard(alloc, name, task) {
-  const runs = task.State === 'running' && alloc.ClientStatus === 'running';
-  return card([`Task ${name} `, badge(task.Failed ? 'failed' : task.State), task.Restarts > 0 &&
-    badge(`restarts: ${task.Restarts}`, 'warn')],
-    h('div.task', { class: runs && 'runs' }, runs && taskCharts(alloc, name),
-      timeline([...task.Events ?? []].reverse().map(event =>
-        ({ time: event.Time, tone: eventTone(event), title: event.Type, text: event.DisplayMessage })))),
-    runs && can('alloc-lifecycle', alloc.Namespace) &&
-      [button('Signal', () => askSignal(alloc, name), 'small'), button('Restart task', () => askRestart(alloc, name), 'small')]);
+/**
+ * Only a running allocation's ports are links, because another allocation may get them later.
+ * @param {Alloc} alloc
+ */
+function ports(alloc) {
+  return alloc.AllocatedResources?.Shared.Ports?.map(({ Label, HostIP, Value, To }) => {
+    const address = `${HostIP.includes(':') ? `[${HostIP}]` : HostIP}:${Value}`;
+    const scheme = /https|tls/i.test(Label) || [Value, To].includes(443) ? 'https' : 'http';
+    return h('div', { key: Label }, `${Label} `,
+      alloc.ClientStatus === 'running' ? externalLink(h('code', address), `${scheme}://${address}/`) : h('code', address),
+      To > 0 && To !== Value && h('span.muted', ` to port ${To}`));
+  });
 }
 
 /** @param {Alloc} alloc */
@@ -89,22 +74,25 @@ function summaryTab(alloc) {
   const health = peek('/v1/jobs/health', { namespace: alloc.Namespace, job: alloc.JobID }).data?.[0];
   const problems = (health?.Problems ?? []).filter(problem => problem.AllocID === alloc.ID);
   const checks = alloc.ClientStatus === 'running' ? checksOf(alloc.ID) : [];
-  const ports = alloc.AllocatedResources?.Shared.Ports;
+  const disk = alloc.AllocatedResources?.Shared.DiskMB;
   return [
     problems.length > 0 && card('', problemList(problems.map(problem => ({ ...problem, Count: 1 })), alloc.JobID)),
     card('', facts([
       ['Client', nodeLink(alloc.NodeID, alloc.NodeName)], ['Job version', alloc.Job?.Version], ['Created', ago(alloc.CreateTime)],
-      ['Placed by', evalLink(alloc.EvalID)], ['Replaces', alloc.PreviousAllocation && allocLink(alloc.PreviousAllocation)],
-      ['Replaced by', alloc.NextAllocation && allocLink(alloc.NextAllocation)], ['Stopped because', alloc.DesiredDescription],
+      ['Placed by', evalLink(alloc.EvalID)], ['Stopped because', alloc.DesiredDescription],
       ['Checks that do not pass', alloc.Serving?.startsWith('checks') &&
         alloc.UnhealthyChecks?.map(check => h('div', `${check.Service}: ${check.Check}`))],
-      ['Ports', ports && ports.map(port => h('div', `${port.Label} `, h('code', `${port.HostIP}:${port.Value}`)))],
+      ['Disk reserved', disk && mebibytes(disk)], ['Ports', ports(alloc)],
     ])),
+    preemptionCard(alloc),
+    lifecycleCard(alloc),
     checks.length > 0 && card('Checks', table(checks, [
       ['Check', check => check.Check], ['Service', check => check.Service, 'wide'], ['Status', check => badge(check.Status)],
       ['Output', check => h('code.lines', checkOutput(check)), 'main'],
     ])),
-    Object.entries(alloc.TaskStates ?? {}).map(([name, task]) => taskCard(alloc, name, task)),
+    volumesCard(alloc),
+    chainCard(alloc),
+    taskCards(alloc, task => taskButtons(alloc, task)),
   ];
 }
 

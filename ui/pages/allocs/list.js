@@ -8,6 +8,7 @@ import {
 } from '../../parts/filters.js';
 import { emptyState } from '../../parts/states.js';
 import { list, table } from '../../parts/table.js';
+import { usageCell } from './usage.js';
 
 /** @type {Dict<[string, string]>} */
 const NOT_SERVING = {
@@ -56,6 +57,8 @@ function allocColumns(page) {
       'main', 'Name'],
     ['Status', allocBadges, '', 'ClientStatus'],
     page !== 'node' && ['Client', alloc => nodeLink(alloc.NodeID, alloc.NodeName), 'roomy', 'NodeName'],
+    page !== 'all' && ['CPU', alloc => usageCell(alloc, 'cpu'), 'wide'],
+    page !== 'all' && ['Memory', alloc => usageCell(alloc, 'memory'), 'wide'],
     ['Version', alloc => alloc.JobVersion ?? alloc.Job?.Version, 'wide', '-Job.Version'],
     ['Restarts', restarts, 'wide', '-TaskStates.*.Restarts'],
     ['Created', alloc => ago(alloc.CreateTime), 'wide', '-CreateTime'],

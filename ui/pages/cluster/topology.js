@@ -1,76 +1,127 @@
-// Shows all clients as a diagram of their allocations.
+// The picture of the cluster. A few nodes are cards with their jobs; many are blocks, with a card for the chosen one.
 import { h } from '../../lib/dom.js';
-import { allOf, colorOf, contains, equals, mebibytes, megahertz } from '../../lib/format.js';
-import { jobUrl, query } from '../../lib/location.js';
-import { badge, card, nodeLink, pageHeader } from '../../parts/basics.js';
-import { emptyState } from '../../parts/states.js';
-import { filters, paged, searchFilter, selectFilter } from '../../parts/table.js';
+import { counted, equals, mebibytes, megahertz } from '../../lib/format.js';
+import { query, urlWith } from '../../lib/location.js';
+import { need } from '../../lib/store.js';
+import { ago, card, link, linkButton, pageHeader } from '../../parts/basics.js';
+import { legend } from '../../parts/blocks.js';
+import { filters, searchFilter, selectFilter } from '../../parts/filters.js';
+import { emptyState, guard } from '../../parts/states.js';
+import { nodeCard } from './node-card.js';
+import { allocationsOn, capacityOf, commonTraits, dimensionsOf, groupsOf, isUnreachable, naturalOrder } from './node-groups.js';
+import { conditionOf, CONDITIONS, groupSize, groupTotals, levelLegend, nodeMap } from './node-map.js';
 
-/** @param {NodeState} node */
-export function nodeBadges({ Status, Drain, SchedulingEligibility }) {
-  const restriction = Drain ? 'draining' : SchedulingEligibility === 'ineligible' && 'ineligible';
-  return [(Status !== 'ready' || !restriction) && badge(Status), restriction && badge(restriction)];
+export { nodeBadges } from './node-card.js';
+
+/** @typedef {import('./node-groups.js').Dimension} Dimension @typedef {import('./node-groups.js').NodeGroup} NodeGroup */
+
+const MOST_CARDS = 12;
+const MOST_TRAITS = 3;
+
+/** @param {string[]} ids @returns {NodeUsage[]} */
+function withJobs(ids) {
+  const filter = ids.map(id => equals('ID', id)).join(' or ');
+  return need('/v1/nodes/topology', { jobs: true, first: query('job').replace(/@[^@]*$/, ''), filter });
 }
 
-function nodeFilter() {
-  const status = query('status');
-  const state = status === 'draining' ? 'Drain == true'
-    : equals(status === 'ineligible' ? 'SchedulingEligibility' : 'Status', status);
-  return allOf(contains('Name', query('search')), equals('NodePool', query('pool')), state);
+/** @param {NodeUsage[]} nodes */
+function matching(nodes) {
+  const [search, status, pool] = [query('search').toLowerCase(), query('status'), query('pool')];
+  return nodes.filter(node => node.Name.toLowerCase().includes(search) && (!status || conditionOf(node) === status) &&
+    (!pool || node.NodePool === pool)).sort((a, b) => naturalOrder(a.Name, b.Name));
 }
 
-function nodeControls() {
-  return [searchFilter('Filter by name'),
-    selectFilter('Status', 'status', [['', 'Any status'], 'ready', 'draining', 'ineligible', 'down', 'disconnected'])];
+/** @param {NodeUsage[]} nodes @param {Dimension[]} dimensions */
+function outageNotice(nodes, dimensions) {
+  const lost = nodes.filter(isUnreachable);
+  if (lost.length < 2) return false;
+  const times = lost.map(node => node.StatusUpdatedAt * 1e9).sort((a, b) => a - b);
+  const traits = commonTraits(nodes, dimensions).slice(0, MOST_TRAITS);
+  return h('div.notice.bad.outage-notice',
+    h('strong', `${lost.length.toLocaleString('en')} of ${counted(nodes.length, 'node')} are `,
+      lost.every(node => node.Status === 'down') ? 'down' : 'unreachable'),
+    ', most recently ', ago(times[times.length - 1]), '. ',
+    traits.length === 0 ? 'No datacenter, pool, class, version or metadata sets them apart.' : ['In common: ',
+      traits.map(({ dimension, values, unreachable, members }, at) => [at > 0 && '; ',
+        link(`${dimension.label} ${values.sort(naturalOrder).join(', ')}`, urlWith({ group: dimension.key })),
+        ` (${unreachable} of ${members})`]), '.']);
 }
 
-function noClients() {
-  return emptyState('No clients', nodeFilter() ? 'No client matches the filters.'
-    : 'Start an agent with a "client" block that names these servers.');
-}
-
-/** @param {string} jobId */
-function isDimmed(jobId) {
-  return !jobId.includes(query('job'));
-}
-
-/** @param {NodeUsage} node */
-function nodeCard(node) {
-  const named = node.Jobs;
-  /** @param {string} label @param {'CPU' | 'MemoryMB'} resource @param {number} used @param {(count: number) => string} format */
-  const capacity = (label, resource, used, format) => {
-    const width = (/** @type {number} */ amount) => `${100 * amount / Math.max(1, node[resource])}%`;
-    return h('div.capacity',
-      h('p', h('span', label), h('span.muted',
-        `${format(Math.max(0, node[resource] - used))} free of ${format(node[resource])}`)),
-      h('div.blocks', { 'aria-hidden': 'true' },
-        named.map(job => h('span', {
-          title: `${job.ID}: ${format(job[resource])}`, class: isDimmed(job.ID) && 'dimmed',
-          style: { width: width(job[resource]), background: colorOf(job.ID) },
-        })),
-        h('span.others', { title: 'Other jobs',
-          style: { width: width(used - named.reduce((sum, job) => sum + job[resource], 0)) } })));
+/** @param {NodeUsage[]} nodes */
+function totals(nodes) {
+  /** @param {string} label @param {'CPU' | 'MemoryMB'} resource @param {(count: number) => string} format */
+  const reserved = (label, resource, format) => {
+    const { used, total, percent } = capacityOf(nodes, resource);
+    return h('div', h('p', h('strong', `${label} ${percent}%`), h('span.muted', ` ${format(used)} of ${format(total)} reserved`)),
+      h('span.bar', h(percent >= 90 ? 'span.warn' : 'span.busy', { style: { width: `${percent}%` } })));
   };
-  return h('article.card.node', { key: node.ID, class: node.Status !== 'ready' && 'off' },
-    h('header', h('h3', nodeLink(node.ID, node.Name)), h('span', nodeBadges(node))),
-    capacity('Memory', 'MemoryMB', node.AllocatedMemoryMB, mebibytes),
-    capacity('CPU', 'CPU', node.AllocatedCPU, megahertz),
-    h('div.tags', node.JobCount === 0 &&
-      h('span.muted', node.AllocatedMemoryMB > 0 ? 'Your token cannot read these jobs.' : 'No running allocations.'),
-      named.map(job => h('a.tag.dot',
-        { href: jobUrl(job.ID, job.Namespace), class: isDimmed(job.ID) && 'dimmed', style: { '--tone': colorOf(job.ID) } },
-        job.ID, job.Allocations > 1 && ` ×${job.Allocations}`)),
-      node.JobCount > named.length && nodeLink(node.ID, `and ${node.JobCount - named.length} more`)));
+  const conditions = nodes.map(conditionOf);
+  const allocations = allocationsOn(nodes);
+  return h('div.card.totals',
+    h('div', h('p', h('strong', counted(nodes.length, 'node')), h('span.muted', ` ${counted(allocations, 'allocation')}`)),
+      legend(Object.keys(CONDITIONS).filter(name => conditions.includes(name)).map(name =>
+        [CONDITIONS[name], `${conditions.filter(one => one === name).length.toLocaleString('en')} ${name}`]))),
+    reserved('Memory', 'MemoryMB', mebibytes), reserved('CPU', 'CPU', megahertz));
+}
+
+/** @param {NodeUsage[]} nodes */
+function highlightSummary(nodes) {
+  const hosts = nodes.filter(node => node.Highlighted);
+  const allocations = hosts.reduce((sum, node) => sum + (node.Highlighted ?? 0), 0);
+  return query('job') && h('p', { role: 'status' }, h('strong', query('job')),
+    hosts.length === 0 ? ' runs on none of these nodes.'
+      : ` has ${counted(allocations, 'allocation')} on ${counted(hosts.length, 'node')}.`);
+}
+
+/** @param {NodeGroup[]} groups @param {Dimension} dimension */
+function cards(groups, dimension) {
+  const all = groups.flatMap(group => group.nodes);
+  const detailed = new Map(withJobs(all.map(node => node.ID)).map(node => [node.ID, node]));
+  return [highlightSummary(all), groups.map(({ name, nodes }) => h('section.node-group', { key: name },
+    h('header', h('h2', `${dimension.label} ${name}`), groupSize(nodes), h('span.muted', groupTotals(nodes))),
+    h('div.nodes', nodes.map(node => nodeCard(detailed.get(node.ID) ?? node)))))];
+}
+
+/** @param {NodeUsage[]} nodes */
+function panel(nodes) {
+  const chosen = nodes.find(node => node.ID === query('node'));
+  return h('section.node-panel', { 'aria-label': 'Chosen node', class: chosen && 'chosen' },
+    highlightSummary(nodes),
+    ['memory', 'cpu'].includes(query('colour')) && levelLegend(),
+    chosen ? [guard('chosen node', () => withJobs([chosen.ID]).map(nodeCard)),
+      h('div', linkButton('Close', urlWith({ node: undefined }), 'small'))]
+      : card('', h('p.muted.padded', 'Each block is a node. Choose one to see its jobs: click it, or use the arrow keys and ' +
+        'Enter. Page Up and Page Down move between groups.')));
+}
+
+/** @param {NodeUsage[]} all @param {Dimension[]} dimensions @param {boolean} isMap */
+function controls(all, dimensions, isMap) {
+  const pools = [...new Set([...all.map(node => node.NodePool), query('pool')])].filter(Boolean).sort(naturalOrder);
+  return filters(
+    selectFilter('Group by', 'group', dimensions.map(({ key, label }) =>
+      [key, `By ${key.startsWith('meta.') ? label : label.toLowerCase()}`])),
+    isMap && selectFilter('Colour by', 'colour', [['', 'Colour: status'], ['memory', 'Colour: memory'], ['cpu', 'Colour: CPU']]),
+    searchFilter('Highlight a job', 'job'), searchFilter('Filter by name'),
+    selectFilter('Status', 'status', [['', 'Any status'], ...Object.keys(CONDITIONS)]),
+    (pools.length > 1 || query('pool')) && selectFilter('Node pool', 'pool', [['', 'All pools'], ...pools]));
 }
 
 export function topologyPage() {
-  /** @param {NodeUsage[]} nodes */
-  const picture = nodes => nodes.length === 0 ? card('', noClients())
-    : [...new Set(nodes.map(node => node.Datacenter))].map(name => h('section.datacenter', h('h2', `Datacenter ${name}`),
-      h('div.nodes', nodes.filter(node => node.Datacenter === name).map(nodeCard))));
-  return [
-    pageHeader({ title: 'Topology', about: 'Reserved and free resources on each client.' }),
-    filters(nodeControls(), searchFilter('Highlight a job', 'job')),
-    paged('/v1/nodes/topology', { jobs: true, first: query('job'), filter: nodeFilter(), per_page: 48 }, picture),
-  ];
+  /** @type {NodeUsage[]} */
+  const all = need('/v1/nodes/topology', { meta: true, highlight: query('job') });
+  const header = pageHeader({ title: 'Topology' });
+  if (all.length === 0)
+    return [header, card('', emptyState('No clients', 'Start an agent with a "client" block that names these servers.'))];
+  const nodes = matching(all);
+  const dimensions = dimensionsOf(all);
+  const dimension = dimensions.find(one => one.key === query('group')) ?? dimensions[0];
+  const groups = groupsOf(nodes, dimension);
+  const isMap = nodes.length > MOST_CARDS;
+  return h('div.stack.topology',
+    header, controls(all, dimensions, isMap), outageNotice(all, dimensions),
+    nodes.length === 0 ? card('', emptyState('No clients', 'No client matches the filters.')) : [
+      totals(nodes),
+      isMap ? h('div.map-and-panel', h('div.card.padded', nodeMap(groups)), panel(nodes))
+        : guard('cards', () => cards(groups, dimension)),
+    ]);
 }

@@ -4,7 +4,7 @@ import { allOf, equals } from '../../lib/format.js';
 import { allocUrl, jobUrl, navigate, query, splitName, url } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
-import { ago, badge, card, pageHeader, tabs } from '../../parts/basics.js';
+import { ago, badge, card, pageHeader, tabs, toneOf } from '../../parts/basics.js';
 import { emptyState, forbidden, guard, loading } from '../../parts/states.js';
 import { filters, selectFilter } from '../../parts/table.js';
 import { variableList } from '../access/variables.js';
@@ -88,7 +88,7 @@ export function jobPage(params) {
     pageHeader({
       title: job.Name,
       parents,
-      status: badge(health.Health),
+      status: badge(health.Label ?? health.Health, toneOf(health.Health)),
       about: [`${typeOf(health)} job in namespace ${namespace} · version ${job.Version}, submitted `, ago(job.SubmitTime)],
       actions: jobButtons(job, health),
     }),

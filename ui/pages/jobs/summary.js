@@ -1,30 +1,31 @@
-// A job's first tab: problems, deployment, task groups and running allocations.
-import { path } from '../../lib/api.js';
+// A job's first tab: the picture of its allocations, its rollout, problems, task groups and runs.
+import { fromBase64, path, saveFile } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { mebibytes, megahertz } from '../../lib/format.js';
-import { jobUrl } from '../../lib/location.js';
+import { bytes, mebibytes, megahertz, toDate } from '../../lib/format.js';
+import { jobUrl, query } from '../../lib/location.js';
 import { need, peek } from '../../lib/store.js';
-import { card, externalLink, facts, link } from '../../parts/basics.js';
+import { ago, button, card, code, externalLink, facts, link } from '../../parts/basics.js';
+import { expressionFilter, filters, searchFilter, selectFilter } from '../../parts/filters.js';
 import { problemList } from '../../parts/problems.js';
 import { emptyState, guard } from '../../parts/states.js';
 import { keyValueTable, table } from '../../parts/table.js';
-import { allocTable, byAge } from '../allocs/list.js';
+import { allocList } from '../allocs/list.js';
 import { actionsCard } from './actions.js';
-import { deploymentCard } from './deployments.js';
-import { allocationBar, jobList } from './list.js';
+import { instancesCard, instancesOf } from './instances.js';
+import { jobList } from './list.js';
+import { rolloutCard } from './rollout.js';
 import { scaleButton } from './scaling.js';
 
 const MOST_ALLOCS = 200;
+const LISTED_ALLOCS = 8;
 
 /**
- * Some allocations of a job, newest first.
+ * The newest allocations of a job.
  * @param {Job} job @param {string} [filter] @returns {Alloc[]}
  */
 export function jobAllocs(job, filter) {
-  /** @type {Alloc[]} */
-  const allocs = need(path`/v1/job/${job.ID}/allocations`,
-    { namespace: job.Namespace, filter, health: true, per_page: MOST_ALLOCS });
-  return [...allocs].sort(byAge);
+  return need(path`/v1/job/${job.ID}/allocations`,
+    { namespace: job.Namespace, filter, health: true, sort: '-CreateIndex,Name', per_page: MOST_ALLOCS });
 }
 
 /** @param {Group} group */
@@ -47,14 +48,21 @@ function inlineMarkdown(text) {
 }
 
 /** @param {Job} job @param {JobHealth} health */
+function nextLaunch(job, { NextLaunch, Health }) {
+  if (Health === 'held') return 'none until the job is released';
+  if (!NextLaunch) return job.Stop ? 'none: the job is stopped' : 'none';
+  return [ago(NextLaunch), h('span.muted', ` ${toDate(NextLaunch).toLocaleString([], { timeZoneName: 'short' })}`)];
+}
+
+/** @param {Job} job @param {JobHealth} health */
 function about(job, health) {
   const { UI, Periodic } = job;
   return card('', [
     (UI?.Description || UI?.Links) && h('div.description', h('p', inlineMarkdown(UI.Description)),
       h('div.links', (UI.Links ?? []).map(one => externalLink(one.Label, one.Url)))),
     facts([
-      ['Allocations', health.Desired > 0 && allocationBar(health)],
       ['Schedule', Periodic && [h('code', (Periodic.Specs ?? [Periodic.Spec]).join(', ')), ` ${Periodic.TimeZone || 'UTC'}`]],
+      ['Next launch', Periodic && !health.Parameterized && nextLaunch(job, health)],
       ['Node pool', job.NodePool], ['Datacenters', job.Datacenters?.join(', ').replace(/^\*$/, 'all')],
       ['Priority', job.Priority],
       ['ID', job.ID !== job.Name && job.ID],
@@ -71,7 +79,7 @@ function groups(job) {
     ['Tasks', group => group.Tasks.map(task =>
       h('div', task.Name, h('span.muted', ` ${task.Driver} ${task.Config?.image ?? ''}`))), 'main'],
     ['Resources per allocation', group => `${megahertz(sum(group, 'CPU'))}, ${mebibytes(sum(group, 'MemoryMB'))}`, 'wide'],
-    ['Count', group => group.Count],
+    ['Count', group => job.Type.startsWith('sys') ? `${group.Count} per node` : group.Count],
     ['', group => scaleButton(job, group), 'end'],
   ]));
 }
@@ -79,23 +87,52 @@ function groups(job) {
 /** @param {Job} job @param {JobHealth} health */
 function children(job, health) {
   const advice = health.Periodic ? 'It starts on its schedule, or with "Launch now".' : 'Start one with "Dispatch".';
-  return card(health.Periodic ? 'Launches' : 'Dispatched jobs',
-    jobList({ namespace: job.Namespace, parent: job.ID }, emptyState('No runs yet', advice)));
+  const wanted = query('health') === 'problems' ? ['failing', 'degraded'] : query('health');
+  const empty = query('search') || wanted ? emptyState('No run matches', 'Change the filters.')
+    : emptyState('No runs yet', advice);
+  return card(health.Periodic ? 'Launches' : 'Dispatched jobs', [
+    h('div.padded', filters(searchFilter('Filter by name'),
+      selectFilter('Health', 'health', [['', 'Any result'], ['problems', 'With problems'], ['healthy', 'running'], 'starting',
+        'complete', 'stopped']),
+      health.Parameterized && expressionFilter(`Meta.${job.ParameterizedJob?.MetaRequired?.[0] ?? 'key'} == "value"`))),
+    jobList({ namespace: job.Namespace, parent: job.ID, search: query('search'), health: wanted }, empty),
+  ]);
+}
+
+/** @param {Job} job */
+function payloadCard(job) {
+  if (!job.Payload) return false;
+  const payload = fromBase64(job.Payload);
+  const text = new TextDecoder().decode(payload);
+  const isText = !text.includes('\ufffd') && !text.includes('\0');
+  return card('Payload', isText ? code(text) : h('p.muted.padded', 'The payload is not text.'),
+    [h('span.muted', bytes(payload.length)), button('Download', () => saveFile('payload', [payload]), 'small')]);
+}
+
+/** @param {Job} job @param {JobHealth} health */
+function picture(job, health) {
+  /** @type {Deployment | undefined} */
+  const deployment = peek(path`/v1/job/${job.ID}/deployment`, { namespace: job.Namespace }).data;
+  const instances = instancesOf(job, health);
+  const isShown = deployment && !['successful', 'cancelled'].includes(deployment.Status) && !job.Stop;
+  const blocks = instancesCard(job, health, instances);
+  return blocks && h('div', { class: isShown && 'beside' }, blocks, isShown && rolloutCard(job, deployment, instances));
 }
 
 /** @param {Job} job @param {JobHealth} health */
 export function summaryTab(job, health) {
-  /** @type {Deployment | undefined} */
-  const deployment = peek(path`/v1/job/${job.ID}/deployment`, { namespace: job.Namespace }).data;
+  const metadata = job.Meta && card('Metadata', keyValueTable(job.Meta));
   return [
+    guard('picture', () => picture(job, health)),
     health.Problems.length > 0 && card('', problemList(health.Problems, job.ID)),
-    deployment && !['successful', 'cancelled'].includes(deployment.Status) && !job.Stop && deploymentCard(deployment, job),
+    job.Dispatched && (metadata || job.Payload) && h('div.columns', payloadCard(job), metadata),
     about(job, health),
     groups(job),
     actionsCard(job),
     health.Periodic || health.Parameterized ? children(job, health)
-      : card('Allocations', guard('latest', () => allocTable(jobAllocs(job).slice(0, 8), 'job')),
+      : card('Latest allocations',
+        allocList(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace }, 'job', LISTED_ALLOCS),
         link('Show all', jobUrl(job.ID, job.Namespace, 'allocations'))),
-    job.Meta && card('Metadata', keyValueTable(job.Meta)),
+    !job.Dispatched && metadata,
   ];
 }
