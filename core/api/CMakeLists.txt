@@ -16,6 +16,7 @@ target_sources(core_api
     overview/alloc_problems.cpp overview/cluster_facts.cpp overview/deployment_problems.cpp overview/placement_causes.cpp overview/problem.cpp
     overview/root_causes.cpp overview/task_causes.cpp
     overview/instances.cpp
+    plans/drain_effects.cpp plans/drain_forecast.cpp plans/drain_plan.cpp plans/forecast.cpp plans/job_change.cpp plans/jobs_plan.cpp
     search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/row_order.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
@@ -29,6 +30,7 @@ target_sources(core_api
     operator/archive_route.hpp
     overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
     overview/alloc_problems.hpp overview/cluster_facts.hpp overview/deployment_problems.hpp overview/problem.hpp overview/root_causes.hpp
+    plans/drain_effects.hpp plans/drain_forecast.hpp plans/forecast.hpp plans/job_change.hpp plans/routes.hpp
     search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp search/row_order.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
 target_link_libraries(core_api PUBLIC core_acl core_consul core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_server core_hcl fmt::fmt PkgConfig::re2)

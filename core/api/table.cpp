@@ -8,6 +8,7 @@
 #include "core/api/namespaces/authority.hpp"
 #include "core/api/operator/archive_route.hpp"
 #include "core/api/overview/routes.hpp"
+#include "core/api/plans/routes.hpp"
 #include "core/api/route.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/volumes/routes.hpp"
@@ -262,6 +263,8 @@ constexpr Route table[] = {
      Waits::for_a_change},
     {Method::get, "/v1/jobs/health", By::follower, in_namespace("read-job"), jobs_health, Waits::for_a_change},
     {Method::get, "/v1/nodes/topology", By::follower, node("read"), nodes_topology, Waits::for_a_change},
+    {Method::put, "/v1/jobs/plan", By::leader, ByHandler{"read-job and that of each action", "read-job"}, jobs_plan},
+    {Method::put, "/v1/nodes/drain/plan", By::leader, node("read"), nodes_drain_plan},
     Route{Method::get, "/v1/status/index", By::follower, AnyToken{}, state_index, Waits::for_a_change}.on_loop(),
     {Method::get, "/v1/acl/capabilities", By::follower, AnyToken{}, caller_capabilities},
     {Method::get, "/v1/agent/ui", By::agent, AnyToken{}, agent_ui_settings},

@@ -17,7 +17,7 @@ constexpr std::int64_t usual_deadline = 3600 * one_second;
 
 struct DrainFlags {
   bool enable = false, disable = false, detach = false, force = false, no_deadline = false, ignore_system = false,
-       keep_ineligible = false, self = false, yes = false, monitor = false;
+       keep_ineligible = false, self = false, yes = false, monitor = false, dry_run = false;
   std::optional<core::Duration> deadline;
   std::string message;
   std::vector<std::string> meta;
@@ -25,9 +25,10 @@ struct DrainFlags {
 
 /// Returns an error message if the flags conflict, or "".
 std::string_view conflict(const DrainFlags& flags) {
+  if (flags.dry_run && (flags.disable || flags.monitor)) return "-dry-run can't be combined with -disable or -monitor";
   if (flags.monitor && (flags.enable || flags.disable))
     return "The -monitor flag cannot be used with the '-enable' or '-disable' flags";
-  if (flags.enable == flags.disable && !flags.monitor)
+  if (flags.enable == flags.disable && !flags.monitor && !flags.dry_run)
     return "Either the '-enable' or '-disable' flag must be set, unless using '-monitor'";
   if (flags.disable && (flags.deadline || flags.force || flags.no_deadline || flags.ignore_system))
     return "-disable can't be combined with flags configuring drain strategy";
@@ -124,6 +125,47 @@ boost::json::object meta_of(const DrainFlags& flags, const Json& node) {
   return out;
 }
 
+boost::json::object drain_spec_of(const DrainFlags& flags) {
+  const std::int64_t deadline = flags.force         ? -one_second
+                                : flags.no_deadline ? 0
+                                : flags.deadline    ? flags.deadline->count()
+                                                    : usual_deadline;
+  return {{"Deadline", deadline}, {"IgnoreSystemJobs", flags.ignore_system}};
+}
+
+/// Prints what the drain would do. Returns 2 if an allocation cannot move.
+int show_drain_plan(Call& call, const std::string& id, const DrainFlags& flags) {
+  const Json body = boost::json::object{{"NodeIDs", boost::json::array(1, boost::json::value(id))},
+                                        {"DrainSpec", drain_spec_of(flags)}};
+  const auto plan = call.api().put("/v1/nodes/drain/plan", {}, &body);
+  if (!plan) return call.fail("Error planning the drain: " + plan.error().text);
+  bool all_move = number(*plan, "HiddenUnplacedCount") == 0;
+  for (const Json& effect : items(*plan, "Effects")) {
+    all_move = all_move && text(effect, "Action") != "unplaced";
+    call.output(fmt::format("Job {} in namespace {} {}", quoted(text(effect, "JobID")),
+                            quoted(text(effect, "Namespace")), text(effect, "Text")));
+    for (const Json& note : items(effect, "Notes")) call.output("  " + text(note));
+    const auto allocs = items(effect, "Allocations");
+    for (const Json& alloc : allocs) {
+      const std::string to = text(alloc, "ToNodeName");
+      call.output(
+          fmt::format("  * {} ({:.8}){}", text(alloc, "Name"), text(alloc, "ID"), to.empty() ? "" : " to " + to));
+    }
+    if (const auto more = number(effect, "Count") - std::ssize(allocs); more > 0)
+      call.output(fmt::format("  * and {} more", more));
+  }
+  if (const auto evicted = number(*plan, "PreemptedCount"); evicted > 0)
+    call.output(fmt::format("Allocations evicted from other nodes to make room: {}", evicted));
+  for (const Json& alloc : items(*plan, "PreemptedAllocs"))
+    call.output(fmt::format("  * {} ({:.8})", text(alloc, "Name"), text(alloc, "ID")));
+  if (const auto hidden = number(*plan, "HiddenCount"); hidden > 0)
+    call.output(fmt::format("Allocations of jobs that this token may not read: {}, of which {} cannot move", hidden,
+                            number(*plan, "HiddenUnplacedCount")));
+  else if (items(*plan, "Effects").empty())
+    call.output("No allocations are running on the node");
+  return all_move ? 0 : 2;
+}
+
 }  // namespace
 
 int node_drain(Call& call) {
@@ -138,6 +180,8 @@ int node_drain(Call& call) {
                    return {};
                  });
   call.flags.add("detach", flags.detach, "Return immediately instead of monitoring the drain.");
+  call.flags.add("dry-run", flags.dry_run,
+                 "Show what the drain would do, and change nothing. Exits with 2 if an allocation cannot move.");
   call.flags.add("force", flags.force, "Stop all allocations immediately.");
   call.flags.add("no-deadline", flags.no_deadline, "Drain without a deadline.");
   call.flags.add("ignore-system", flags.ignore_system, "Leave system jobs running.");
@@ -151,6 +195,7 @@ int node_drain(Call& call) {
   if (const auto why = conflict(flags); !why.empty()) return call.usage(why);
   const auto id = wanted_node(call, flags.self);
   if (!id) return id.error();
+  if (flags.dry_run) return show_drain_plan(call, *id, flags);
   auto node = call.api().get("/v1/node/" + url_escaped(*id));
   if (!node) return call.fail("Error toggling drain mode: " + node.error().text);
   const auto time = [&] { return format_time(call.io().now()); };
@@ -168,13 +213,7 @@ int node_drain(Call& call) {
     if (const auto code = refused(call, question, "Canceling drain toggle")) return *code;
   }
   boost::json::object body{{"NodeID", *id}, {"MarkEligible", !flags.keep_ineligible}, {"Meta", meta_of(flags, *node)}};
-  if (flags.enable) {
-    const std::int64_t deadline = flags.force         ? -one_second
-                                  : flags.no_deadline ? 0
-                                  : flags.deadline    ? flags.deadline->count()
-                                                      : usual_deadline;
-    body["DrainSpec"] = boost::json::object{{"Deadline", deadline}, {"IgnoreSystemJobs", flags.ignore_system}};
-  }
+  if (flags.enable) body["DrainSpec"] = drain_spec_of(flags);
   const Json sent = std::move(body);
   auto answer = call.api().put("/v1/node/" + url_escaped(*id) + "/drain", {}, &sent);
   if (!answer) return call.fail("Error updating drain specification: " + answer.error().text);

@@ -120,31 +120,14 @@ std::expected<ScalingOrder, Answer> order_in(const Call& call) {
   if (const auto* given = member(*body, "Count"); given == nullptr || given->is_null()) return out;
   if (*count < 0) return std::unexpected(failure(400, "scaling action count can't be negative"));
   if (*error) return std::unexpected(failure(400, "scaling action should not contain count if error is true"));
-  if (const std::int64_t maximum = call.view.job_limits().max_count; *count > maximum)
-    return std::unexpected(failure(400, fmt::format("group count must be at most {}", maximum)));
   out.event.count = *count;
   return out;
 }
 
-/// Returns an error if the group cannot be scaled to this count.
+/// Returns an error if the group cannot be scaled as ordered.
 std::optional<Answer> validate_count(const Call& call, const model::Job& job, const model::TaskGroup& group,
                                      const ScalingOrder& order) {
-  const std::int64_t count = *order.event.count;
-  if (job.type == "system" && count > 1)
-    return failure(400, "jobs of type \"system\" can only be scaled between 0 and 1");
-  std::int64_t total = count - group.count.value_or(0);
-  for (const model::TaskGroup& each : job.task_groups) total += each.count.value_or(0);
-  if (const std::int64_t maximum = call.view.job_limits().max_count; total > maximum && count > group.count)
-    return failure(400, fmt::format("total count was greater than configured job_max_count: {} > {}", total, maximum));
-  if (group.scaling && group.scaling->min && count < *group.scaling->min)
-    return failure(
-        400, fmt::format("group count was less than scaling policy minimum: {} < {}", count, *group.scaling->min));
-  if (group.scaling && count > group.scaling->max)
-    return failure(
-        400, fmt::format("group count was greater than scaling policy maximum: {} > {}", count, group.scaling->max));
-  const auto deployment = call.state().latest_deployment(job.namespace_, job.id);
-  if (deployment != nullptr && deployment->active() && deployment->job_create_index == job.create_index)
-    return failure(400, "job scaling blocked due to active deployment");
+  if (auto refusal = refusal_of_count(call, job, group, *order.event.count)) return refusal;
   if (order.job_modify_index != 0 && std::cmp_not_equal(order.job_modify_index, job.job_modify_index))
     return failure(400, fmt::format("Enforcing job modify index {}: job exists with conflicting job modify index: {}",
                                     order.job_modify_index, job.job_modify_index));
@@ -161,6 +144,28 @@ WriteAnswer noted(std::uint64_t job_modify_index, bool pretty) {
 }
 
 }  // namespace
+
+std::optional<Answer> refusal_of_count(const Call& call, const model::Job& job, const model::TaskGroup& group,
+                                       std::int64_t count) {
+  if (const std::int64_t maximum = call.view.job_limits().max_count; count > maximum)
+    return failure(400, fmt::format("group count must be at most {}", maximum));
+  if (job.type == "system" && count > 1)
+    return failure(400, "jobs of type \"system\" can only be scaled between 0 and 1");
+  std::int64_t total = count - group.count.value_or(0);
+  for (const model::TaskGroup& each : job.task_groups) total += each.count.value_or(0);
+  if (const std::int64_t maximum = call.view.job_limits().max_count; total > maximum && count > group.count)
+    return failure(400, fmt::format("total count was greater than configured job_max_count: {} > {}", total, maximum));
+  if (group.scaling && group.scaling->min && count < *group.scaling->min)
+    return failure(
+        400, fmt::format("group count was less than scaling policy minimum: {} < {}", count, *group.scaling->min));
+  if (group.scaling && count > group.scaling->max)
+    return failure(
+        400, fmt::format("group count was greater than scaling policy maximum: {} > {}", count, group.scaling->max));
+  const auto deployment = call.state().latest_deployment(job.namespace_, job.id);
+  if (deployment != nullptr && deployment->active() && deployment->job_create_index == job.create_index)
+    return failure(400, "job scaling blocked due to active deployment");
+  return std::nullopt;
+}
 
 bool may_search_scaling_policies(const Call& call) {
   return call.may("read-job", call.namespace_()) || call.may("list-scaling-policies", call.namespace_());

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/scheduler/pacing.hpp"
+#include "core/server/leader/drain_order.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 
 namespace core::server {
@@ -11,14 +12,6 @@ namespace {
 constexpr std::uint32_t level_of_restart_turns = 4;
 
 bool is_marked_to_move(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
-
-/// Whether the job runs a CSI plugin. Such jobs are drained last, because other allocations need the plugin to release
-/// their volumes.
-bool is_csi_plugin(const model::Job& job) {
-  return std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) {
-    return std::ranges::any_of(group.tasks, [](const model::Task& task) { return task.csi_plugin_config.has_value(); });
-  });
-}
 
 }  // namespace
 

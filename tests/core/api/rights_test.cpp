@@ -290,6 +290,8 @@ const std::multimap<std::string, Probe>& special_probes() {
         {"DELETE /v1/job/:id/versions/:tag/tag", {"/v1/job/web/versions/t/tag", ""}},
         {"PUT /v1/node/:uuid/eligibility", {"/v1/node/NODE/eligibility", R"({"Eligibility": "eligible"})"}},
         {"PUT /v1/node/:uuid/drain", {"/v1/node/NODE/drain", R"({"DrainSpec": {"Deadline": 1000000000}})"}},
+        {"PUT /v1/nodes/drain/plan", {"/v1/nodes/drain/plan", R"({"NodeIDs": ["NODE"]})"}},
+        {"PUT /v1/jobs/plan", {"/v1/jobs/plan", R"({"Changes": [{"JobID": "web", "Action": "stop"}]})"}},
         {"PUT /v1/node/pools", {"/v1/node/pools", R"({"Name": "gpu"})"}},
         {"PUT /v1/node/pool/:id", {"/v1/node/pool/gpu", R"({"Name": "gpu"})"}},
         {"GET /v1/allocations", {"/v1/allocations"}},

@@ -1,0 +1,101 @@
+#include "core/api/plans/drain_effects.hpp"
+
+#include <fmt/format.h>
+
+#include "core/api/overview/causes.hpp"
+#include "core/model/serving.hpp"
+#include "core/model/volume_use.hpp"
+#include "core/server/leader/drain_order.hpp"
+
+namespace core::api {
+namespace {
+
+DrainEffect effect_on_batch_work(bool is_forced, bool has_deadline) {
+  if (is_forced) return {DrainAction::stop, false, "is stopped before it finishes, and is not run again"};
+  DrainEffect out{DrainAction::finish, true, "runs until it finishes"};
+  out.notes.emplace_back(has_deadline ? "At the deadline it is stopped, and is not run again."
+                                      : "The drain waits for it.");
+  return out;
+}
+
+}  // namespace
+
+DrainEffects::DrainEffects(const Call& call, const DrainForecast& forecast) : call_(call), forecast_(forecast) {
+  forecast.before_deadline().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (!node->drain_strategy)
+      for (const auto& [name, volume] : node->host_volumes) volumes_elsewhere_.insert(name);
+    return call.budget.spend(20 + 20 * node->host_volumes.size());
+  });
+}
+
+DrainEffect DrainEffects::of(const model::Allocation& alloc, const model::DrainStrategy& drain) {
+  const model::Job& job = *alloc.job;
+  if (alloc.server_terminal()) return {DrainAction::stopping, false, "is shutting down"};
+  const bool is_forced = drain.is_over(call_.now.wall);
+  const bool has_deadline = drain.force_deadline.is_set();
+  if (job.type == "system" && drain.ignore_system_jobs) return {DrainAction::keep, false, "keeps running"};
+  if (job.type == "system")
+    return {DrainAction::stop, false, is_forced ? "is stopped" : "is stopped last, as it is a system job"};
+  const auto early = forecast_.before_deadline().alloc(alloc.id);
+  const bool waits = early != nullptr && !early->terminal() && !server::is_csi_plugin(job);
+  if (const auto next = forecast_.at_end().replacement_of(alloc.id)) return of_move(alloc, *next, waits, has_deadline);
+  const model::AllocMetric* const failure = forecast_.failure_of(alloc);
+  if (failure == nullptr && job.type != "service") return effect_on_batch_work(is_forced, has_deadline);
+  if (failure == nullptr) return {DrainAction::stop, waits, "is stopped and not replaced"};
+  DrainEffect out{DrainAction::unplaced, waits, "cannot move: " + why_unplaced(alloc, *failure)};
+  out.notes.emplace_back(!waits         ? "It is stopped, and stays down until a node can run it."
+                         : has_deadline ? "It keeps running until the deadline, and is then stopped."
+                                        : "It keeps running, and the drain does not end.");
+  return out;
+}
+
+DrainEffect DrainEffects::of_move(const model::Allocation& alloc, const model::Allocation& next, bool waits,
+                                  bool has_deadline) {
+  DrainEffect out{DrainAction::move, waits, "moves"};
+  if (waits && alloc.job->type == "service")
+    out.text = fmt::format("moves when {}{}", awaited_by(alloc), has_deadline ? ", or at the deadline" : "");
+  const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+  if (group == nullptr) return out;
+  if (group->count == 1 && !(next.handover && next.handover->overlaps()))
+    out.notes.emplace_back("It is the only instance, and is down until its replacement has started.");
+  for (const auto& [name, request] : model::volume_uses(alloc, "host"))
+    if (!request->read_only)
+      out.notes.push_back(fmt::format("The data in its host volume \"{}\" is not copied.", name));
+  if (group->ephemeral_disk && group->ephemeral_disk->sticky && !group->ephemeral_disk->migrate)
+    out.notes.emplace_back("Its sticky disk starts empty.");
+  return out;
+}
+
+std::string DrainEffects::why_unplaced(const model::Allocation& alloc, const model::AllocMetric& metric) const {
+  for (const auto& [name, request] : model::volume_uses(alloc, "host")) {
+    if (!volumes_elsewhere_.contains(name)) return fmt::format("its volume \"{}\" is only here", name);
+    if (request->sticky && !metric.volume_waits.empty()) return fmt::format("its sticky volume \"{}\" is here", name);
+  }
+  const auto current = call_.state().job(alloc.namespace_, alloc.job_id);
+  const model::Job& job = current->find_group(alloc.task_group) != nullptr ? *current : *alloc.job;
+  if (metric.nodes_evaluated == 0)
+    return fmt::format("its datacenters have no other eligible node in pool \"{}\"", job.node_pool);
+  return placement_cause(job, *job.find_group(alloc.task_group), metric);
+}
+
+// Finds the instance that uses up the group's `migrate.max_parallel`.
+const std::string& DrainEffects::awaited_by(const model::Allocation& alloc) {
+  const auto [entry, is_new] = awaited_.try_emplace({alloc.namespace_, alloc.job_id, alloc.task_group});
+  std::string& awaited = entry->second;
+  if (!is_new) return awaited;
+  awaited = "the group's missing instances run";
+  const state::State& state = forecast_.before_deadline();
+  state.allocs_of_job(alloc.namespace_, alloc.job_id, [&](const state::Ref<model::Allocation>& other) {
+    if (other->terminal() || other->task_group != alloc.task_group) return spend_on_row(call_.budget);
+    const bool is_healthy = other->deployment_status && other->deployment_status->healthy;
+    if (!is_healthy || !model::is_serving(*other, state.node(other->node_id).get())) {
+      awaited = fmt::format("{} on {} is healthy", other->name, other->node_name);
+      return false;
+    }
+    if (other->desired_transition.migrate.value_or(false)) awaited = fmt::format("{} has moved", other->name);
+    return spend_on_row(call_.budget);
+  });
+  return awaited;
+}
+
+}  // namespace core::api
