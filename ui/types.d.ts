@@ -54,7 +54,7 @@ interface Group {
 interface Job {
   ID: string; Name: string; Namespace: string; ParentID: string; Type: string; Priority: number; NodePool: string;
   Datacenters: string[] | null; Version: number; Stable: boolean; Stop: boolean; SubmitTime: number; Dispatched: boolean;
-  TaskGroups: Group[]; Meta: Dict<string> | null; VersionTag: { Name: string } | null; JobModifyIndex: number;
+  TaskGroups: Group[]; Meta: Dict<string> | null; VersionTag: { Name: string; Description: string } | null; JobModifyIndex: number;
   Periodic: { Spec: string; Specs: string[] | null; TimeZone: string } | null;
   ParameterizedJob: { Payload: string; MetaRequired: string[] | null; MetaOptional: string[] | null } | null;
   Payload: string | null;
@@ -72,7 +72,8 @@ interface Metric {
 }
 interface Plan {
   JobModifyIndex: number; Diff: Diff; Warnings: string; FailedTGAllocs: Dict<Metric> | null;
-  Annotations: { DesiredTGUpdates: Dict<Dict<number>> | null; PreemptedAllocs?: { JobID: string; Namespace: string }[] | null } | null;
+  Annotations: { DesiredTGUpdates: Dict<Dict<number>> | null; PreemptedAllocs?: { JobID: string; Namespace: string }[] | null;
+    PreemptedCount?: number } | null;
   /** Only /v1/jobs/plan has the following. */
   Causes?: Dict<string>; Rollout?: Dict<{ Canaries: number; AutoPromote: boolean; MaxParallel: number }>;
   Changes?: { Update: string; AllocID: string; Name: string; NodeName: string; ToNodeName: string }[]; ChangeCount?: number;
@@ -124,7 +125,7 @@ interface NodeUsage extends NodeState {
 }
 interface ClientNode extends NodeState {
   Datacenter: string; NodePool: string; NodeClass: string; HTTPAddr: string; Attributes: Dict<string> | null;
-  Meta: Dict<string> | null; DrainStrategy: { ForceDeadline: string | null } | null;
+  Meta: Dict<string> | null; DrainStrategy: DrainStrategy | null;
   Events: { Message: string; Subsystem: string; Timestamp: string }[] | null;
   Drivers: Dict<{ Detected: boolean; Healthy: boolean; HealthDescription: string }> | null;
   HostVolumes: Dict<{ Path: string; ReadOnly: boolean }> | null;
@@ -159,3 +160,32 @@ interface InstanceSet { Group: string; Version: number; State: string; Canary: b
 interface Instances { Sets: InstanceSet[]; Nodes: string[] }
 interface VolumeRequest { Type: string; Source: string; ReadOnly: boolean; PerAlloc: boolean; Sticky: boolean; AccessMode: string }
 interface Usage { CpuStats: { TotalTicks: number }; MemoryStats: { RSS: number; Usage: number } }
+
+// Plans and the actions that follow them.
+interface ChangePlan extends Plan {
+  Namespace: string; JobID: string; Error: string; Version: number; RestoredVersion: number | null; Stop: boolean;
+  ReplacedVersions: number[]; Children: string[]; ChildCount: number;
+}
+interface DrainEffect {
+  Namespace: string; JobID: string; TaskGroup: string; Action: string; Waits: boolean; Text: string; Notes: string[]; Count: number;
+  Allocations: { ID: string; Name: string; NodeName: string; ToNodeName: string }[];
+}
+interface DrainPlan {
+  Effects: DrainEffect[]; PreemptedAllocs: { JobID: string; Namespace: string }[]; PreemptedCount: number; HiddenCount: number;
+  HiddenUnplacedCount: number;
+}
+interface RebalanceMove {
+  Namespace: string; AllocName: string; FromNodeName: string; ToNodeName: string; Improves: string; Status: string;
+  StatusDescription: string;
+}
+interface RebalancePlan {
+  PlanID: string; Moves: RebalanceMove[]; Stays: { JobID: string; TaskGroup: string; Reason: string }[]; Partial: boolean;
+}
+interface DrainStrategy { Deadline: number; ForceDeadline: string | null; IgnoreSystemJobs: boolean; StartedAt: string }
+interface ClientNode { LastDrain: { Status: string; UpdatedAt: string; Meta: Dict<string> | null } | null }
+interface Preferences { Affinities?: unknown[] | null; Spreads?: unknown[] | null }
+interface Job extends Preferences {}
+interface Task extends Preferences {}
+interface Group extends Preferences { Update: { MinHealthyTime: number; HealthyDeadline: number } | null }
+interface TaskState { StartedAt: string | null }
+interface Alloc { JobType?: string; ModifyTime: number; DesiredTransition?: { Migrate?: boolean | null } }

@@ -93,7 +93,7 @@ class Jobs(stage.Case):
         self.ui.see_no("Stop blog?", where="body")
         self.assertFalse(self.api.read("/v1/job/blog")["Stop"])
         self.ui.confirm("Stop", "Stop job")
-        self.ui.click("Start")
+        self.ui.confirm("Start", "Start job")
         self.ui.confirm("Stop", "Stop job")
         self.ui.confirm("Purge", "Purge job")
         self.assertEqual(self.api.get("/v1/job/blog").status, 404)

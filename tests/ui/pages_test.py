@@ -20,6 +20,7 @@ from everywhere_cases import Everywhere, Serving  # noqa: E402
 from job_cases import Jobs  # noqa: E402
 from list_cases import BehindProxy, Lists  # noqa: E402
 from picture_cases import LargePictures, Pictures  # noqa: E402
+from plan_cases import Plans  # noqa: E402
 from problem_cases import Outages, Problems  # noqa: E402
 from stage import STAGE  # noqa: E402
 
@@ -28,6 +29,7 @@ def load_tests(loader, _tests, _pattern):
     """Orders the test classes. Problems must run before Cluster, whose leader change resets the heartbeat timers."""
     order = (Lists, BehindProxy,
              Pictures, LargePictures,
+             Plans,
              Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Serving, Outages)
     return unittest.TestSuite(map(loader.loadTestsFromTestCase, order))
 

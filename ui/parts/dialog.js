@@ -6,16 +6,21 @@ import { guard } from './states.js';
 
 const TOAST_MS = 5000;
 
-/** @type {{key: string, title: string, content: () => Child} | undefined} */
+/** @type {{key: string, title: string, content: () => Child, style: string} | undefined} */
 let current;
 let opened = 0;
 /** @type {{text: string, tone: string}[]} */
 let toasts = [];
 
-/** @param {string} title @param {() => Child} content */
-export function openDialog(title, content) {
-  current = { key: `dialog ${++opened}`, title, content };
+/**
+ * Returns a function that tells whether this dialog is still open.
+ * @param {string} title @param {() => Child} content @param {string} style "broad" for tables and plans
+ */
+export function openDialog(title, content, style = '') {
+  const dialog = { key: `dialog ${++opened}`, title, content, style };
+  current = dialog;
   redraw();
+  return () => current === dialog;
 }
 
 /** The browser returns the focus to where it was. */
@@ -77,7 +82,7 @@ export function overlays() {
   const shown = current;
   return [
     shown && h('dialog', {
-      key: shown.key, 'aria-labelledby': 'dialog-title',
+      key: shown.key, class: shown.style, 'aria-labelledby': 'dialog-title',
       mount: (/** @type {HTMLDialogElement} */ dialog) => dialog.showModal(),
       onclose: () => shown === current && closeDialog(),
     }, h('h2', { id: 'dialog-title' }, shown.title), guard(shown.key, shown.content)),

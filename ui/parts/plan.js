@@ -28,13 +28,13 @@ export function planUpdates(plan) {
   return groups.length > 0 ? h('ul.effects', groups) : h('p.muted', 'No allocation changes.');
 }
 
-/** @param {Plan} plan */
-function preemptions(plan) {
-  const victims = plan.Annotations?.PreemptedAllocs ?? [];
-  const groups = Object.values(plan.Annotations?.DesiredTGUpdates ?? {});
-  const count = Math.max(victims.length, groups.reduce((sum, counts) => sum + (counts.Preemptions ?? 0), 0));
-  const jobs = [...new Set(victims.map(one => `${one.JobID}@${one.Namespace}`))];
-  return count > 0 && notice('warn', h('strong', `${counted(count, 'allocation')} of other jobs evicted to make room`),
+/**
+ * @param {{JobID: string, Namespace: string}[] | null | undefined} victims
+ * @param {number} [total] including those that the token may not see
+ */
+export function evictions(victims, total = victims?.length ?? 0) {
+  const jobs = [...new Set(victims?.map(one => `${one.JobID}@${one.Namespace}`))];
+  return total > 0 && notice('warn', h('strong', `${counted(total, 'allocation')} of other jobs evicted to make room`),
     jobs.length > 0 && `: ${jobs.join(', ')}`);
 }
 
@@ -43,7 +43,8 @@ function preemptions(plan) {
  * @param {Plan} plan
  */
 export function planRisks(plan) {
-  return [plan.Warnings && notice('warn', plan.Warnings), placementFailures(plan.FailedTGAllocs, plan.Causes), preemptions(plan)];
+  return [plan.Warnings && notice('warn', plan.Warnings), placementFailures(plan.FailedTGAllocs, plan.Causes),
+    evictions(plan.Annotations?.PreemptedAllocs, plan.Annotations?.PreemptedCount)];
 }
 
 /** @param {Plan} plan */
@@ -71,7 +72,7 @@ function allocations({ Changes, ChangeCount = 0 }) {
  */
 export function planView(plan) {
   const places = Object.values(plan.Annotations?.DesiredTGUpdates ?? {}).some(counts =>
-    counts.Place + counts.Canary + counts.DestructiveUpdate + counts.Migrate > 0);
+    ['Place', 'Canary', 'DestructiveUpdate', 'Migrate'].some(name => counts[name] > 0));
   return h('div.plan',
     planRisks(plan),
     places && !plan.FailedTGAllocs && notice('good', 'All allocations can be placed.'),

@@ -11,6 +11,7 @@ import { selectField } from '../../parts/forms.js';
 import { checkOutput, checksOf, problemList } from '../../parts/problems.js';
 import { forbidden, guard } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
+import { askStopAlloc } from './bulk.js';
 import { filesTab } from './files.js';
 import { allocBadges } from './list.js';
 import { logViewer } from './logs.js';
@@ -36,15 +37,6 @@ function askSignal(alloc, task) {
     fields: selectField('Signal', 'signal',
       ['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2', 'SIGKILL'].map(name => [name, name])),
     run: values => put(path`/v1/client/allocation/${alloc.ID}/signal`, {}, { Task: task, Signal: values.text('signal') }),
-  });
-}
-
-/** @param {Alloc} alloc */
-function askStop(alloc) {
-  ask({
-    title: `Stop ${alloc.Name}?`, text: 'Its tasks are stopped. The scheduler places a replacement, possibly on another node.',
-    submit: 'Stop allocation', done: 'The allocation is stopping.', isDestructive: true,
-    run: () => put(path`/v1/allocation/${alloc.ID}/stop`, { reschedule: alloc.Job?.Type === 'batch' || undefined }),
   });
 }
 
@@ -126,7 +118,7 @@ export function allocationPage({ id, rest = '' }) {
       about: ['Allocation ', h('code', alloc.ID)],
       actions: isAlive && can('alloc-lifecycle', alloc.Namespace) &&
         [alloc.ClientStatus === 'running' && button('Restart', () => askRestart(alloc)),
-          button('Stop', () => askStop(alloc), 'danger')],
+          button('Stop', () => askStopAlloc(alloc), 'danger')],
     }),
     tabs(all.map(([label, name, capability]) => can(capability, alloc.Namespace) &&
       [label, allocUrl(id, name), name === current])),

@@ -8,6 +8,7 @@ import {
 } from '../../parts/filters.js';
 import { emptyState } from '../../parts/states.js';
 import { list, table } from '../../parts/table.js';
+import { allocActions } from './bulk.js';
 import { usageCell } from './usage.js';
 
 /** @type {Dict<[string, string]>} */
@@ -76,7 +77,7 @@ export function allocTable(allocs, page, order = byAge) {
 /** @param {string} target a route that lists allocations @param {Query} parameters @param {AllocPage} page */
 export function allocList(target, parameters, page, size = 50) {
   return list(target, { ...parameters, health: true }, allocColumns(page),
-    { empty: NO_ALLOCATIONS, sort: '-CreateIndex,Name', first: PROBLEMS_FIRST, size });
+    { empty: NO_ALLOCATIONS, sort: '-CreateIndex,Name', first: PROBLEMS_FIRST, size, actions: allocActions() });
 }
 
 export function allocExpressionFilter() {

@@ -1,5 +1,5 @@
 // Renders the client page: resource usage, allocations, events, attributes, and the drain and eligibility controls.
-import { path, put } from '../../lib/api.js';
+import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { bytes, megahertz } from '../../lib/format.js';
 import { query, url } from '../../lib/location.js';
@@ -7,42 +7,27 @@ import { canOn } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, badge, button, card, facts, link, notice, pageHeader, tabs, timeline } from '../../parts/basics.js';
 import { chart, SAMPLE_MS } from '../../parts/chart.js';
-import { act, ask } from '../../parts/dialog.js';
-import { checkbox, selectField } from '../../parts/forms.js';
+import { act, toast } from '../../parts/dialog.js';
 import { guard } from '../../parts/states.js';
 import { filters, keyValueTable, searchFilter, table } from '../../parts/table.js';
 import { allocTable, byAge } from '../allocs/list.js';
+import { cancelDrain, setEligibility } from './bulk.js';
+import { askDrain, drainProgress } from './drain.js';
+import { metadataCard } from './metadata.js';
 import { monitorTab } from './monitor.js';
 import { nodeBadges } from './topology.js';
 
 const MOST_ALLOCS = 500;
 
 /** @param {ClientNode} node */
-function askDrain(node) {
-  ask({
-    title: `Drain ${node.Name}?`, text: 'Its allocations are moved to other nodes, and it gets no new ones.',
-    submit: 'Start drain', done: `${node.Name} is draining.`, isDestructive: true,
-    fields: [
-      selectField('Stop remaining allocations after', 'seconds',
-        [['3600', '1 hour'], ['600', '10 minutes'], ['86400', '1 day'], ['0', 'Never'], ['-1', 'Stop everything now']]),
-      checkbox('Keep system jobs running', 'keep'),
-    ],
-    run: values => put(path`/v1/node/${node.ID}/drain`, {},
-      { DrainSpec: { Deadline: Number(values.text('seconds')) * 1e9, IgnoreSystemJobs: values.has('keep') } }),
-  });
-}
-
-/** @param {ClientNode} node */
 function nodeButtons(node) {
   if (node.Drain)
-    return button('Cancel drain',
-      () => act(() => put(path`/v1/node/${node.ID}/drain`, {}, { DrainSpec: null, MarkEligible: true }),
-      `The drain was cancelled, and ${node.Name} is eligible again.`));
-  const Eligibility = node.SchedulingEligibility === 'eligible' ? 'ineligible' : 'eligible';
+    return [button('Cancel drain', () => act(() => cancelDrain(node).then(toast))),
+      button('Change drain', () => askDrain([node]))];
+  const next = node.SchedulingEligibility === 'eligible' ? 'ineligible' : 'eligible';
   return [
-    button(`Mark ${Eligibility}`,
-      () => act(() => put(path`/v1/node/${node.ID}/eligibility`, {}, { Eligibility }), `${node.Name} is ${Eligibility}.`)),
-    button('Drain', () => askDrain(node), 'danger'),
+    button(`Mark ${next}`, () => act(() => setEligibility(node, next).then(toast))),
+    button('Drain', () => askDrain([node]), 'danger'),
   ];
 }
 
@@ -60,7 +45,6 @@ function usage(node) {
 /** @param {ClientNode} node */
 function summaryTab(node) {
   const attributes = node.Attributes ?? {};
-  const deadline = ago(node.DrainStrategy?.ForceDeadline);
   const drivers = Object.entries(node.Drivers ?? {}).sort(([, a], [, b]) => Number(b.Detected) - Number(a.Detected));
   /** @returns {Alloc[]} */
   const allocs = () => need(path`/v1/node/${node.ID}/allocations`, { health: true }) ?? [];
@@ -71,12 +55,13 @@ function summaryTab(node) {
   return [
     ['down', 'disconnected'].includes(node.Status) &&
       notice('bad', 'This client stopped sending heartbeats. Check its agent, and the network between it and the servers.'),
-    node.Drain && notice('warn', 'This client is draining.', deadline && [' Remaining allocations are stopped ', deadline, '.']),
+    node.Drain && drainProgress(node),
     card('', facts([
       ['Datacenter', node.Datacenter], ['Node pool', link(node.NodePool, url('/clients', { pool: node.NodePool }))],
       ['Class', node.NodeClass],
       ['Address', node.HTTPAddr], ['System', `${attributes['os.name'] ?? ''} ${attributes['os.version'] ?? ''}`.trim()],
       ['Version', attributes['nomad.version']],
+      ['Last drain', !node.Drain && node.LastDrain && [`${node.LastDrain.Status} `, ago(node.LastDrain.UpdatedAt)]],
     ])),
     node.Status === 'ready' && usage(node),
     card('Allocations', guard('allocations',
@@ -96,12 +81,14 @@ function summaryTab(node) {
 
 /** @param {ClientNode} node */
 function attributesTab(node) {
+  /** @param {[string, string]} pair */
+  const matches = pair => pair.join(' ').toLowerCase().includes(query('search').toLowerCase());
   /** @param {Dict<string> | null} values */
-  const matching = values => keyValueTable(Object.fromEntries(Object.entries(values ?? {}).filter(pair =>
-    pair.join(' ').toLowerCase().includes(query('search').toLowerCase()))), h('p.muted.padded', 'None.'));
+  const matching = values =>
+    keyValueTable(Object.fromEntries(Object.entries(values ?? {}).filter(matches)), h('p.muted.padded', 'None.'));
   const volumes = Object.entries(node.HostVolumes ?? {}).map(([name, one]) =>
     [name, `${one.Path}${one.ReadOnly ? ' (read-only)' : ''}`]);
-  return [filters(searchFilter('Filter by key or value')), card('Metadata', matching(node.Meta)),
+  return [filters(searchFilter('Filter by key or value')), metadataCard(node, matches),
     card('Host volumes', matching(Object.fromEntries(volumes))), card('Attributes', matching(node.Attributes))];
 }
 

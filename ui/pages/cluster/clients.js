@@ -6,6 +6,8 @@ import { card, nodeLink, pageHeader } from '../../parts/basics.js';
 import { expressionFilter, facetExpression, facetFilters, filters, searchFilter, selectFilter } from '../../parts/filters.js';
 import { emptyState } from '../../parts/states.js';
 import { list } from '../../parts/table.js';
+import { nodeActions } from './bulk.js';
+import { rebalanceButton } from './rebalance.js';
 import { nodeBadges } from './topology.js';
 
 const NODES = '/v1/nodes/topology';
@@ -39,12 +41,13 @@ export function clientsPage() {
   const empty = emptyState('No clients', filter ? 'No client matches the filters.'
     : 'Start an agent with a "client" block that names these servers.');
   return [
-    pageHeader({ title: 'Clients' }),
+    pageHeader({ title: 'Clients', actions: rebalanceButton() }),
     filters(searchFilter('Filter by name'),
       selectFilter('Status', 'status',
         [['', 'Any status'], 'ready', 'draining', 'ineligible', 'initializing', 'down', 'disconnected']),
       facetFilters(FACETS, NODES),
       expressionFilter('Meta.rack == "r1"', 'Address contains "10.0."', 'Allocations == 0')),
-    card('', list(NODES, { filter }, COLUMNS, { empty, sort: 'Name', first: ['Status != "ready"', 'Drain == true'] })),
+    card('', list(NODES, { filter }, COLUMNS,
+      { empty, sort: 'Name', first: ['Status != "ready"', 'Drain == true'], actions: nodeActions() })),
   ];
 }

@@ -1,60 +1,32 @@
-// Implements the buttons that stop, start, purge, launch and dispatch a job.
-import { get, path, put, remove, toBase64 } from '../../lib/api.js';
-import { jobUrl, navigate, url } from '../../lib/location.js';
+// The buttons of a job's page, the actions on many jobs, and the form that dispatches a job.
+import { path, put, toBase64 } from '../../lib/api.js';
+import { counted } from '../../lib/format.js';
+import { jobUrl, navigate } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
 import { button, card, linkButton } from '../../parts/basics.js';
 import { act, ask, toast } from '../../parts/dialog.js';
 import { field, form } from '../../parts/forms.js';
 import { emptyState } from '../../parts/states.js';
+import { rebalanceButton } from '../cluster/rebalance.js';
+import { askPurge, askStart, askStartAll, askStop, askStopAll } from './changes.js';
+import { askRestart } from './restart.js';
 
-/**
- * Fails if someone else has changed the job in the meantime.
- * @param {Job} job @param {number} version
- */
-export function revert(job, version) {
-  return put(path`/v1/job/${job.ID}/revert`, { namespace: job.Namespace },
-    { JobID: job.ID, JobVersion: version, EnforcePriorVersion: job.Version });
-}
-
-/** @param {Job} job @param {number} version */
-export function askRevert(job, version) {
-  ask({
-    title: `Revert ${job.Name} to version ${version}?`, submit: 'Revert', done: `Reverted to version ${version}.`,
-    isDestructive: true,
-    text: `The definition of version ${version} is deployed as a new version. Running tasks may be replaced.`,
-    run: () => revert(job, version),
-  });
+/** @returns {[string, (rows: JobHealth[]) => void, string][]} */
+export function jobActions() {
+  /** @type {[string, string, (rows: JobHealth[]) => void, string][]} */
+  const all = [
+    ['revert-job', 'Start', askStartAll, ''],
+    ['alloc-lifecycle', 'Restart', rows => askRestart(counted(rows.length, 'job'), rows), ''],
+    ['deregister-job', 'Stop', askStopAll, 'danger'],
+  ];
+  return all.filter(([capability]) => can(capability)).map(([, label, run, style]) => [label, run, style]);
 }
 
 /** @param {Job} job */
-async function start(job) {
-  /** @type {Job[]} */
-  const versions = (await get(path`/v1/job/${job.ID}/versions`, { namespace: job.Namespace })).Versions;
-  const last = versions.find(version => !version.Stop);
-  if (!last) throw new Error('No version of this job was ever running. Edit it and run it.');
-  await revert(job, last.Version);
-}
-
-/** @param {Job} job */
-function askStop(job) {
-  ask({
-    title: `Stop ${job.Name}?`,
-    text: 'All its allocations are stopped. You can start the job again until it is garbage collected.',
-    submit: 'Stop job', done: `${job.Name} is stopping.`, isDestructive: true,
-    run: () => remove(path`/v1/job/${job.ID}`, { namespace: job.Namespace }),
-  });
-}
-
-/** @param {Job} job */
-function askPurge(job) {
-  ask({
-    title: `Purge ${job.Name}?`, text: 'The job and all its versions are deleted. This cannot be undone.',
-    submit: 'Purge job', done: `${job.Name} was purged.`, isDestructive: true,
-    run: async () => {
-      await remove(path`/v1/job/${job.ID}`, { namespace: job.Namespace, purge: true });
-      navigate(url('/jobs'));
-    },
-  });
+function hasPreferences(job) {
+  /** @type {Preferences[]} */
+  const parts = [job, ...job.TaskGroups, ...job.TaskGroups.flatMap(group => group.Tasks)];
+  return parts.some(part => part.Affinities?.length || part.Spreads?.length);
 }
 
 /** @param {Job} job */
@@ -81,7 +53,7 @@ export function jobButtons(job, health) {
     JobID === job.ID && retried.includes(Group) && ['start-failure', 'crash-loop', 'task-failed'].includes(Kind));
   if (job.Stop)
     return [
-      can('revert-job', namespace) && button('Start', () => act(() => start(job), `${job.Name} is starting.`), 'primary'),
+      can('revert-job', namespace) && button('Start', () => askStart(job), 'primary'),
       edit,
       can('purge-job', namespace) && button('Purge', () => askPurge(job), 'danger'),
     ];
@@ -93,6 +65,9 @@ export function jobButtons(job, health) {
       linkButton('Dispatch', jobUrl(job.ID, namespace, 'dispatch'), 'primary'),
     hasFailures && can('evaluate-job', namespace) && button('Retry now', retry),
     edit,
+    job.Type === 'service' && hasPreferences(job) && rebalanceButton(job),
+    !health.Periodic && !health.Parameterized && health.Running + health.Failing > 0 && can('alloc-lifecycle', namespace) &&
+      button('Restart', () => askRestart(job.Name, [job])),
     can('deregister-job', namespace) && button('Stop', () => askStop(job), 'danger'),
   ];
 }

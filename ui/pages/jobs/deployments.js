@@ -5,10 +5,13 @@ import { jobUrl, navigate } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, badge, button, card, statusBar } from '../../parts/basics.js';
-import { act, ask } from '../../parts/dialog.js';
+import { act } from '../../parts/dialog.js';
+import { planView } from '../../parts/plan.js';
+import { askWithPlan } from '../../parts/planned-action.js';
 import { emptyState, loading } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
-import { askRevert } from './commands.js';
+import { aboutJob, askRevert, basisOf, planChange } from './changes.js';
+import { versionDifference } from './versions.js';
 
 /** @param {Deployment} deployment */
 function isActive(deployment) {
@@ -21,34 +24,59 @@ function revertButton(deployment, job) {
     !can('revert-job', job.Namespace)) return false;
   /** @type {Job[]} */
   const versions = peek(path`/v1/job/${job.ID}/versions`, { namespace: job.Namespace }).data?.Versions ?? [];
-  const stable = versions.find(version => version.Stable && version.Version < job.Version);
+  const stable = versions.find(version => version.Stable && !version.Stop && version.Version < job.Version);
   return stable && button(`Revert to version ${stable.Version}`, () => askRevert(job, stable.Version), 'small');
+}
+
+/** @param {Deployment} deployment @param {string} verb @param {object} body */
+function change({ ID, Namespace }, verb, body) {
+  return put(path`/v1/deployment/${verb}/${ID}`, { namespace: Namespace }, { DeploymentID: ID, ...body });
+}
+
+/** @param {Deployment} deployment @param {string} Action */
+async function planDeployment({ JobID, Namespace, JobVersion }, Action) {
+  const plan = await planChange({ ID: JobID, Namespace }, { Action });
+  if (plan.Version !== JobVersion) throw new Error(`The job is now at version ${plan.Version}, which ends this deployment.`);
+  return plan;
+}
+
+/** @param {Deployment} deployment */
+function askPromote(deployment) {
+  const job = { ID: deployment.JobID, Namespace: deployment.Namespace };
+  askWithPlan({
+    title: `Promote version ${deployment.JobVersion}?`, about: aboutJob(job), submit: 'Promote canaries',
+    plan: () => planDeployment(deployment, 'promote'),
+    basis: basisOf,
+    draw: plan => [planView(plan), plan.ReplacedVersions.map(old => h('div', { key: old },
+      h('h3', `From version ${old} to version ${plan.Version}`), versionDifference(job, old, plan.Version)))],
+    run: () => change(deployment, 'promote', { All: true }).then(() => 'The canaries were promoted.'),
+  });
+}
+
+/** @param {Deployment} deployment */
+function askFail(deployment) {
+  askWithPlan({
+    title: 'Fail this deployment?', submit: 'Fail deployment', isDestructive: true,
+    about: aboutJob({ ID: deployment.JobID, Namespace: deployment.Namespace }),
+    plan: () => planDeployment(deployment, 'fail'),
+    basis: basisOf,
+    draw: plan => [h('p', plan.RestoredVersion === null ? 'Allocations that were already replaced keep the new version.'
+      : `The job reverts to version ${plan.RestoredVersion}.`), planView(plan)],
+    run: () => change(deployment, 'fail', {}).then(() => 'The deployment was marked as failed.'),
+  });
 }
 
 /** @param {Deployment} deployment */
 function controls(deployment) {
-  const { ID, Namespace: namespace, Status } = deployment;
-  const groups = Object.values(deployment.TaskGroups ?? {});
-  const waiting = groups.filter(group => group.DesiredCanaries > 0 && !group.Promoted);
-  /** @param {string} verb @param {object} body */
-  const change = (verb, body) => put(path`/v1/deployment/${verb}/${ID}`, { namespace }, { DeploymentID: ID, ...body });
-  const promote = () => ask({
-    title: `Promote version ${deployment.JobVersion}?`, text: 'The remaining allocations are replaced with the new version.',
-    submit: 'Promote canaries', done: 'The canaries were promoted.', run: () => change('promote', { All: true }),
-  });
-  const fail = () => ask({
-    title: 'Fail this deployment?', submit: 'Fail deployment', done: 'The deployment was marked as failed.', isDestructive: true,
-    text: groups.some(group => group.AutoRevert) ? 'It stops, and the job reverts to its last stable version.'
-      : 'It stops. Allocations that were already replaced keep the new version.',
-    run: () => change('fail', {}),
-  });
+  const { Namespace: namespace, Status } = deployment;
+  const waiting = Object.values(deployment.TaskGroups ?? {}).filter(group => group.DesiredCanaries > 0 && !group.Promoted);
   const Pause = Status !== 'paused';
   return [
     waiting.length > 0 && waiting.every(group => group.HealthyAllocs >= group.DesiredCanaries) &&
-      can('promote-deployment', namespace) && button('Promote', promote, 'small primary'),
+      can('promote-deployment', namespace) && button('Promote', () => askPromote(deployment), 'small primary'),
     can('pause-deployment', namespace) && button(Pause ? 'Pause' : 'Resume',
-      () => act(() => change('pause', { Pause }), Pause ? 'The deployment is paused.' : 'The deployment continues.'), 'small'),
-    can('fail-deployment', namespace) && button('Fail', fail, 'small danger'),
+      () => act(() => change(deployment, 'pause', { Pause }), `The deployment ${Pause ? 'is paused' : 'continues'}.`), 'small'),
+    can('fail-deployment', namespace) && button('Fail', () => askFail(deployment), 'small danger'),
   ];
 }
 
@@ -91,7 +119,8 @@ export function deploymentsTab(job) {
   const all = need(path`/v1/job/${job.ID}/deployments`, { namespace: job.Namespace });
   if (all.length === 0)
     return card('', emptyState('No deployments', 'A deployment starts when a job with an update strategy changes.'));
-  return [...all].sort((a, b) => b.CreateIndex - a.CreateIndex).slice(0, 50).map(deployment => deploymentCard(deployment, job));
+  return [...all].sort((a, b) => b.CreateIndex - a.CreateIndex).slice(0, 50)
+    .map(deployment => h('div', { key: deployment.ID }, deploymentCard(deployment, job)));
 }
 
 /**

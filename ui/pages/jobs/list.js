@@ -8,6 +8,7 @@ import {
 } from '../../parts/filters.js';
 import { emptyState } from '../../parts/states.js';
 import { list } from '../../parts/table.js';
+import { jobActions } from './commands.js';
 
 /** @param {JobHealth} job */
 export function allocationBar(job) {
@@ -46,8 +47,9 @@ export function jobList(parameters, empty) {
     !parameters.parent && ['Version', job => job.Version, 'wide', '-Version'],
     ['Submitted', job => ago(job.SubmitTime), 'wide', '-SubmitTime'],
   ];
-  return list('/v1/jobs/health', parameters, columns, parameters.parent
-    ? { empty, sort: '-CreateIndex' } : { empty, sort: 'ID', first: ['Health == "failing"', 'Health == "degraded"'] });
+  const actions = jobActions();
+  return list('/v1/jobs/health', parameters, columns, parameters.parent ? { empty, sort: '-CreateIndex', actions }
+    : { empty, sort: 'ID', first: ['Health == "failing"', 'Health == "degraded"'], actions });
 }
 
 function noJobs() {

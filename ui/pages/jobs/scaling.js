@@ -4,19 +4,29 @@ import { h } from '../../lib/dom.js';
 import { can } from '../../lib/session.js';
 import { need } from '../../lib/store.js';
 import { button, card, facts, timeline } from '../../parts/basics.js';
-import { ask } from '../../parts/dialog.js';
 import { field } from '../../parts/forms.js';
+import { planView } from '../../parts/plan.js';
+import { askWithPlan } from '../../parts/planned-action.js';
+import { aboutJob, basisOf, planChange } from './changes.js';
 
 /** @param {Job} job @param {Group} group */
 export function scaleButton(job, group) {
   if (job.Stop || job.Type === 'sysbatch' || !can('scale-job', job.Namespace)) return false;
   const max = job.Type === 'system' ? 1 : group.Scaling?.Max;
-  return button('Scale', () => ask({
-    title: `Scale ${group.Name}`, text: `The count is ${group.Count} now. A lower count stops allocations.`,
+  /** @param {import('../../parts/forms.js').Values} values */
+  const countIn = values => Number(values.text('count'));
+  return button('Scale', () => askWithPlan({
+    title: `Scale ${group.Name}`, about: aboutJob(job), submit: 'Set count',
     fields: field('Count', 'count', { type: 'number', required: true, min: group.Scaling?.Min ?? 0, max, initial: group.Count }),
-    submit: 'Set count', done: `${group.Name} was scaled.`,
-    run: values => put(path`/v1/job/${job.ID}/scale`, { namespace: job.Namespace },
-      { Count: Number(values.text('count')), Target: { Group: group.Name }, Message: 'Scaled in the web UI' }),
+    plan: values => planChange(job, { Action: 'scale', Group: group.Name, Count: countIn(values) }),
+    basis: basisOf,
+    hasEffect: plan => Boolean(plan.Diff),
+    draw: plan => plan.Diff ? planView(plan) : h('p.muted', 'This is the current count. Enter another one to see its plan.'),
+    run: async ({ JobModifyIndex }, values) => {
+      await put(path`/v1/job/${job.ID}/scale`, { namespace: job.Namespace },
+        { Count: countIn(values), Target: { Group: group.Name }, Message: 'Scaled in the web UI', JobModifyIndex });
+      return `${group.Name} was scaled.`;
+    },
   }), 'small');
 }
 
