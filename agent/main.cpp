@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/adopt/adopt.hpp"
 #include "agent/cli/cli.hpp"
 #include "agent/daemon/daemon.hpp"
 #include "core/world/work.hpp"
@@ -24,5 +25,6 @@ int main(int argc, char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   if (!arguments.empty() && arguments[0] == "agent") return agent::daemon::run(std::span(arguments).subspan(1));
   agent::cli::Streams streams = agent::cli::real_streams();
+  if (agent::adopt::is_command(arguments)) return agent::adopt::run(arguments, streams);
   return agent::cli::run(arguments, streams);
 }

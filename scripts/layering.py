@@ -38,6 +38,7 @@ ALLOWED = {
                        "core/scheduler", "core/server", "core/state", "core/wire/serf"],
     "core/drivers": ["core/describe", "core/model", "core/world"],
     "core/client": ["core/artifact", "core/consul", "core/crypto", "core/describe", "core/drivers", "core/hcl", "core/model", "core/parts", "core/template", "core/vault", "core/wire", "core/world"],
+    "core/adoption": ["core/client", "core/describe", "core/drivers", "core/jobspec", "core/migration", "core/model", "core/world"],
     "core/api": ["core/acl", "core/consul", "core/crypto", "core/describe", "core/hcl", "core/jobspec", "core/keyring", "core/model", "core/scheduler", "core/server",
                  "core/state", "core/telemetry", "core/wire", "core/world"],
     "core/agent": ["core"],

@@ -34,6 +34,7 @@
 #include "agent/config/value_forms.hpp"
 #include "agent/daemon/banner.hpp"
 #include "agent/daemon/calls_thread.hpp"
+#include "agent/daemon/data_folders.hpp"
 #include "agent/daemon/host_config.hpp"
 #include "agent/daemon/host_thread.hpp"
 #include "agent/daemon/recorder.hpp"
@@ -348,6 +349,7 @@ int run(std::span<const std::string> arguments) {
   auto plan = make_plan(arguments);
   if (!plan) return plan.error();
   plan->service = service;
+  if (const std::string refusal = refusal_of_folders(plan->setup.config); !refusal.empty()) return fail(refusal);
   Folders folders;
   if (const std::string error = prepare_folders(plan->setup.config, folders); !error.empty()) return fail(error);
   const auto host_config = prepare_host(plan->setup.config, folders);

@@ -18,6 +18,7 @@
 #include <boost/json/value.hpp>
 
 #include "io-real/engine/endpoint.hpp"
+#include "io-real/engine/handover.hpp"
 #include "io-real/engine/journal.hpp"
 #include "io-real/engine/output.hpp"
 #include "io-real/host/system/process.hpp"
@@ -120,6 +121,10 @@ class Collecting {
 
   void run() {
     begin();
+    if (handover_ && handover_->has_pipe) {
+      finish(copy_pipe(spec_, *handover_, [this] { write_journal(file_, journal_); }));
+      return;
+    }
     auto pause = std::chrono::duration_cast<std::chrono::milliseconds>(first_pause);
     auto last_heard = std::chrono::steady_clock::now();
     while (!journal_.done) {
@@ -169,13 +174,35 @@ class Collecting {
     return ask("/json", timeout, {});
   }
 
+  // Skips the output that Nomad has already written. Returns whether the engine responded.
+  bool skip_nomads_output() {
+    Overlap overlap(spec_);
+    Splitter splitter(spec_.tty, [&](std::size_t stream, std::string_view message) { overlap.take(stream, message); });
+    const auto answer = ask("/logs?stdout=1&stderr=1&timestamps=1&follow=0&since=" + std::to_string(handover_->since),
+                            answer_timeout, [&](std::string_view bytes) { return splitter.take(bytes), true; });
+    if (!answer || answer->status / 100 == 5) return answer && refused(*answer) && journal_.done;
+    splitter.end();
+    journal_.outputs = overlap.progress();
+    for (std::size_t i = 0; i < outputs_.size(); ++i) outputs_[i].go_on(journal_.outputs[i]);
+    write_journal(file_, journal_);
+    return true;
+  }
+
+  // Returns the Unix time from which the engine must send its output.
+  std::int64_t resume_time() const {
+    const auto& [out, err] = journal_.outputs;
+    if (handover_ && (out.at.empty() || err.at.empty())) return handover_->since;
+    const std::int64_t oldest = std::min(out.at.empty() ? unix_seconds(err.at) : unix_seconds(out.at),
+                                         err.at.empty() ? unix_seconds(out.at) : unix_seconds(err.at));
+    return handover_ ? std::max(oldest, handover_->since) : oldest;
+  }
+
   // Returns whether the engine responded. Sets `journal_.done` when the output is complete.
   bool follow(bool wait) {
-    std::string since = "0";
-    const auto& [out, err] = journal_.outputs;
-    if (!out.at.empty() || !err.at.empty())
-      since = std::to_string(std::min(out.at.empty() ? unix_seconds(err.at) : unix_seconds(out.at),
-                                      err.at.empty() ? unix_seconds(out.at) : unix_seconds(err.at)));
+    const bool has_position = !journal_.outputs[0].at.empty() || !journal_.outputs[1].at.empty();
+    if (handover_ && !has_position && !skip_nomads_output()) return false;
+    if (journal_.done) return true;
+    const std::string since = std::to_string(resume_time());
     Splitter splitter(spec_.tty, outputs_);
     Backlog backlog;
     const auto answer =
@@ -221,6 +248,7 @@ class Collecting {
   }
 
   CollectSpec spec_;
+  std::optional<Handover> handover_ = read_handover(spec_);
   Endpoint endpoint_;
   host::Fd file_;
   Journal journal_;

@@ -82,6 +82,11 @@ Progress Output::progress() const {
   return now;
 }
 
+Splitter::Splitter(bool tty, std::array<Output, 2>& outputs)
+    : tty_(tty),
+      on_message_([&outputs](std::size_t stream, std::string_view message) { outputs[stream].take(message); }),
+      outputs_(outputs) {}
+
 void Splitter::take(std::string_view bytes) {
   unread_ += bytes;
   std::string_view rest = unread_;
@@ -91,8 +96,8 @@ void Splitter::take(std::string_view bytes) {
 }
 
 void Splitter::end() {
-  if (tty_) outputs_[0].take(unread_);
-  outputs_[0].flush();
+  if (tty_) on_message_(0, unread_);
+  for (Output& output : outputs_) output.flush();
   unread_.clear();
 }
 
@@ -100,7 +105,7 @@ bool Splitter::take_frame(std::string_view& rest) {
   if (rest.size() < frame_head_bytes) return false;
   const auto length = frame_length(rest);
   if (rest.size() < frame_head_bytes + length) return false;
-  if (rest[0] != error_stream) outputs_[rest[0] == stderr_stream ? 1 : 0].take(rest.substr(frame_head_bytes, length));
+  if (rest[0] != error_stream) on_message_(rest[0] == stderr_stream ? 1 : 0, rest.substr(frame_head_bytes, length));
   rest.remove_prefix(frame_head_bytes + length);
   return true;
 }
@@ -112,7 +117,7 @@ bool Splitter::take_line(std::string_view& rest) {
   const auto line_end = rest.substr(0, part_end + 1).find('\n', space);
   if (line_end == std::string_view::npos && rest.size() <= part_end) return false;
   const auto length = line_end == std::string_view::npos ? part_end : line_end + 1;
-  outputs_[0].take(rest.substr(0, length));
+  on_message_(0, rest.substr(0, length));
   rest.remove_prefix(length);
   return true;
 }

@@ -3,9 +3,13 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "io-real/engine/journal.hpp"
 #include "io-real/host/supervisor/rotated_log.hpp"
@@ -47,7 +51,12 @@ class Output {
 /// Splits the engine's byte stream into messages.
 class Splitter {
  public:
-  Splitter(bool tty, std::array<Output, 2>& outputs) : tty_(tty), outputs_(outputs) {}
+  /// `stream` is 0 for stdout and 1 for stderr.
+  using OnMessage = std::function<void(std::size_t stream, std::string_view message)>;
+
+  Splitter(bool tty, OnMessage on_message) : tty_(tty), on_message_(std::move(on_message)) {}
+  /// Writes the messages to `outputs`.
+  Splitter(bool tty, std::array<Output, 2>& outputs);
   void take(std::string_view bytes);
   /// Call when the response ends. Any remaining unframed data becomes the last message.
   void end();
@@ -57,7 +66,8 @@ class Splitter {
   bool take_line(std::string_view& rest);
 
   bool tty_;
-  std::array<Output, 2>& outputs_;
+  OnMessage on_message_;
+  std::span<Output> outputs_;  // flushed after each part of the stream
   std::string unread_;
 };
 

@@ -222,7 +222,7 @@ class ForeignFolderTest(support.TestCase):
         self.is_refused(f'client {{\n  enabled = true\n  servers = ["127.0.0.1:{support.free_port()}"]\n}}\n',
                         {"client/state.db": b"a Bolt database", "client/client-id": b"5b3c1a52-7f0e-4c1d-9a77-0d2f6c8e4b10",
                          "client/secret-id": b"0e6f2d94-3a81-4b5c-8c02-7d19e5a4f6b3"},
-                        "client/state.db was written by a HashiCorp Nomad client.*Drain the node.*empty data_dir")
+                        "client/state.db was written by a HashiCorp Nomad client.*migrate adopt.*empty data_dir")
 
     def test_the_folder_of_a_server_of_hashicorps_nomad_is_refused_and_left_unchanged(self) -> None:
         self.is_refused(ALONE % "",
@@ -230,7 +230,7 @@ class ForeignFolderTest(support.TestCase):
                          "server/raft/peers.info": b"a description of peers.json",
                          "server/raft/snapshots/2-8192-1700000000000/state.bin": b"a snapshot",
                          "server/node-id": b"5b3c1a52-7f0e-4c1d-9a77-0d2f6c8e4b10", "server/serf/snapshot": b"clock: 1\n"},
-                        "server/raft/raft.db is the state of a server of HashiCorp's Nomad.*empty data_dir")
+                        "server/raft/raft.db is the state of a server of HashiCorp's Nomad.*migrate adopt.*empty data_dir")
 
 
 if __name__ == "__main__":

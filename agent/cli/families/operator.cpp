@@ -17,6 +17,7 @@ int client_state(Call& call);
 int operator_debug(Call& call);
 int operator_metrics(Call& call);
 int operator_migrate_abandon(Call& call);
+int operator_migrate_adopt(Call& call);
 int operator_migrate_check(Call& call);
 int operator_migrate_prepare(Call& call);
 int operator_migrate_resume(Call& call);
@@ -132,6 +133,18 @@ constexpr Command operator_commands[] = {
              "nodes. Stop the machine's tasks first, or they run twice.",
      .run = operator_migrate_abandon,
      .examples = "nomad operator migrate abandon 4d2ba53b"},
+    {.name = "operator migrate adopt",
+     .arguments = options,
+     .synopsis = "Take this machine over from HashiCorp's Nomad",
+     .help = "Converts the data directory of a stopped HashiCorp Nomad in place, so that this agent can start on\n"
+             "it with the same configuration. Containers keep running. Other tasks are stopped, and the agent\n"
+             "starts them again in their directories.\n\n"
+             "Checks the machine against the new cluster, or against -snapshot, before it changes anything. If\n"
+             "it is interrupted, run it again. See docs/operating/migration.md.",
+     .run = operator_migrate_adopt,
+     .examples = "nomad operator migrate adopt -dry-run -snapshot nomad.snap\n"
+                 "nomad operator migrate adopt -snapshot nomad.snap -first-server\n"
+                 "nomad operator migrate adopt -undo"},
     {.name = "operator migrate check",
      .arguments = "[options] <address>|<archive>",
      .synopsis = "Check whether a Nomad cluster can be migrated",

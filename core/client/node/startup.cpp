@@ -46,13 +46,6 @@ void Startup::state_read(Turn& turn, const world::DirectoryRead& read) {
     return;
   }
   auto stored = std::make_shared<const StoredState>(load_state(read));
-  if (stored->is_foreign) {
-    turn.effects.broken =
-        config_.state_dir +
-        "/state.db was written by a HashiCorp Nomad client. This agent cannot take over its tasks and would start "
-        "duplicates. Drain the node, stop that client, and start this agent with an empty data_dir";
-    return;
-  }
   for (const std::string& refused : stored->refused)
     turn.log(world::LogLevel::error, "could not restore allocation state", {{"error", refused}});
   base::get<Reading>(state_).stored = std::move(stored);

@@ -72,18 +72,30 @@ std::string make_at(const fs::path& path) {
 
 }  // namespace
 
-std::expected<MadeNamespace, std::string> make_network_namespace(const std::string& alloc_id, const fs::path& owner) {
-  if (!is_plain_name(alloc_id)) return std::unexpected("the allocation ID is not a valid file name");
-  const fs::path path = name_of(alloc_id);
+std::string claim_network_namespace(const std::string& alloc_id, const fs::path& owner) {
+  if (!is_plain_name(alloc_id)) return "the allocation ID is not a valid file name";
   std::error_code error;
   for (const char* const folder : {names_folder, notes_folder})
-    if (fs::create_directories(folder, error); error)
-      return std::unexpected("mkdir " + std::string(folder) + ": " + error.message());
+    if (fs::create_directories(folder, error); error) return "mkdir " + std::string(folder) + ": " + error.message();
   // The marker is a symlink because creating one is atomic.
   if (::symlink(owner.c_str(), note_of(alloc_id).c_str()) != 0 && errno != EEXIST)
-    return std::unexpected(errno_text("symlink " + note_of(alloc_id).string(), errno));
+    return errno_text("symlink " + note_of(alloc_id).string(), errno);
   if (fs::read_symlink(note_of(alloc_id), error) != owner)
-    return std::unexpected("another agent already has a network namespace with the same name");
+    return "another agent already has a network namespace with the same name";
+  return "";
+}
+
+std::string disown_network_namespace(const std::string& alloc_id) {
+  if (!is_plain_name(alloc_id)) return "the allocation ID is not a valid file name";
+  if (::unlink(note_of(alloc_id).c_str()) != 0 && errno != ENOENT)
+    return errno_text("unlink " + note_of(alloc_id).string(), errno);
+  return "";
+}
+
+std::expected<MadeNamespace, std::string> make_network_namespace(const std::string& alloc_id, const fs::path& owner) {
+  if (auto failed = claim_network_namespace(alloc_id, owner); !failed.empty())
+    return std::unexpected(std::move(failed));
+  const fs::path path = name_of(alloc_id);
   if (is_namespace(path)) return MadeNamespace{path.string(), true};
   if (!share_names()) return std::unexpected(errno_text("mount " + std::string(names_folder), errno));
   const Fd file(::open(path.c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0444));
@@ -100,9 +112,7 @@ std::string remove_network_namespace(const std::string& alloc_id, const fs::path
   while (is_namespace(path))
     if (::umount2(path.c_str(), MNT_DETACH) != 0) return errno_text("umount " + path.string(), errno);
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) return errno_text("unlink " + path.string(), errno);
-  if (::unlink(note_of(alloc_id).c_str()) != 0 && errno != ENOENT)
-    return errno_text("unlink " + note_of(alloc_id).string(), errno);
-  return "";
+  return disown_network_namespace(alloc_id);
 }
 
 std::vector<std::string> find_network_namespaces(const fs::path& owner) {

@@ -19,6 +19,10 @@ struct MadeNamespace {
 /// the agent's `alloc_dir`, which identifies the agent.
 std::expected<MadeNamespace, std::string> make_network_namespace(const std::string& alloc_id,
                                                                  const std::filesystem::path& owner);
+/// Create and remove only the ownership marker, for a namespace that HashiCorp's Nomad has made. Both return an error
+/// message, or "".
+std::string claim_network_namespace(const std::string& alloc_id, const std::filesystem::path& owner);
+std::string disown_network_namespace(const std::string& alloc_id);
 /// Removes the allocation's network namespace. Returns an error message, or "" on success or if `owner` has no such
 /// namespace.
 std::string remove_network_namespace(const std::string& alloc_id, const std::filesystem::path& owner);

@@ -79,6 +79,10 @@ void each_secrets_folder(const fs::path& alloc, Visit visit) {
   for (const std::string& name : names_in(root.get())) {
     if (name == "alloc") continue;  // the shared directory
     if (const Folder folder = root.exact_folder(name + "/secrets")) visit(folder.fd());
+    // HashiCorp's Nomad also mounts these, and an adopted allocation still has them.
+    for (const char* const other : {"/private", "/alloc"})
+      if (const Folder folder = root.exact_folder(name + other); folder && is_mount(folder.fd()).value_or(false))
+        visit(folder.fd());
   }
 }
 

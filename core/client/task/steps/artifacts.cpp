@@ -22,9 +22,6 @@ constexpr std::size_t artifacts_at_once = 3;
 constexpr Duration first_download_pause = 500ms;
 constexpr Duration longest_download_pause = 10s;
 
-// Identifies an artifact by a hash of its whole block.
-std::string name_of(const model::Artifact& artifact) { return fmt::format("{:016x}", describe::hash_of(artifact)); }
-
 // Anyone who can read the allocation sees this message, so passwords and tokens are redacted.
 std::string failure_text(const model::Artifact& failed, std::string_view why) {
   return fmt::format("failed to download artifact \"{}\": {}", artifact::redacted(failed.getter_source), why);
@@ -78,7 +75,7 @@ class Artifacts final : public Step {
   void begin(StepTurn& turn) override {
     start_over(turn);
     const auto& all = turn.place.task.artifacts;
-    if (std::ranges::any_of(all, [&](const model::Artifact& one) { return !fetched_.contains(name_of(one)); }))
+    if (std::ranges::any_of(all, [&](const model::Artifact& one) { return !fetched_.contains(artifact_name(one)); }))
       turn.news.emplace_back(StepNoted{task_event::downloading_artifacts()});
     go_on(turn);
   }
@@ -149,7 +146,7 @@ class Artifacts final : public Step {
     while (!failure_ && open_.size() < artifacts_at_once && next_ < all.size()) {
       const std::size_t index = next_++;
       if (early_ && !early_->contains(index)) continue;
-      if (!fetched_.contains(name_of(all[index]))) start(turn, index);
+      if (!fetched_.contains(artifact_name(all[index]))) start(turn, index);
     }
     if (!open_.empty()) return;
     if (failure_)
@@ -219,9 +216,9 @@ class Artifacts final : public Step {
   void finish(StepTurn& turn, std::size_t index, const std::string& error, bool recoverable) {
     const Download download = std::move(open_.extract(index).mapped());
     if (error.empty()) {
-      fetched_.insert(name_of(download.artifact));
+      fetched_.insert(artifact_name(download.artifact));
       if ((download.fetch.destination + '/').starts_with(turn.place.task.name + "/secrets/"))
-        in_memory_.insert(name_of(download.artifact));
+        in_memory_.insert(artifact_name(download.artifact));
     } else if (!failure_) {
       const std::string why = turn.secrets.apply(error);
       failure_ = StepFailed{task_event::failed_artifact(failure_text(download.artifact, why)), recoverable};
@@ -240,6 +237,10 @@ class Artifacts final : public Step {
 };
 
 }  // namespace
+
+std::string artifact_name(const model::Artifact& artifact) {
+  return fmt::format("{:016x}", describe::hash_of(artifact));
+}
 
 std::unique_ptr<Step> make_artifacts_step(const StoredStep& stored) { return std::make_unique<Artifacts>(stored); }
 

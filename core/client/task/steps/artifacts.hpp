@@ -5,10 +5,14 @@
 #pragma once
 
 #include <memory>
+#include <string>
 
 #include "core/client/task/steps/step.hpp"
 
 namespace core::client {
+
+/// Identifies an installed artifact in the stored state, by a hash of its whole block.
+std::string artifact_name(const model::Artifact& artifact);
 
 std::unique_ptr<Step> make_artifacts_step(const StoredStep& stored);
 
