@@ -61,6 +61,20 @@ bool is_first_pass_overdue(const model::Allocation& alloc, WallTime now) {
   return now >= last_start(alloc) + longest + first_pass_grace;
 }
 
+// A stopped allocation no longer reports its checks. If its tasks were running, only those can have kept it unhealthy.
+bool waited_for_checks(const model::Allocation& alloc) {
+  const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
+  if (group == nullptr || !group->update || group->update->health_check != "checks") return false;
+  const auto has_checks = [](const model::Service& service) { return !service.checks.empty(); };
+  bool is_checked = std::ranges::any_of(group->services, has_checks);
+  for (const model::Task& task : group->tasks) {
+    const auto state = alloc.task_states.find(task.name);
+    if (!task.lifecycle && (state == alloc.task_states.end() || !state->second.started_at.is_set())) return false;
+    is_checked = is_checked || std::ranges::any_of(task.services, has_checks);
+  }
+  return is_checked;
+}
+
 Problem as_warning(Problem problem) {
   problem.is_critical = false;
   return problem;
@@ -73,8 +87,11 @@ TaskCause unhealthy_cause(const model::Allocation& alloc) {
   TaskCause out{"unhealthy",       "Not healthy",     "", "The allocation was marked unhealthy.",
                 alloc.modify_time, check_facts(alloc)};
   for (const auto& [name, task] : alloc.task_states)
-    for (const model::TaskEvent& event : task.events)
-      if (event.type == "Alloc Unhealthy") out.text = event.display_message;
+    for (const model::TaskEvent& event : task.events) {
+      if (event.type != "Alloc Unhealthy") continue;
+      out.text = event.display_message;
+      if (waited_for_checks(alloc)) out.facts.reason = "check";
+    }
   if (!out.facts.check.empty())
     out.text =
         fmt::format(R"(The check "{}" of service "{}" did not pass in time.)", out.facts.check, out.facts.service);

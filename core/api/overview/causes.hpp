@@ -59,6 +59,10 @@ std::string placement_cause(const model::Job& job, const model::TaskGroup& group
 /// Returns the main reason among those of placement_cause().
 CauseFacts placement_facts(const model::Job& job, const model::TaskGroup& group, const model::AllocMetric& metric,
                            ClusterFacts& cluster);
+/// Replaces the metrics of an evaluation that has been garbage collected, by testing the constraints, drivers,
+/// networks, host volumes and free resources of today's nodes. Returns nullopt if these do not exclude every node.
+std::optional<model::AllocMetric> present_obstacles(const model::Job& job, const model::TaskGroup& group,
+                                                    ClusterFacts& cluster);
 
 // task_causes.cpp
 

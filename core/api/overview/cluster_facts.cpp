@@ -12,6 +12,8 @@ namespace {
 /// Nodes that fail together are missed over some time, because their heartbeats are spread. A longer pause than this
 /// separates two outages.
 constexpr std::int64_t outage_gap_seconds = 120;
+/// Bounds the work of one request, which would otherwise grow with the product of jobs and nodes.
+constexpr std::size_t max_ready_nodes_returned = 100'000;
 
 void raise_to(model::Capacity& most, const model::Capacity& other) {
   most.cpu = std::max(most.cpu, other.cpu);
@@ -90,8 +92,21 @@ void ClusterFacts::measure_rooms() {
       return spend_on_row(call_.budget);
     });
     raise_to(room.most_free, left);
+    ready_nodes_[{node->node_pool, node->datacenter}].push_back({node.get(), left});
     return spend_on_row(call_.budget);
   });
+}
+
+std::optional<std::vector<ClusterFacts::ReadyNode>> ClusterFacts::ready_nodes_for(const model::Job& job) {
+  if (!rooms_) measure_rooms();
+  std::vector<ReadyNode> out;
+  for (const auto& [place, nodes] : ready_nodes_) {
+    if (!is_place_of(job, place)) continue;
+    nodes_returned_ += nodes.size();
+    if (nodes_returned_ > max_ready_nodes_returned || !call_.budget.spend(20 * nodes.size())) return std::nullopt;
+    out.insert(out.end(), nodes.begin(), nodes.end());
+  }
+  return out;
 }
 
 std::optional<ClusterFacts::Room> ClusterFacts::room_for(const model::Job& job) {

@@ -33,6 +33,11 @@ class ClusterFacts {
     model::Capacity most_free;
   };
 
+  struct ReadyNode {
+    const model::Node* node;
+    model::Capacity free;
+  };
+
   explicit ClusterFacts(const Call& call) : call_(call) {}
 
   bool may_read_nodes() const { return call_.identity.rights->on_nodes().may("read"); }
@@ -46,6 +51,9 @@ class ClusterFacts {
   /// Of the ready nodes in the job's node pool and datacenters. Returns nullopt if there are none, or if the caller may
   /// not read nodes.
   std::optional<Room> room_for(const model::Job& job);
+  /// Returns the ready nodes in the job's node pool and datacenters, or nullopt once the request has asked for too
+  /// many.
+  std::optional<std::vector<ReadyNode>> ready_nodes_for(const model::Job& job);
 
  private:
   using Place = std::pair<std::string_view, std::string_view>;  // node pool and datacenter
@@ -59,6 +67,8 @@ class ClusterFacts {
   std::map<std::string_view, std::size_t> outage_of_node_;  // these two hold indexes into `outages_`
   std::map<Place, std::size_t> latest_outage_;
   std::optional<std::map<Place, Room>> rooms_;
+  std::map<Place, std::vector<ReadyNode>> ready_nodes_;  // filled with `rooms_`
+  std::size_t nodes_returned_ = 0;
 };
 
 }  // namespace core::api

@@ -5,10 +5,9 @@
 #include <map>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "core/api/overview/alloc_problems.hpp"
 #include "core/api/overview/deployment_problems.hpp"
+#include "core/api/overview/unplaced.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::api {
@@ -50,7 +49,9 @@ class Diagnosis {
 
  private:
   struct GroupCounts {
+    std::int64_t counted = 0;
     std::int64_t serving = 0;
+    std::uint64_t newest_index = 0;
     std::int64_t awaiting_replacement = 0;    // counted as failing, and perhaps as queued too
     const model::Allocation* lost = nullptr;  // not replaced, and its node is still away
   };
@@ -102,6 +103,8 @@ class Diagnosis {
   void count(const model::Allocation& alloc) {
     const model::Serving serving = model::serving_of(alloc, call_.state().node(alloc.node_id).get());
     GroupCounts& group = groups_[alloc.task_group];
+    ++group.counted;
+    group.newest_index = std::max(group.newest_index, alloc.create_index);
     if (serving == model::Serving::serving) {
       ++out_.serving;
       ++group.serving;
@@ -126,57 +129,25 @@ class Diagnosis {
     // A system job has no queued allocations for nodes that its constraints exclude, so a job that matches no node
     // needs a separate check.
     const bool runs_nowhere = is_system_job(job_) && out_.running + out_.starting + out_.failing + out_.complete == 0;
+    // A failed deployment ends the attempts to place its allocations, so they are no longer queued.
+    const bool has_given_up = deployment_ != nullptr && deployment_->job_version == job_.version &&
+                              deployment_->status == model::DeploymentStatus::failed && !is_system_job(job_);
     for (const model::TaskGroup& group : job_.task_groups) {
       const auto counts = summary->summary.find(group.name);
       const std::int64_t queued = counts == summary->summary.end() ? 0 : counts->second.queued;
-      if (queued <= 0 && !runs_nowhere) continue;
+      if (queued <= 0 && !runs_nowhere && !has_given_up) continue;
       const GroupCounts& own = groups_[group.name];
-      const std::int64_t unplaced =
-          std::max<std::int64_t>(0, queued - (is_system_job(job_) ? 0 : own.awaiting_replacement));
+      std::int64_t unplaced = std::max<std::int64_t>(0, queued - (is_system_job(job_) ? 0 : own.awaiting_replacement));
+      if (has_given_up) unplaced = std::max(unplaced, group.count.value_or(0) - own.counted);
       out_.unplaced += unplaced;
-      if (const model::Evaluation* const eval = last_failed_placement(group.name)) {
-        out_.problems.push_back(unplaced_problem(group, *eval, own.lost));
-        out_.problems.back().count = std::max<std::int64_t>(queued, 1);
-        out_.problems.back().own_count = unplaced;
-      } else if (runs_nowhere && own.lost != nullptr) {
+      const Shortage shortage{queued, unplaced, runs_nowhere, own.newest_index, own.lost};
+      if (auto problem = unplaced_problem(call_, cluster_, job_, group, shortage)) {
+        out_.problems.push_back(std::move(*problem));
+      } else if (own.lost != nullptr && (runs_nowhere || unplaced > queued)) {
         out_.problems.push_back(judge_.unreachable(*own.lost));
-        out_.problems.back().own_count = 0;
+        out_.problems.back().own_count = unplaced;
       }
     }
-  }
-
-  Problem unplaced_problem(const model::TaskGroup& group, const model::Evaluation& eval,
-                           const model::Allocation* lost) {
-    const model::AllocMetric& metric = eval.failed_tg_allocs.at(group.name);
-    Problem out =
-        job_problem(job_, "unplaced", "Cannot be placed",
-                    fmt::format("Group \"{}\" cannot be placed: {}.", group.name, placement_cause(job_, group, metric)),
-                    eval.create_time);
-    out.group = group.name;
-    out.facts = placement_facts(job_, group, metric, cluster_);
-    out.root_key = out.facts.shared_key.empty() ? out.root_key + '\n' + group.name : out.facts.shared_key;
-    const Outage* const outage = lost != nullptr                  ? cluster_.outage_of(lost->node_id)
-                                 : out.facts.reason == "no-nodes" ? cluster_.latest_outage_for(job_)
-                                                                  : nullptr;
-    if (outage == nullptr) return out;
-    out.root_key = outage->key;
-    out.facts.advice = "Bring the nodes back, or add others.";
-    if (lost == nullptr) return out;
-    out.node_id = lost->node_id;
-    out.node_name = lost->node_name;
-    out.cause = fmt::format("Node \"{}\" stopped sending heartbeats. {}", lost->node_name, out.cause);
-    return out;
-  }
-
-  const model::Evaluation* last_failed_placement(const std::string& group) const {
-    const model::Evaluation* last = nullptr;
-    call_.state().evals_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Evaluation>& eval) {
-      if (eval->failed_tg_allocs.contains(group) && eval->modify_index >= job_.job_modify_index &&
-          (last == nullptr || eval->modify_index > last->modify_index))
-        last = eval.get();
-      return spend_on_row(call_.budget);
-    });
-    return last;
   }
 
   // An unhealthy allocation follows from another failure in its group, and a failed deployment from any failure.

@@ -9,6 +9,7 @@
 
 #include "core/api/overview/causes.hpp"
 #include "core/api/overview/cluster_facts.hpp"
+#include "core/scheduler/feasibility.hpp"
 
 namespace core::api {
 namespace {
@@ -129,14 +130,21 @@ std::string no_nodes_text(const model::Job& job) {
                      fmt::join(job.datacenters, ", "));
 }
 
-/// Compares what the group needs with what the nodes have.
-void add_room(const Dimension& dimension, const ClusterFacts::Room& room, CauseFacts& facts) {
+/// Compares what the group needs with what the nodes have. What no node has at all matters more than what is not free.
+void add_room(const model::TaskGroup& group, const ClusterFacts::Room& room, CauseFacts& facts) {
+  const model::Capacity needs = needs_of(group);
+  const auto* const too_large = std::ranges::find_if(
+      measured_dimensions, [&](const Dimension& one) { return needs.*one.amount > room.largest.*one.amount; });
+  const Dimension& dimension =
+      too_large != std::end(measured_dimensions) ? *too_large : *find_dimension(facts.dimension);
+  facts.dimension = dimension.key;
+  facts.needed = needs.*dimension.amount;
   facts.largest = room.largest.*dimension.amount;
   facts.most_free = room.most_free.*dimension.amount;
   if (facts.needed > facts.largest) {
     facts.reason = "too-large";
-    facts.advice =
-        fmt::format("The largest node has {} {}. Request less, or add a larger node.", *facts.largest, dimension.unit);
+    facts.advice = fmt::format("The largest node has {} {} of {}. Request less, or add a larger node.", *facts.largest,
+                               dimension.unit, dimension.noun);
     facts.shared_key.clear();
   } else if (facts.needed > facts.most_free) {
     facts.advice = fmt::format("The largest node has {0} {2}, and no node has more than {1} {2} free. {3}",
@@ -175,8 +183,33 @@ CauseFacts placement_facts(const model::Job& job, const model::TaskGroup& group,
   // A distinct_hosts or distinct_property constraint is about the job's own allocations.
   if (!facts.constraint.starts_with("distinct_")) facts.shared_key = "placement\n" + facts.shared_text;
   if (dimension != nullptr)
-    if (const auto room = cluster.room_for(job)) add_room(*dimension, *room, facts);
+    if (const auto room = cluster.room_for(job)) add_room(group, *room, facts);
   return facts;
+}
+
+std::optional<model::AllocMetric> present_obstacles(const model::Job& job, const model::TaskGroup& group,
+                                                    ClusterFacts& cluster) {
+  const auto nodes = cluster.ready_nodes_for(job);
+  if (!nodes) return std::nullopt;
+  const scheduler::JobRules job_rules(job);
+  const scheduler::GroupRules group_rules(group, false);
+  model::Capacity needs = needs_of(group);
+  needs.allocs = 0;
+  model::AllocMetric out;
+  for (auto [node, free] : *nodes) {
+    ++out.nodes_evaluated;
+    free.allocs = 0;
+    std::string_view unmet = job_rules.refuses(*node);
+    if (unmet.empty()) unmet = group_rules.refuses(*node);
+    if (unmet.empty()) unmet = group_rules.misses(*node);
+    if (!unmet.empty())
+      ++out.constraint_filtered[std::string(unmet)];
+    else if (const char* const dimension = model::exhausted_dimension(free, needs))
+      ++out.dimension_exhausted[dimension];
+    else
+      return std::nullopt;
+  }
+  return out;
 }
 
 }  // namespace core::api

@@ -102,6 +102,11 @@ std::uint64_t queued_of(const Survey& survey, const json::value& job) {
   return number_at(stub, "JobSummary.Summary." + text_at(job, "TaskGroups.0.Name") + ".Queued");
 }
 
+bool has_given_up(const json::value& job, const json::value& deployment) {
+  return at(deployment, "Status") == "failed" && at(deployment, "JobVersion") == at(job, "Version") &&
+         !runs_on_all_nodes(job);
+}
+
 // A child is listed beside the other jobs if its parent is gone, or if it outlives a stopped parent.
 bool is_top_level(const Survey& survey, const json::value& job) {
   if (text_at(job, "ParentID").empty()) return true;
@@ -134,12 +139,18 @@ json::array problems_of(const Survey& survey, const json::value& job, const json
   // DIAGNOSIS judges whether a revert is shown.
   if (!passing(problems, "Kind == reverted and AllocID is empty").empty()) add("reverted", "warning");
   const bool runs_nowhere = runs_on_all_nodes(job) && at(shown, "Desired") == 0;
-  if (failing != number_at(shown, "Failing") && !runs_nowhere) add("one for each failing allocation", any_value);
   const std::uint64_t queued = queued_of(survey, job);
-  const bool may_be_unplaced = queued != 0 || runs_nowhere;
-  if (const json::value metrics = failed_placement(survey, job); may_be_unplaced && !metrics.is_null()) {
+  // Lost allocations are a problem without being counted as failing, if nothing tries to replace them.
+  const bool has_no_attempts = runs_nowhere || has_given_up(job, deployment);
+  const std::uint64_t lost = has_no_attempts ? sum_of(passing(of_allocs, "Kind == \"node-unreachable\""), "Count") : 0;
+  if (failing < number_at(shown, "Failing") || failing > number_at(shown, "Failing") + lost)
+    add("one for each failing allocation", any_value);
+  const json::value metrics = failed_placement(survey, job);
+  // Where no attempt is under way or its metrics are gone, DIAGNOSIS judges whether the problem is shown.
+  const bool is_shown = !passing(problems, "Kind == unplaced").empty();
+  if (((queued != 0 || runs_nowhere) && !metrics.is_null()) || ((queued != 0 || has_no_attempts) && is_shown)) {
     add("unplaced", "critical");
-    out.back().as_object()["Count"] = std::max<std::uint64_t>(1, queued);
+    out.back().as_object()["Count"] = std::max({std::uint64_t{1}, queued, number_at(shown, "Unplaced")});
     if (passes_filter("memory in DimensionExhausted", metrics) && passing(problems, "Cause contains memory").empty())
       out.back().as_object()["Cause"] = "a sentence about memory";
   }
@@ -154,8 +165,13 @@ json::object health_of(const Survey& survey, const json::value& job, const json:
   if (at(job, "Stop") == true || !at(job, "Periodic").is_null()) return out;
   // A failed allocation whose replacement is queued counts only as failing.
   const std::uint64_t queued = queued_of(survey, job);
-  out["Unplaced"] =
+  const std::uint64_t unplaced =
       std::clamp(number_at(shown, "Unplaced"), queued - std::min(queued, number_at(shown, "Failing")), queued);
+  // After a failed deployment, whatever is missing from the count is unplaced.
+  std::uint64_t missing = has_given_up(job, deployment) ? number_at(job, "TaskGroups.0.Count") : 0;
+  for (const char* const count : {"Running", "Starting", "Failing", "Complete"})
+    missing -= std::min(missing, number_at(shown, count));
+  out["Unplaced"] = std::max(unplaced, missing);
   if (!runs_on_all_nodes(job)) out["Desired"] = sum_of(items_at(job, "TaskGroups"), "Count");
   add_alloc_counts(survey, job, shown, out);
   out["Problems"] = problems_of(survey, job, deployment, shown);
