@@ -76,9 +76,12 @@ class Problems(stage.Case):
         wait_until(lambda: self.api.read(f"/v1/jobs/health?job={name}")[0]["Health"] == health, f"{name} is {health}")
 
     def test_a_job_is_listed_once_for_one_cause(self):
+        self.run_for_this_test("archive", memory=9000)
+        deployment = wait_until(lambda: self.api.read("/v1/job/archive/deployment"), "a deployment")
+        self.stage.put(f"/v1/deployment/fail/{deployment['ID']}", {"DeploymentID": deployment["ID"]})
         self.ui.go("/")
-        self.ui.see("payments", "Deployment failed", where=".problems")
-        self.assertEqual(self.ui.text(".problems").count("payments"), 1)
+        self.ui.see("9000 MiB needed", "Deployment failed", "exited with code 3", where=".problems")
+        self.assertEqual(self.ui.text(".problems").count("archive"), 1)
         self.assertNotIn("restarting in", self.ui.text(".problems"))
         self.ui.screenshots("problems")
 
@@ -106,7 +109,8 @@ class Problems(stage.Case):
     def test_an_automatic_revert_shows_its_cause_and_the_failed_allocations(self):
         self.run_for_this_test("blog", update="auto_revert = true")
         self.wait_for_health("blog", "healthy")
-        self.stage.run(stage.job("blog", "echo 'panic: bad theme'; exit 2", update="auto_revert = true"))
+        strict = 'auto_revert = true\n progress_deadline = "0s"'
+        self.stage.run(stage.job("blog", "echo 'panic: bad theme'; exit 2", update=strict).replace('"100ms"', '"1m"'))
         self.ui.go("/jobs/blog@default")
         self.ui.see("Version 1 failed, and the job was reverted to version 0", "exited with code 2", "panic: bad theme",
                     self.api.in_state("blog", "failed")[0]["ID"][:8], where=".problems")

@@ -125,8 +125,8 @@ export function jobProblemEntry(problems, position, pageJob) {
   },
   h('p', problem.Cause),
   position < MOST_WITH_EVIDENCE && evidence(problem),
-  consequences.map(one => h('p.muted', h('strong', `${one.Title}. `), one.Cause)),
   problem.Advice && h('p.muted', problem.Advice),
+  consequences.map(one => h('p.muted', h('strong', `${one.Title}. `), one.Cause)),
   h('div.links', nextSteps(problems)));
 }
 

@@ -34,8 +34,11 @@ export function rootCauseEntry(cause, position, namespace) {
   if (NodeCount === 0 && JobCount === 1) return jobProblemEntry(Problems, position);
   const allUrl = url('/', { namespace, cause: ID });
   const byName = [...Nodes].sort((a, b) => a.Name.localeCompare(b.Name, 'en', { numeric: true }));
-  const links = NodeCount > 1 ? [link('Topology', url('/topology', { pool: cause.NodePool }))]
-    : NodeCount === 0 ? remedies(Problems[0]) : [];
+  const links = [
+    ...NodeCount === 0 ? remedies(Problems[0]) : [],
+    JobCount > 1 && link('List these jobs', url('/jobs', { namespace, cause: ID })),
+    NodeCount > 1 && link('Topology', url('/topology', { pool: cause.NodePool })),
+  ];
   return problemEntry({
     key: ID, severity: cause.Severity, title: titleOf(cause), time: cause.Time,
     subject: NodeCount === 1 && nodeLink(Nodes[0].ID, Nodes[0].Name), extent: AllocCount > 0 && counted(AllocCount, 'allocation'),
