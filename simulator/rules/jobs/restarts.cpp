@@ -140,6 +140,10 @@ class Restarts final : public Promise {
       if (runs != runs_.end() && runs->second.ended_at && runs->second.version != alloc.job->version) return true;
       const model::RestartPolicy policy = policy_of(alloc, task);
       const Duration longest = policy.mode == "delay" ? policy.interval : 2 * policy.delay;
+      // A start that the driver refuses has no process, but is followed by the same delay.
+      if (const auto state = alloc.task_states.find(task.name); state != alloc.task_states.end())
+        for (const model::TaskEvent& event : state->second.events)
+          if (event.type == "Driver Failure" && !is_over(moment.now, WallTime{event.time}, longest)) return true;
       return active != active_at_.end() && !is_over(moment.now, active->second, longest);
     });
   }
