@@ -64,7 +64,7 @@ SIMULATOR = {
     "rules/raft/steps": "rules/raft/safety rules/violation.hpp",
     "rules/raft": "rules rules/raft/safety worlds/cluster",
     "rules/tasks": "rules rules/coverage rules/jobs worlds/cluster",
-    "rules/cluster": "rules rules/coverage rules/jobs rules/tasks scenario worlds/cluster",
+    "rules/cluster": "rules rules/api/values.hpp rules/coverage rules/jobs rules/tasks scenario worlds/cluster",
     "rules/watch": "rules rules/cluster rules/coverage rules/gossip rules/jobs rules/raft rules/tasks scenario worlds/cluster",
     "report/page": "",
     "report": "report/page rules scenario worlds/cluster",

@@ -6,6 +6,7 @@
 
 #include "core/base/glob.hpp"
 #include "simulator/drive/generated/behaviour.hpp"
+#include "simulator/drive/generated/broken_jobs.hpp"
 #include "simulator/scenario/known_jobs.hpp"
 #include "simulator/scenario/own_jobs.hpp"
 
@@ -156,7 +157,7 @@ io_sim::FetchLife Scripts::life_of(NodeId node, const core::world::FetchArtifact
 
 io_sim::ImageLife Scripts::image(NodeId node, const std::string& name) {
   const ImagePlan* const plan = best_match(scenario_.images, image_spellings(name));
-  if (plan == nullptr) return {};
+  if (plan == nullptr) return {.missing = scenario_.workload && name.contains(generated::missing_image)};
   io_sim::ImageLife out{.missing = plan->missing, .present = plan->present};
   if (plan->pulls_in) out.pulls_in = draw(chances_[node], *plan->pulls_in);
   return out;

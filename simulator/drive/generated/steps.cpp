@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/state/holds.hpp"
+#include "simulator/drive/generated/broken_jobs.hpp"
 #include "simulator/drive/generated/crowding.hpp"
 #include "simulator/drive/generated/job_files.hpp"
 #include "simulator/drive/generated/job_text.hpp"
@@ -390,6 +391,7 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   const std::string id = fmt::format("{}{}", job_prefix, 1 + dice.below(mix.jobs));
   Scene scene{dice, mix, state, desk, nodes, id, state.job("default", id)};
   if (Drawn step = set_up_storage(scene)) return std::move(*step);
+  if (Drawn step = mix.has("broken_jobs") ? break_job(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("crowding") ? crowd(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("corrections") ? correct(scene) : std::nullopt) return std::move(*step);
   const auto is_allowed = [&](const StepKind& kind) {

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "simulator/drive/workload/diagnosis_queries.hpp"
+
 namespace simulator {
 
 GeneratedSteps::GeneratedSteps(Cluster& cluster, const Scenario& scenario, Operator& api, Story& story,
@@ -31,6 +33,7 @@ void GeneratedSteps::begin() {
   const auto first = static_cast<std::uint32_t>(region_) * numbers_per_region;
   TrueTime at = TrueTime{} + plan.from;
   if (mix_.has("health")) cluster_.world().at(at, [this] { look_up_services(0); });
+  if (mix_.has("broken_jobs")) cluster_.world().at(at, [this] { keep_asking_for_diagnosis(cluster_, region_); });
   for (std::uint32_t number = first; number < first + steps && at <= TrueTime{} + scenario_.until; ++number) {
     cluster_.world().at(at, [this, entry, number] { take_step({entry, number}); });
     // Some steps immediately follow the previous step, while the cluster is still handling it.

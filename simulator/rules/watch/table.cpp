@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "simulator/rules/cluster/diagnosis.hpp"
 #include "simulator/rules/cluster/ending.hpp"
 #include "simulator/rules/cluster/node_facts.hpp"
 #include "simulator/rules/cluster/node_identities.hpp"
@@ -142,6 +143,10 @@ constexpr RuleRow cluster_rows[] = {
      Scope::region, rule_from<NodeFacts, &RuleSetup::cluster, &RuleSetup::scenario>},
     {"KEYS", "One root key is active.", Scope::region, rule_from<RootKeys, &RuleSetup::region, &RuleSetup::scenario>},
     {"NODESTATE", "The leader detects down nodes in time.", Scope::region, make_node_state},
+    {"DIAGNOSIS",
+     "The diagnosis names each injected defect once, and calls no job healthy whose instances do not serve.",
+     Scope::region,
+     [](RuleSetup& setup) { return make_diagnosis(*setup.cluster, *setup.known_serving, *setup.committed); }},
     // Tasks
     {"STEPS", "Tasks start with all their artifacts and templates.", Scope::region,
      rule_from<TaskStarts, &RuleSetup::cluster, &RuleSetup::coverage>},
