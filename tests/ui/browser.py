@@ -14,10 +14,9 @@ KEYS = {"Enter": 13, "Escape": 27, "Tab": 9, "ArrowDown": 40, "ArrowRight": 39, 
 
 class Browser(Chromium):
     def __init__(self, origin):
-        super().__init__(1440, 900)
+        super().__init__(1440, 900, ["--ignore-certificate-errors"])  # the test uses its own CA, also in new windows
         self.origin = origin
         self.downloads = os.path.join(self.folder, "downloads")
-        self.call("Security.setIgnoreCertificateErrors", ignore=True)  # the test uses its own CA
         self.call("Browser.setDownloadBehavior", behavior="allow", downloadPath=self.downloads)
         self.call("Emulation.setFocusEmulationEnabled", enabled=True)
         with open(os.path.join(os.path.dirname(__file__), "page.js"), encoding="utf-8") as file:

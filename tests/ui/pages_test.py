@@ -16,9 +16,11 @@ import skips  # noqa: E402
 from access_cases import Administration, SignIn  # noqa: E402
 from allocation_cases import Allocations  # noqa: E402
 from cluster_cases import Cluster  # noqa: E402
+from dock_cases import Dock  # noqa: E402
 from everywhere_cases import Everywhere, Serving  # noqa: E402
 from job_cases import Jobs  # noqa: E402
 from list_cases import BehindProxy, Lists  # noqa: E402
+from log_cases import Logs  # noqa: E402
 from picture_cases import LargePictures, Pictures  # noqa: E402
 from plan_cases import Plans  # noqa: E402
 from problem_cases import Outages, Problems  # noqa: E402
@@ -28,6 +30,7 @@ from stage import STAGE  # noqa: E402
 def load_tests(loader, _tests, _pattern):
     """Orders the test classes. Problems must run before Cluster, whose leader change resets the heartbeat timers."""
     order = (Lists, BehindProxy,
+             Logs, Dock,
              Pictures, LargePictures,
              Plans,
              Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Serving, Outages)

@@ -30,7 +30,8 @@ const RESIZE_STEP = 40;
 
 /** @type {Map<string, Entry>} */
 const entries = new Map();
-const state = { current: '', isCollapsed: false, isMaximised: false, height: Number(localStorage.getItem(HEIGHT_KEY)) || 340 };
+const state = { current: '', isCollapsed: false, isMaximised: false, fillsWindow: false,
+  height: Number(localStorage.getItem(HEIGHT_KEY)) || 340 };
 
 /**
  * Adds an item or updates it. A new item with `draw` is shown at once. This may be called while a page is drawn.
@@ -47,7 +48,7 @@ export function dockItem(id, item) {
 export function removeDockItem(id) {
   if (!entries.delete(id)) return;
   if (state.current === id) state.current = [...entries.values()].filter(one => one.draw).pop()?.id ?? '';
-  if (!state.current) state.isMaximised = false;
+  if (!state.current) state.isMaximised = state.fillsWindow = false;
   redraw();
 }
 
@@ -58,8 +59,25 @@ export function removeDockItem(id) {
 export function showDockItem(id) {
   if (!entries.get(id)?.draw) return false;
   change({ current: id, isCollapsed: false });
-  requestAnimationFrame(() => entries.get(id)?.focus?.());
+  afterDraw(() => {
+    /** @type {HTMLElement | null} */
+    const item = document.querySelector('.dock-bar .current');
+    const list = item?.parentElement;
+    if (item && list) list.scrollLeft = Math.min(item.offsetLeft,
+      Math.max(list.scrollLeft, item.offsetLeft + item.offsetWidth - list.clientWidth));
+    entries.get(id)?.focus?.();
+  });
   return true;
+}
+
+/** Hides the page until the user navigates. This is for a window that was opened for one item. */
+export function fillWindowWithDock() {
+  change({ fillsWindow: true, isCollapsed: false });
+}
+
+/** @param {() => unknown} run */
+function afterDraw(run) {
+  requestAnimationFrame(() => setTimeout(run));
 }
 
 /** @param {Partial<typeof state>} changes */
@@ -83,7 +101,7 @@ function close(entry) {
 function askToClose(entry) {
   const run = async () => {
     close(entries.get(entry.id) ?? entry);
-    requestAnimationFrame(() => focusBar() || document.getElementById('main')?.focus({ preventScroll: true }));
+    afterDraw(() => focusBar() || document.getElementById('main')?.focus({ preventScroll: true }));
   };
   const text = questionOf(entry);
   if (!text) return run();
@@ -110,6 +128,7 @@ function maxHeight() {
 }
 
 function bodyHeight() {
+  if (state.fillsWindow) return innerHeight - BAR_HEIGHT;
   return state.isMaximised ? maxHeight() : Math.min(state.height, maxHeight());
 }
 
@@ -174,13 +193,14 @@ function panel({ id, title, draw }, isShown) {
 export function dock() {
   closeItemsOfOtherTokens();
   const all = [...entries.values()];
-  const isOpen = Boolean(state.current) && !state.isCollapsed;
+  const isOpen = Boolean(state.current) && (!state.isCollapsed || state.fillsWindow);
+  document.documentElement.classList.toggle('dock-only', state.fillsWindow);
   const height = all.length === 0 ? 0 : BAR_HEIGHT + (isOpen ? bodyHeight() : 0);
   // Pages leave this much room at their end. A maximised dock covers the page, which keeps its layout.
   document.documentElement.style.setProperty('--dock-height', `${isOpen && state.isMaximised ? BAR_HEIGHT : height}px`);
   return all.length > 0 && h('aside.dock', { key: 'dock', 'aria-label': 'Dock', style: { height: `${height}px` } },
-    isOpen && resizeHandle(),
-    h('div.dock-bar', h('ul', all.map(entry => tab(entry, isOpen))), state.current && sizeButtons(isOpen)),
+    isOpen && !state.fillsWindow && resizeHandle(),
+    h('div.dock-bar', h('ul', all.map(entry => tab(entry, isOpen))), state.current && !state.fillsWindow && sizeButtons(isOpen)),
     h('div.dock-body', { style: { height: `${bodyHeight()}px` } },
       all.filter(entry => entry.draw).map(entry => panel(entry, isOpen && entry.id === state.current))));
 }
@@ -207,7 +227,7 @@ addEventListener('beforeunload', event => {
 let pathname = location.pathname;
 // A maximised dock would hide the page that the user has asked for.
 addEventListener('navigated', () => {
-  if (pathname !== location.pathname) state.isMaximised = false;
+  if (pathname !== location.pathname) change({ isMaximised: false, fillsWindow: false });
   pathname = location.pathname;
 });
 addEventListener('resize', () => entries.size > 0 && redraw());

@@ -31,6 +31,8 @@ const PATHS = {
   close: 'M6 6l12 12M18 6L6 18',
   up: 'M6 15l6-6 6 6',
   down: 'M6 9l6 6 6-6',
+  top: 'M5 4h14M12 20V9M7 13l5-5 5 5',
+  bottom: 'M5 20h14M12 4v11M7 11l5 5 5-5',
   maximise: 'M14 4h6v6M20 4l-6 6M10 20H4v-6M4 20l6-6',
   restore: 'M20 10h-6V4M20 4l-6 6M4 14h6v6M4 20l6-6',
   empty: 'M3 13l3-8h12l3 8v6H3zM3 13h5l1 3h6l1-3h5',

@@ -20,7 +20,7 @@ def program():
 class Chromium:
     """One page. What it logs and what it asks the network for is kept."""
 
-    def __init__(self, width=1600, height=950):
+    def __init__(self, width=1600, height=950, flags=()):
         self.folder = tempfile.mkdtemp(prefix="nomad-sim-page-")
         theirs_in, self.to = os.pipe()
         self.back, theirs_out = os.pipe()
@@ -33,7 +33,7 @@ class Chromium:
             os.dup2(31, 4)
         self.process = subprocess.Popen(
             [program(), "--headless", "--no-sandbox", "--disable-gpu", "--remote-debugging-pipe", "--hide-scrollbars",
-             "--user-data-dir=" + self.folder, "about:blank"],
+             "--user-data-dir=" + self.folder, *flags, "about:blank"],
             preexec_fn=hand_over, close_fds=False, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         os.close(theirs_in)
         os.close(theirs_out)

@@ -14,7 +14,7 @@ import { table } from '../../parts/table.js';
 import { askStopAlloc } from './bulk.js';
 import { filesTab } from './files.js';
 import { allocBadges } from './list.js';
-import { logViewer } from './logs.js';
+import { allocLogs } from './logs.js';
 import { chainCard, preemptionCard, volumesCard } from './relations.js';
 import { lifecycleCard, taskCards } from './tasks.js';
 import { terminalTab } from './terminal.js';
@@ -105,7 +105,7 @@ export function allocationPage({ id, rest = '' }) {
   const { tab, task, file } = tabOf(rest);
   /** @type {[string, string, string, () => Child][]} */
   const all = [
-    ['Overview', '', 'read-job', () => summaryTab(alloc)], ['Logs', 'logs', 'read-logs', () => logViewer([alloc], task)],
+    ['Overview', '', 'read-job', () => summaryTab(alloc)], ['Logs', 'logs', 'read-logs', () => allocLogs(alloc, task)],
     ['Files', 'fs', 'read-fs', () => filesTab(alloc, file)], ['Terminal', 'exec', 'alloc-exec', () => terminalTab(alloc, task)],
   ];
   const [, current, needed, content] = all.find(one => one[1] === tab) ?? all[0];

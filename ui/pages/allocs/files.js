@@ -1,4 +1,5 @@
 // Renders the file browser for an allocation directory.
+import { parseAnsi } from '../../lib/ansi.js';
 import { path, request, saveFile, WITHOUT_TIMEOUT } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { bytes } from '../../lib/format.js';
@@ -8,6 +9,7 @@ import { ago, button, card, code, link, notice } from '../../parts/basics.js';
 import { act } from '../../parts/dialog.js';
 import { icon } from '../../parts/icons.js';
 import { emptyState } from '../../parts/states.js';
+import { styledText } from '../../parts/styled-text.js';
 import { table } from '../../parts/table.js';
 
 const MOST_SHOWN_BYTES = 256 << 10;
@@ -35,18 +37,34 @@ function folderView(alloc, parts) {
   ];
 }
 
+/** @type {WeakMap<ArrayBuffer, Child>} */
+const drawn = new WeakMap();
+
+/**
+ * Text with terminal colours gets a terminal's dark background.
+ * @param {ArrayBuffer} buffer @param {boolean} isCut
+ */
+function textView(buffer, isCut) {
+  if (!drawn.has(buffer)) {
+    const styled = parseAnsi(new TextDecoder().decode(buffer, { stream: isCut }));
+    drawn.set(buffer, styled.spans.length > 0 ? h('pre.code.console', { tabindex: 0 }, styledText(styled)) : code(styled.text));
+  }
+  return drawn.get(buffer);
+}
+
 /**
  * Every file is shown as text, whatever its type.
  * @param {Alloc} alloc @param {string} name @param {AllocFile} file
  */
 function fileView(alloc, name, file) {
   if (file.Size === 0) return emptyState('This file is empty', 'Content appears here when it is written.');
-  const content = new Uint8Array(
-    need(path`/v1/client/fs/readat/${alloc.ID}`, { path: name, offset: 0, limit: MOST_SHOWN_BYTES }, { ...POLL, as: 'bytes' }));
-  if (content.includes(0)) return emptyState('This file is not text', `Download it to see its ${bytes(file.Size)}.`);
+  const buffer = need(path`/v1/client/fs/readat/${alloc.ID}`, { path: name, offset: 0, limit: MOST_SHOWN_BYTES },
+    { ...POLL, as: 'bytes' });
+  if (new Uint8Array(buffer).includes(0))
+    return emptyState('This file is not text', `Download it to see its ${bytes(file.Size)}.`);
   return [
     file.Size > MOST_SHOWN_BYTES && notice('warn', `The first ${bytes(MOST_SHOWN_BYTES)} of ${bytes(file.Size)} are shown.`),
-    code(new TextDecoder().decode(content)),
+    textView(buffer, file.Size > MOST_SHOWN_BYTES),
   ];
 }
 

@@ -1,111 +1,150 @@
-// Renders the log viewer, which follows, searches and downloads the logs of one or more allocations.
-import { path, request, saveFile, WITHOUT_TIMEOUT } from '../../lib/api.js';
+// The Logs tabs of an allocation and of a job: they choose the logs that a log panel merges.
+import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { colorOf, counted, shortId } from '../../lib/format.js';
-import { query } from '../../lib/location.js';
-import { LogTail } from '../../lib/log-tail.js';
-import { redraw, remember, whileShown } from '../../lib/store.js';
-import { button, card, notice } from '../../parts/basics.js';
-import { act } from '../../parts/dialog.js';
-import { emptyState } from '../../parts/states.js';
-import { filters, searchFilter, selectFilter } from '../../parts/table.js';
+import { counted, shortId } from '../../lib/format.js';
+import { query, setQuery, urlWith } from '../../lib/location.js';
+import { taskLog } from '../../lib/logs/sources.js';
+import { can } from '../../lib/session.js';
+import { need, peek } from '../../lib/store.js';
+import { button, card, link, notice } from '../../parts/basics.js';
+import { logPanel } from '../../parts/logs/panel.js';
+import { emptyState, forbidden, guard } from '../../parts/states.js';
+import { filters, selectFilter } from '../../parts/table.js';
+import { allocFilter, chooseAllocations, chosenIds, MAX_TASKS } from './log-choice.js';
 
-/** @typedef {import('../../lib/log-tail.js').LogSource} LogSource */
-
-const MOST_TASKS = 12;
-const MOST_DRAWN_LINES = 1000;
-const LONGEST_DRAWN_LINE = 10000;
-const USUAL_HISTORY = 64 << 10;
-const LONGEST_HISTORY = 8 << 20;
+const MAX_LISTED_VERSIONS = 100;
+/** How many allocations are shown of a job that has no running one. */
+const LAST_ALLOCS = 3;
 
 /**
- * A log view that stays scrolled to the bottom until the user scrolls up.
- * @param {Child} lines
+ * The tasks that have been started, or that have tried to.
+ * @param {Alloc[]} allocs @param {string} chosen empty for all
  */
-export function logBox(lines) {
-  const view = remember('log box', () => ({ isAtEnd: true }));
-  /** @param {Event} event */
-  const onscroll = event => {
-    const box = /** @type {Element} */ (event.target);
-    view.isAtEnd = box.scrollHeight - box.scrollTop - box.clientHeight < 40;
-  };
-  const updated = (/** @type {Element} */ box) => view.isAtEnd && queueMicrotask(() => box.scrollTo(0, box.scrollHeight));
-  return h('div.log', { role: 'log', 'aria-live': 'off', 'aria-label': 'Log lines', tabindex: 0, onscroll, updated }, lines);
-}
-
-/** @param {string} text @param {RegExp | undefined} pattern with one group */
-function marked(text, pattern) {
-  return pattern ? text.split(pattern).map((part, at) => at % 2 ? h('mark', part) : part) : text;
+function tasksOf(allocs, chosen) {
+  return allocs.flatMap(alloc => Object.entries(alloc.TaskStates ?? {}).filter(([task]) => [task, ''].includes(chosen))
+    .map(([task, { State }]) => ({ alloc: alloc.ID, task, hasEnded: State === 'dead' })));
 }
 
 /**
- * Downloads the complete logs from the clients, including lines that are not loaded.
- * @param {LogSource[]} sources @param {string} name
+ * Returns a function from tasks to their logs, for the output and the region that the URL has now.
+ * @param {(task: {alloc: string, task: string}) => string} labelOf
  */
-async function download(sources, name) {
-  const parts = [];
-  for (const { alloc, task, type, label } of sources) {
-    const answer = await request(path`/v1/client/fs/logs/${alloc}`, { task, type, origin: 'start', offset: 0, plain: true },
-      WITHOUT_TIMEOUT);
-    if (sources.length > 1) parts.push(`==> ${label} ${type} <==\n`);
-    parts.push(await answer.blob());
-  }
-  saveFile(`${name}.log`, parts);
+function logsBy(labelOf) {
+  const [region, types] = [query('region'), ['stdout', 'stderr'].filter(type => [type, ''].includes(query('type')))];
+  return (/** @type {ReturnType<typeof tasksOf>} */ tasks) =>
+    tasks.slice(0, MAX_TASKS).flatMap(one => types.map(type => taskLog({ ...one, type, region, label: labelOf(one) })));
 }
 
-/** @param {LogTail} tail @param {boolean} hasLabels */
-function lineView(tail, hasLabels) {
-  const search = query('search');
-  const pattern = search ? new RegExp(`(${search.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')})`, 'i') : undefined;
-  const found = pattern ? tail.lines.filter(line => pattern.test(line.text)) : tail.lines;
-  const drawn = found.slice(-MOST_DRAWN_LINES).map(({ source, text }) => h('div', { class: source.type },
-    hasLabels && h('span.source', { style: { color: colorOf(source.label) } }, source.label),
-    h('span', marked(text.slice(0, LONGEST_DRAWN_LINE), pattern))));
-  const nothing = !tail.hasLoaded ? 'Loading…' : search ? 'No loaded line matches. Load more of the log, or download it.'
-    : 'No output yet.';
+/** @param {string[]} tasks @param {string} chosen */
+function streamFilters(tasks, chosen = query('task')) {
   return [
-    logBox(drawn.length > 0 ? drawn : h('p', nothing)),
-    h('p.muted.footnote',
-      search ? `${found.length.toLocaleString('en')} of ${counted(tail.lines.length, 'loaded line')} match`
-        : counted(found.length, 'line'),
-      found.length > drawn.length && `; the last ${MOST_DRAWN_LINES.toLocaleString('en')} are shown`,
-      tail.isPaused ? ' · paused' : ' · following', ' · lines of stderr have a red edge'),
+    tasks.length > 1 && h('select', {
+      'aria-label': 'Task',
+      onchange: (/** @type {Event} */ event) => setQuery({ task: /** @type {HTMLSelectElement} */ (event.target).value }),
+    }, ['', ...tasks].map(value => h('option', { key: value, value, selected: value === chosen }, value || 'All tasks'))),
+    selectFilter('Output', 'type', [['', 'stdout and stderr'], 'stdout', 'stderr']),
   ];
 }
 
-/** @param {Alloc[]} allocs @param {string} chosenTask empty for all */
-export function logViewer(allocs, chosenTask = query('task')) {
-  const all = allocs.flatMap(alloc => Object.keys(alloc.TaskStates ?? {}).map(task => ({ alloc: alloc.ID, task })));
-  if (all.length === 0) return card('', emptyState('No logs yet', 'Logs appear when a task has started.'));
-  const names = [...new Set(all.map(one => one.task))];
-  const chosen = all.filter(({ alloc, task }) => [task, ''].includes(chosenTask) && alloc.startsWith(query('alloc')));
-  const types = ['stdout', 'stderr'].filter(type => [type, ''].includes(query('type')));
-  const sources = chosen.slice(0, MOST_TASKS).flatMap(({ alloc, task }) => types.map(type =>
-    ({ alloc, task, type, label: allocs.length === 1 ? task : names.length === 1 ? shortId(alloc)
-      : `${shortId(alloc)} ${task}` })));
-  const history = Math.min(Number(query('history')) || USUAL_HISTORY, LONGEST_HISTORY);
-  const tail = whileShown(`logs ${location.pathname} ${[chosenTask, query('alloc'), types, history]}`,
-    () => new LogTail(history));
-  tail.follow(sources);
-  const togglePause = () => {
-    tail.isPaused = !tail.isPaused;
-    redraw();
+/** @param {Alloc} alloc @param {string} task empty for all */
+export function allocLogs(alloc, task) {
+  const names = Object.keys(alloc.TaskStates ?? {});
+  if (names.length === 0) return card('', emptyState('No logs yet', 'Logs appear when a task has started.'));
+  const title = `${alloc.Name} ${task} (${shortId(alloc.ID)})`.replace('  ', ' ');
+  return [
+    filters(streamFilters(names, task), !task && names.length > MAX_TASKS &&
+      h('span.muted', `The first ${MAX_TASKS} of ${names.length} tasks are merged.`)),
+    logPanel([alloc.ID, task, query('type')], title, () => {
+      const [logsOf, region] = [logsBy(one => one.task), query('region')];
+      let latest = alloc;
+      const sources = () => {
+        latest = peek(path`/v1/allocation/${alloc.ID}`, { region, health: true }).data ?? latest;
+        return logsOf(tasksOf([latest], task));
+      };
+      return { sources, fileName: shortId(alloc.ID), whenEmpty: 'No output yet.' };
+    }),
+  ];
+}
+
+/**
+ * Returns a function that gives the newest allocations that the URL now chooses, and their number. Without a choice
+ * of status, these are the running ones, or the last ones if none is running.
+ * @param {Job} job
+ */
+function choiceOf(job) {
+  const target = path`/v1/job/${job.ID}/allocations`;
+  const common = { region: query('region'), namespace: job.Namespace, sort: '-CreateIndex' };
+  const isDefault = !query('status') && chosenIds().length === 0;
+  const status = isDefault ? 'running' : query('status');
+  const first = { ...common, filter: allocFilter(job, status, chosenIds()), per_page: MAX_TASKS };
+  const second = { ...common, filter: allocFilter(job, 'all', []), per_page: LAST_ALLOCS };
+  return () => {
+    const parameters = isDefault && need(target, first).length === 0 ? second : first;
+    /** @type {Alloc[]} */
+    const allocs = need(target, parameters);
+    return { allocs, total: peek(target, parameters).total ?? allocs.length };
   };
-  /** @type {[string, string][]} */
-  const instances = allocs.map(alloc =>
-    [shortId(alloc.ID), `${alloc.Name} (${shortId(alloc.ID)}${alloc.DeploymentStatus?.Canary ? ', canary' : ''})`]);
-  return [
-    filters(searchFilter('Search the log'),
-      allocs.length > 1 && selectFilter('Allocation', 'alloc', [['', 'All allocations'], ...instances]),
-      names.length > 1 && selectFilter('Task', 'task', [['', 'All tasks'], ...names]),
-      selectFilter('Output', 'type', [['', 'stdout and stderr'], 'stdout', 'stderr']),
-      selectFilter('History', 'history',
-        [['', 'Last 64 KiB'], [String(1 << 20), 'Last 1 MiB'], [String(LONGEST_HISTORY), 'Last 8 MiB']]),
-      button(tail.isPaused ? 'Follow' : 'Pause', togglePause),
-      button('Download', () => act(() => download(sources, allocs.length === 1 ? shortId(allocs[0].ID) : allocs[0].JobID)))),
-    chosen.length > MOST_TASKS &&
-      notice('warn', `Only ${MOST_TASKS} of ${chosen.length} tasks are merged. Choose an allocation to see another.`),
-    tail.errors().length > 0 && notice('warn', `Some logs cannot be read now. ${tail.errors().join('; ')}`),
-    h('div', lineView(tail, chosen.length > 1)),
-  ];
+}
+
+/** @param {Job} job */
+function failedLink(job) {
+  const parameters = { namespace: job.Namespace, filter: allocFilter(job, 'failed', []), sort: '-CreateIndex', per_page: 1 };
+  const { total } = peek(path`/v1/job/${job.ID}/allocations`, parameters);
+  return Boolean(total) && link(`Show the logs of ${counted(total ?? 0, 'failed allocation')}`,
+    urlWith({ status: 'failed', alloc: undefined }));
+}
+
+/** @param {Job} job @param {string[]} tasks */
+function jobFilters(job, tasks) {
+  const chosen = chosenIds().length;
+  const versions = Array.from({ length: Math.min(job.Version + 1, MAX_LISTED_VERSIONS) }, (none, at) => job.Version - at);
+  return filters(
+    chosen === 0 && [
+      selectFilter('Status', 'status',
+        [['', 'Running'], ['failed', 'Failed'], ['complete', 'Complete'], ['lost', 'Lost'], ['all', 'Any status']]),
+      job.TaskGroups.length > 1 && selectFilter('Group', 'group', [['', 'All groups'], ...job.TaskGroups.map(one => one.Name)]),
+      job.Version > 0 && selectFilter('Version', 'version',
+        [['', 'All versions'], ...versions.map(one => /** @type {[string, string]} */ ([String(one), `Version ${one}`]))]),
+    ],
+    streamFilters(tasks),
+    button(chosen > 0 ? `${counted(chosen, 'allocation')} chosen` : 'Choose allocations', () => chooseAllocations(job)),
+    chosen > 0 && link('Show all running', urlWith({ alloc: undefined, status: undefined })),
+    chosen === 0 && query('status') !== 'failed' && failedLink(job));
+}
+
+/** @param {Job} job @param {boolean} hasSeveralTasks */
+function jobPanel(job, hasSeveralTasks) {
+  const choice = ['status', 'group', 'version', 'task', 'type', 'alloc'].map(query);
+  const title = [job.ID, ...['status', 'group', 'task', 'type'].map(query), query('version') && `v${query('version')}`,
+    ...chosenIds().map(shortId)];
+  const [read, task] = [choiceOf(job), query('task')];
+  return logPanel([job.Namespace, job.ID, choice], title.filter(Boolean).join(' '), () => {
+    let latest = read();
+    const logsOf = logsBy(one => hasSeveralTasks && !task ? `${shortId(one.alloc)} ${one.task}` : shortId(one.alloc));
+    const sources = () => {
+      try {
+        latest = read();
+      } catch (error) {
+        // The logs that are shown stay while the list loads, and after the job was purged.
+      }
+      return logsOf(tasksOf(latest.allocs, task));
+    };
+    const notices = () => {
+      const tasks = tasksOf(latest.allocs, task);
+      const shown = tasks.length > MAX_TASKS ? new Set(tasks.slice(0, MAX_TASKS).map(one => one.alloc)).size
+        : latest.allocs.length;
+      if (latest.total <= latest.allocs.length && tasks.length <= MAX_TASKS) return false;
+      return notice('neutral', `These are the newest ${shown} of ${counted(latest.total, 'allocation')}. ` +
+        `At most ${MAX_TASKS} tasks are merged: choose allocations or a task to see others.`);
+    };
+    return { sources, notices, fileName: job.ID, whenEmpty: 'No allocation of this choice has written anything yet.' };
+  });
+}
+
+/** @param {Job} job */
+export function jobLogs(job) {
+  if (!can('read-logs', job.Namespace)) return forbidden('read-logs');
+  const groups = job.TaskGroups.filter(group => [group.Name, ''].includes(query('group')));
+  const tasks = [...new Set([...groups.flatMap(group => group.Tasks.map(task => task.Name)), query('task')])].filter(Boolean);
+  return [jobFilters(job, tasks), guard('logs', () => jobPanel(job, tasks.length > 1))];
 }

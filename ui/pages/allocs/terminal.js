@@ -1,100 +1,136 @@
-// Renders an interactive terminal for a task. Opening a URL does not start a command; the user must connect explicitly.
-// xterm.js is loaded when a session starts. Versions 3 (Debian 12) and 5 (Debian 13) are supported.
+// Starts terminals in a task, and shows them in the dock. A URL alone never starts a command.
 import { path } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { openSession } from '../../lib/exec.js';
+import { shortId } from '../../lib/format.js';
+import { allocUrl, query } from '../../lib/location.js';
 import { loadOnDemand } from '../../lib/on-demand.js';
-import { redraw, remember, whileShown } from '../../lib/store.js';
-import { button, card } from '../../parts/basics.js';
+import { redraw } from '../../lib/store.js';
+import { Terminal } from '../../lib/terminal.js';
+import { button, card, link } from '../../parts/basics.js';
+import { act, toast } from '../../parts/dialog.js';
+import { dockItem, fillWindowWithDock, showDockItem } from '../../parts/dock.js';
 import { checkbox, field, form, selectField } from '../../parts/forms.js';
 import { emptyState } from '../../parts/states.js';
+import { table } from '../../parts/table.js';
 
-const SCROLLBAR_WIDTH = 16;
+/**
+ * @typedef {{alloc: string, name: string, region: string, task: string, command: string, hasReader: boolean}} Launch
+ * @typedef {{id: string, launch: Launch, terminal: Terminal}} Session
+ */
+
+/** A new window gets a copy of the session storage, which no link from outside can fill. */
+const LAUNCH_KEY = 'nomadTerminalLaunch';
+/** The keys that phone keyboards lack. */
+const TOUCH_KEYS = [['Esc', '\x1b'], ['Tab', '\t'], ['Ctrl+C', '\x03'], ['Ctrl+D', '\x04'], ['Up', '\x1b[A'], ['Down', '\x1b[B']];
+
+/** @type {Set<Session>} */
+const sessions = new Set();
+let opened = 0;
+let last = { command: '/bin/sh', hasReader: false };
 
 /**
  * Splits a command line into words, with quotes as in a shell.
  * @param {string} line
  */
 function words(line) {
-  return (line.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []).map(word => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+  const word = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g;
+  if (line.replace(word, '').trim()) throw new Error('The command has a quote that is not closed.');
+  if (!line.trim()) throw new Error('Enter a command, such as /bin/sh.');
+  return (line.match(word) ?? []).map(one => one.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
 }
 
-class TerminalSession {
-  /** @param {any} Emulator @param {string} target @param {Query} parameters @param {boolean} screenReaderMode */
-  constructor(Emulator, target, parameters, screenReaderMode) {
-    const fontFamily = getComputedStyle(document.body).getPropertyValue('--mono');
-    this.terminal = new Emulator({ rendererType: 'dom', fontFamily, fontSize: 13, scrollback: 5000, screenReaderMode });
-    this.summary = '';
-    this.isStopped = false;
-    this.session = openSession(target, parameters, text => this.isStopped || this.terminal.write(text), summary => {
-      this.summary = summary;
-      redraw();
-    });
-    this.observer = new ResizeObserver(([{ contentRect }]) => this.fit(contentRect));
-  }
+/** @param {Launch} launch */
+function pageOf({ alloc, region, task }) {
+  return allocUrl(alloc, 'exec', { region, task });
+}
 
-  /** @param {Element} box */
-  attach(box) {
-    this.terminal.open(box);
-    if (this.terminal.onData) this.terminal.onData(this.session.write);
-    else this.terminal.on('data', this.session.write);
-    // The shell receives Tab, so Shift+Tab moves the focus out of the terminal.
-    this.terminal.attachCustomKeyEventHandler((/** @type {KeyboardEvent} */ event) => !(event.key === 'Tab' && event.shiftKey));
-    this.terminal.focus();
-    this.observer.observe(box);
-  }
+/** @param {Launch} launch */
+function openWindow(launch) {
+  sessionStorage.setItem(LAUNCH_KEY, JSON.stringify(launch));
+  const child = window.open(pageOf(launch), '_blank', 'popup,width=1000,height=640');
+  sessionStorage.removeItem(LAUNCH_KEY);
+  if (!child) toast('The browser has blocked the new window. Allow pop-up windows for this site.', 'bad');
+}
 
-  /** @param {DOMRectReadOnly} box */
-  fit(box) {
-    const { dimensions } = this.terminal._core._renderService ?? this.terminal._core.renderer;
-    const cell = dimensions.css?.cell ?? { width: dimensions.actualCellWidth, height: dimensions.actualCellHeight };
-    if (!cell.width || !box.width) return;
-    const columns = Math.floor((box.width - SCROLLBAR_WIDTH) / cell.width);
-    const rows = Math.floor(box.height / cell.height);
-    this.terminal.resize(columns, rows);
-    this.session.resize(columns, rows);
-  }
+/** @param {Session} session */
+function terminalPanel({ launch, terminal }) {
+  /** @param {string[]} key */
+  const touchKey = ([label, text]) => button(label, () => {
+    terminal.type(text);
+    terminal.focus();
+  }, 'small touch-only');
+  return [
+    h('div.terminal-bar',
+      h('span.muted', h('code', launch.command), ` in ${launch.task} of `,
+        link(shortId(launch.alloc), allocUrl(launch.alloc, '', { region: launch.region }))),
+      h('strong', { role: 'status' }, terminal.summary),
+      terminal.summary ? button('Reconnect', () => terminal.reconnect(), 'small primary')
+        : [h('span.muted.wide', 'Shift+Tab leaves the terminal.'), TOUCH_KEYS.map(touchKey)],
+      button('Another in a new window', () => openWindow(launch), 'small roomy')),
+    h('div.terminal-box', { opaque: true, mount: (/** @type {Element} */ box) => terminal.attach(box) }),
+  ];
+}
 
-  stop() {
-    this.isStopped = true;
-    this.observer.disconnect();
-    this.session.stop();
-    this.terminal.dispose();
-  }
+/** @param {Launch} launch */
+async function connect(launch) {
+  const { alloc, name, region, task, command, hasReader } = launch;
+  const parameters = { region, task, tty: true, command: JSON.stringify(words(command)) };
+  const Emulator = (await loadOnDemand('xterm')).Terminal;
+  const terminal = new Terminal(Emulator, path`/v1/client/allocation/${alloc}/exec`, parameters, hasReader, redraw);
+  const session = { id: `terminal ${++opened}`, launch, terminal };
+  sessions.add(session);
+  dockItem(session.id, {
+    title: `${opened}: ${task} in ${name}`, kind: 'terminal', href: pageOf(launch),
+    draw: () => terminalPanel(session), focus: () => terminal.focus(),
+    confirmClose: () => terminal.summary ? '' : `${command} is still running in ${task}. Closing the terminal ends it.`,
+    close: () => {
+      sessions.delete(session);
+      terminal.stop();
+    },
+  });
+}
+
+/** Starts the terminal that this window was opened for. */
+function takeLaunch() {
+  const launch = sessionStorage.getItem(LAUNCH_KEY);
+  if (!launch) return;
+  sessionStorage.removeItem(LAUNCH_KEY);
+  act(() => connect(JSON.parse(launch)).then(fillWindowWithDock));
+}
+
+/** @param {Alloc} alloc @param {string[]} tasks @param {string} chosenTask */
+function connectForm(alloc, tasks, chosenTask) {
+  let start = connect;
+  const inWindow = async (/** @type {Launch} */ launch) => {
+    words(launch.command);
+    openWindow(launch);
+  };
+  return form('terminal', [
+    h('div.columns', selectField('Task', 'task', tasks.map(name => [name, name]), chosenTask),
+      field('Command', 'command', { initial: last.command, required: true, autocapitalize: 'off' })),
+    checkbox('Support screen readers', 'reader', last.hasReader),
+  ], {
+    submit: 'Connect',
+    more: h('button.button', { onclick: () => start = inWindow }, 'Connect in a new window'),
+    run: values => {
+      last = { command: values.text('command'), hasReader: values.has('reader') };
+      return start({ ...last, alloc: alloc.ID, name: alloc.Name, region: query('region'), task: values.text('task') });
+    },
+  });
 }
 
 /** @param {Alloc} alloc @param {string} chosenTask */
 export function terminalTab(alloc, chosenTask) {
-  const state = remember('terminal', () => ({ title: '', session: /** @type {TerminalSession | undefined} */ (undefined) }));
-  const { session } = state;
-  if (session && !session.isStopped) {
-    whileShown('terminal', () => session);
-    const close = () => {
-      state.session = undefined;
-      redraw();
-    };
-    return card(state.title, [
-      h('div.terminal-box', { key: 'terminal', opaque: true, mount: (/** @type {Element} */ box) => session.attach(box) }),
-      h('p.muted.padded', { role: 'status' }, session.summary || 'Shift+Tab moves the focus out of the terminal.'),
-    ], button(session.summary ? 'New session' : 'Disconnect', close, 'small'));
-  }
+  takeLaunch();
   const running = Object.entries(alloc.TaskStates ?? {}).filter(([, task]) => task.State === 'running').map(([name]) => name);
-  if (running.length === 0)
-    return card('', emptyState('No task is running', 'A terminal needs a running task. Logs and files are still available.'));
-  return card('Run a command in a task', form('terminal', [
-    h('div.columns', selectField('Task', 'task', running.map(name => [name, name]), chosenTask),
-      field('Command', 'command', { initial: '/bin/sh', required: true })),
-    checkbox('Support screen readers', 'reader'),
-  ], {
-    submit: 'Connect',
-    run: async values => {
-      const page = location.pathname;
-      const Emulator = (await loadOnDemand('xterm')).Terminal;
-      const parameters = { task: values.text('task'), tty: true, command: JSON.stringify(words(values.text('command'))) };
-      state.title = `${values.text('command')} in ${parameters.task}`;
-      if (location.pathname !== page) return;
-      state.session = new TerminalSession(Emulator, path`/v1/client/allocation/${alloc.ID}/exec`, parameters,
-        values.has('reader'));
-    },
-  }));
+  const its = [...sessions].filter(session => session.launch.alloc === alloc.ID);
+  return [
+    running.length > 0 ? card('Run a command in a task', connectForm(alloc, running, chosenTask))
+      : card('', emptyState('No task is running', 'A terminal needs a running task. Logs and files are still available.')),
+    its.length > 0 && card('Terminals in the dock', table(its, [
+      ['Command', ({ launch }) => h('code', launch.command), 'main'], ['Task', ({ launch }) => launch.task],
+      ['State', ({ terminal }) => terminal.summary || 'Running'],
+      ['', ({ id }) => button('Show', () => showDockItem(id), 'small'), 'end'],
+    ], undefined, { key: session => session.id })),
+  ];
 }

@@ -1,41 +1,27 @@
 // Streams an agent's log.
-import { request } from '../../lib/api.js';
-import { h } from '../../lib/dom.js';
+import { shortId } from '../../lib/format.js';
 import { query } from '../../lib/location.js';
-import { redraw, whileShown } from '../../lib/store.js';
+import { AgentLog } from '../../lib/logs/sources.js';
+import { redraw } from '../../lib/store.js';
 import { notice } from '../../parts/basics.js';
+import { logPanel } from '../../parts/logs/panel.js';
 import { filters, selectFilter } from '../../parts/table.js';
-import { logBox } from '../allocs/logs.js';
 
-const MOST_CHARACTERS = 200000;
-
-/** @param {Query} parameters */
-function follow(parameters) {
-  const abort = new AbortController();
-  const log = { text: '', error: '', stop: () => abort.abort() };
-  const read = async () => {
-    const { body } = await request('/v1/agent/monitor', { ...parameters, plain: true }, { signal: abort.signal });
-    const reader = /** @type {ReadableStream} */ (body).pipeThrough(new TextDecoderStream()).getReader();
-    for (let part = await reader.read(); !part.done; part = await reader.read()) {
-      log.text = (log.text + part.value).slice(-MOST_CHARACTERS);
-      redraw();
-    }
-    throw new Error('The agent closed the stream.');
-  };
-  read().catch(error => {
-    log.error = error.message;
-    redraw();
-  });
-  return log;
-}
-
-/** @param {Query} agent `node_id` or `server_id` */
+/** @param {{node_id?: string, server_id?: string}} agent */
 export function monitorTab(agent) {
-  const parameters = { ...agent, log_level: query('level') || 'info' };
-  const log = whileShown(`monitor ${JSON.stringify(parameters)}`, () => follow(parameters));
+  const parameters = { ...agent, region: query('region'), log_level: query('level') || 'info' };
+  const name = agent.server_id ?? `client-${shortId(agent.node_id ?? '')}`;
   return [
-    filters(selectFilter('Level', 'level', [['', 'info'], 'trace', 'debug', 'warn', 'error'])),
-    log.error && notice('bad', `The log has stopped. ${log.error} Reload the page to try again.`),
-    logBox(log.text ? h('div', log.text) : h('p', 'Lines appear here as the agent writes them.')),
+    filters(selectFilter('Level', 'level',
+      [['', 'Record from info'], ...['trace', 'debug', 'warn', 'error'].map(level =>
+        /** @type {[string, string]} */ ([level, `Record from ${level}`]))])),
+    logPanel([parameters], `Log of ${name}`, view => {
+      const log = new AgentLog(parameters, () => view.window.wake(), redraw);
+      return {
+        sources: () => [log.source], fileName: name, whenEmpty: 'Lines appear here as the agent writes them.',
+        notices: () => log.error && notice('warn', `The log is interrupted, and will go on by itself. ${log.error}`),
+        stop: () => log.stop(),
+      };
+    }),
   ];
 }

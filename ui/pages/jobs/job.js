@@ -5,11 +5,11 @@ import { allocUrl, jobUrl, navigate, query, splitName, url } from '../../lib/loc
 import { can } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, badge, card, pageHeader, tabs, toneOf } from '../../parts/basics.js';
-import { emptyState, forbidden, guard, loading } from '../../parts/states.js';
+import { emptyState, guard, loading } from '../../parts/states.js';
 import { filters, selectFilter } from '../../parts/table.js';
 import { variableList } from '../access/variables.js';
 import { allocExpressionFilter, allocList, statusFilter } from '../allocs/list.js';
-import { logViewer } from '../allocs/logs.js';
+import { jobLogs } from '../allocs/logs.js';
 import { dispatchForm, jobButtons } from './commands.js';
 import { deploymentsTab } from './deployments.js';
 import { definitionTab } from './editor.js';
@@ -17,7 +17,7 @@ import { evaluationList } from './evaluations.js';
 import { typeOf } from './list.js';
 import { scalingTab } from './scaling.js';
 import { servicesTab } from './services.js';
-import { jobAllocs, summaryTab } from './summary.js';
+import { summaryTab } from './summary.js';
 import { versionsTab } from './versions.js';
 
 /** @param {Job} job @param {string} group */
@@ -30,22 +30,12 @@ function allocationsTab(job, group = query('group')) {
   ];
 }
 
-/**
- * Shows the logs of the running allocations, or of the most recent ones if none is running.
- * @param {Job} job
- */
-function logsTab(job) {
-  if (!can('read-logs', job.Namespace)) return forbidden('read-logs');
-  const running = jobAllocs(job, equals('ClientStatus', 'running'));
-  return logViewer(running.length > 0 ? running : jobAllocs(job).slice(0, 3));
-}
-
 /** @type {Dict<(job: Job, health: JobHealth) => Child>} */
 const TABS = {
   '': summaryTab,
   allocations: job => allocationsTab(job),
   clients: job => allocationsTab(job),
-  logs: logsTab,
+  logs: jobLogs,
   versions: versionsTab,
   deployments: deploymentsTab,
   evaluations: job => card('', evaluationList({ namespace: job.Namespace, job: job.ID })),
