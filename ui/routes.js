@@ -2,7 +2,8 @@
 import { navigate, pagePath, url } from './lib/location.js';
 import { administrationPage } from './pages/access/administration.js';
 import { signInPage } from './pages/access/sign-in.js';
-import { variableEditPage, variablePage, variablesPage } from './pages/access/variables.js';
+import { variableEditPage } from './pages/access/variable-editor.js';
+import { variablePage, variablesPage } from './pages/access/variables.js';
 import { allocationPage } from './pages/allocs/allocation.js';
 import { allocationsPage } from './pages/allocs/list.js';
 import { clientPage } from './pages/cluster/client.js';
@@ -12,10 +13,11 @@ import { serverPage, serversPage } from './pages/cluster/servers.js';
 import { pluginPage, storagePage, volumePage } from './pages/cluster/storage.js';
 import { topologyPage } from './pages/cluster/topology.js';
 import { deploymentPage } from './pages/jobs/deployments.js';
-import { runPage } from './pages/jobs/editor.js';
+import { draftOfPurgedJob, runPage } from './pages/jobs/editor.js';
 import { evaluationPage, evaluationsPage } from './pages/jobs/evaluations.js';
 import { execPage, jobPage } from './pages/jobs/job.js';
 import { jobsPage } from './pages/jobs/list.js';
+import { templatesPage } from './pages/jobs/templates.js';
 import { overviewPage } from './pages/overview.js';
 import { linkButton, pageHeader } from './parts/basics.js';
 import { allowedNavigation } from './parts/navigation.js';
@@ -38,7 +40,8 @@ const ROUTES = [
   ['', firstPage],
   ['/jobs', jobsPage],
   ['/jobs/run', runPage],
-  ['/jobs/run/templates/:name?', runPage],
+  ['/jobs/run/templates/:name?', templatesPage],
+  ['/jobs/:job/definition', ({ job }) => draftOfPurgedJob(job) ?? jobPage({ job, tab: 'definition' })],
   ['/jobs/:job/:tab?/:service?', jobPage],
   ['/exec/:job/:group?/:task?', execPage],
   ['/deployments/:id', withShortIds('deployment', '/v1/deployments', deploymentPage)],

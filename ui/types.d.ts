@@ -153,6 +153,7 @@ interface Token {
 }
 /** A policy, a role, a namespace or a node pool. */
 interface Named { ID?: string; Name: string; Description: string; Rules?: string; Policies?: { Name: string }[] | null }
+declare module 'codemirror/lib/codemirror.js' { import CodeMirror = require('codemirror'); export = CodeMirror; }
 
 /** An allocation's ID, its index, the position of its node in `Nodes`, and its job if that is a child. */
 type InstanceRow = [string, number, number, string?];

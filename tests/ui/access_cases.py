@@ -1,6 +1,7 @@
 """Tests sign-in, token permissions, variables and administration."""
 
 import json
+import time
 import urllib.parse
 
 import login_test
@@ -70,6 +71,26 @@ class SignIn(stage.Case):
         self.ui.load("/ui/settings/tokens?code=agreed&state=forged")
         self.ui.see("This sign-in was not started in this tab")
 
+    def test_by_a_jwt(self):
+        key = login_test.Key(self.stage.folder, "RS512")
+        jwt = key.token({"sub": "ci", "iat": int(time.time()), "exp": int(time.time()) + 3600})
+        self.ui.click("Sign out")
+        self.ui.fill("Secret ID of a token", jwt)
+        self.ui.type("Enter")
+        self.ui.see("no auth method of type JWT", where="[role=alert]")
+        self.stage.token_with("robots", 'node { policy = "read" }')
+        for name, signer in (("ci", key), ("another", login_test.Key(self.stage.folder, "PS256"))):
+            public = login_test.openssl("rsa", "-in", signer.file, "-pubout").decode()
+            self.stage.put("/v1/acl/auth-method", {"Name": name, "Type": "JWT", "TokenLocality": "local", "MaxTokenTTL": "10m",
+                                                   "Config": {"JWTValidationPubKeys": [public], "SigningAlgs": ["RS512"]}})
+            self.addCleanup(self.api.request, "DELETE", f"/v1/acl/auth-method/{name}")
+        self.stage.put("/v1/acl/binding-rule", {"AuthMethod": "ci", "BindType": "policy", "BindName": "robots"})
+        self.ui.choose("Auth method for a JWT", "ci")
+        self.ui.fill("Secret ID of a token, or a JWT", jwt)
+        self.ui.type("Enter")
+        self.ui.see("JWT-ci", where=".topbar")
+        self.assertNotIn(jwt, self.ui.run("JSON.stringify([localStorage, sessionStorage])"))
+
     def test_the_nonce_of_oidc_comes_from_the_secure_generator(self):
         self.stage.put("/v1/acl/auth-method", self.oidc_method(self.api.address))
         sent = self.ui.run("""(async () => {
@@ -120,11 +141,13 @@ class Administration(stage.Case):
         self.ui.fill("Rules", 'node { policy = "look" }')
         self.ui.click("Save")
         self.ui.see("look", where="[role=alert]")
+        self.ui.see("look", where=".error-note")
         self.ui.fill("Rules", 'node { policy = "read" }')
         self.ui.click("Save")
         self.create("policy", "viewer")
         self.ui.click("Save")
         self.ui.see("A policy with this name exists")
+        self.ui.confirm("Discard changes", "Discard")
         self.ui.click("Cancel")
         self.ui.click("Roles")
         self.create("role", "viewers")
@@ -156,32 +179,16 @@ class Administration(stage.Case):
         self.ui.click("Save")
         wait_until(lambda: self.api.read("/v1/namespace/team")["Description"] == "Ours", "it is saved")
 
-    def test_variables_hide_their_values_and_refuse_a_lost_update(self):
-        self.stage.put("/v1/var/app/db", {"Items": {"note": "a\r\nb", "old": "x", "password": "hunter2"}})
-        self.ui.use_token(self.stage.token_with("app", 'namespace "default" {\n variables {\n path "app/*" {\n'
-                                                ' capabilities = ["read", "write", "destroy"]\n}\n}\n}')["SecretID"])
-        self.ui.go("/variables/path/app")
-        self.ui.see("Create a variable")
-        self.ui.click("app/db")
-        self.ui.see("password")
-        self.assertNotIn("hunter2", self.ui.run("document.body.outerHTML"))
-        self.ui.click("Show values")
-        self.ui.see("hunter2")
-        self.ui.click("Edit")
-        self.ui.until("document.querySelectorAll('.item').length === 3", "the items are there")
-        self.ui.run("document.querySelectorAll('.item button')[1].click()")
-        self.ui.click("Add an item")
-        self.ui.drawn()
-        self.ui.fill("Key", "user")
-        self.ui.fill("Value", "ada")
-        self.ui.click("Save")
-        self.ui.click("Edit")
-        self.assertEqual(self.api.read("/v1/var/app/db")["Items"], {"note": "a\r\nb", "password": "hunter2", "user": "ada"})
-        self.ui.see("Add an item")
-        self.stage.put("/v1/var/app/db", {"Items": {"by": "somebody else"}})
-        self.ui.click("Save")
-        self.ui.see("changed meanwhile")
-        self.assertIn("somebody else", json.dumps(self.api.read("/v1/var/app/db")))
-        self.ui.click("Cancel")
-        self.ui.confirm("Delete", "Delete variable")
-        self.assertEqual(self.api.get("/v1/var/app/db").status, 404)
+    def test_deleting_the_token_in_use_gives_a_warning(self):
+        own, other = (self.stage.put("/v1/acl/token", {"Name": name, "Type": "management"}) for name in ("own", "other"))
+        self.ui.use_token(own["SecretID"])
+        self.ui.go(f"/administration/tokens/{other['AccessorID']}")
+        self.ui.click("Delete")
+        self.ui.see("Delete the token other?", where="dialog")
+        self.assertNotIn("signed in with this token", self.ui.text("body"))
+        self.ui.submit_dialog("Delete token")
+        self.ui.click("own", near="everything")
+        self.ui.click("Delete")
+        self.ui.see("You are signed in with this token", where="dialog")
+        self.ui.submit_dialog("Delete token")
+        self.ui.see("Your token has expired or was deleted")

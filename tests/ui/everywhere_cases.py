@@ -20,7 +20,7 @@ class Everywhere(stage.Case):
         alloc = self.api.running("shop", 3)[0]
         shop, one, node = "/jobs/shop@default", f"/allocations/{alloc['ID']}", f"/clients/{alloc['NodeID']}"
         self.stage.put("/v1/var/nomad/jobs/shop", {"Items": {"api_key": "abc", "db_password": "def"}})
-        return ["/", "/jobs", "/jobs/run", shop, "/jobs/search@default", "/jobs/payments",
+        return ["/", "/jobs", "/jobs/run", "/jobs/run/templates", shop, "/jobs/search@default", "/jobs/payments",
                 *(f"{shop}/{tab}" for tab in ("allocations", "logs", "versions", "deployments", "evaluations", "services",
                                               "scaling", "variables", "definition")),
                 "/allocations", one, f"{one}/logs", f"{one}/fs", f"{one}/exec", "/evaluations",
@@ -112,7 +112,7 @@ class Everywhere(stage.Case):
             "/variables/var/markup@default", "/settings/tokens", f"/variables/path/{name}",
             *(f"/administration/{kind}" for kind in ("tokens", "policies", "roles", "namespaces")))}
         pages |= {f"{here}/logs?search=script": ".log", f"{here}/versions": ".diff", f"{here}/services": "tbody",
-                  f"{here}/allocations": "tbody", f"{here}/scaling": ".timeline", f"{here}/definition": ".code",
+                  f"{here}/allocations": "tbody", f"{here}/scaling": ".timeline", f"{here}/definition": ".editor",
                   f"{one}/fs/{urllib.parse.quote(group['Tasks'][0]['Name'], safe='')}/local/page.html": ".code"}
         markup = "body script, main img, main b, [onerror], [href^=javascript]"
         injected = f"(window.hit ?? 0) + document.querySelectorAll('{markup}').length"

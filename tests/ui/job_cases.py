@@ -47,7 +47,7 @@ class Jobs(stage.Case):
         self.ui.click("Run a job")
         self.ui.fill("Job file (HCL or JSON)", 'job "blog" {\n  colour = "red"\n}')
         self.ui.click("Plan")
-        self.ui.see('Line 2: colour = "red"', where="[role=alert]")
+        self.ui.see('Line 2, column 3', where="[role=alert]")
         self.ui.fill("Job file (HCL or JSON)", source("first"))
         self.ui.click("Plan")
         self.ui.see("2 allocations created", "All allocations can be placed")
@@ -97,28 +97,6 @@ class Jobs(stage.Case):
         self.ui.confirm("Stop", "Stop job")
         self.ui.confirm("Purge", "Purge job")
         self.assertEqual(self.api.get("/v1/job/blog").status, 404)
-
-    def test_a_plan_that_is_outdated_is_refused(self):
-        self.stage.run(stage.job("wiki", count=0))
-        self.ui.go("/jobs/wiki@default")
-        self.edit(stage.job("wiki", memory=9000))
-        self.ui.see("1 allocation cannot be placed", '"memory" is exhausted on 2 nodes')
-        self.stage.run(stage.job("wiki", "true", count=0))
-        self.ui.click("Run job")
-        self.ui.see("conflicting job modify index", where="[role=alert]")
-        self.ui.click("Back to the editor")
-        self.ui.click("Plan")
-        self.ui.see("The job was changed after you began", "9000")
-
-    def test_the_editor_keeps_its_text_until_it_is_discarded(self):
-        self.ui.go("/jobs/postgres@default")
-        self.ui.click("Edit")
-        self.ui.fill("Job file (HCL or JSON)", "# half done")
-        self.ui.click("Versions")
-        self.ui.click("Edit")
-        self.ui.until("document.querySelector('textarea')?.value === '# half done'", "the text is kept")
-        self.ui.confirm("Discard changes", "Discard")
-        self.ui.until("document.querySelector('textarea').value.includes('postgres')", "the job's text is back")
 
     def test_a_link_to_logs_names_the_missing_capability(self):
         self.ui.use_token(self.stage.token_with("no-logs", 'namespace "default" { policy = "read" }')["SecretID"])

@@ -24,7 +24,12 @@ window.user = {
     const element = fields.find(label => label.firstChild.textContent === name)?.control ?? this.find('input, textarea', name);
     element?.focus();
     element?.select();
+    element?.closest('.CodeMirror')?.CodeMirror.execCommand('selectAll');
     return Boolean(element);
+  },
+
+  editor(name) {
+    return this.find('textarea', name)?.closest('.CodeMirror')?.CodeMirror;
   },
 
   choose(name, text) {
@@ -38,3 +43,6 @@ window.user = {
 
   text: selector => [...document.querySelectorAll(selector)].map(one => one.innerText).join('\n').replace(/\u00a0/g, ' '),
 };
+
+// The question before leaving would stop the browser. A test sees it by sending the event itself.
+addEventListener('beforeunload', event => event.isTrusted && event.stopImmediatePropagation());

@@ -17,6 +17,8 @@ from access_cases import Administration, SignIn  # noqa: E402
 from allocation_cases import Allocations  # noqa: E402
 from cluster_cases import Cluster  # noqa: E402
 from dock_cases import Dock  # noqa: E402
+from draft_cases import Drafts, Variables  # noqa: E402
+from editor_cases import JobEditor  # noqa: E402
 from everywhere_cases import Everywhere, Serving  # noqa: E402
 from job_cases import Jobs  # noqa: E402
 from list_cases import BehindProxy, Lists  # noqa: E402
@@ -33,7 +35,8 @@ def load_tests(loader, _tests, _pattern):
              Logs, Dock,
              Pictures, LargePictures,
              Plans,
-             Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Serving, Outages)
+             Jobs, Allocations, SignIn, Administration, Drafts, JobEditor, Variables,
+             Problems, Everywhere, Cluster, Serving, Outages)
     return unittest.TestSuite(map(loader.loadTestsFromTestCase, order))
 
 

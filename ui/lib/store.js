@@ -53,6 +53,10 @@ class Read {
     if (this.isOutdated) await this.load();
   }
 
+  refresh() {
+    return !this.options.everyMs && (!this.options.once || this.error?.status === 0) && this.load();
+  }
+
   stop() {
     clearInterval(this.timer);
     this.isOutdated = false;
@@ -70,7 +74,7 @@ function fromHeader(text) {
   return new TextDecoder().decode(Uint8Array.from(text, letter => letter.charCodeAt(0)));
 }
 
-/** @type {Map<string, {stop: () => void}>} */
+/** @type {Map<string, {stop: () => void, refresh?: () => unknown}>} */
 const running = new Map();
 /** @type {Set<string>} */
 const used = new Set();
@@ -80,7 +84,8 @@ let draw = () => {};
 let isScheduled = false;
 
 /**
- * Starts a resource when a page first uses it, and stops it after a render that does not use it.
+ * Starts a resource when a page first uses it, and stops it after a render that does not use it. If it has a
+ * method `refresh`, that is called whenever the page's data is refreshed.
  * @template {{stop: () => void}} T @param {string} key @param {() => T} start @returns {T}
  */
 export function whileShown(key, start) {
@@ -115,7 +120,8 @@ export function forgetAll() {
  * @param {string} target @param {Query} parameters @param {ReadOptions} options
  */
 export function peek(target, parameters = {}, options = {}) {
-  const key = apiUrl(target, parameters) + JSON.stringify(options.body ?? '');
+  // The options belong to the key, or a read with `once` could inherit one that is refreshed.
+  const key = apiUrl(target, parameters) + JSON.stringify(options);
   return whileShown(key, () => new Read(target, parameters, options));
 }
 
@@ -132,8 +138,7 @@ export function need(target, parameters, options) {
 /** Refreshes all data that depends on the servers' state. */
 export async function refresh() {
   const loads = [];
-  for (const one of running.values())
-    if (one instanceof Read && !one.options.everyMs && (!one.options.once || one.error?.status === 0)) loads.push(one.load());
+  for (const one of running.values()) loads.push(one.refresh?.());
   // One slow response must not delay the next refresh of all others.
   await Promise.race([Promise.all(loads), new Promise(done => setTimeout(done, 2000))]);
 }

@@ -22,11 +22,21 @@ export function checkbox(label, name, checked = false, value = 'on') {
   return h('label.checkbox', { key: value }, h('input', { type: 'checkbox', name, checked, value }), label);
 }
 
-/** @param {string} legend @param {string} name @param {string[]} options @param {string[]} chosen */
-export function choices(legend, name, options, chosen) {
-  return h('fieldset', h('legend', legend),
-    options.length > 0 ? options.map(one => checkbox(one, name, chosen.includes(one), one))
-      : h('span.muted', 'There are none yet.'));
+/**
+ * Buttons that choose one of several views of the same thing.
+ * @param {string} name @param {string[]} labels @param {string} current @param {(label: string) => unknown} choose
+ */
+export function viewSwitch(name, labels, current, choose) {
+  return h('div.switch', { role: 'group', 'aria-label': name }, labels.map(label => h('button.button.small',
+    { type: 'button', 'aria-pressed': String(label === current), onclick: () => label !== current && choose(label) }, label)));
+}
+
+/**
+ * An editor that marks the error has taken the focus, and must stay in view.
+ * @param {HTMLElement} element
+ */
+function showError(element) {
+  if (!document.activeElement?.closest('.editor')) element.scrollIntoView({ block: 'nearest' });
 }
 
 /**
@@ -55,6 +65,6 @@ export function form(key, fields, { submit, style = 'primary', more, run }) {
   };
   return h('form.form', { key, onsubmit },
     h('div.fields', fields),
-    state.error && notice('bad', state.error),
+    state.error && h('div.form-error', { mount: showError }, notice('bad', state.error)),
     h('div.actions', submit && h('button.button', { class: style, 'aria-busy': state.isBusy && 'true' }, submit), more));
 }

@@ -6,9 +6,11 @@ import { capabilities, isManager } from '../../lib/session.js';
 import { need } from '../../lib/store.js';
 import { ago, badge, button, code, pageHeader, tabs, tags } from '../../parts/basics.js';
 import { act, closeButton, openDialog } from '../../parts/dialog.js';
-import { checkbox, choices, field, selectField } from '../../parts/forms.js';
+import { choiceField, codeField, flagField, setField } from '../../parts/draft-fields.js';
 import { createButton, descriptionField, recordList, recordPage } from '../../parts/records.js';
 import { emptyState, forbidden } from '../../parts/states.js';
+
+/** @typedef {import('../../parts/drafts.js').Draft} Draft */
 
 const EXAMPLE_RULES = 'namespace "default" {\n  policy = "read"\n}\n\nnode {\n  policy = "read"\n}\n';
 
@@ -17,12 +19,9 @@ function names(records) {
   return (records ?? []).map(record => record.Name);
 }
 
-/**
- * A policy that is named but does not exist yet stays in the list.
- * @param {string[]} chosen
- */
-function policyChoices(chosen) {
-  return choices('Policies', 'policies', [...new Set([...names(need('/v1/acl/policies')), ...chosen])], chosen);
+/** @param {Draft} draft */
+function policyChoices(draft) {
+  return setField(draft, 'Policies', 'policies', names(need('/v1/acl/policies')));
 }
 
 /** @param {Token} token */
@@ -34,18 +33,26 @@ function showSecret(token) {
       closeButton('Close'))));
 }
 
-/** @param {Token | undefined} token */
-function tokenFields(token) {
+/** @param {Draft} draft */
+function tokenFields(draft) {
+  const isNew = !draft.opened.stored;
   return [
     h('div.columns',
-      selectField('Type', 'type',
-        [['client', 'Client: limited to its policies and roles'], ['management', 'Management: full access']], token?.Type),
-      !token && selectField('Expires', 'ttl',
+      choiceField(draft, 'Type', 'type',
+        [['client', 'Client: limited to its policies and roles'], ['management', 'Management: full access']]),
+      isNew && choiceField(draft, 'Expires', 'expiry',
         [['', 'Never'], ['1h', 'In 1 hour'], ['8h', 'In 8 hours'], ['24h', 'In 24 hours']])),
-    policyChoices(token?.Policies ?? []),
-    choices('Roles', 'roles', names(need('/v1/acl/roles')), names(token?.Roles)),
-    !token && checkbox('Valid in all regions', 'global'),
+    policyChoices(draft),
+    setField(draft, 'Roles', 'roles', names(need('/v1/acl/roles'))),
+    isNew && flagField(draft, 'Valid in all regions', 'global'),
   ];
+}
+
+/** @param {Token} token */
+function ownTokenWarning({ AccessorID }) {
+  return need('/v1/acl/token/self').AccessorID !== AccessorID ? ''
+    : 'You are signed in with this token. If you delete it or take its rights away, you need another management token ' +
+      'to get back in.';
 }
 
 /** @param {Token} token */
@@ -64,24 +71,28 @@ const KINDS = [{
     ['Accessor ID', token => h('code', token.AccessorID), 'wide'], ['Expires', expiry, 'roomy'],
   ],
   fields: tokenFields,
+  values: token => ({ type: token.Type ?? 'client', expiry: '', policies: token.Policies ?? [], roles: names(token.Roles) }),
   body: (values, token) => ({
     Type: values.text('type'), Policies: values.all('policies'), Roles: values.all('roles').map(Name => ({ Name })),
-    ...token ? {} : { Global: values.has('global'), ExpirationTTL: values.text('ttl') || undefined },
+    ...token ? {} : { Global: values.has('global'), ExpirationTTL: values.text('expiry') || undefined },
   }),
   consequence: 'Requests with this token will be denied. This cannot be undone.',
+  danger: ownTokenWarning,
   created: showSecret,
 }, {
   noun: 'policy', title: 'Policies', page: '/administration/policies', list: '/v1/acl/policies', item: '/v1/acl/policy',
   idField: 'Name',
   columns: [['Description', policy => policy.Description, 'main']],
-  fields: policy => [descriptionField(policy),
-    field('Rules', 'rules', { rows: 16, required: true, initial: policy?.Rules ?? EXAMPLE_RULES })],
+  fields: draft => [descriptionField(draft), codeField(draft, 'Rules', 'rules')],
+  values: policy => ({ rules: policy.Rules ?? EXAMPLE_RULES }),
+  code: 'rules',
   body: values => ({ Description: values.text('description'), Rules: values.text('rules') }),
   consequence: 'Tokens and roles that have this policy lose its permissions.',
 }, {
   noun: 'role', title: 'Roles', page: '/administration/roles', list: '/v1/acl/roles', item: '/v1/acl/role', idField: 'ID',
   columns: [['Description', role => role.Description, 'roomy'], ['Policies', role => tags(names(role.Policies))]],
-  fields: role => [descriptionField(role), policyChoices(names(role?.Policies))],
+  fields: draft => [descriptionField(draft), policyChoices(draft)],
+  values: role => ({ policies: names(role.Policies) }),
   body: values => ({ Description: values.text('description'), Policies: values.all('policies').map(Name => ({ Name })) }),
   consequence: 'Tokens that have this role lose its policies.',
 }, {

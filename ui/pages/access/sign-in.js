@@ -1,13 +1,17 @@
-// Renders the page for signing in with a token or OIDC, and shows the current token.
-import { token } from '../../lib/api.js';
+// Renders the page for signing in with a token, a JWT or OIDC, and shows the current token.
+import { request, token } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { counted } from '../../lib/format.js';
 import { navigate, pagePath, url } from '../../lib/location.js';
 import { beginOidc, signIn, signInFailure, signOut } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, button, card, facts, notice, pageHeader, tags } from '../../parts/basics.js';
-import { act } from '../../parts/dialog.js';
-import { field, form } from '../../parts/forms.js';
+import { act, ask } from '../../parts/dialog.js';
+import { discardAllDrafts, draftCount } from '../../parts/drafts.js';
+import { checkbox, field, form, selectField } from '../../parts/forms.js';
 import { emptyState } from '../../parts/states.js';
+
+const JWT = /^[\w-]+\.[\w-]+\.[\w-]+$/;
 
 /** @param {Token} own */
 function account(own) {
@@ -18,17 +22,46 @@ function account(own) {
   ]));
 }
 
+/**
+ * Exchanges a JWT for a token, and returns its secret ID.
+ * @param {string} LoginToken @param {string | undefined} AuthMethodName @returns {Promise<string>}
+ */
+async function logIn(LoginToken, AuthMethodName) {
+  if (!AuthMethodName) throw new Error('This is a JWT, but the cluster has no auth method of type JWT.');
+  const response = await request('/v1/acl/login', {}, { method: 'PUT', secret: '', body: { AuthMethodName, LoginToken } });
+  return (await response.json()).SecretID;
+}
+
+function askSignOut() {
+  if (draftCount() === 0) return signOut();
+  return ask({
+    title: 'Sign out?', submit: 'Sign out', done: 'You are signed out.',
+    text: `You have ${counted(draftCount(), 'unsaved draft')}. Drafts stay in this browser tab for whoever signs in next.`,
+    fields: checkbox('Discard my drafts', 'discard'),
+    run: async values => {
+      if (values.has('discard')) discardAllDrafts();
+      signOut();
+    },
+  });
+}
+
 /** @param {string} title */
 function signInForm(title) {
-  /** @type {{Name: string, Type: string}[]} */
+  /** @type {{Name: string, Type: string, Default: boolean}[]} */
   const methods = peek('/v1/acl/auth-methods', {}, { secret: '' }).data ?? [];
-  return card(title, form('sign in', field('Secret ID of a token', 'secret', { type: 'password', required: true },
-    ['Or run ', h('code', 'nomad ui -authenticate'), ' in a terminal where NOMAD_TOKEN is set.']), {
+  const forJwt = methods.filter(method => method.Type === 'JWT');
+  return card(title, form('sign in', [
+    field(`Secret ID of a token${forJwt.length > 0 ? ', or a JWT' : ''}`, 'secret', { type: 'password', required: true },
+      ['Or run ', h('code', 'nomad ui -authenticate'), ' in a terminal where NOMAD_TOKEN is set.']),
+    forJwt.length > 1 && selectField('Auth method for a JWT', 'method', forJwt.map(({ Name }) => [Name, Name]),
+      forJwt.find(method => method.Default)?.Name),
+  ], {
     submit: 'Sign in',
     more: methods.filter(method => method.Type === 'OIDC').map(({ Name }) =>
       button(`Sign in with ${Name}`, () => act(() => beginOidc(Name)))),
     run: async values => {
-      await signIn(values.text('secret').trim());
+      const secret = values.text('secret').trim();
+      await signIn(JWT.test(secret) ? await logIn(secret, values.text('method') || forJwt[0]?.Name) : secret);
       if (pagePath().startsWith('/settings')) navigate(url('/'));
     },
   }));
@@ -40,7 +73,7 @@ export function signInPage() {
     return [pageHeader({ title: 'Sign in' }), emptyState('ACLs are off', 'This cluster needs no token.', false, 'lock')];
   const own = token() && !isRefused ? peek('/v1/acl/token/self').data : undefined;
   return h('div.stack.narrow',
-    pageHeader({ title: own ? 'Your token' : 'Sign in', actions: token() && button('Sign out', signOut) }),
+    pageHeader({ title: own ? 'Your token' : 'Sign in', actions: token() && button('Sign out', askSignOut) }),
     signInFailure.message && notice('bad', signInFailure.message),
     isRefused && notice('warn', 'Your token has expired or was deleted. Sign in again.'),
     own && account(own),

@@ -1,208 +1,204 @@
-// Renders the editor for new and existing jobs. It shows a job's plan before the user can submit the job.
-import { path, put, saveFile, token } from '../../lib/api.js';
-import { h, valueOf } from '../../lib/dom.js';
-import { counted } from '../../lib/format.js';
-import { jobUrl, navigate, query, url } from '../../lib/location.js';
-import { can, namespaces } from '../../lib/session.js';
+// Renders a job's definition, and the editor for new and existing jobs. It shows the plan before the job can be run.
+import { path, saveFile } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { jobUrl, query, setQuery, splitName, url } from '../../lib/location.js';
+import { can, capabilities, namespaces } from '../../lib/session.js';
 import { PENDING, peek, redraw, remember } from '../../lib/store.js';
-import { button, card, code, notice, pageHeader } from '../../parts/basics.js';
-import { ask, toast } from '../../parts/dialog.js';
-import { jobDiff, placementFailures } from '../../parts/diff.js';
-import { field, form, selectField } from '../../parts/forms.js';
-import { forbidden } from '../../parts/states.js';
+import { button, card, code, linkButton, notice, pageHeader } from '../../parts/basics.js';
+import { codeEditor } from '../../parts/code-editor.js';
+import { draftForm } from '../../parts/conflict.js';
+import { act } from '../../parts/dialog.js';
+import { choiceField, codeField, itemRows, membersOf, validateMembers } from '../../parts/draft-fields.js';
+import { hasDraft, needDraft } from '../../parts/drafts.js';
+import { viewSwitch } from '../../parts/forms.js';
+import { forbidden, guard } from '../../parts/states.js';
+import { keyValueTable } from '../../parts/table.js';
+import { decodeText, neededFiles, uploadButton } from './editor-files.js';
+import { makePlan, planCard } from './editor-plan.js';
+import { JOB_SUBJECT, definitionOf, formatOf, jobFields, parseDraft, versionFields } from './source.js';
+import { askSaveTemplate, templateText } from './templates.js';
 
-/** @typedef {{job: Job, plan: Plan, submission: Submission}} Planned */
+/** @typedef {import('../../parts/drafts.js').Draft} Draft */
 
-const EXAMPLE = `job "hello" {
-  group "web" {
-    count = 1
+const FORMATS = ['Job file', 'JSON'];
+const SUBJECT = { ...JOB_SUBJECT, validate: (/** @type {Draft} */ draft) => validateMembers(draft, 'flag') };
 
-    network {
-      port "http" { to = 80 }
-    }
+/** @param {Draft} draft */
+function isJsonEdited(draft) {
+  return draft.text('definition') !== (draft.view.converted ?? draft.initial.definition ?? '');
+}
 
-    task "server" {
-      driver = "docker"
+/** @param {Draft} draft */
+function isSourceEdited({ fields, initial }) {
+  return Object.keys({ ...fields, ...initial }).some(name => name !== 'definition' && fields[name] !== initial[name]);
+}
 
-      config {
-        image = "nginx:alpine"
-        ports = ["http"]
-      }
+/** @param {Draft} draft @param {string} namespace */
+async function convertToJson(draft, namespace) {
+  draft.view.format = 'source';
+  draft.view.converted = definitionOf((await parseDraft(draft, namespace)).job);
+  draft.set('definition', draft.view.converted);
+  draft.view.format = 'definition';
+}
 
-      resources {
-        cpu    = 100
-        memory = 64
-      }
-    }
+/**
+ * Each format keeps what was typed in it. JSON that was not touched is made anew from a changed job file.
+ * @param {Draft} draft @param {string} namespace @param {string} label
+ */
+async function switchFormat(draft, namespace, label) {
+  const isTouched = isJsonEdited(draft);
+  if (label === 'Job file') {
+    draft.view.format = 'source';
+    if (isTouched) return;
+    draft.view.converted = undefined;
+    draft.set('definition', draft.initial.definition);
+  } else if (!isTouched && (isSourceEdited(draft) || !draft.initial.definition)) {
+    await convertToJson(draft, namespace).catch(error => {
+      if (!draft.initial.definition) throw error;
+      draft.view.format = 'definition';
+      throw new Error(`Your job file cannot be converted, so the JSON is without its changes. ${error.message}`);
+    });
+  } else {
+    draft.view.format = 'definition';
   }
 }
-`;
 
-/** @type {Dict<string>} */
-const UPDATES = {
-  Place: 'created', Canary: 'created for the canary test', DestructiveUpdate: 'replaced', InPlaceUpdate: 'updated in place',
-  Migrate: 'moved', Stop: 'stopped', Preemptions: 'of other jobs evicted', Ignore: 'unchanged',
-};
-
-/**
- * Unsubmitted edits, kept across page changes. They may contain secrets, so they stay in memory only.
- * @type {Map<string, {source: string, variables: string}>}
- */
-const drafts = new Map();
-
-/** @param {Job | undefined} edited */
-function draftKey(edited) {
-  return JSON.stringify([token(), query('region'), edited?.Namespace, edited?.ID, edited?.JobModifyIndex]);
+/** @param {Draft} draft */
+function variableFields(draft) {
+  const isUsed = /^\s*"?variables?\b/m.test(draft.text('source')) || draft.text('variables') !== '' ||
+    membersOf(draft.fields, 'flag').length > 0;
+  return isUsed && h('fieldset.fields', h('legend', 'Values of HCL variables. A single value overrides the variable file.'),
+    itemRows(draft, 'flag', { add: 'Add a value', keyLabel: 'Name' }),
+    codeField(draft, 'Variable file', 'variables', { isShort: true }));
 }
 
-/** @param {string} Source @param {string} Variables @param {string} namespace @returns {Promise<Planned>} */
-async function makePlan(Source, Variables, namespace) {
-  const isJson = Source.trimStart().startsWith('{');
-  const parsed = isJson ? JSON.parse(Source) : await put('/v1/jobs/parse', { namespace }, { JobHCL: Source, Variables });
-  const job = { ...parsed.Job ?? parsed };
-  job.Namespace = job.Namespace || namespace;
-  if (typeof job.ID !== 'string' || !job.ID) throw new Error('The job has no "ID".');
-  const plan = await put(path`/v1/job/${job.ID}/plan`, { namespace: job.Namespace }, { Job: job, Diff: true });
-  return { job, plan, submission: { Source, Variables, Format: isJson ? 'json' : 'hcl2', VariableFlags: null } };
-}
-
-/** @param {Planned} planned @param {Job | undefined} edited @param {() => void} back */
-function planView({ job, plan, submission }, edited, back) {
-  const updates = Object.entries(plan.Annotations?.DesiredTGUpdates ?? {}).flatMap(([group, counts]) =>
-    Object.entries(UPDATES).filter(([name]) => counts[name] > 0).map(([name, verb]) =>
-      h('li', h('strong', group), `: ${counted(counts[name], 'allocation')} ${verb}`)));
-  const isEdited = edited?.ID === job.ID && edited.Namespace === job.Namespace;
-  const changedMeanwhile = isEdited && edited.JobModifyIndex !== plan.JobModifyIndex;
-  return card(`Plan for ${job.ID} in namespace ${job.Namespace}`, form('run', [
-    changedMeanwhile && notice('warn', 'The job was changed after you began to edit it. Running this undoes that change.'),
-    !isEdited && plan.JobModifyIndex > 0 && notice('warn', 'A job with this name exists. Running this replaces it.'),
-    plan.Warnings && notice('warn', plan.Warnings),
-    placementFailures(plan.FailedTGAllocs),
-    !plan.FailedTGAllocs && notice('good', 'All allocations can be placed.'),
-    updates.length > 0 && h('ul.updates', updates),
-    plan.Diff.Type === 'Added' ? h('details', h('summary', 'This is a new job. Show all its fields'), jobDiff(plan.Diff))
-      : jobDiff(plan.Diff),
-  ], {
-    submit: 'Run job',
-    more: button('Back to the editor', back),
-    run: async () => {
-      await put('/v1/jobs', { namespace: job.Namespace },
-        { Job: job, Submission: submission, EnforceIndex: true, JobModifyIndex: plan.JobModifyIndex });
-      drafts.delete(draftKey(edited));
-      navigate(jobUrl(job.ID, job.Namespace));
-      toast(`${job.ID} was submitted.`);
-    },
-  }));
-}
-
-/**
- * The editor has no line numbers, so the line that an error names is quoted and selected.
- * @param {Error} error @returns {never}
- */
-function failAtLine(error) {
-  const source = /** @type {HTMLTextAreaElement | null} */ (document.querySelector('textarea[name=source]'));
-  const number = Number(/(?:input\.hcl:|JSON at position \d+ \(line )(\d+)/.exec(error.message)?.[1]);
-  const lines = source?.value.split('\n') ?? [];
-  const line = lines[number - 1];
-  if (!source || line === undefined) throw error;
-  const start = lines.slice(0, number - 1).reduce((sum, one) => sum + one.length + 1, 0);
-  source.focus({ preventScroll: true });
-  source.setSelectionRange(start, start + line.length);
-  source.scrollTop = source.scrollHeight * number / lines.length - source.clientHeight / 2;
-  throw new Error(`${error.message.trim()}\nLine ${number}: ${line.trim().slice(0, 200)}`);
-}
-
-/** @param {Event} event */
-async function loadFile(event) {
-  const input = /** @type {HTMLInputElement} */ (event.target);
-  const source = /** @type {HTMLTextAreaElement} */ (input.form?.elements.namedItem('source'));
-  if (input.files?.[0]) source.value = await input.files[0].text();
-  source.dispatchEvent(new Event('input'));
-}
-
-/** @param {string} source @param {string} variables @param {Job} [job] the job being edited */
-function editor(source, variables, job) {
-  const state = remember('editor', () => ({ discards: 0, planned: /** @type {Planned | undefined} */ (undefined) }));
-  const key = draftKey(job);
-  const draft = drafts.get(key) ?? { source, variables };
-  /** @param {'source' | 'variables'} name */
-  const keep = name => (/** @type {Event} */ event) => {
-    drafts.set(key, { ...drafts.get(key) ?? draft, [name]: valueOf(event) });
-    redraw();
-  };
-  const discard = () => ask({
-    title: 'Discard your changes?', text: 'The editor is reset to the original text.', submit: 'Discard',
-    done: 'Your changes were discarded.', isDestructive: true,
-    run: async () => {
-      drafts.delete(key);
-      state.discards++;
-    },
-  });
-  const allowed = namespaces().filter(name => can('register-job', name));
-  const back = () => {
-    state.planned = undefined;
-    redraw();
-  };
-  // While the plan is shown, the editor is hidden instead of removed, so that its text is preserved.
+/** @param {Draft} draft @param {() => string} namespace */
+function editorFields(draft, namespace) {
+  const format = formatOf(draft);
+  const change = (/** @type {() => Promise<unknown>} */ run) => act(() => run().finally(redraw));
+  const hasBoth = Boolean(draft.initial.source || draft.text('source'));
+  const toolbar = h('div.toolbar',
+    hasBoth ? viewSwitch('Edit as', FORMATS, FORMATS[format === 'source' ? 0 : 1],
+      label => change(() => switchFormat(draft, namespace(), label)))
+      : h('span.muted', 'No job file is stored for this version.'),
+    h('div.actions',
+      uploadButton('Upload a file', 'Upload a file', bytes => draft.set(format, decodeText(bytes))),
+      (capabilities()?.MayWriteVariables ?? true) &&
+        button('Save as a template', () => askSaveTemplate(draft.text(format), namespace()), 'small')));
+  if (format === 'source')
+    return [toolbar, isJsonEdited(draft) && notice('warn', 'Your changes to the JSON are kept there, but are not in this file.'),
+      neededFiles(draft), codeField(draft, 'Job file (HCL or JSON)', 'source'), variableFields(draft)];
   return [
-    h('div', { key: state.discards, hidden: Boolean(state.planned) }, card('', form('plan', [
-      field('Job file (HCL or JSON)', 'source',
-        { rows: 20, required: true, initial: draft.source, wrap: 'off', oninput: keep('source') }),
-      h('details', { open: Boolean(variables) }, h('summary', 'Values of HCL variables'),
-        field('Variables', 'variables',
-          { rows: 4, initial: draft.variables, placeholder: 'name = "value"', oninput: keep('variables') })),
-      !job && h('div.columns',
-        field('Or load a file', 'file', { type: 'file', onchange: loadFile }),
-        allowed.length > 1 && selectField('Namespace, unless the file names one', 'namespace', allowed.map(name => [name, name]),
-          'default')),
-    ], {
-      submit: 'Plan',
-      more: (draft.source !== source || draft.variables !== variables) && button('Discard changes', discard),
-      run: async values => {
-        const namespace = job?.Namespace ?? (values.text('namespace') || allowed[0] || 'default');
-        state.planned = await makePlan(values.text('source'), values.text('variables'), namespace).catch(failAtLine);
-        scrollTo(0, 0);
-      },
-    }))),
-    state.planned && planView(state.planned, job, back),
+    toolbar,
+    isSourceEdited(draft) && (isJsonEdited(draft) || !draft.view.converted) &&
+      notice('warn', 'You have changed the job file too. Only this JSON is planned.'),
+    codeField(draft, 'JSON definition', 'definition'),
+  ];
+}
+
+/** @param {Draft} draft @param {string} [ownNamespace] of the job that is edited */
+function editor(draft, ownNamespace) {
+  const state = remember(`plan ${draft.key}`, () => /** @type {import('./editor-plan.js').PlanState} */ ({}));
+  const allowed = ownNamespace ? [] : namespaces().filter(name => can('register-job', name));
+  const namespace = () => ownNamespace ??
+    (allowed.length === 0 || allowed.includes(draft.text('namespace')) ? draft.text('namespace') : allowed[0]);
+  const fields = () => [
+    editorFields(draft, namespace),
+    allowed.length > 1 && h('div.columns',
+      choiceField(draft, 'Namespace, unless the job names one', 'namespace', allowed.map(name => [name, name]))),
+  ];
+  const plan = async () => {
+    state.planned = await makePlan(draft, namespace());
+    draft.view.plans = (draft.view.plans ?? 0) + 1;
+    scrollTo(0, 0);
+  };
+  // While the plan is shown, the editor is hidden instead of removed, so that it keeps its undo history.
+  return [
+    h('div', { hidden: Boolean(state.planned) }, draftForm(draft, fields, { submit: 'Plan', run: plan })),
+    state.planned && planCard(draft, state, state.planned),
+  ];
+}
+
+/** @param {string} id @param {string} namespace */
+function draftId(id, namespace) {
+  return `job ${id}@${namespace} ${query('version')}`;
+}
+
+/** @param {string} id @param {string} namespace */
+function jobEditor(id, namespace) {
+  const version = query('version');
+  const draft = needDraft({
+    ...SUBJECT, id: draftId(id, namespace), title: () => version ? `${id} from version ${version}` : id,
+    href: jobUrl(id, namespace, 'definition', { edit: true, version }), source: [path`/v1/job/${id}`, { namespace }],
+    start: version ? () => versionFields(id, namespace, version) : undefined,
+  });
+  return [
+    version && notice('busy', `You are editing version ${version}. Running it makes a new version.`), editor(draft, namespace),
   ];
 }
 
 /**
- * The values of -var flags, written as a file of variables.
- * @param {Submission} submission
+ * A job's page is gone once the job is purged, but its draft is not.
+ * @param {string} name
  */
-function variablesOf({ Variables, VariableFlags }) {
-  const lines = Object.entries(VariableFlags ?? {}).map(([name, value]) =>
-    `${name} = ${/^\s*[[{]/.test(value) ? value : JSON.stringify(value).replace(/([$%])\{/g, '$1$1{')}`);
-  return [Variables, ...lines].filter(Boolean).join('\n');
+export function draftOfPurgedJob(name) {
+  const { id, namespace } = splitName(name);
+  if (!query('edit') || !hasDraft(draftId(id, namespace)) || peek(path`/v1/job/${id}`, { namespace }).error?.status !== 404)
+    return undefined;
+  return [pageHeader({ title: id, parents: [['Jobs', url('/jobs')]] }), jobEditor(id, namespace)];
 }
 
 /** @param {Job} job */
 export function definitionTab(job) {
-  const isEditing = query('edit') && can('register-job', job.Namespace);
-  // While the user is editing, keep the job version that was opened, even if a newer version arrives.
-  const opened = remember('definition', () => ({ job }));
-  if (!isEditing) opened.job = job;
-  const read = peek(path`/v1/job/${job.ID}/submission`, { namespace: job.Namespace, version: opened.job.Version },
-    { once: true });
+  if (query('edit') && can('register-job', job.Namespace)) return jobEditor(job.ID, job.Namespace);
+  const read = peek(path`/v1/job/${job.ID}/submission`, { namespace: job.Namespace, version: job.Version }, { once: true });
   if (!read.data && !read.error) throw PENDING;
-  /** @type {Submission | undefined} */
-  const submission = read.data;
-  const json = JSON.stringify({ ...opened.job, Stop: isEditing ? false : job.Stop }, null, 2);
-  const source = submission?.Source || json;
-  if (isEditing) return editor(source, submission ? variablesOf(submission) : '', opened.job);
-  const name = `${job.ID}.nomad.${source === json || submission?.Format === 'json' ? 'json' : 'hcl'}`;
+  const fields = jobFields(job, read.data);
+  const isJson = !fields.source || query('view') === 'full-definition';
+  const text = isJson ? JSON.stringify(job, null, 2) : fields.source;
+  const flags = isJson ? [] : membersOf(fields, 'flag');
   return [
-    card(source === json ? 'As JSON, because no source is stored for this version' : 'As it was submitted', code(source),
-      button('Download', () => saveFile(name, [source]), 'small')),
-    submission && variablesOf(submission) && card('Values of HCL variables', code(variablesOf(submission))),
+    card(!isJson ? 'As it was submitted' : fields.source ? 'As the servers store it' : 'As JSON, because no job file is stored',
+      codeEditor('Definition', text, { key: String(isJson) }), [
+        button('Download', () => saveFile(`${job.ID}.nomad.${/^\s*\{/.test(text) ? 'json' : 'hcl'}`, [text]), 'small'),
+        fields.source && viewSwitch('Show as', FORMATS, FORMATS[Number(isJson)],
+          label => setQuery({ view: label === 'JSON' ? 'full-definition' : undefined })),
+      ]),
+    flags.length > 0 && card('Values from -var and the environment', keyValueTable(Object.fromEntries(flags))),
+    !isJson && fields.variables && card('Variable files', code(fields.variables)),
   ];
+}
+
+/**
+ * The copy gets another name, so that it does not replace the original.
+ * @param {string} name JOB@NAMESPACE @param {string} version
+ */
+async function copyOfJob(name, version) {
+  const { id, namespace } = splitName(name);
+  const fields = await versionFields(id, namespace, version);
+  const job = JSON.parse(fields.definition);
+  const definition = JSON.stringify({ ...job, ID: `${id}-copy`, Name: `${job.Name}-copy`, Namespace: undefined }, null, 2);
+  return { ...fields, namespace, definition, source: fields.source.replace(/^(\s*job\s+"[^"\n]*)"/m, '$1-copy"') };
+}
+
+function newJobEditor() {
+  const from = query('from') || (query('job') && `${query('job')}@${query('namespace') || 'default'}`);
+  const origin = { from, version: query('version'), template: query('template') };
+  const namespace = ['', '*'].includes(query('namespace')) ? 'default' : query('namespace');
+  return editor(needDraft({
+    ...SUBJECT, id: `new job ${JSON.stringify(origin)}`, href: url('/jobs/run', origin),
+    title: ({ source }) => `New job ${/^\s*job\s+"([^"\n]{0,60})/m.exec(source)?.[1] ?? ''}`.trim(),
+    start: async () => from ? copyOfJob(from, origin.version)
+      : { source: await templateText(origin.template), variables: '', namespace },
+  }));
 }
 
 export function runPage() {
   return [
-    pageHeader({ title: 'Run a job', parents: [['Jobs', url('/jobs')]], about: 'You see the plan before anything is changed.' }),
-    can('register-job') ? editor(EXAMPLE, '') : forbidden('submit-job'),
+    pageHeader({
+      title: 'Run a job', parents: [['Jobs', url('/jobs')]], about: 'You see the plan before anything is changed.',
+      actions: can('register-job') && linkButton('Choose a template', url('/jobs/run/templates')),
+    }),
+    can('register-job') ? guard('editor', newJobEditor) : forbidden('submit-job'),
   ];
 }

@@ -7,7 +7,7 @@ import { need, peek } from '../../lib/store.js';
 import { ago, badge, card, pageHeader, tabs, toneOf } from '../../parts/basics.js';
 import { emptyState, guard, loading } from '../../parts/states.js';
 import { filters, selectFilter } from '../../parts/table.js';
-import { variableList } from '../access/variables.js';
+import { jobVariables } from '../access/variables.js';
 import { allocExpressionFilter, allocList, statusFilter } from '../allocs/list.js';
 import { jobLogs } from '../allocs/logs.js';
 import { dispatchForm, jobButtons } from './commands.js';
@@ -41,7 +41,7 @@ const TABS = {
   evaluations: job => card('', evaluationList({ namespace: job.Namespace, job: job.ID })),
   services: servicesTab,
   scaling: scalingTab,
-  variables: job => variableList(`nomad/jobs/${job.ID}`, job.Namespace),
+  variables: jobVariables,
   definition: definitionTab,
   dispatch: dispatchForm,
 };
