@@ -7,10 +7,15 @@ import unittest
 from typing import Any
 
 import support
+from cluster import SPREAD
 from support import wait_until
 
 QUICK = 'update {\n min_healthy_time = "50ms"\n %s\n}\nmigrate {\n min_healthy_time = "50ms"\n %s\n}\n'
 VOLUME = 'volume "data" {\n type = "host"\n source = "pgdata"\n}\n'
+STUCK_ON_NEW = """template {
+  destination = "local/a"
+  data        = "{{ if eq (env `node.unique.name`) `new` }}{{ with nomadVar `nomad/jobs/held` }}{{ .a }}{{ end }}{{ end }}"
+}"""
 
 
 class PlansTest(support.TestCase):
@@ -79,14 +84,18 @@ client {{
         self.deployed("postgres", "pair", "web", "smooth", "first", "second")
         self.server.running("report")
         self.add_client("new", 1000)
+        self.service("held", count=2, more=SPREAD, task=STUCK_ON_NEW)
         self.server.running("agent", 2)
+        self.server.running("held")
 
         plan = self.drain_plan("old")
         outcomes = {job: [(one["Action"], one["Waits"], one["Count"]) for one in effects] for job, effects in plan.items()}
         self.assertEqual(outcomes, {
             "postgres": [("unplaced", False, 1)], "pair": [("unplaced", False, 1), ("unplaced", True, 1)],
             "web": [("move", False, 3)], "smooth": [("move", False, 1)], "first": [("move", False, 1)],
-            "second": [("unplaced", True, 1)], "report": [("finish", True, 1)], "agent": [("stop", False, 1)]})
+            "second": [("unplaced", True, 1)], "report": [("finish", True, 1)], "agent": [("stop", False, 1)],
+            "held": [("move", True, 1)]})
+        self.assertRegex(plan["held"][0]["Text"], r"^moves when held\.work\[.\] on new is healthy, or at the deadline$")
         self.assertEqual(plan["postgres"][0]["Text"], 'cannot move: its volume "pgdata" is only here')
         self.assertIn("memory", plan["second"][0]["Text"])
         self.assertEqual([one["ToNodeName"] for one in plan["web"][0]["Allocations"]], ["new"] * 3)
@@ -105,11 +114,12 @@ client {{
             wait_until(lambda: self.assertEqual({job: self.places(job) for job in expected}, expected) is None, "the drain")
         self.put(f"/v1/node/{self.nodes['old']}/drain", {"DrainSpec": {"Deadline": 3600 * 10**9}})
         moved = {"postgres": [], "web": ["new"] * 3, "smooth": ["new"], "first": ["new"]}
-        cluster_is(moved | {"pair": ["old"], "second": ["old"], "report": ["old"], "agent": ["new", "old"]})
+        cluster_is(moved | {"pair": ["old"], "second": ["old"], "report": ["old"], "held": ["old"], "agent": ["new", "old"]})
         wait_until(lambda: {job: effects[0]["Waits"] for job, effects in self.drain_plan("old").items()} ==
-                   {"pair": True, "second": True, "report": True, "agent": False}, "the plan shows what is left")
+                   {"pair": True, "second": True, "report": True, "held": True, "agent": False}, "the plan shows what is left")
         self.put(f"/v1/node/{self.nodes['old']}/drain", {"DrainSpec": {"Deadline": -1}})
-        cluster_is(moved | {"pair": [], "second": [], "report": [], "agent": ["new"]})
+        cluster_is(moved | {"pair": [], "second": [], "report": [], "held": [], "agent": ["new"]})
+        self.assertEqual([one["NodeName"] for one in self.server.in_state("held", "pending", 2)], ["new", "new"])
 
     def test_changes_do_what_their_plans_say(self) -> None:
         def counts(plan: Any) -> dict[str, int]:
