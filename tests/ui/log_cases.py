@@ -54,6 +54,7 @@ class Logs(LogCase):
         for seed in range(5, 5 + int(os.environ.get("NOMAD_UI_LOG_SEEDS", 4))):
             self.assertEqual(self.ui.run(f"model.failures({seed}, 1)"), [])
         self.assertTrue(self.ui.run("model.mergesByTime()"))
+        self.assertEqual(self.ui.run("model.linesAfterReturn()"), 10)
         for line, text, level in (
                 ('{"id":12345678901234567890,"level":50,"msg":"a \\"b\\"","o":{"k":[1,"}"]},"time":1700000000000}',
                  '2023-11-14T22:13:20.000Z ERROR a "b" id=12345678901234567890 o={"k":[1,"}"]}', 4),

@@ -154,6 +154,21 @@ export async function mergesByTime() {
   return window.lines.length === 6600 && window.lines.every((line, at) => at === 0 || line.text > window.lines[at - 1].text);
 }
 
+/** How many lines a log of ten has after it has left the window and come back, as in a job that keeps crashing. */
+export async function linesAfterReturn() {
+  const log = new RotatingLog('log', { random: () => 1, time: 1.7e12, growth: 0 }, 1 << 20, 2);
+  log.write(10, false);
+  const window = new LogWindow();
+  window.setSources([log]);
+  await window.openEnd(32768);
+  for (const sources of [[], [log]]) {
+    window.setSources(sources);
+    window.wake();
+    await window.newer(32768);
+  }
+  return window.lines.length;
+}
+
 /** The text and the level that a line is shown with. */
 export function shown(text) {
   const { raw, readable, level } = shownOf({ text });

@@ -177,14 +177,10 @@ export class LogWindow {
     for (const [key, mark] of page.from)
       for (const { from, to } of this.pages) if (!to.has(key)) [from, to].forEach(marks => marks.set(key, mark));
     this.add(page, false);
-    for (const log of logs) if (log.isRetired && (log.error || (!log.hasNewer && log.quietMs > 0))) this.remove(log);
+    // The marks of a removed log stay, so that it goes on where it stopped if it comes back.
+    for (const log of logs)
+      if (log.isRetired && (log.error || (!log.hasNewer && log.quietMs > 0))) this.logs.delete(log.source.key);
     return logs.length;
-  }
-
-  /** @param {Log} log */
-  remove({ source }) {
-    this.logs.delete(source.key);
-    this.pages[this.pages.length - 1].to.delete(source.key);
   }
 
   /** Makes all logs due. */

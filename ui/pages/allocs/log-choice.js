@@ -68,7 +68,7 @@ export function chooseAllocations(job) {
     const fields = ['ID', 'Name', 'NodeName', 'ClientStatus'];
     const filter = allOf(allocFilter(job, query('status'), []),
       state.text && `(${fields.map(name => contains(name, state.text)).join(' or ')})`);
-    const parameters = { namespace: job.Namespace, filter, sort: '-CreateIndex', per_page: state.count };
+    const parameters = { namespace: job.Namespace, filter, sort: '-CreateIndex,Name', per_page: state.count };
     const allocs = need(target, parameters);
     const { total = 0 } = peek(target, parameters);
     return [choiceTable(allocs, chosen), total > allocs.length && h('div.pager',

@@ -73,7 +73,7 @@ export function allocLogs(alloc, task) {
  */
 function choiceOf(job) {
   const target = path`/v1/job/${job.ID}/allocations`;
-  const common = { region: query('region'), namespace: job.Namespace, sort: '-CreateIndex' };
+  const common = { region: query('region'), namespace: job.Namespace, sort: '-CreateIndex,Name' };
   const isDefault = !query('status') && chosenIds().length === 0;
   const status = isDefault ? 'running' : query('status');
   const first = { ...common, filter: allocFilter(job, status, chosenIds()), per_page: MAX_TASKS };
