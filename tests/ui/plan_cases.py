@@ -196,6 +196,10 @@ class Plans(stage.Case):
         self.assertIn("Version 1", self.ui.run("document.activeElement.closest('.card').querySelector('h2').innerText"))
         self.ui.confirm("Delete tag", "Delete tag")
         self.assertEqual([one["VersionTag"] for one in self.api.read("/v1/job/paint/versions")["Versions"]], [None] * 4)
+        for label in ("Clone as new version", "Clone as new job"):
+            self.ui.go("/jobs/paint@default/versions")
+            self.ui.click(label, near="Version 1")
+            self.ui.see("echo green", where=".CodeMirror, .cm-editor")
 
     def test_node_metadata_is_edited_and_never_overwritten(self):
         route = f"/v1/client/metadata?node_id={self.stage.nodes['spare-1']}"

@@ -182,7 +182,7 @@ async function copyOfJob(name, version) {
 }
 
 function newJobEditor() {
-  const from = query('from') || (query('job') && `${query('job')}@${query('namespace') || 'default'}`);
+  const from = query('from');
   const origin = { from, version: query('version'), template: query('template') };
   const namespace = ['', '*'].includes(query('namespace')) ? 'default' : query('namespace');
   return editor(needDraft({

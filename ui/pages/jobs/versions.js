@@ -57,7 +57,7 @@ function versionButtons(job, version) {
       tag && button('Delete tag', () => askUntag(version, tag.Name), 'small')],
     mayClone && !isCurrent &&
       linkButton('Clone as new version', jobUrl(ID, namespace, 'definition', { edit: true, version: Version }), 'small'),
-    mayClone && linkButton('Clone as new job', url('/jobs/run', { job: ID, namespace, version: Version }), 'small'),
+    mayClone && linkButton('Clone as new job', url('/jobs/run', { from: `${ID}@${namespace}`, version: Version }), 'small'),
     !isCurrent && can('revert-job', namespace) && button('Revert to this', () => askRevert(job, Version), 'small'),
   ];
 }
