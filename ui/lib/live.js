@@ -19,6 +19,8 @@ export async function followChanges() {
   let index = 0;
   for (let isFirst = true; ; isFirst = false) {
     await visible();
+    // A terminal's own window shows no page, and must leave the browser's connections to the others.
+    while (document.documentElement.classList.contains('dock-only')) await sleep(RETRY_MS);
     try {
       // The wait is short because some statuses change over time without a new index.
       const response = await request('/v1/status/index', { index, wait: '5s', stale: true });

@@ -8,7 +8,7 @@ import { card, jobLink, link, linkButton, nodeLink, pageHeader, statusBar, timel
 import { jobProblemEntry } from '../parts/problems.js';
 import { rootCauseEntry } from '../parts/root-causes.js';
 import { emptyState, guard } from '../parts/states.js';
-import { listedNamespace, namespaceFilter } from '../parts/table.js';
+import { listedNamespace, namespaceFilter } from '../parts/filters.js';
 import { autopilot, serverProblems } from './cluster/servers.js';
 
 /** @param {string} title @param {string} href @param {Dict<number>} counts @param {string[]} order */

@@ -8,8 +8,6 @@ import { button, linkButton, notice } from './basics.js';
 import { MOST_SELECTED, Selection } from './selection.js';
 import { emptyState, guard } from './states.js';
 
-export { filters, listedNamespace, namespaceFilter, searchFilter, selectFilter } from './filters.js';
-
 const PAGE_SIZE = 50;
 const COLLATOR = new Intl.Collator('en', { numeric: true });
 
@@ -170,17 +168,5 @@ export function list(target, parameters, columns, options = {}) {
         selection?.bar(actions, total ?? 0, () => get(target, { ...whole, per_page: MOST_SELECTED })),
         chosen && first.length > 0 && button('Problems first', () => setQuery({ sort: undefined }), 'small'),
         pager(rows.length, total, size, nextToken)));
-  });
-}
-
-/**
- * One page of a list. Its token is in the URL.
- * @param {string} target @param {Query} parameters @param {(rows: any[]) => Child} draw
- */
-export function paged(target, parameters, draw) {
-  return guard(target, () => {
-    const all = { per_page: PAGE_SIZE, next_token: query('page'), ...parameters };
-    const rows = need(target, all) ?? [];
-    return h('div', draw(rows), pager(rows.length, undefined, PAGE_SIZE, peek(target, all).nextToken));
   });
 }

@@ -9,7 +9,7 @@ import { need, peek } from '../../lib/store.js';
 import { button, card, link, notice } from '../../parts/basics.js';
 import { logPanel } from '../../parts/logs/panel.js';
 import { emptyState, forbidden, guard } from '../../parts/states.js';
-import { filters, selectFilter } from '../../parts/table.js';
+import { filters, selectFilter } from '../../parts/filters.js';
 import { allocFilter, chooseAllocations, chosenIds, MAX_TASKS } from './log-choice.js';
 
 const MAX_LISTED_VERSIONS = 100;

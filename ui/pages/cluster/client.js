@@ -9,7 +9,8 @@ import { ago, badge, button, card, facts, link, notice, pageHeader, tabs, timeli
 import { chart, SAMPLE_MS } from '../../parts/chart.js';
 import { act, toast } from '../../parts/dialog.js';
 import { guard } from '../../parts/states.js';
-import { filters, keyValueTable, searchFilter, table } from '../../parts/table.js';
+import { filters, searchFilter } from '../../parts/filters.js';
+import { keyValueTable, table } from '../../parts/table.js';
 import { allocTable, byAge } from '../allocs/list.js';
 import { cancelDrain, setEligibility } from './bulk.js';
 import { askDrain, drainProgress } from './drain.js';

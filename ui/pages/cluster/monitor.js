@@ -5,7 +5,7 @@ import { AgentLog } from '../../lib/logs/sources.js';
 import { redraw } from '../../lib/store.js';
 import { notice } from '../../parts/basics.js';
 import { logPanel } from '../../parts/logs/panel.js';
-import { filters, selectFilter } from '../../parts/table.js';
+import { filters, selectFilter } from '../../parts/filters.js';
 
 /** @param {{node_id?: string, server_id?: string}} agent */
 export function monitorTab(agent) {

@@ -6,7 +6,7 @@ import { can } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, badge, card, pageHeader, tabs, toneOf } from '../../parts/basics.js';
 import { emptyState, guard, loading } from '../../parts/states.js';
-import { filters, selectFilter } from '../../parts/table.js';
+import { filters, selectFilter } from '../../parts/filters.js';
 import { jobVariables } from '../access/variables.js';
 import { allocExpressionFilter, allocList, statusFilter } from '../allocs/list.js';
 import { jobLogs } from '../allocs/logs.js';

@@ -9,7 +9,7 @@ import { ask } from '../../parts/dialog.js';
 import { jobDiff } from '../../parts/diff.js';
 import { field } from '../../parts/forms.js';
 import { loading } from '../../parts/states.js';
-import { filters, selectFilter } from '../../parts/table.js';
+import { filters, selectFilter } from '../../parts/filters.js';
 import { askRevert } from './changes.js';
 
 /**
