@@ -65,17 +65,18 @@ function checkLines(window, log) {
       [previous, rest] = [-1, undefined];
       continue;
     }
-    const number = rest === undefined ? /Z #(\d+) /.exec(line.text)?.[1] : undefined;
+    // A line that is unfinished or cut may end before its number. Its text is compared below all the same.
+    const expected = previous >= 0 && (line.isCut || line.end.open) ? previous + 1 : undefined;
+    const number = rest === undefined ? /Z #(\d+) /.exec(line.text)?.[1] ?? expected : undefined;
     if (number !== undefined && !line.start.isFirst) {
       check(previous < 0 || Number(number) === previous + 1, `line ${number} follows line ${previous}`);
       previous = Number(number);
       numbers.push(previous);
       rest = log.written[previous];
     }
-    // The window and the oldest file may begin within a line, and the last line may not have its number yet.
+    // The window and the oldest file may begin within a line.
     if (rest === undefined) {
-      check(previous < 0 || (line.end.open && log.written[previous + 1].startsWith(line.text)),
-        `"${line.text.slice(0, 50)}" follows line ${previous}`);
+      check(previous < 0, `"${line.text.slice(0, 50)}" follows line ${previous}`);
       continue;
     }
     check(rest.startsWith(line.text), `line ${previous} has another text`);
