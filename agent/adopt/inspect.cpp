@@ -6,6 +6,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <ctime>
 #include <filesystem>
@@ -46,7 +47,7 @@ std::vector<std::string> nomad_databases(const Folders& folders) {
 
 bool path_exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
-// Nomad writes to `state.db` whenever it starts. The agent's records have the exact boot ID from then on.
+// Nomad stores no boot ID, but writes to `state.db` whenever it starts.
 bool is_older_than_boot(const std::string& path, core::WallTime now) {
   struct stat status{};
   timespec uptime{};
@@ -157,7 +158,8 @@ std::expected<Machine, std::string> inspect_machine(const daemon::HostConfig& ho
 
 void inspect_processes(Machine& machine) {
   machine.processes = list_processes(machine.folders.alloc);
-  machine.exits.clear();
+  // The clock may have been set forward since the boot. A helper of Nomad proves that there was no reboot.
+  if (std::ranges::any_of(machine.processes, core::adoption::is_nomad_helper)) machine.has_rebooted = false;
   for (const auto& [id, alloc] : machine.nomad.allocs)
     for (const auto& [name, task] : alloc.tasks)
       if (core::adoption::has_exited_under_executor(machine.processes, machine.folders.alloc, {id, name}, task))

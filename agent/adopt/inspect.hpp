@@ -25,7 +25,7 @@ Locks take_locks(const core::adoption::Folders& folders, bool keeps);
 std::string refusal_of_user(const core::adoption::Folders& folders);
 
 std::expected<core::adoption::Machine, std::string> inspect_machine(const daemon::HostConfig& host, core::WallTime now);
-/// Looks at the processes again, and asks the executors of tasks that have exited.
+/// Lists the processes, and asks the executors of tasks that have exited.
 void inspect_processes(core::adoption::Machine& machine);
 
 std::expected<core::adoption::OwnState, std::string> inspect_own_state(const core::adoption::Machine& machine);
