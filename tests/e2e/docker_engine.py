@@ -87,6 +87,8 @@ class Engine:
     """dockerd on a Unix socket, and a registry on loopback. The registry has `image`, but the engine has not pulled
     it."""
 
+    through: tuple[str, ...] = ()  # a command that runs dockerd
+
     def __init__(self) -> None:
         self.folder = tempfile.mkdtemp(prefix="nomad-docker-")
         os.chmod(self.folder, 0o755)
@@ -112,7 +114,7 @@ class Engine:
         """Starts dockerd and waits until it answers."""
         with open(self.log, "ab") as log:
             self._dockerd = subprocess.Popen(
-                ["dockerd", "--host", self.endpoint, "--data-root", f"{self.folder}/data", "--exec-root",
+                [*self.through, "dockerd", "--host", self.endpoint, "--data-root", f"{self.folder}/data", "--exec-root",
                  f"{self.folder}/exec", "--pidfile", f"{self.folder}/pid", "--storage-driver", "overlay2",
                  "--exec-opt", "native.cgroupdriver=cgroupfs", "--cgroup-parent", f"/{self._cgroup}",
                  # docker-proxy publishes the ports, because the kernel may not support iptables.

@@ -8,6 +8,7 @@ import json
 import os
 import re
 import tarfile
+from typing import Callable
 
 import support
 
@@ -15,8 +16,8 @@ DATA = os.path.join(support.ROOT, "tests", "core", "migration", "data")
 ARCHIVE = os.path.join(DATA, "shop.snap")
 
 
-def file_in_archive(name: str) -> bytes:
-    with tarfile.open(ARCHIVE) as archive:
+def file_in_archive(name: str, path: str = ARCHIVE) -> bytes:
+    with tarfile.open(path) as archive:
         file = archive.extractfile(name)
         assert file is not None
         return file.read()
@@ -36,11 +37,17 @@ def secret_of(node_id: str) -> str:
 
 def paused() -> bytes:
     """The archive as it would be after `operator migrate prepare`."""
-    state = file_in_archive("state.bin")
-    for key in b"PauseEvalBroker", b"RejectJobRegistration":
-        assert state.count(key + b"\xc2") == 1
-        state = state.replace(key + b"\xc2", key + b"\xc3")
-    files = {"meta.json": file_in_archive("meta.json"), "state.bin": state}
+    def pause(state: bytes) -> bytes:
+        for key in b"PauseEvalBroker", b"RejectJobRegistration":
+            assert state.count(key + b"\xc2") == 1
+            state = state.replace(key + b"\xc2", key + b"\xc3")
+        return state
+    return changed(ARCHIVE, pause)
+
+
+def changed(path: str, change: Callable[[bytes], bytes]) -> bytes:
+    """The archive with a changed state of the same size."""
+    files = {"meta.json": file_in_archive("meta.json", path), "state.bin": change(file_in_archive("state.bin", path))}
     files["SHA256SUMS"] = "".join(f"{hashlib.sha256(data).hexdigest()}  {name}\n" for name, data in files.items()).encode()
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w:gz") as archive:

@@ -89,6 +89,9 @@ nomad_fuzzer(archive input/archive_fuzz.cpp LIBRARIES core_server core_wire_prot
 nomad_fuzzer(migration input/migration_fuzz.cpp LIBRARIES core_jobspec core_migration
   INSTRUMENT core/migration/*.cpp core/jobspec/nomad_form.cpp core/wire/serf/msgpack.cpp
   BELOW core_acl core_jobspec core_server core_wire_serf OPTIONS -O0)
+nomad_fuzzer(adoption input/adoption_fuzz.cpp LIBRARIES core_adoption
+  INSTRUMENT core/adoption/*.cpp core/migration/go_struct.cpp core/migration/msgpack_tree.cpp core/wire/serf/msgpack.cpp
+  BELOW core_client core_jobspec core_wire_serf OPTIONS -O0)
 nomad_fuzzer(hcl input/hcl_fuzz.cpp LIBRARIES core_hcl
   INSTRUMENT core/hcl/lex*.cpp core/hcl/parse*.cpp core/hcl/json*.cpp core/hcl/eval*.cpp core/hcl/diagnostic*.cpp
   BELOW core_hcl Boost::json OPTIONS -O0)

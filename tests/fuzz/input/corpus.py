@@ -14,6 +14,9 @@ import sys
 import tarfile
 
 TESTS = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(TESTS / "e2e"))
+import bolt  # noqa: E402
+
 FILTERS = [b'Name == "web" and (Count != 4 or not Stop == true)', b'"a" in Tags and Ports not contains 80',
            b'Name matches "^w[a-z]{1,3}$" or Name not matches `\\d+`', b"Empty is empty and Parent is not nil",
            b'"/Meta/a~1b" == c and Meta["owner"] != "\\u00e4" and Tags.0 == a', b"Share == 0.5 or Index == -1",
@@ -121,9 +124,20 @@ def hcl_files() -> list[bytes]:
     return [b'\2{"job": {"a": {"count": "${1 + 2}"}}}', *(dialect + text for text in files for dialect in (b"\0", b"\1"))]
 
 
+def nomad_clients() -> list[bytes]:
+    """Returns a `state.db` of HashiCorp's Nomad, a small one for each of its allocations, a marker and an executor's reply."""
+    saved = TESTS / "core/adoption/data"
+    whole = gzip.decompress((saved / "state.db.gz").read_bytes())
+    state = bolt.read(whole)
+    small = [bolt.write(state | {b"allocations": {name: bucket}}) + b"\0" + (saved / "cni-cache.json").read_bytes()
+             for name, bucket in state[b"allocations"].items()]
+    return [whole, *small, b"done 7\n", b"\x0a\x0b\x10\x89\x01\x18\x09\x22\x02\x08\x01\x28\x01"]
+
+
 def main() -> None:
     corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
               "migration": nomad_records(), "secret": SECRETS, "connect": connect_inputs(), "hcl": hcl_files(),
+              "adoption": nomad_clients(),
               "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
     for kind, texts in corpus.items():
         folder = pathlib.Path(sys.argv[1]) / kind

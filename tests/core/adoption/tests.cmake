@@ -1,0 +1,1 @@
+nomad_test(tests_core_adoption core/adoption LINK core_adoption ZLIB::ZLIB)
