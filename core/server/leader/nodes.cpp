@@ -104,7 +104,11 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
   state::RegisterNode command{node, {}, now.wall};
   command.node.status = known ? known->status : model::NodeStatus::initializing;
   if (!known) command.node.events = {node_event("Node registered", "Cluster", now)};
-  if (known && needs_evaluation(*known, node))
+  // An awaited node is ready at once, like a restarted one. Otherwise its client could report the end of the
+  // allocations that jobs wait for before the change of status evaluates those jobs.
+  const bool arrives = known && state::is_awaited(*known);
+  if (arrives) command.node.status = model::NodeStatus::ready;
+  if (arrives || (known && needs_evaluation(*known, node)))
     command.evals = evaluations_of_node(leader_.state(), *known, model::EvalTrigger::node_update, now, leader_.rng());
   const bool with_identity = is_identity_due(now, node, body.identity, body.wants_identity);
   leader_.propose(now, std::move(command), then_heard(caller, node.id, with_identity), effects);
