@@ -16,7 +16,7 @@ target_link_libraries(simulator_scenario PUBLIC agent_config core_base io_sim Bo
   PRIVATE agent_cli core_jobspec core_scheduler PkgConfig::fyaml)
 
 simulator_library(simulator_generated drive/generated)
-target_link_libraries(simulator_generated PUBLIC core_state Boost::json)
+target_link_libraries(simulator_generated PUBLIC core_state Boost::json PRIVATE core_migration)
 
 simulator_library(simulator_promises rules/jobs)
 target_link_libraries(simulator_promises PUBLIC core_state PRIVATE core_world PkgConfig::re2)

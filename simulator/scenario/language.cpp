@@ -270,7 +270,7 @@ void describe(Keys<WorkloadPlan>& keys) {
       .key("without", &WorkloadPlan::without, "kinds of steps to exclude, such as drain or power_loss")
       .key("with", &WorkloadPlan::with,
            "optional features to generate: corrections, templates, csi, sticky_volumes, regions, health, "
-           "handovers, rolling_restarts, rebalance or broken_jobs")
+           "handovers, rolling_restarts, rebalance, broken_jobs or moves")
       .check(check_workload);
 }
 

@@ -23,9 +23,9 @@ inline constexpr std::array<std::string_view, 33> step_kinds{
     "return",     "purge_node",  "preemption",  "new_leader", "relabel",    "set_variable", "csi_plugin",
     "csi_volume", "host_volume", "fail_checks", "rebalance",  "favour"};
 /// Features that are generated only on request. Without them, saved choices give the same steps as before they existed.
-inline constexpr std::array<std::string_view, 10> features{"corrections", "templates",  "csi",       "sticky_volumes",
-                                                           "regions",     "health",     "handovers", "rolling_restarts",
-                                                           "rebalance",   "broken_jobs"};
+inline constexpr std::array<std::string_view, 11> features{
+    "corrections", "templates",        "csi",       "sticky_volumes", "regions", "health",
+    "handovers",   "rolling_restarts", "rebalance", "broken_jobs",    "moves"};
 
 struct Mix {
   std::size_t jobs = 2;

@@ -13,6 +13,7 @@
 #include "simulator/drive/generated/crowding.hpp"
 #include "simulator/drive/generated/job_files.hpp"
 #include "simulator/drive/generated/job_text.hpp"
+#include "simulator/drive/generated/moves.hpp"
 #include "simulator/drive/generated/placement_blocks.hpp"
 #include "simulator/drive/generated/storage.hpp"
 
@@ -393,6 +394,7 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   if (Drawn step = set_up_storage(scene)) return std::move(*step);
   if (Drawn step = mix.has("broken_jobs") ? break_job(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("crowding") ? crowd(scene) : std::nullopt) return std::move(*step);
+  if (Drawn step = mix.has("moves") ? move_cluster(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("corrections") ? correct(scene) : std::nullopt) return std::move(*step);
   const auto is_allowed = [&](const StepKind& kind) {
     return kind.name == "change" || (mix.has(kind.feature) && std::ranges::count(mix.without, kind.name) == 0);

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/arrivals.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/rollouts.hpp"
 
@@ -61,6 +62,9 @@ class Deployments final : public Promise {
     for (const auto& [id, progress_at] : progress_at_) {
       const auto deployment = moment.state.deployment(id);
       if (!deployment->active()) continue;
+      const auto job = moment.state.job(deployment->namespace_, deployment->job_id);
+      if (job != nullptr && is_superseded(moment.state, *deployment) && runs_in_old_cluster(moment.state, *job))
+        continue;
       if (const Wrong next = next_step(moment, *deployment, progress_at))
         debts.push_back(fmt::format("{} {}", name_of(*deployment), *next));
     }

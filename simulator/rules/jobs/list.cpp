@@ -73,6 +73,9 @@ constexpr checkers::RuleRow job_rows[] = {
              "No drain, rebalance, update, promotion, rolling restart or lower count leaves fewer serving instances "
              "than the job allows."),
     job_rule("REGION", make_regions, "A job is stored and placed only in its own region."),
+    job_rule("ARRIVAL", make_arrivals,
+             "An imported allocation is neither lost nor replaced, and its node gets no new ones, until its machine "
+             "has moved or is given up."),
 };
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "simulator/rules/jobs/arrivals.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -172,9 +173,15 @@ void Promises::look(WallTime now, bool is_calm) {
   list_rows();
   const bool schedules = !state_.scheduler_config().pause_eval_broker;
   const auto before = std::exchange(owed_since_, {});
+  // Nothing is owed to a job while a part of it runs on a machine that has not moved.
+  std::optional<std::vector<Group>> present;
+  if (std::ranges::any_of(nodes_, [](const auto& node) { return has_not_moved(node.get()); }))
+    std::erase_if(present.emplace(groups_),
+                  [&](const Group& group) { return group.job != nullptr && runs_in_old_cluster(state_, *group.job); });
+  const Moment owing{now, calm_since_, state_, present ? *present : groups_, nodes_, hosts_};
   rules_.visit(Hook::owed, [&](std::string_view name, const Rule& rule) {
     Debts debts;
-    rule.owed(moment(now), debts);
+    rule.owed(owing, debts);
     for (std::string& what : debts) {
       std::pair key{name, std::move(what)};
       const auto known = before.find(key);

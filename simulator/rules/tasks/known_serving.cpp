@@ -27,6 +27,7 @@ bool allows_deadlines(const Scenario& scenario) {
     return core::base::holds_alternative<Upgrade>(entry.action) || core::base::holds_alternative<Clone>(entry.action) ||
            (command != nullptr && command->words.contains("snapshot restore"));
   };
+  if (scenario.workload && std::ranges::count(scenario.workload->with, "moves") > 0) return false;  // it restores
   const NetworkPlan& network = scenario.network;
   const DiskPlan& disks = scenario.disks;
   return is_good(network.everywhere) && is_good(network.same_rack) && is_good(network.same_datacenter) &&
