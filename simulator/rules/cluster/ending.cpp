@@ -10,6 +10,7 @@
 #include "core/describe/text.hpp"
 #include "simulator/rules/cluster/room.hpp"
 #include "simulator/rules/cluster/task_causes.hpp"
+#include "simulator/rules/jobs/arrivals.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/tasks/leftovers.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
@@ -294,7 +295,7 @@ class Ending {
       return true;
     });
     for (const auto& [name, alloc, id] : listed)
-      if (!offers.take(alloc, name))
+      if (!offers.take(alloc, name) && !promises::has_not_moved(now.node(now.alloc(alloc)->node_id).get()))
         say("CATALOG", fmt::format("{} is registered for service {} but is not running", now.alloc(alloc)->name, name));
     for (const auto& [id, name] : offers.must)
       say("CATALOG", fmt::format("{} is running, but its service {} is not registered", now.alloc(id)->name, name));
