@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include "core/base/glob.hpp"
-#include "core/model/node_pool.hpp"
 #include "core/model/serving.hpp"
+#include "core/scheduler/cluster.hpp"
 
 namespace core::api {
 namespace {
@@ -76,8 +75,7 @@ const Outage* ClusterFacts::latest_outage_for(const model::Job& job) {
 
 bool ClusterFacts::is_place_of(const model::Job& job, const Place& place) const {
   if (!call_.budget.spend(1 + job.datacenters.size())) return false;
-  return (job.node_pool == model::pool_of_all || job.node_pool == place.first) &&
-         std::ranges::any_of(job.datacenters, [&](const auto& name) { return base::matches_glob(name, place.second); });
+  return scheduler::wants_pool(job, place.first) && scheduler::wants_datacenter(job, place.second);
 }
 
 void ClusterFacts::measure_rooms() {
