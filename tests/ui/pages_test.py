@@ -31,12 +31,8 @@ from stage import STAGE  # noqa: E402
 
 def load_tests(loader, _tests, _pattern):
     """Orders the test classes. Problems must run before Cluster, whose leader change resets the heartbeat timers."""
-    order = (Lists, BehindProxy,
-             Logs, Dock,
-             Pictures, LargePictures,
-             Plans,
-             Jobs, Allocations, SignIn, Administration, Drafts, JobEditor, Variables,
-             Problems, Everywhere, Cluster, Serving, Outages)
+    order = (Lists, BehindProxy, Logs, Dock, Pictures, LargePictures, Plans, Jobs, Allocations, SignIn, Administration, Drafts,
+             JobEditor, Variables, Problems, Everywhere, Cluster, Serving, Outages)
     return unittest.TestSuite(map(loader.loadTestsFromTestCase, order))
 
 

@@ -70,8 +70,8 @@ function allocColumns(page) {
  * For the few allocations that are part of another response.
  * @param {Alloc[]} allocs @param {AllocPage} page
  */
-export function allocTable(allocs, page, order = byAge) {
-  return table([...allocs].sort(order), allocColumns(page), NO_ALLOCATIONS);
+export function allocTable(allocs, page) {
+  return table([...allocs].sort(byAge), allocColumns(page), NO_ALLOCATIONS);
 }
 
 /** @param {string} target a route that lists allocations @param {Query} parameters @param {AllocPage} page */

@@ -8,17 +8,14 @@ import { need, peek } from '../../lib/store.js';
 import { ago, badge, button, card, facts, link, notice, pageHeader, tabs, timeline } from '../../parts/basics.js';
 import { chart, SAMPLE_MS } from '../../parts/chart.js';
 import { act, toast } from '../../parts/dialog.js';
-import { guard } from '../../parts/states.js';
 import { filters, searchFilter } from '../../parts/filters.js';
 import { keyValueTable, table } from '../../parts/table.js';
-import { allocTable, byAge } from '../allocs/list.js';
+import { allocList } from '../allocs/list.js';
 import { cancelDrain, setEligibility } from './bulk.js';
 import { askDrain, drainProgress } from './drain.js';
 import { metadataCard } from './metadata.js';
 import { monitorTab } from './monitor.js';
 import { nodeBadges } from './topology.js';
-
-const MOST_ALLOCS = 500;
 
 /** @param {ClientNode} node */
 function nodeButtons(node) {
@@ -47,12 +44,6 @@ function usage(node) {
 function summaryTab(node) {
   const attributes = node.Attributes ?? {};
   const drivers = Object.entries(node.Drivers ?? {}).sort(([, a], [, b]) => Number(b.Detected) - Number(a.Detected));
-  /** @returns {Alloc[]} */
-  const allocs = () => need(path`/v1/node/${node.ID}/allocations`, { health: true }) ?? [];
-  /** @param {Alloc} alloc */
-  const hasEnded = alloc => Number(['complete', 'failed', 'lost'].includes(alloc.ClientStatus));
-  /** @param {Alloc} a @param {Alloc} b */
-  const aliveFirst = (a, b) => hasEnded(a) - hasEnded(b) || byAge(a, b);
   return [
     ['down', 'disconnected'].includes(node.Status) &&
       notice('bad', 'This client stopped sending heartbeats. Check its agent, and the network between it and the servers.'),
@@ -65,8 +56,7 @@ function summaryTab(node) {
       ['Last drain', !node.Drain && node.LastDrain && [`${node.LastDrain.Status} `, ago(node.LastDrain.UpdatedAt)]],
     ])),
     node.Status === 'ready' && usage(node),
-    card('Allocations', guard('allocations',
-      () => allocTable([...allocs()].sort(aliveFirst).slice(0, MOST_ALLOCS), 'node', aliveFirst))),
+    card('Allocations', allocList(path`/v1/node/${node.ID}/allocations`, {}, 'node')),
     h('div.columns',
       card('Events', timeline([...node.Events ?? []].reverse().map(event => ({
         time: event.Timestamp, tone: /missed/.test(event.Message) ? 'bad' : 'neutral', title: event.Subsystem,
