@@ -180,7 +180,8 @@ void Page::take_built(const Place& place, std::function<boost::json::value()> ma
 std::optional<std::string> Page::rank_or_count(Entry entry, describe::JsonView row) {
   ++total_;
   if (count_by_) {
-    auto value = count_by_->of(row, call_->view.state(), call_->budget);
+    // Only shown fields can be counted, because the response contains their values.
+    auto value = count_by_->of(entry.shown.shape != nullptr ? entry.shown : row, call_->view.state(), call_->budget);
     if (!value) return std::move(value.error());
     // Different texts can have the same sort key.
     std::string key = sort_key(*value) + boost::json::serialize(*value);

@@ -67,7 +67,10 @@ class ListOrder(support.TestCase):
     def test_allocations_sort_by_the_restarts_of_all_their_tasks(self):
         self.run_job(self.api, "calm")
         self.run_job(self.api, "once", script="[ -e local/ran ] && exec sleep 3600; touch local/ran; exit 1")
-        node = self.api.running("calm")[0]["NodeID"]
+        calm = self.api.running("calm")[0]
+        node = calm["NodeID"]
+        self.assertEqual(len(self.all_pages(f"/v1/evaluation/{calm['EvalID']}/allocations", 1, sort="Name")), 1)
+        self.assertEqual(self.ask("/v1/allocations", count_by="Job.Priority").status, 400)  # the list does not show it
         support.wait_until(lambda: self.api.running("once")[0]["TaskStates"]["main"]["Restarts"] == 1, "the task restarts")
         for path in ("/v1/allocations", f"/v1/node/{node}/allocations"):
             for sort, expected in (("-TaskStates.*.Restarts", ["once", "calm"]), ("TaskStates.*.Restarts", ["calm", "once"])):

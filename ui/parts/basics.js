@@ -75,7 +75,7 @@ export function nodeLink(id, name) {
   return canOn('Node', 'read') ? link(name ?? shortId(id), url(`/clients/${id}`)) : h('span', name ?? shortId(id));
 }
 
-const CLOCK = new Intl.DateTimeFormat([], { hour: '2-digit', minute: '2-digit', second: '2-digit' });
+const CLOCK = new Intl.DateTimeFormat([], { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' });
 const DAY = new Intl.DateTimeFormat([], { year: 'numeric', month: 'short', day: 'numeric' });
 
 /**

@@ -56,5 +56,5 @@ export function chart({ key, title, sample, value, limit, max = 0, format }) {
       limit > 0 && limit < top && h('div.reserved', { 'aria-hidden': 'true', class: limit > 0.7 * top && 'near-top',
         style: { bottom: `${100 * limit / top}%` } }, h('span', `${format(limit)} reserved`))),
     h('div.time-axis', { 'aria-hidden': 'true' }, [WINDOW_MS, WINDOW_MS / 2, 0].map(age =>
-      h('span', new Date(now - age).toLocaleTimeString([], { hour12: false })))));
+      h('span', new Date(now - age).toLocaleTimeString([], { hourCycle: 'h23' })))));
 }

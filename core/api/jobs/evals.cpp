@@ -110,12 +110,15 @@ Outcome evaluation_read(Call& call) {
 }
 
 Outcome evaluation_allocations(Call& call) {
+  auto page = Page::of(call);
+  if (!page) return page.error();
   const AllocHealth health(call);
   const std::uint64_t index = health.index(call.state().table_index(Table::allocs));
   return read_from_zero(call, index, health.watched({watch::eval_allocs(call.id)}), [&] {
-    JsonList out(call);
-    call.state().allocs_of_eval(call.id, [&](const auto& alloc) { return out.add({&health.stub(), alloc.get()}); });
-    return out.answer();
+    call.state().allocs_of_eval(call.id, [&](const auto& alloc) {
+      return page->add(*alloc, alloc->id, alloc->create_index, {health.stub(), health.whole()});
+    });
+    return page->answer(call);
   });
 }
 

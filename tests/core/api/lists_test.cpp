@@ -79,16 +79,17 @@ TEST_F(Lists, PagesGoOnInANamespaceWhoseNameBeginsWithAnother) {
 
 TEST_F(Lists, AFilterFailsOnlyForARowThatThePageReaches) {
   make_evals();
-  // An evaluation without a node has no NodeID field. Assign a node to the oldest three evaluations.
+  // The oldest three evaluations get a node. Only the others reach the part of the filter that fails.
   for (const char* id : {"cccccccc-0000-4000-8000-000000000001", "bbbbbbbb-0000-4000-8000-000000000002",
                          "bbbbbbbb-1111-4000-8000-000000000003"}) {
     model::Evaluation eval = *view.held.eval(id);
     eval.node_id = "n";
     ASSERT_EQ(apply(state::UpdateEvals{{eval}, now.wall}).error, "");
   }
-  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n&per_page=2").status, 200);
-  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n&per_page=3").status, 400);
-  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n").status, 400);
+  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n+or+Nome+==+n&per_page=2").status, 200);
+  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n+or+Nome+==+n&per_page=3").status, 400);
+  EXPECT_EQ(get("/v1/evaluations?filter=NodeID+==+n+or+Nome+==+n").status, 400);
+  EXPECT_EQ(json::parse(get("/v1/evaluations?filter=NodeID+==+n").body).as_array().size(), 3);
 }
 
 TEST_F(Lists, JobsComeByNameWhicheverWasFirst) {

@@ -33,7 +33,7 @@ export function allocBadges({ ClientStatus, DesiredStatus, DeploymentStatus, Ser
  * Newest first.
  * @param {Alloc} a @param {Alloc} b
  */
-export function byAge(a, b) {
+function byAge(a, b) {
   return b.CreateIndex - a.CreateIndex || a.Name.localeCompare(b.Name, 'en', { numeric: true });
 }
 

@@ -6,9 +6,9 @@ import { need } from '../../lib/store.js';
 import { ago, badge, card, evalLink, facts, jobLink, nodeLink, pageHeader } from '../../parts/basics.js';
 import { placementFailures } from '../../parts/diff.js';
 import { expressionFilter, filters, listedNamespace, namespaceFilter, selectFilter } from '../../parts/filters.js';
-import { emptyState, guard } from '../../parts/states.js';
+import { emptyState } from '../../parts/states.js';
 import { list } from '../../parts/table.js';
-import { allocTable } from '../allocs/list.js';
+import { allocList } from '../allocs/list.js';
 
 /** @param {Query} parameters */
 export function evaluationList(parameters) {
@@ -43,8 +43,7 @@ export function evaluationPage({ id }) {
       ['Previous', one.PreviousEval && evalLink(one.PreviousEval)], ['Next', one.NextEval && evalLink(one.NextEval)],
       ['Blocked evaluation', one.BlockedEval && evalLink(one.BlockedEval)],
     ])),
-    card('Placed allocations',
-      guard('placed', () => allocTable(need(path`/v1/evaluation/${id}/allocations`, { health: true }).slice(0, 200), 'job'))),
+    card('Placed allocations', allocList(path`/v1/evaluation/${id}/allocations`, {}, 'job')),
   ];
 }
 

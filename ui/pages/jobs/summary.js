@@ -51,7 +51,7 @@ function inlineMarkdown(text) {
 function nextLaunch(job, { NextLaunch, Health }) {
   if (Health === 'held') return 'none until the job is released';
   if (!NextLaunch) return job.Stop ? 'none: the job is stopped' : 'none';
-  return [ago(NextLaunch), h('span.muted', ` ${toDate(NextLaunch).toLocaleString([], { timeZoneName: 'short' })}`)];
+  return [ago(NextLaunch), h('span.muted', ` ${toDate(NextLaunch).toLocaleString([], { timeZoneName: 'short', hourCycle: 'h23' })}`)];
 }
 
 /** @param {Job} job @param {JobHealth} health */
