@@ -201,14 +201,14 @@ class LargePictures(PictureCase):
     def setUpClass(cls):
         folder = tempfile.mkdtemp(prefix="nomad-pictures-")
         cls.addClassCleanup(support.remove_folder, folder)
-        cls.server = support.Agent(folder, "server", """
-server {
-  enabled                   = true
-  bootstrap_expect          = 1
-  min_heartbeat_ttl         = "2s"
-  max_heartbeats_per_second = 200
-}
-limits { rpc_max_conns_per_client = 0 }
+        cls.server = support.Agent(folder, "server", f"""
+server {{
+  enabled           = true
+  bootstrap_expect  = 1
+  min_heartbeat_ttl = "{max(2, NODES // 30)}s"
+  heartbeat_grace   = "{max(10, NODES // 20)}s"
+}}
+limits {{ rpc_max_conns_per_client = 0 }}
 """, ["-log-level=warn"]).start()
         cls.addClassCleanup(cls.server.crash)
         wait_until(cls.server.leader, "the server leads")
@@ -226,7 +226,7 @@ limits { rpc_max_conns_per_client = 0 }
             meta = {"rack": f"{datacenter}-r{(int(number) - 1) // max(6, NODES // 50)}"}
             assert cls.server.request("PUT", f"/v1/client/metadata?node_id={node['ID']}", {"Meta": meta}).status == 200
         cls.run_job(cls.fleet())
-        wait_until(lambda: cls.server.read("/v1/jobs/health?job=fleet")[0]["Health"] == "healthy", "the job is healthy", 600)
+        wait_until(lambda: cls.server.read("/v1/job/fleet")["Stable"], "the job is deployed", 600)
 
     @staticmethod
     def fleet(script="sleep 3600", count=ALLOCATIONS):
@@ -320,7 +320,7 @@ limits { rpc_max_conns_per_client = 0 }
 
     def test_6_an_outage_shows_what_its_nodes_have_in_common(self):
         self.loads["west"].kill()
-        wait_until(lambda: [node["Status"] for node in self.server.read("/v1/nodes")].count("down") == LOST, "an outage", 120)
+        wait_until(lambda: [node["Status"] for node in self.server.read("/v1/nodes")].count("down") == LOST, "an outage", 300)
         self.open("/topology?group=pool&colour=memory")
         self.ui.see(f"{LOST} of {NODES:,} nodes are down", f"Datacenter west ({LOST} of {LOST})", where=".outage-notice")
         self.blocks_are(".fill.bad", LOST)
@@ -330,9 +330,9 @@ limits { rpc_max_conns_per_client = 0 }
         self.ui.go("/topology?group=meta.rack")
         self.ui.see("west-r0", where=".node-map")
         self.ui.screenshots("topology-outage-racks")
-        # The other nodes have no room for all replacements. Such an instance is lost, and not also unplaced.
+        # The other nodes have no room for all replacements. Such an instance is not shown again as unplaced.
         self.ui.go("/jobs/fleet@default")
-        self.ui.see(" lost", where=".instances")
+        self.ui.see("on an unreachable node", where=".instances")
         self.blocks_are(".fill", ALLOCATIONS + 5)
         self.ui.screenshots("large-job-outage")
 

@@ -53,6 +53,7 @@ export function chart({ key, title, sample, value, limit, max = 0, format }) {
     h('div.plot',
       h('svg', { viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img', 'aria-label': `${title}: ${text}${limits}` },
         h('path.grid', { d: 'M50 0V100M0 50H100' }), points.length > 0 && curves(points, now, top)),
+      value !== undefined && h('div.gauge', { style: { height: `${100 * value / top}%` } }),
       limit > 0 && limit < top && h('div.reserved', { 'aria-hidden': 'true', class: limit > 0.7 * top && 'near-top',
         style: { bottom: `${100 * limit / top}%` } }, h('span', `${format(limit)} reserved`))),
     h('div.time-axis', { 'aria-hidden': 'true' }, [WINDOW_MS, WINDOW_MS / 2, 0].map(age =>

@@ -81,7 +81,7 @@ export function groupSize(nodes, isBrief = false) {
   const lost = nodes.filter(isUnreachable);
   if (lost.length === 0) return h('span.muted', isBrief ? nodes.length : counted(nodes.length, 'node'));
   const word = lost.every(node => node.Status === 'down') ? 'down' : 'unreachable';
-  return h('span.outage', isBrief ? `${lost.length} ${word}` : `${lost.length} of ${counted(nodes.length, 'node')} ${word}`);
+  return h('span.outage', `${lost.length} of ${isBrief ? nodes.length : counted(nodes.length, 'node')} ${word}`);
 }
 
 export function levelLegend() {
@@ -99,9 +99,12 @@ export function nodeMap(groups) {
     groups.map(({ name, nodes }) => ({ name, blocks: nodes.map(node => ({ id: node.ID, look: lookOf(node, colour), node })) })),
     { pitch, columns, chosen: query('node'), describe: block => describe(block.node),
       href: block => urlWith({ node: block.id }) });
-  return h('div.node-map', { updated: watch, style: { '--across': String(across) } }, groups.map(({ name, nodes }, at) =>
+  const style = { '--across': String(across) };
+  return h('div.node-map', { updated: watch, class: isBrief && 'brief', style }, groups.map(({ name, nodes }, at) =>
     h('section', { key: name },
       h('header', { title: `${name}: ${counted(nodes.length, 'node')}, ${groupTotals(nodes)}` },
-        h('div', h('h2', name), groupSize(nodes, isBrief)), h('p.muted', groupTotals(nodes, isBrief))),
+        // A narrow heading has no room for an outage beside the name, so it takes the place of the totals.
+        isBrief && nodes.some(isUnreachable) ? [h('div', h('h2', name)), h('p', groupSize(nodes, true))]
+          : [h('div', h('h2', name), groupSize(nodes, isBrief)), h('p.muted', groupTotals(nodes, isBrief))]),
       maps[at])));
 }

@@ -100,7 +100,8 @@ function hrefOf(job, { row }) {
 /** @param {Job} job @param {Instances} instances @param {VersionRow} versionRow */
 function tiles(job, instances, { blocks }) {
   const indexOf = (/** @type {Instance} */ one) => one.row?.[1] ?? Number.MAX_SAFE_INTEGER;
-  return h('div.instance-tiles', [...blocks].sort((a, b) => indexOf(a) - indexOf(b)).map(one => {
+  const ordered = [...blocks].sort((a, b) => indexOf(a) - indexOf(b));
+  return h('div.instance-tiles', { class: blocks.some(one => one.row?.[3]) && 'runs' }, ordered.map(one => {
     const [name, state, place] = describe(job, instances, one);
     return h('a.instance', { key: one.id, href: hrefOf(job, one), class: one.look.tone },
       h('strong', name), h('span', swatch(one.look), state), h('span.muted', place));

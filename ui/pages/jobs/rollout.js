@@ -18,10 +18,11 @@ function groupProgress(deployment, name, group) {
   const { HealthyAllocs, UnhealthyAllocs, PlacedAllocs, DesiredTotal, DesiredCanaries, Promoted } = group;
   const awaitsPromotion = DesiredCanaries > 0 && !Promoted;
   const wanted = awaitsPromotion ? DesiredCanaries : DesiredTotal;
+  const healthy = `${Math.min(HealthyAllocs, wanted).toLocaleString('en')} of ${wanted.toLocaleString('en')}`;
   const pending = Math.max(0, PlacedAllocs - HealthyAllocs - UnhealthyAllocs);
   const deadline = deployment.Status === 'running' && HealthyAllocs < wanted && ago(group.RequireProgressBy);
   return h('div', { key: name },
-    h('p', h('strong', name), ` ${Math.min(HealthyAllocs, wanted)} of ${wanted} ${awaitsPromotion ? 'canaries ' : ''}healthy`,
+    h('p', h('strong', name), ` ${healthy} ${awaitsPromotion ? 'canaries ' : ''}healthy`,
       UnhealthyAllocs > 0 && `, ${UnhealthyAllocs} unhealthy`, deadline && h('span.muted', ' · progress deadline ', deadline)),
     statusBar([['healthy', HealthyAllocs], ['pending', pending], ['unhealthy', UnhealthyAllocs]], wanted));
 }
