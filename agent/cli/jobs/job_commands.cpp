@@ -50,6 +50,8 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   if (flags.brief) return 0;
   if (!summary) return call.fail("Error querying job summary: " + summary.error().text);
   JobParts parts{.job = std::move(*job), .summary = std::move(*summary)};
+  // HashiCorp's agents lack this route, and the other sections do not need it.
+  const auto health = call.api().get("/v1/jobs/health", {{"job", id}, {"namespace", text(parts.job, "Namespace")}});
   std::string failure;
   const auto read = [&](Json& into, const std::string& path, const char* what, const Query& query = {}) {
     auto answer = call.api().get(path, query);
@@ -67,8 +69,6 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   read(parts.evaluations, job_path(id) + "/evaluations", "job evaluations");
   read(parts.deployment, job_path(id) + "/deployment", "latest job deployment");
   if (!failure.empty()) return call.fail(failure);
-  // HashiCorp's agents lack this route, and the other sections do not need it.
-  const auto health = call.api().get("/v1/jobs/health", {{"job", id}, {"namespace", text(parts.job, "Namespace")}});
   for (const Json& row : health ? items(*health) : std::span<const Json>())
     if (const std::string problems = format_job_problems(row, call.style(flags.verbose)); !problems.empty())
       call.output(problems);

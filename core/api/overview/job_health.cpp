@@ -157,6 +157,10 @@ class Diagnosis {
       return one.kind == "unhealthy" ? 1 : one.is_critical ? 0 : 3;
     };
     std::vector<Problem>& problems = out_.problems;
+    // A slow start is more than a warning once the deployment has given up on it.
+    if (std::ranges::count(problems, "deployment-failed", &Problem::kind) > 0)
+      for (Problem& one : problems)
+        if (one.kind == "prestart-waiting" || one.kind == "slow-start") one.is_critical = true;
     std::ranges::stable_sort(problems, {}, depth);
     for (auto one = problems.begin(); one != problems.end() && depth(*one) < 3; ++one) {
       if (depth(*one) == 0) continue;
