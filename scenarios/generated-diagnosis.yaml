@@ -13,9 +13,12 @@ workload:
   steps: 20..30
   from: 70s
   pause: 1s..10s
+  rest: 10s
   types: [service, system]
   with: [broken_jobs, health]
   # The deadlines of the rule start again after each of these, on all nodes.
   without: [cut, new_leader, lock, preemption]
-until: 220s
+timeline:
+  - {at: 240s, power_loss: 2 random clients}
+until: 275s
 settle: 5m

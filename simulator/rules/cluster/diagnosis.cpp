@@ -286,9 +286,11 @@ class DiagnosisRule final : public Rule {
   Wrong judge_stranded(const core::model::Job& job, const JobAllocs& allocs, const core::model::Node& node,
                        const Shown& cause) {
     const std::size_t count = *job.task_groups[0].count;
-    const bool are_lost = allocs.size() == count && std::ranges::all_of(allocs, [&](const auto& alloc) {
-                            return alloc->node_id == node.id && alloc->client_status == core::model::ClientStatus::lost;
-                          });
+    const bool are_lost =
+        allocs.size() == count && std::ranges::all_of(allocs, [&](const auto& alloc) {
+          return alloc->node_id == node.id && (alloc->client_status == core::model::ClientStatus::lost ||
+                                               alloc->client_status == core::model::ClientStatus::unknown);
+        });
     if (!are_lost || age_of("loss " + job.id) < settling_time) return std::nullopt;
     for (const Shown& affected : items_at(cause, "Jobs"))
       if (text_at(affected, "ID") == job.id && number_at(affected, "AllocCount") == count) return std::nullopt;
