@@ -103,9 +103,10 @@ class ProblemsTest(support.TestCase):
         self.assert_has(problem(agent, "disk", "unplaced"), Reason="volume", Volume="data")
         self.assert_has(problem(agent, "gpu", "unplaced"), Reason="constraint", Constraint="${meta.gpu} = yes")
         self.assertEqual(agent.nomad("system", "gc")[0], 0)
-        wait_until(lambda: not any(one.get("FailedTGAllocs") for one in agent.read("/v1/job/gpu/evaluations")), "a collection")
+        wait_until(lambda: all(one["Status"] != "complete" for one in agent.read("/v1/job/gpu/evaluations")), "a collection")
         self.assert_has(problem(agent, "gpu", "unplaced"), Reason="constraint")
-        self.assertIn("nomad job plan", problem(agent, "port", "unplaced")["Advice"])
+        # A blocked evaluation has the reasons only if it has been retried.
+        self.assertRegex(problem(agent, "port", "unplaced")["Advice"], "nomad job plan|dynamic port")
         causes = json.loads(agent.nomad("operator", "problems", "-json")[1])
         self.assertEqual([cause["JobCount"] for cause in causes], [2, 1, 1, 1, 1])
         self.assertEqual([job["ID"] for job in agent.read(f"/v1/jobs/health?cause={causes[0]['ID']}")], ["second", "third"])
