@@ -74,6 +74,8 @@ class Lists(stage.Case):
         self.assertEqual((self.ui.run(FOCUSED), self.ui.text("tr.selected a")), ("job-2", "job-2"))
         self.ui.click("Select all 61")
         self.ui.see("61 selected", "11 not on this page")
+        self.ui.fill("Filter by name", "job-60")
+        self.ui.see("61 selected", "60 not on this page")
 
     def test_the_namespace_stays_chosen(self):
         self.ui.go("/jobs?namespace=*")

@@ -139,7 +139,8 @@ async function play(seed) {
 /** Returns the failures of some seeds. */
 export async function failures(first, count) {
   const found = [];
-  for (let seed = first; seed < first + count; seed++) await play(seed).catch(error => found.push(`seed ${seed}: ${error.message}`));
+  for (let seed = first; seed < first + count; seed++)
+    await play(seed).catch(error => found.push(`seed ${seed}: ${error.message}`));
   return found;
 }
 

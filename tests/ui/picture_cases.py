@@ -85,6 +85,14 @@ class Pictures(PictureCase):
         self.ui.run("document.querySelector('.instance').click()")
         self.ui.see(alloc["ID"], where=".page-header")
 
+    def test_a_failed_canary_is_shown_beside_the_old_version(self):
+        self.run_job("gazette", count=2, update="canary = 1")
+        self.ui.go("/jobs/gazette@default")
+        self.ui.see("healthy", where=".title")
+        self.run_job("gazette", "exit 1", count=2, update="canary = 1")
+        self.ui.see("Version 1", "1 failed", "Version 0", "2 serving", where=".instances")
+        self.ui.see("Waiting for healthy canaries", where=".beside")
+
     def test_blocks_tell_what_does_not_serve(self):
         for name, state in (("analytics", "unplaced"), ("search", "not serving")):
             self.ui.go(f"/jobs/{name}@default")

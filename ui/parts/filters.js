@@ -53,7 +53,7 @@ export function selectFilter(label, name, options) {
 /** @typedef {[string, string, string]} Facet a label, the parameter in the URL, and the rows' field */
 
 /**
- * Offers the values that occur in a list. A facet is left out while all rows have the same value.
+ * Offers the values that occur in a list. A facet is left out while no row has a value.
  * @param {Facet[]} facets @param {string} target @param {Query} parameters
  */
 export function facetFilters(facets, target, parameters = {}) {
@@ -62,7 +62,7 @@ export function facetFilters(facets, target, parameters = {}) {
     const counts = peek(target, { ...parameters, count_by: field }, { everyMs: FACET_MS }).data ?? [];
     /** @type {[string, string][]} */
     const options = counts.filter(one => one.Value).slice(0, MOST_FACET_VALUES).map(one => [one.Value, one.Value]);
-    return (query(name) || (counts.length > 1 && options.length > 0)) &&
+    return (query(name) || options.length > 0) &&
       selectFilter(label, name, [['', `Any ${label.toLowerCase()}`], ...options]);
   });
 }

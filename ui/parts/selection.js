@@ -1,4 +1,4 @@
-// The selected rows of a list, and the actions on them. A selection survives updates, sorting and paging.
+// The selected rows of a list, and the actions on them. A selection survives updates, filters, sorting and paging.
 import { h } from '../lib/dom.js';
 import { redraw, remember } from '../lib/store.js';
 import { button } from './basics.js';
@@ -60,7 +60,7 @@ export class Selection {
     return rows.length > 0 && h('div.selection', { role: 'group', 'aria-label': 'Selected rows' },
       h('strong', `${rows.length} selected`), elsewhere > 0 && h('span.muted', `(${elsewhere} not on this page)`),
       actions.map(([label, run, style = '']) => button(label, () => run(rows), `small ${style}`)),
-      total > this.shown.length && total <= MOST_SELECTED && rows.length !== total &&
+      total > this.shown.length && total <= MOST_SELECTED &&
         button(`Select all ${total}`, () => act(async () => this.set(await fetchAll(), true)), 'small'),
       button('Clear', () => this.set(rows, false), 'small'));
   }

@@ -155,7 +155,7 @@ export function list(target, parameters, columns, options = {}) {
   return guard(target, () => {
     /** @type {T[]} */
     const rows = need(target, asked) ?? [];
-    const selection = actions.length > 0 ? new Selection(JSON.stringify([target, parameters, filter]), key, rows) : undefined;
+    const selection = actions.length > 0 ? new Selection(target, key, rows) : undefined;
     if (rows.length === 0 && query('page'))
       return emptyState('No rows on this page', 'The list is shorter now.',
         linkButton('First page', urlWith({ page: undefined })));

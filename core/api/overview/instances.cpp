@@ -38,10 +38,6 @@ std::string_view instance_state(const model::Allocation& alloc, const model::Nod
   if (alloc.client_status == model::ClientStatus::complete) return "complete";
   if (alloc.client_status == model::ClientStatus::failed) return "failed";
   if (alloc.client_status == model::ClientStatus::lost) return "lost";
-  // An allocation on a node that is down is not always marked as lost while its replacement cannot be placed.
-  if (alloc.client_status != model::ClientStatus::unknown &&
-      (node == nullptr || node->status == model::NodeStatus::down))
-    return "lost";
   switch (model::serving_of(alloc, node)) {
     case model::Serving::serving:
       return "serving";
@@ -128,7 +124,9 @@ class InstanceSets {
     const bool is_per_node = runs_on_each_node(job);
     Allocs out;
     // For each name (and node, in a system job): an allocation that should run, or else the newest one.
+    // The current version is also looked at alone, because a failed canary has the name of an older instance that runs.
     std::map<std::pair<std::string, std::string>, state::Ref<model::Allocation>> holders;
+    decltype(holders) of_current_version;
     const auto precedence = [](const model::Allocation& one) { return std::pair(!one.terminal(), one.create_index); };
     call_.state().allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
       if (alloc->job == nullptr || alloc->job->create_index != job.create_index) return spend_on_row(call_.budget);
@@ -136,10 +134,17 @@ class InstanceSets {
       if (!alloc->terminal() ||
           (!alloc->client_terminal() && model::is_reachable(call_.state().node(alloc->node_id).get())))
         out.push_back(alloc);
-      auto& holder = holders[{alloc->name, is_per_node ? alloc->node_id : ""}];
-      if (holder == nullptr || precedence(*holder) < precedence(*alloc)) holder = alloc;
-      return call_.budget.spend(200, 256);
+      for (auto* const places : {&holders, &of_current_version}) {
+        if (places == &of_current_version && alloc->job->version != job.version) continue;
+        auto& holder = (*places)[{alloc->name, is_per_node ? alloc->node_id : ""}];
+        if (holder == nullptr || precedence(*holder) < precedence(*alloc)) holder = alloc;
+      }
+      return call_.budget.spend(300, 512);
     });
+    for (const auto& [place, alloc] : of_current_version)
+      if (alloc->client_status == model::ClientStatus::failed && alloc->next_allocation.empty() &&
+          !holders[place]->terminal())
+        holders[place] = alloc;
     for (auto& [place, alloc] : holders)
       if (alloc->client_terminal() && is_last_result(job, *alloc, is_per_node)) out.push_back(std::move(alloc));
     return out;

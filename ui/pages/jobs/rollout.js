@@ -27,13 +27,22 @@ function groupProgress(deployment, name, group) {
     statusBar([['healthy', HealthyAllocs], ['pending', pending], ['unhealthy', UnhealthyAllocs]], wanted));
 }
 
+/**
+ * The servers ask for a promotion from the start, though it needs healthy canaries.
+ * @param {Deployment} deployment
+ */
+function description({ Status, StatusDescription, TaskGroups }) {
+  const waits = Object.values(TaskGroups ?? {}).some(group => !group.Promoted && group.HealthyAllocs < group.DesiredCanaries);
+  return Status === 'running' && waits ? 'Waiting for healthy canaries' : StatusDescription;
+}
+
 /** @param {Job} job @param {Deployment} deployment @param {Instances} instances */
 export function rolloutCard(job, deployment, instances) {
   const from = replacedVersion(deployment, instances);
   return card([`Deployment of version ${deployment.JobVersion} `,
     badge(deployment.Status, deployment.Status === 'running' ? 'busy' : undefined)], [
     h('div.rollout',
-      h('p.muted', `${deployment.StatusDescription} · `, ago(deployment.ModifyTime)),
+      h('p.muted', `${description(deployment)} · `, ago(deployment.ModifyTime)),
       Object.entries(deployment.TaskGroups ?? {}).map(([name, group]) => groupProgress(deployment, name, group)),
       h('div.actions', deploymentButtons(deployment, job))),
     from >= 0 && h('section.rollout-difference', { tabindex: 0, 'aria-label': 'Changes' },

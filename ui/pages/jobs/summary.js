@@ -51,7 +51,8 @@ function inlineMarkdown(text) {
 function nextLaunch(job, { NextLaunch, Health }) {
   if (Health === 'held') return 'none until the job is released';
   if (!NextLaunch) return job.Stop ? 'none: the job is stopped' : 'none';
-  return [ago(NextLaunch), h('span.muted', ` ${toDate(NextLaunch).toLocaleString([], { timeZoneName: 'short', hourCycle: 'h23' })}`)];
+  const exact = toDate(NextLaunch).toLocaleString([], { timeZoneName: 'short', hourCycle: 'h23' });
+  return [ago(NextLaunch), h('span.muted', ` ${exact}`)];
 }
 
 /** @param {Job} job @param {JobHealth} health */
@@ -86,7 +87,8 @@ function groups(job) {
 
 /** @param {Job} job @param {JobHealth} health */
 function children(job, health) {
-  const advice = health.Periodic ? 'It starts on its schedule, or with "Launch now".' : 'Start one with "Dispatch".';
+  const advice = !health.Periodic ? 'Start one with "Dispatch".'
+    : health.NextLaunch ? 'It starts on its schedule, or with "Launch now".' : 'No launch is scheduled.';
   const wanted = query('health') === 'problems' ? ['failing', 'degraded'] : query('health');
   const empty = query('search') || wanted ? emptyState('No run matches', 'Change the filters.')
     : emptyState('No runs yet', advice);
