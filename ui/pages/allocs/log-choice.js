@@ -4,10 +4,11 @@ import { h, valueOf } from '../../lib/dom.js';
 import { allOf, contains, counted, equals, shortId } from '../../lib/format.js';
 import { query, setQuery } from '../../lib/location.js';
 import { need, peek, redraw } from '../../lib/store.js';
-import { ago, badge, button } from '../../parts/basics.js';
+import { ago, button } from '../../parts/basics.js';
 import { closeButton, closeDialog, openDialog } from '../../parts/dialog.js';
 import { guard } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
+import { allocBadges } from './list.js';
 
 /** How many tasks' logs are merged at most. */
 export const MAX_TASKS = 12;
@@ -44,7 +45,7 @@ function choiceTable(allocs, chosen) {
       disabled: !chosen.has(id) && chosen.size >= MAX_TASKS, onchange }), h('span', Name, ' ', h('span.id.muted', id)));
   };
   return table(allocs, [
-    ['Allocation', box, 'main'], ['Status', alloc => badge(alloc.ClientStatus)], ['Version', alloc => alloc.JobVersion],
+    ['Allocation', box, 'main'], ['Status', allocBadges], ['Version', alloc => alloc.JobVersion],
     ['Client', alloc => alloc.NodeName, 'roomy'], ['Created', alloc => ago(alloc.CreateTime), 'roomy'],
   ], h('p.muted.padded', 'No allocation matches.'));
 }
