@@ -126,7 +126,7 @@ nomad_targets_of(all_targets ${PROJECT_SOURCE_DIR})
 # What runs once a command, a start or a request is optimised less: it compiles a sixth faster. What the simulator and a busy
 # server spend their time in is not.
 if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
-  nomad_targets_of(targets agent core/acl core/api core/artifact core/consul core/cron core/drivers core/hcl
+  nomad_targets_of(targets agent core/acl core/adoption core/api core/artifact core/consul core/cron core/drivers core/hcl
     core/jobspec core/migration core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
     io-real/net/http io-real/outgoing)
   list(APPEND targets simulator_api simulator_generated simulator_page simulator_scenario simulator_shards simulator_try)
@@ -153,7 +153,7 @@ endif()
 # optimised there, which more than halves Clang's time for it.
 if(NOMAD_PROGRAMS AND (NOMAD_MUTANTS OR NOMAD_COVERAGE) AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   nomad_targets_of(targets agent core/acl core/api core/artifact core/consul core/cron core/drivers core/hcl core/jobspec
-    core/migration core/telemetry core/template core/vault core/wire/csi io-real)
+    core/adoption core/migration core/telemetry core/template core/vault core/wire/csi io-real)
   list(APPEND targets simulator_scenario)
   foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE -O0)

@@ -136,7 +136,25 @@ class Adoption {
     if (!view) return findings_.blockers.push_back(std::move(view.error()));
     cluster_ = std::move(*view);
     if (has_client()) adoption::check_cluster(machine_, cluster_, findings_);
-    if (!options_.first_server) return;
+    if (options_.first_server)
+      check_first_server();
+    else if (machine_.is_server)
+      check_later_server();
+  }
+
+  // A cluster without the imported state would give the tasks' templates empty answers, and then stop the tasks.
+  void check_later_server() {
+    const config::AgentConfig& config = host_.setup.config;
+    if (config.server.bootstrap_expect == 1)
+      findings_.blockers.emplace_back(
+          "With bootstrap_expect = 1, this server would start an empty cluster. Add -snapshot and -first-server");
+    else if (!options_.snapshot.empty() && find_own_server(call_.api(), config).empty())
+      findings_.warnings.emplace_back(
+          "No server of the new cluster was found. Exactly one server must be adopted with -first-server, before the "
+          "others");
+  }
+
+  void check_first_server() {
     const config::AgentConfig& config = host_.setup.config;
     if (!config.server.enabled) return findings_.blockers.push_back("-first-server needs a machine with a server");
     if (const std::string other = find_own_server(call_.api(), config); !other.empty())

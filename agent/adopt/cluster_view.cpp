@@ -43,6 +43,7 @@ std::expected<ClusterView, std::string> view_in_snapshot(cli::Call& call, const 
   if (node == nullptr) return out;
   out.knows_node = true;
   out.secret_id = node->secret_id;
+  out.may_schedule = !read->state.scheduler_config().pause_eval_broker;
   if (const auto version = node->attributes.find("nomad.version"); version != node->attributes.end())
     out.nomad_version = version->second;
   read->state.allocs_of_node(node_id, [&](const core::state::Ref<core::model::Allocation>& alloc) {

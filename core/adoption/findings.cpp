@@ -109,6 +109,10 @@ void check_cluster(const Machine& machine, const ClusterView& cluster, Findings&
       (!client::is_version_from(cluster.nomad_version, "1.9") || client::is_version_from(cluster.nomad_version, "2.1")))
     out.blockers.push_back(
         fmt::format("This client runs Nomad {}, and only 1.9 to 2.0 can be adopted", cluster.nomad_version));
+  if (cluster.may_schedule)
+    out.warnings.emplace_back(
+        "The old cluster was not paused, so it will replace this node's allocations while they run here. Take the "
+        "snapshot with \"nomad operator migrate prepare\"");
   for (const auto& [id, alloc] : machine.nomad.allocs) {
     const std::string who = "Allocation " + label_of(id, alloc.alloc.name);
     const auto known = cluster.allocs.find(id);

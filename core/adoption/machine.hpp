@@ -70,6 +70,7 @@ struct ClusterView {
   std::string secret_id;  // empty if it is not shown
   std::string nomad_version;
   std::map<std::string, Alloc> allocs;
+  bool may_schedule = false;  // the snapshot shows that the old cluster was not paused
 };
 
 }  // namespace core::adoption

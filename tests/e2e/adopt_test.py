@@ -219,6 +219,13 @@ class AdoptTest(SavedMachine):
         expect("Cannot read the snapshot", "-snapshot", self.oak.config)
         expect("-first-server needs -snapshot", "-first-server")
         expect("not adopted", "-undo", code=0)
+        expect("No server of the new cluster was found", "-snapshot", self.snapshot, "-dry-run", code=0)
+        unpaused = pathlib.Path(self.folder, "unpaused.snap")
+        unpaused.write_bytes(nomad_archive.changed(
+            self.snapshot, lambda state: state.replace(b"PauseEvalBroker\xc3", b"PauseEvalBroker\xc2")))
+        expect("was not paused", "-snapshot", str(unpaused), "-dry-run", code=0)
+        self.oak.configure(CONFIG.replace("bootstrap_expect = 3", "bootstrap_expect = 1"))
+        expect("would start an empty cluster", "-snapshot", self.snapshot)
         os.chown(self.state_db, 12345, 0)
         expect("belongs to user 12345", *self.seeding)
         os.chown(self.state_db, 0, 0)

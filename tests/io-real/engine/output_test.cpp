@@ -1,7 +1,9 @@
 // Tests log frames, terminal lines and resuming interrupted output, without an engine.
 #include "io-real/engine/output.hpp"
 
+#include <fcntl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 
 #include <chrono>
@@ -15,6 +17,7 @@
 #include "io-real/engine/collect.hpp"
 #include "io-real/engine/collector.hpp"
 #include "io-real/engine/endpoint.hpp"
+#include "io-real/engine/handover.hpp"
 #include "io-real/host/system/files.hpp"
 
 namespace io_real::engine {
@@ -45,6 +48,23 @@ class Outputs : public testing::Test {
   }
   std::string folder;
 };
+
+TEST_F(Outputs, TheFilesOfAnAdoptedContainerGoOnWithoutAGapOrARepeat) {
+  std::ofstream(folder + "/web.stdout.0") << "earlier run\none\ntick\n";
+  const timespec written[] = {{1'800'000'002, 0}, {1'800'000'002, 0}};  // 2027-01-15T08:00:02Z
+  ASSERT_EQ(::utimensat(AT_FDCWD, (folder + "/web.stdout.0").c_str(), written, 0), 0);
+  // "two" is older than the file but did not reach it. The second "tick" ends like the file but is newer.
+  const std::string stream =
+      frame(1, "2027-01-15T08:00:01.000000000Z tick\n") + frame(2, "2027-01-15T08:00:01.500000000Z oops\n") +
+      frame(1, "2027-01-15T08:00:01.900000000Z two\n") + frame(1, "2027-01-15T08:00:03.000000000Z tick\n");
+  Overlap overlap({.task = "web", .log_folder = folder});
+  Splitter(false, [&](std::size_t index, std::string_view message) { overlap.take(index, message); }).take(stream);
+  auto outputs = open();
+  for (const std::size_t index : {0, 1}) outputs[index].go_on(overlap.progress()[index]);
+  Splitter(false, outputs).take(stream);
+  EXPECT_EQ(file("web.stdout.0"), "earlier run\none\ntick\ntwo\ntick\n");
+  EXPECT_EQ(file("web.stderr.0"), "oops\n");
+}
 
 TEST_F(Outputs, GoOnAfterAnErrorOfTheEngine) {
   auto outputs = open();
