@@ -104,8 +104,7 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
   state::RegisterNode command{node, {}, now.wall};
   command.node.status = known ? known->status : model::NodeStatus::initializing;
   if (!known) command.node.events = {node_event("Node registered", "Cluster", now)};
-  // An awaited node is ready at once, like a restarted one. Otherwise its client could report the end of the
-  // allocations that jobs wait for before the change of status evaluates those jobs.
+  // An awaited node is ready at once, like a restarted one, so that the jobs that have waited for it can use it.
   const bool arrives = known && state::is_awaited(*known);
   if (arrives) command.node.status = model::NodeStatus::ready;
   if (arrives || (known && needs_evaluation(*known, node)))
@@ -281,7 +280,7 @@ void Nodes::expired(Now now, const std::string& node_id, Effects& effects) {
 
 void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeLeave& body, Effects& effects) {
   const auto node = leader_.state().node(body.node_id);
-  if (!node) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
+  if (!node || state::is_awaited(*node)) return refuse(caller, FailureCode::node_not_found, "node not found", effects);
   if (!is_client_of(now, caller, *node, body.secret_id, effects)) return;
   if (body.deadline > longest_leave) return refuse(caller, FailureCode::refused, "drain deadline is too long", effects);
   std::vector<state::Command> commands =
@@ -310,6 +309,9 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& 
                   fmt::format("node {} is not allowed to update allocs while in status {}", body.node_id,
                               node->status == model::NodeStatus::down ? "down" : "disconnected"),
                   effects);
+  // Its registration must find the allocations that jobs wait for, in order to evaluate those jobs.
+  if (state::is_awaited(*node))
+    return refuse(caller, FailureCode::refused, "the node must register before it updates allocations", effects);
   if (body.allocs.size() > max_allocs_a_report)
     return refuse(caller, FailureCode::refused, "too many allocations in one update", effects);
   // Reports of many nodes share an entry, so one that cannot be stored must not get into it.
