@@ -139,7 +139,7 @@ class ImportTest(support.TestCase):
         self.typed("system", "gc")
         self.typed("job", "eval", "web")
         wait_until(lambda: ("collector.work[0]", "ash") in self.live().values(), "the system job runs on the new node")
-        self.assertEqual({id: one for id, one in self.live().items() if one[0] != "collector.work[0]" or id in imported}, imported)
+        self.assertEqual({id: one for id, one in self.live().items() if one != ("collector.work[0]", "ash")}, imported)
         self.assertEqual(self.server.read("/v1/service/web"), services)
 
         self.typed("operator", "migrate", "abandon", nodes["elm"]["ID"])
@@ -151,7 +151,7 @@ class ImportTest(support.TestCase):
         self.assertEqual(self.server.node_is("oak", "ready")["ID"], nodes["oak"]["ID"])
         collector, = (id for id, one in imported.items() if one == ("collector.work[0]", "oak"))
         wait_until(lambda: os.path.isdir(os.path.join(oak.data, "alloc", collector)), "the allocation runs under its ID")
-        wait_until(lambda: sorted(one["NodeName"] for one in self.server.allocs("web") if one["JobVersion"] == 1) == ["ash", "oak"],
+        wait_until(lambda: {one["NodeName"] for one in self.server.allocs("web") if one["JobVersion"] == 1} == {"ash", "oak"},
                    "the change that has waited is deployed")
         self.assertIn("is not waiting", self.typed("operator", "migrate", "abandon", nodes["oak"]["ID"], code=1))
 

@@ -25,7 +25,10 @@ class OldNomad(http.server.ThreadingHTTPServer):
         self.address = f"http://127.0.0.1:{self.server_port}"
         self.has_leader, self.may_write = True, True
         self.config = {"SchedulerAlgorithm": "spread", "PauseEvalBroker": False, "ModifyIndex": 7}
-        self.lists = {"/v1/jobs": saved["Jobs"], "/v1/nodes": saved["Nodes"], "/v1/allocations": saved["Allocs"]}
+        self.lists = {"/v1/jobs": saved["Jobs"], "/v1/nodes": saved["Nodes"], "/v1/allocations": saved["Allocs"],
+                      "/v1/operator/raft/configuration": {"Servers": [{"ID": "1", "Voter": False}]},
+                      "/v1/agent/members": {"ServerRegion": "global", "Members": [
+                          {"Name": "one.global", "Status": "alive", "Tags": {"region": "global", "id": "1"}}]}}
 
     def job(self, name: str) -> Any:
         return next(job for job in self.lists["/v1/jobs"] if job["ID"] == name)
@@ -122,6 +125,8 @@ class MigrateStatusTest(support.TestCase):
         self.assertIn("would be replaced: elm", self.migrate("resume", self.old.address, code=1))
         self.assertTrue(self.old.config["PauseEvalBroker"])
         self.old.lists["/v1/nodes"][0]["Status"] = "ready"
+        self.assertIn("not voters yet: one.global", self.migrate("resume", self.old.address, code=1))
+        self.old.lists["/v1/operator/raft/configuration"]["Servers"][0]["Voter"] = True
         self.migrate("resume", self.old.address)
         self.assertEqual((self.old.config["PauseEvalBroker"], self.old.config["RejectJobRegistration"]), (False, False))
         self.assertEqual([job["ID"] for job in self.old.lists["/v1/jobs"] if job["ParentID"] == "report"],
@@ -135,10 +140,12 @@ class MigrateStatusTest(support.TestCase):
     def test_status_lists_nodes_and_changes_without_a_leader_there(self) -> None:
         new = self.import_unpaused()
         self.old.has_leader = False
+        self.assertIn("No cluster leader", self.migrate("resume", self.old.address, code=1))
         self.assertEqual(self.status()["Changes"], [])
         self.assertIn("the old cluster is not paused", self.migrate("status", self.old.address, ARCHIVE))
         self.migrate("abandon", new.nodes()["elm"]["ID"][:8])
-        self.assertEqual({node["Name"]: node["Status"] for node in self.status()["Nodes"]}, {"elm": "abandoned", "oak": "waiting"})
+        self.assertEqual({node["Name"]: node["Status"] for node in self.status()["Nodes"]},
+                         {"elm": "abandoned", "oak": "waiting"})
 
         self.old.job("web")["JobModifyIndex"] = LATER
         self.old.lists["/v1/jobs"].remove(self.old.job("collector"))

@@ -20,8 +20,10 @@ std::string with_token_hint(const ApiError& error) {
   return error.text + ". The token needs `operator { policy = \"write\" }`: use a management token";
 }
 
-std::expected<Json, std::string> scheduler_config_of(Api& old) {
-  const auto answer = old.get(scheduler_route, {{"stale", "true"}});
+Query query_of_reads(Reads reads) { return reads == Reads::stale ? Query{{"stale", "true"}} : Query{}; }
+
+std::expected<Json, std::string> scheduler_config_of(Api& old, Reads reads) {
+  const auto answer = old.get(scheduler_route, query_of_reads(reads));
   if (!answer) return std::unexpected(with_token_hint(answer.error()));
   const Json& config = at(*answer, "SchedulerConfig");
   if (!config.is_object()) return std::unexpected("the response has no scheduler configuration");
@@ -29,7 +31,7 @@ std::expected<Json, std::string> scheduler_config_of(Api& old) {
 }
 
 std::expected<void, std::string> set_cluster_paused(Api& old, bool paused) {
-  auto config = scheduler_config_of(old);
+  auto config = scheduler_config_of(old, Reads::consistent);
   if (!config) return std::unexpected(config.error());
   if (truth(*config, "PauseEvalBroker") == paused && truth(*config, "RejectJobRegistration") == paused) return {};
   config->get_object()["PauseEvalBroker"] = paused;
@@ -62,8 +64,8 @@ std::expected<Api, std::string> connect_to_old_cluster(Call& call, const std::st
   return old;
 }
 
-std::expected<bool, std::string> is_paused(Api& old) {
-  const auto config = scheduler_config_of(old);
+std::expected<bool, std::string> is_paused(Api& old, Reads reads) {
+  const auto config = scheduler_config_of(old, reads);
   if (!config) return std::unexpected(config.error());
   return truth(*config, "PauseEvalBroker");
 }
@@ -71,8 +73,9 @@ std::expected<bool, std::string> is_paused(Api& old) {
 std::expected<void, std::string> pause_old_cluster(Api& old) { return set_cluster_paused(old, true); }
 std::expected<void, std::string> resume_old_cluster(Api& old) { return set_cluster_paused(old, false); }
 
-std::expected<std::vector<Json>, ApiError> list_all(Api& api, std::string_view path) {
-  Query query{{"namespace", "*"}, {"stale", "true"}, {"per_page", "500"}};
+std::expected<std::vector<Json>, ApiError> list_all(Api& api, std::string_view path, Reads reads) {
+  Query query = query_of_reads(reads);
+  query.insert({{"namespace", "*"}, {"per_page", "500"}});
   std::vector<Json> all;
   std::set<std::string> tokens;
   const auto failure = [&](std::uint16_t status, std::string_view why) {
