@@ -1,56 +1,35 @@
-"""Migrates a HashiCorp Nomad cluster as described in docs/operating/migration.md, and back again, under constant
-traffic.
+"""Types the commands of docs/operating/migration.md: moves each shape of a HashiCorp Nomad cluster, and back again.
 
 OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skipped."""
 
 from __future__ import annotations
 
 import collections
-import http.client
+import json
 import os
-import shutil
+import re
+import shlex
 import signal
-import threading
+import urllib.request
 from typing import Any
 
 from commands_test import OTHER, main, support
 from moving import shop
 
 wait_until = support.wait_until
+PAGE = os.path.join(support.ROOT, "docs", "operating", "migration.md")
 FILES = ("web", "collector", "ledger", "setup", "backfill", "sweep", "convert", "report", "catalog", "mesh")
+# Nomad marks a moved node down while the test still runs.
+SHORT_HEARTBEATS = 'min_heartbeat_ttl = "2s"\nheartbeat_grace = "8s"\n'
 
 
-class LoadBalancer(threading.Thread):
-    """Takes its backends from the catalogs of both clusters, and tries them in turn for each request."""
-
-    def __init__(self, catalogs: list[support.Agent]) -> None:
-        super().__init__(daemon=True)
-        self.catalogs = catalogs
-        self.backends: dict[str, list[Any]] = {}
-        self.answers: collections.Counter[str] = collections.Counter()  # counts by response body; "" means failure
-        self.ends = threading.Event()
-
-    def run(self) -> None:
-        while not self.ends.wait(0.1):
-            for catalog in list(self.catalogs):
-                try:
-                    self.backends[catalog.name] = catalog.read("/v1/service/web")
-                except (OSError, http.client.HTTPException, AssertionError):
-                    pass  # keep the previous backends
-            tried = (self.ask(backend) for backends in self.backends.values() for backend in backends)
-            self.answers[next((text for text in tried if text), "")] += 1
-
-    @staticmethod
-    def ask(backend: Any) -> str:
-        connection = http.client.HTTPConnection(backend["Address"], backend["Port"], timeout=support.PATIENCE)
-        try:
-            connection.request("GET", "/")
-            answer = connection.getresponse()
-            return answer.read().decode() if answer.status == 200 else ""
-        except (OSError, http.client.HTTPException):
-            return ""
-        finally:
-            connection.close()
+def steps_of(heading: str) -> list[list[tuple[str, str]]]:
+    """Returns each shell block of a section as a list of (machine, command)."""
+    with open(PAGE, encoding="utf-8") as file:
+        section = file.read().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    return [[(machine, command) for machines, commands in re.findall(r"# (on .*)\n((?:[^#].*\n)*)", block)
+             for machine in re.findall(r"on ([\w-]+)", machines) for command in commands.splitlines()]
+            for block in re.findall(r"```sh\n(.*?)```", section, re.DOTALL)]
 
 
 class MovingTest(support.TestCase):
@@ -58,44 +37,127 @@ class MovingTest(support.TestCase):
         super().setUp()
         self.journal = os.path.join(self.folder, "journal")
         self.volume_file = self.write("volume.hcl", shop.VOLUME)
-        self.old = shop.Cluster(OTHER, self.agent("old", shop.QUIET + shop.SERVER), self.journal)
-        self.machines = {name: self.client(self.old, name) for name in ("oak", "elm")}
-        for client in self.machines.values():
-            client.start(program=OTHER)
-        self.reader = shop.fill_with_settings(self.old)
-        for name in self.machines:
-            self.old.server.node_is(name, "ready")
-        shop.fill_with_jobs(self.old, self.volume_file)
+        self.machines: dict[str, support.Agent] = {}
 
-    def client(self, cluster: shop.Cluster, machine: str) -> support.Agent:
-        config = shop.CLIENT.format(rpc=cluster.server.rpc, volumes=os.path.join(self.folder, f"{machine}-volumes"))
-        return self.agent(f"{machine}-{cluster.server.name}", shop.QUIET + config, flags=[f"-node={machine}"])
+    def machine(self, name: str) -> support.Agent:
+        self.machines[name] = self.agent(name)
+        self.machines[name].token = shop.MANAGEMENT
+        return self.machines[name]
+
+    def client_config(self, name: str, servers: list[support.Agent]) -> str:
+        config = shop.CLIENT.format(rpc=servers[0].rpc, volumes=os.path.join(self.folder, f"{name}-volumes"))
+        return config.replace('"]\n', '"' + "".join(f', "127.0.0.1:{one.rpc}"' for one in servers[1:]) + "]\n", 1)
+
+    def start_combined(self, count: int) -> shop.Cluster:
+        agents = [self.machine(f"node-{number + 1}") for number in range(count)]
+        peers = ", ".join(f'"127.0.0.1:{one.serf}"' for one in agents)
+        settings = f'bootstrap_expect = {count}\n{SHORT_HEARTBEATS}encrypt = "{"A" * 43}="\n'
+        settings += f'server_join {{\nretry_join = [{peers}]\nretry_interval = "1s"\n}}' if count > 1 else ""
+        for agent in agents:
+            client = self.client_config(agent.name, agents).replace("acl { enabled = true }", "")
+            agent.configure(shop.QUIET + shop.SERVER.replace("bootstrap_expect = 1", settings) + client)
+        for agent in agents[1:]:
+            agent.start(program=OTHER)
+        return self.fill(agents[0], count)
+
+    def start_separate(self) -> tuple[shop.Cluster, shop.Cluster]:
+        server = self.machine("old-server")
+        server.configure(shop.QUIET + shop.SERVER.replace("bootstrap_expect", SHORT_HEARTBEATS + "bootstrap_expect"))
+        for name in "node-1", "node-2":
+            self.machine(name).configure(shop.QUIET + self.client_config(name, [server]))
+            self.machines[name].start(program=OTHER)
+        old = self.fill(server, 2)
+        self.machine("new-server").configure(shop.SERVER)
+        return old, shop.Cluster(support.NOMAD, self.machines["new-server"], self.journal)
+
+    def fill(self, server: support.Agent, nodes: int) -> shop.Cluster:
+        old = shop.Cluster(OTHER, server, self.journal)
+        self.reader = shop.fill_with_settings(old)
+        for number in range(nodes):
+            server.node_is(f"node-{number + 1}", "ready")
+        shop.fill_with_jobs(old, self.volume_file, nodes)
+        self.keys = {key["kid"]: key["n"] for key in server.read("/.well-known/jwks.json")["keys"]}
+        self.allocs, self.services = self.long_running(old), self.catalog(old)
+        self.data = self.write(os.path.join(self.volume(old)["HostPath"], "data"), "42")
+        return old
+
+    # --- the operator
+
+    def type(self, steps: list[tuple[str, str]], after_each_machine: Any = lambda name: None) -> None:
+        for name, command in steps:
+            agent = self.machines[name]
+            if command in ("dpkg -i --force-confold nomad.deb", "systemctl stop nomad"):
+                agent.signal(signal.SIGINT)
+                agent.ended()
+            elif command == "dpkg -i --force-confold hashicorp-nomad.deb":
+                agent.start(program=OTHER).answers()
+            elif found := re.fullmatch(r"sed -i s/[\w-]+/([\w-]+)/ /etc/nomad.d/nomad.hcl", command):
+                agent.configure(shop.QUIET + self.client_config(name, [self.machines[found[1]]]))
+            else:
+                self.run_nomad(agent, command)
+            if " adopt " in command and "-undo" not in command:
+                agent.start().answers()  # as systemd would
+                wait_until(lambda: agent.nodes()[agent.name]["Status"] == "ready", f"{name} has arrived", 2 * support.PATIENCE)
+                after_each_machine(name)
+
+    def run_nomad(self, agent: support.Agent, command: str) -> None:
+        command = re.sub(r"http://([\w-]+):4646", lambda found: self.machines[found[1]].address, command)
+        program, *arguments = shlex.split(command.replace("nomad.snap", os.path.join(self.folder, "nomad.snap")))
+        self.assertIn(program, ("nomad", "./nomad"))
+        arguments += ["-config", agent.config] if "adopt" in arguments else []
+        if "resume" in arguments:  # it refuses until there is a leader and the nodes and servers are back
+            wait_until(lambda: agent.nomad(*arguments)[0] == 0, "the old cluster is resumed", 5 * support.PATIENCE)
+            return
+        code, output, errors = agent.nomad(*arguments)
+        self.assertEqual(code, 0, f"{command}\n{output}{errors}")
+
+    # --- what must hold
 
     def entries(self) -> list[str]:
         with open(self.journal, encoding="utf-8") as file:
             return file.read().split()
 
     @staticmethod
-    def launches(cluster: shop.Cluster) -> list[int]:
-        return sorted(int(name.rsplit("-", 1)[1]) for name in cluster.jobs() if name.startswith("report/"))
+    def volume(cluster: shop.Cluster) -> Any:
+        volume, = cluster.server.read("/v1/volumes?type=host&namespace=*")
+        return cluster.server.read(f"/v1/volume/host/{volume['ID']}?namespace=billing")
 
-    def empty(self, cluster: shop.Cluster, machine: str, client: support.Agent) -> None:
-        cluster.type("node", "drain", "-enable", "-yes", "-deadline=4s", "-detach", cluster.server.nodes()[machine]["ID"])
-        wait_until(lambda: not [alloc for alloc in cluster.server.read("/v1/allocations?namespace=*")
-                                if alloc["NodeName"] == machine and alloc["ClientStatus"] in ("pending", "running")]
-                   and not cluster.server.nodes()[machine]["Drain"], f"{machine} is empty", 2 * support.PATIENCE)
-        client.signal(signal.SIGINT)
-        client.ended()
+    @staticmethod
+    def long_running(cluster: shop.Cluster) -> dict[str, tuple[str, str, str]]:
+        return {one["ID"]: (one["NodeName"], one["DesiredStatus"], one["ClientStatus"])
+                for one in cluster.server.read("/v1/allocations?namespace=*&stale")
+                if one["JobID"] in ("web", "collector", "ledger")}
 
-    def wait_for_backends(self, cluster: shop.Cluster, count: int) -> None:
-        cluster.running("web", count)
-        wait_until(lambda: sum(bool(LoadBalancer.ask(one)) for one in cluster.server.read("/v1/service/web")) == count,
-                   f"{count} instances of web answer")
+    @staticmethod
+    def catalog(cluster: shop.Cluster) -> set[tuple[str, str, int]]:
+        return {(one["ID"], one["Address"], one["Port"]) for one in cluster.server.read("/v1/service/web?stale")}
+
+    def expect_the_same_work(self, cluster: shop.Cluster) -> None:
+        def look() -> bool:
+            self.assertEqual((self.long_running(cluster), self.catalog(cluster)), (self.allocs, self.services))
+            self.assertEqual(self.volume(cluster)["State"], "ready")
+            return True
+        self.maxDiff = None
+        wait_until(look, "the same allocations run on the same nodes", 3 * support.PATIENCE)
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        for _, address, port in self.services:
+            wait_until(lambda: direct.open(f"http://{address}:{port}", timeout=support.PATIENCE).read() == b"Welcome",
+                       "web answers", 3 * support.PATIENCE)
+        self.assertEqual(self.volume(cluster)["HostPath"], os.path.dirname(self.data))
+        self.assertTrue(os.path.exists(self.data))
+        before = len(self.entries())
+        wait_until(lambda: any(name.startswith("report/") for name in self.entries()[before:]), "the periodic job runs")
+        # A batch task that is running when its machine moves starts over.
+        saved = json.loads(support.run(["operator", "snapshot", "state", os.path.join(self.folder, "nomad.snap")])[1])
+        unfinished = {one["JobID"] for one in saved["Allocs"] if one["ClientStatus"] in ("pending", "running")}
+        runs = collections.Counter(name for name in self.entries() if name not in unfinished)
+        self.assertEqual([name for name, count in runs.items() if count > 1], [])
+        self.expect_the_settings(cluster)
 
     def expect_the_settings(self, cluster: shop.Cluster) -> None:
         self.assertEqual(cluster.server.read("/v1/var/bank?namespace=billing")["Items"]["note"], "größer\nals 1")
-        self.assertEqual(cluster.server.read("/v1/operator/scheduler/configuration")["SchedulerConfig"]["SchedulerAlgorithm"],
-                         "spread")
+        config = cluster.server.read("/v1/operator/scheduler/configuration")["SchedulerConfig"]
+        self.assertEqual((config["SchedulerAlgorithm"], config["PauseEvalBroker"]), ("spread", False))
         self.assertEqual({key["kid"]: key["n"] for key in cluster.server.read("/.well-known/jwks.json")["keys"]}, self.keys)
         self.assertIn("web", cluster.type("job", "status", f"-token={self.reader}"))
         self.assertIn("403", cluster.type("job", "stop", f"-token={self.reader}", "web", code=1))
@@ -113,99 +175,80 @@ class MovingTest(support.TestCase):
                    "all evaluations are done")
         self.assertEqual(look(), before)
 
-    def move(self, new: shop.Cluster) -> dict[str, support.Agent]:
-        old, archive = self.old, os.path.join(self.folder, "nomad.snap")
-        self.keys = {key["kid"]: key["n"] for key in old.server.read("/.well-known/jwks.json")["keys"]}
-        alloc = old.running("web", 2)[0]
-        identity = shop.identity_of(self.machines[alloc["NodeName"]], alloc)
-        old.type("operator", "snapshot", "save", archive)
-        self.assertIn("it is periodic", new.type("operator", "snapshot", "restore", archive))
-        self.expect_the_settings(new)
-        self.assertIn("Welcome", new.type("var", "get", f"-token={identity}", "nomad/jobs/web"))
-        self.assertEqual({node["Status"] for node in new.server.nodes().values()}, {"down"})
-        imported = self.launches(new)
+    def expect_nothing_is_replaced(self, moved: str, old: shop.Cluster, new: shop.Cluster) -> None:
+        """Once the old cluster has given the first machine up for dead, both clusters still list all instances."""
+        if moved == "node-1":
+            wait_until(lambda: old.server.nodes()[moved]["Status"] == "down", "the old cluster marks the node down",
+                       2 * support.PATIENCE)
+            self.assertEqual((self.long_running(old), self.catalog(old)), (self.allocs, self.services))
+        self.assertEqual((set(self.long_running(new)), self.catalog(new)), (set(self.allocs), self.services))
 
-        # The batch job finishes in the cluster where it started, and must not run again.
-        self.write("journal.go", "")
-        wait_until(lambda: old.jobs()["backfill"]["Status"] == "dead", "backfill has ended")
-        volume, = old.server.read("/v1/volumes?type=host&namespace=*")
-        data = os.path.join(old.server.read(f"/v1/volume/host/{volume['ID']}?namespace=billing")["HostPath"], "data")
-        self.write(data, "42")
-        clients = {}
-        for machine, theirs in self.machines.items():
-            if clients:
-                self.hand_over_launches(new, imported)
-            self.empty(old, machine, theirs)
-            ours = clients[machine] = self.client(new, machine)
-            os.makedirs(os.path.join(ours.data, "client"))
-            for name in "client-id", "secret-id":
-                shutil.copy(os.path.join(theirs.data, "client", name), os.path.join(ours.data, "client"))
-            ours.start()
-            self.assertEqual(new.server.node_is(machine, "ready")["ID"], old.server.nodes()[machine]["ID"])
-            self.wait_for_backends(new, len(clients))
-            new.running("collector", len(clients))
-        self.assertEqual(new.jobs()["ledger"]["Status"], "pending")
-        new.type("volume", "create", "-id", volume["ID"], self.volume_file)
-        old.type("job", "stop", "-detach", "-namespace=billing", "ledger")
-        new.type("job", "release", "-namespace=billing", "ledger")
-        self.assertEqual(new.running("ledger", 1)[0]["NodeID"], volume["NodeID"])
-        self.assertEqual(new.server.read(f"/v1/volume/host/{volume['ID']}?namespace=billing")["HostPath"], os.path.dirname(data))
-        self.assertTrue(os.path.exists(data))
+    # --- the shapes
+
+    def test_one_machine(self) -> None:
+        old = self.start_combined(1)
+        there, back = steps_of("One machine")
+        self.type(there)
+        self.expect_the_same_work(old.at(old.server, support.NOMAD))
+        self.type(back)
+        self.expect_the_same_work(old)
+
+    def test_three_machines_that_are_each_server_and_client(self) -> None:
+        old = self.start_combined(3)
+        new, rest = old.at(old.server, support.NOMAD), old.at(self.machines["node-3"], OTHER)
+        there, back = steps_of("Three machines that are each server and client")
+
+        def look(moved: str) -> None:
+            self.expect_nothing_is_replaced(moved, rest, new)
+            if moved == "node-2":
+                wait_until(lambda: rest.server.get("/v1/jobs").status == 500, "the old cluster has no leader")
+                said = new.type("operator", "migrate", "status", rest.server.address, os.path.join(self.folder, "nomad.snap"))
+                self.assertRegex(said, r"Old Cluster += paused\nNodes Moved += 2\nNodes Waiting += 1")
+                self.assertNotIn("Changed", said)
+        self.type(there, look)
+        wait_until(lambda: [one["Voter"] for one in new.server.read("/v1/operator/raft/configuration")["Servers"]] == [True] * 3,
+                   "three servers vote", 2 * support.PATIENCE)
+        self.expect_the_same_work(new)
+        self.type(back)
+        self.expect_the_same_work(old)
+
+    def test_separate_servers(self) -> None:
+        old, new = self.start_separate()
+        there, back = steps_of("Separate servers")
+        self.type(there, lambda moved: self.expect_nothing_is_replaced(moved, old, new))
+        self.expect_the_same_work(new)
         self.expect_files_change_nothing(new, FILES)
-        new.type("job", "stop", "-detach", "backfill")
-        return clients
+        self.type(back)
+        self.expect_the_same_work(old)
 
-    def hand_over_launches(self, new: shop.Cluster, imported: list[int]) -> None:
-        self.assertEqual(self.launches(new), imported, "a held job was launched")
-        self.old.type("job", "stop", "-detach", "report")
-        last = self.launches(self.old)[-1]
-        new.type("job", "release", f"-since={last}", "report")
-        wait_until(lambda: any(name.startswith("report/") and int(name.rsplit("-", 1)[1]) > last for name in self.entries()),
-                   "the periodic job runs in the new cluster")
-        self.assertEqual([time for time in self.launches(new) if time <= last], imported)
-
-    def move_back(self, new: shop.Cluster, clients: dict[str, support.Agent]) -> None:
-        old, archive = self.old, os.path.join(self.folder, "back.snap")
+    def test_an_export_keeps_the_changes(self) -> None:
+        old, new = self.start_separate()
+        there, back = steps_of("Separate servers")
+        self.type(there)
+        self.write("journal.go", "")
         new.type("var", "put", "added/later", "a=b")
         token = new.put("/v1/acl/token", {"Type": "client", "Policies": ["read"]})["SecretID"]
         new.type("job", "hold", "report")
         wait_until(lambda: all(job["Status"] == "dead" for name, job in new.jobs().items()
-                               if name.startswith("report/") and not job["JobSummary"].get("Held")), "the launches have ended")
+                               if name.startswith(("report/", "backfill"))), "the batch work has ended")
+        archive = os.path.join(self.folder, "back.snap")
         self.assertIn("it writes to a volume", new.type("operator", "snapshot", "save", "-format", "nomad", archive))
         old.type("operator", "snapshot", "restore", archive)
         wait_until(lambda: old.server.read("/v1/var/added/later")["Items"] == {"a": "b"}, "Nomad reads the variable")
         self.expect_the_settings(old)
         self.assertIn("web", old.type("job", "status", f"-token={token}"))
-        exported = self.launches(old)
-        for moved, (machine, ours) in enumerate(clients.items(), 1):
-            self.empty(new, machine, ours)
-            self.machines[machine].start(program=OTHER)
-            self.wait_for_backends(old, moved)
+        exported = len(self.entries())
+        for moved, name in enumerate(("node-1", "node-2"), 1):
+            new.type("node", "drain", "-enable", "-yes", "-deadline=4s", new.server.nodes()[name]["ID"])
+            self.type([step for step in back if step[0] == name])
+            old.running("web", moved)
             old.running("collector", moved)
-        self.assertEqual(old.jobs()["ledger"]["Status"], "dead")
-        self.assertEqual(self.launches(old), exported, "a paused job was launched")
+        self.assertEqual((old.jobs()["ledger"]["Status"], len(self.entries())), ("dead", exported))
         for name in "ledger", "report":
             old.run(name)
         old.running("ledger", 1)
-        entries = len(self.entries())
-        wait_until(lambda: len(self.entries()) > entries, "the periodic job runs in Nomad again")
-        self.expect_files_change_nothing(old, tuple(name for name in FILES if name != "backfill"))
-        for alloc in old.server.read("/v1/allocations")[:5]:
-            old.type("alloc", "status", "-stats=false", alloc["ID"])
-
-    def test_there_and_back(self) -> None:
-        balancer = LoadBalancer([self.old.server])
-        self.wait_for_backends(self.old, 2)
-        balancer.start()
-        self.addCleanup(balancer.ends.set)
-        new = shop.Cluster(support.NOMAD, self.agent("new", shop.SERVER), self.journal)
-        balancer.catalogs.append(new.server)
-        self.move_back(new, self.move(new))
-        balancer.ends.set()
-        balancer.join()
-        print(f"answers: {dict(balancer.answers)}; runs of batch jobs: {len(self.entries())}", flush=True)
-        self.assertEqual(list(balancer.answers), ["Welcome"])
-        self.assertEqual([name for name, runs in collections.Counter(self.entries()).items() if runs > 1], [])
+        wait_until(lambda: len(self.entries()) > exported, "the periodic job runs in Nomad again")
+        self.expect_files_change_nothing(old, FILES)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import os
 import subprocess
 from typing import Any
@@ -57,10 +58,17 @@ class Cluster:
 
     def __init__(self, program: str, server: support.Agent, journal: str) -> None:
         self.program, self.server, self.journal = program, server, journal
+        server.token = ""
         server.start(program=program).answers()
         wait_until(server.leader, "there is a leader")
         self.type("acl", "bootstrap", "-", stdin=MANAGEMENT)
         server.token = MANAGEMENT
+
+    def at(self, server: support.Agent, program: str) -> Cluster:
+        """Returns the cluster as another agent or program serves it."""
+        other = copy.copy(self)
+        other.server, other.program = server, program
+        return other
 
     def type(self, *arguments: str, stdin: str = "", code: int = 0) -> str:
         environment = {**os.environ, "NOMAD_ADDR": self.server.address, "NOMAD_TOKEN": self.server.token}
@@ -109,19 +117,19 @@ def fill_with_settings(cluster: Cluster) -> str:
     return str(token["SecretID"])
 
 
-def fill_with_jobs(cluster: Cluster, volume_file: str) -> None:
+def fill_with_jobs(cluster: Cluster, volume_file: str, nodes: int = 2) -> None:
     """Creates the volume and the jobs. Waits until the services and `backfill` are running, and the other batch jobs
     have finished."""
     cluster.type("volume", "create", volume_file)
     for name in "web", "collector", "ledger", "setup", "backfill", "sweep", "convert", "catalog", "mesh":
         cluster.run(name)
     cluster.type("job", "dispatch", "-detach", "convert", "-", stdin="a payload")
-    for name, count in ("web", 2), ("collector", 2), ("ledger", 1), ("backfill", 1):
+    for name, count in ("web", min(nodes, 2)), ("collector", nodes), ("ledger", 1), ("backfill", 1):
         cluster.running(name, count)
     wait_until(lambda: all(job["Status"] == "dead" for name, job in cluster.jobs().items()
                            if name in ("setup", "sweep") or name.startswith("convert/")), "the batch jobs have ended")
     wait_until(lambda: all(one["Status"] == "successful" for one in cluster.server.read("/v1/deployments?namespace=*")
-                           if one["JobID"] in ("web", "collector", "ledger")), "the deployments have ended")
+                           if one["JobID"] in ("collector", "ledger", "web" if nodes > 1 else "")), "the deployments have ended")
     # Fail the remaining deployments. Their jobs do not fit on any node, so they would never finish.
     for one in cluster.server.read("/v1/deployments"):
         if one["Status"] == "running":
