@@ -188,5 +188,5 @@ interface Preferences { Affinities?: unknown[] | null; Spreads?: unknown[] | nul
 interface Job extends Preferences {}
 interface Task extends Preferences {}
 interface Group extends Preferences { Update: { MinHealthyTime: number; HealthyDeadline: number } | null }
-interface TaskState { StartedAt: string | null }
+interface TaskState { FinishedAt: string | null }
 interface Alloc { JobType?: string; ModifyTime: number; DesiredTransition?: { Migrate?: boolean | null } }

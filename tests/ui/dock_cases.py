@@ -24,6 +24,14 @@ class Dock(LogCase):
         self.ui.click("Connect")
         self.ui.see("#", where=SHOWN)
 
+    def uncovered(self, *selectors):
+        for selector in selectors:
+            self.ui.until(f"""(one => {{
+                const at = one?.getBoundingClientRect();
+                return !!at && [[at.left + 8, at.top + 8], [at.right - 8, at.bottom - 4]]
+                    .every(point => one.contains(document.elementFromPoint(...point)));
+            }})(document.querySelector({json.dumps(selector)}))""", f"{selector} is in sight")
+
     def key(self, key, code, modifiers=0):
         for kind in ("rawKeyDown", "keyUp"):
             self.ui.call("Input.dispatchKeyEvent", type=kind, key=key, code=code, modifiers=modifiers)
@@ -80,6 +88,7 @@ class Dock(LogCase):
         self.ui.see("This log is in the dock")
         self.ui.go("/jobs?region=west")
         self.ui.see("local region", where=".dock-bar")
+        self.ui.see("/cart/", where=".dock .log")
         last = max(map(int, re.findall(r"/cart/(\d+)", self.ui.text(".dock .log"))))
         self.sees_line(f"/cart/{last + 2} ")
         self.ui.go("/jobs")
@@ -117,6 +126,37 @@ class Dock(LogCase):
         self.ui.until(f"{HEIGHT} < 50", "only the tabs are left")
         self.key("`", "Backquote", modifiers=2)
         self.ui.until("document.activeElement.matches('.dock .log')", "the shortcut opens the dock")
+
+    def test_the_end_of_a_log_and_its_warning_stay_above_the_dock(self):
+        alloc = self.start("covered", "seq 200; echo newest")
+        self.addCleanup(self.ui.resize, *self.ui.run("[innerWidth, innerHeight]"))
+        self.ui.resize(1366, 768)
+        self.ui.go(f"/allocations/{alloc}/exec")
+        self.connect()
+        self.ui.click("Logs", near="Terminal")
+        self.sees_line("newest")
+        self.uncovered(".log-lines > :last-child", ".log-status")
+        self.block_logs()
+        self.ui.see("Some logs cannot be read now.")
+        for size in ((1366, 768), (1440, 900), (390, 750)):
+            self.ui.resize(*size)
+            self.uncovered(".log-lines > :last-child", ".log-status", ".log-panel .notice")
+        self.ui.screenshots("dock-below-log")
+
+    def test_the_current_tab_stays_in_sight_on_a_phone(self):
+        self.addCleanup(self.ui.resize, *self.ui.run("[innerWidth, innerHeight]"))
+        self.ui.load(f"/ui/allocations/{self.api.running('shop', 3)[0]['ID']}/exec")
+        for number in range(1, 6):
+            self.ui.click("Connect")
+            self.ui.see(f"{number}: main", where=".dock-bar")
+        self.ui.see("#", where=SHOWN)
+        self.ui.resize(390, 750)
+        self.uncovered(".dock-bar .current")
+        self.ui.run("document.querySelector('.dock-tab').click()")
+        self.uncovered(".dock-bar li:first-child.current")
+        self.ui.run("document.querySelector('.dock-bar li .quiet').click()")
+        self.ui.submit_dialog("Close")
+        self.uncovered(".dock-bar li:last-child.current")
 
     def test_a_terminal_opens_in_its_own_window(self):
         alloc = self.api.running("shop", 3)[0]

@@ -41,6 +41,14 @@ class LogCase(stage.Case):
     def scroll(self, expression):
         self.ui.run(f"(box => box.scrollTop = {expression})(document.querySelector('.log'))")
 
+    def block_logs(self):
+        """Makes requests for logs fail, as they do when a client is down."""
+        self.ui.call("Network.setBlockedURLs", urls=["*/fs/logs/*"])
+        self.addCleanup(self.ui.call, "Network.setBlockedURLs", urls=[])
+
+    def lines(self):
+        return [text for text, _ in self.visible()]
+
     def status(self, *texts):
         self.ui.see(*texts, where=".log-status")
 
@@ -54,6 +62,7 @@ class Logs(LogCase):
         for seed in range(5, 5 + int(os.environ.get("NOMAD_UI_LOG_SEEDS", 4))):
             self.assertEqual(self.ui.run(f"model.failures({seed}, 1)"), [])
         self.assertTrue(self.ui.run("model.mergesByTime()"))
+        self.assertEqual(self.ui.run("model.linesAfterUntimed()"), [5000, 5000])
         self.assertEqual(self.ui.run("model.linesAfterReturn()"), 10)
         for line, text, level in (
                 ('{"id":12345678901234567890,"level":50,"msg":"a \\"b\\"","o":{"k":[1,"}"]},"time":1700000000000}',
@@ -61,13 +70,15 @@ class Logs(LogCase):
                 ('level=warn msg="disk full" path="/a b" n=', 'WARN  disk full path="/a b" n=', 3),
                 ('{"level":"info",', '{"level":"info",', -1), ("a=b and more", "a=b and more", -1), ("{}", "{}", -1),
                 ("2026/01/01 [error] 7#7: no", "2026/01/01 [error] 7#7: no", 4), ("no error here", "no error here", -1),
-                ("\x1b]0;title\x07\x1b[2K\x1b[38;5;999mINFO\x1b[m a\rb\x00\r", r"INFO a\rb\x00", 2)):
+                ("\x1b]0;title\x07\x1b[2K\x1b[38;5;999mINFO\x1b[m a\x00\r", r"INFO a\x00", 2),
+                ("a long one\r\x1b[Kshort", "short", -1), ("😀😀c\rx", "x😀c", -1), ("ab\b\b\bc", "cb", -1),
+                ("50%\x1b[2K\x1b[1GERROR", "ERROR", 4), ("abc\rx\x1b[K\r", "x", -1), ("E0102 is a code", "E0102 is a code", -1)):
             self.assertEqual(self.ui.run(f"model.shown({json.dumps(line)})"), [text, level])
 
     def test_instances_are_merged_followed_searched_and_downloaded(self):
         allocs = [one["ID"][:8] for one in self.api.running("shop", 3)]
         self.ui.go("/jobs/shop@default/logs")
-        self.ui.see(*allocs, "cache is cold", "/cart/", where=".log")
+        self.ui.see(*allocs, "/cart/", where=".log")
         last = max(map(int, re.findall(r"/cart/(\d+)", self.ui.text(".log"))))
         self.sees_line(f"/cart/{last + 2} ")
         self.ui.screenshots("logs")
@@ -182,6 +193,57 @@ class Logs(LogCase):
         self.ui.go(f"/allocations/{alloc}/fs/main/local/colours")
         self.ui.see("<b>red</b> plain", where=".code")
         self.assertEqual(self.ui.text(".code span"), "<b>red</b>")
+
+    def test_a_log_does_not_begin_where_older_lines_cannot_be_read(self):
+        alloc = self.start("cut", "seq -f 'line %0250.0f' 2000; echo last")
+        self.written(alloc, "last")
+        self.ui.go(f"/allocations/{alloc}/logs")
+        self.sees_line("last")
+        self.block_logs()
+        self.scroll("0")
+        self.ui.see("Some logs cannot be read now.")
+        self.assertEqual(self.ui.text(".log-heading"), "Older lines cannot be read now.")
+        self.status("loaded lines")
+        self.ui.fill("Search the log", "absent")
+        self.status("0 of ")
+        self.ui.click("Previous match")
+        self.status("Older lines cannot be searched now.")
+        self.assertEqual(self.ui.text(".log-heading"), "Older lines cannot be read now.")
+
+    def test_carriage_returns_overwrite_the_line_unless_it_is_raw(self):
+        alloc = self.start("progress", r"printf '\rstep 1 of 2'; " + WAIT + r"printf '\r\033[31mstep 2\033[0m\nend\n'")
+        self.ui.go(f"/allocations/{alloc}/logs")
+        self.sees_line("step 1")
+        self.release(alloc)
+        self.sees_line("end")
+        self.assertEqual(self.lines(), ["step 2 of 2", "end"])
+        self.assertEqual(self.ui.text(".log-text span"), "step 2")
+        self.ui.click("Raw")
+        self.addCleanup(self.ui.run, "localStorage.removeItem('nomadLogsRaw')")
+        self.sees_line(r"\rstep 1 of 2\rstep 2")
+
+    def test_the_level_filter_knows_klog(self):
+        alloc = self.start("klog", "for level in I W E F; do echo $level'0102 15:04:05.123456 1 a.go:7] no ERROR'; done")
+        self.ui.go(f"/allocations/{alloc}/logs")
+        self.sees_line("F0102")
+        self.ui.choose("Lowest level", "error only")
+        self.status("lines match")
+        self.assertEqual([text[0] for text in self.lines()], ["E", "F"])
+
+    def test_lines_without_times_are_not_placed_after_their_last_write(self):
+        # The times are local ones, eight hours behind UTC.
+        alloc = self.start("mixed", "say() { echo $(TZ=PST8 date +%FT%T) $1; }; say before; echo cold >&2; sleep 2; say after")
+        self.written(alloc, "after")
+        self.ui.go(f"/allocations/{alloc}/logs")
+        self.sees_line("after")
+        self.assertEqual([text.split()[-1] for text in self.lines()], ["before", "cold", "after"])
+        # This token cannot ask for the times of files.
+        rules = 'namespace "default" { capabilities = ["read-job", "read-logs"] }'
+        self.ui.go("/settings/tokens")
+        self.ui.use_token(self.stage.token_with("logs-only", rules)["SecretID"])
+        self.ui.go(f"/allocations/{alloc}/logs")
+        self.sees_line("after")
+        self.assertEqual([text.split()[-1] for text in self.lines()], ["cold", "before", "after"])
 
     def test_a_job_offers_its_failed_and_replaced_allocations(self):
         self.start("flip", "echo version one")

@@ -156,6 +156,25 @@ export async function mergesByTime() {
   return window.lines.length === 6600 && window.lines.every((line, at) => at === 0 || line.text > window.lines[at - 1].text);
 }
 
+/** How many lines follow a log without times that was last written 5,000 lines ago, when read upwards and downwards. */
+export async function linesAfterUntimed() {
+  const world = { random: () => 1, time: 1.7e12, growth: 0 };
+  const [timed, untimed] = ['timed', 'untimed'].map(key => new RotatingLog(key, world, 1 << 20, 9));
+  timed.write(1000, false);
+  const modified = world.time - 1;
+  untimed.append(encoder.encode('a line without a time\n'.repeat(9000)));
+  Object.assign(untimed, { isStderr: true, modifiedAt: async () => modified });
+  timed.write(5000, false);
+  return Promise.all([true, false].map(async isOlder => {
+    const window = new LogWindow();
+    window.setSources([timed, untimed]);
+    await (isOlder ? window.openEnd(32768) : window.openAt(undefined, 32768));
+    while (isOlder ? window.hasOlder() : window.hasNewer()) await (isOlder ? window.older(32768) : window.newer(32768));
+    check(window.lines.length === 15000, 'lines are missing');
+    return [...window.lines].reverse().findIndex(line => line.source === untimed);
+  }));
+}
+
 /** How many lines a log of ten has after it has left the window and come back, as in a job that keeps crashing. */
 export async function linesAfterReturn() {
   const log = new RotatingLog('log', { random: () => 1, time: 1.7e12, growth: 0 }, 1 << 20, 2);

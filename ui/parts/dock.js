@@ -32,6 +32,8 @@ const RESIZE_STEP = 40;
 const entries = new Map();
 const state = { current: '', isCollapsed: false, isMaximised: false, fillsWindow: false,
   height: Number(localStorage.getItem(HEIGHT_KEY)) || 340 };
+/** The layout for which the tabs were last scrolled. The user may scroll them until it changes. */
+let revealed = '';
 
 /**
  * Adds an item or updates it. A new item with `draw` is shown at once. This may be called while a page is drawn.
@@ -59,20 +61,19 @@ export function removeDockItem(id) {
 export function showDockItem(id) {
   if (!entries.get(id)?.draw) return false;
   change({ current: id, isCollapsed: false });
-  afterDraw(() => {
-    /** @type {HTMLElement | null} */
-    const item = document.querySelector('.dock-bar .current');
-    const list = item?.parentElement;
-    if (item && list) list.scrollLeft = Math.min(item.offsetLeft,
-      Math.max(list.scrollLeft, item.offsetLeft + item.offsetWidth - list.clientWidth));
-    entries.get(id)?.focus?.();
-  });
+  revealed = '';
+  afterDraw(() => entries.get(id)?.focus?.());
   return true;
 }
 
 /** Hides the page until the user navigates. This is for a window that was opened for one item. */
 export function fillWindowWithDock() {
   change({ fillsWindow: true, isCollapsed: false });
+}
+
+/** How much of the window's height is left for the page. */
+export function heightAboveDock() {
+  return innerHeight - (parseFloat(document.documentElement.style.getPropertyValue('--dock-height')) || 0);
 }
 
 /** @param {() => unknown} run */
@@ -169,6 +170,18 @@ function tab(entry, isOpen) {
     iconButton(`${kind === 'draft' ? 'Discard' : 'Close'} ${title}`, 'close', () => askToClose(entry)));
 }
 
+/**
+ * Scrolls to the tab of the open panel, or else to that of the page.
+ * @param {Element} list
+ */
+function revealCurrentTab(list) {
+  const item = (list.querySelector('button[aria-current]') ?? list.querySelector('[aria-current]'))?.parentElement;
+  const layout = String([item?.offsetLeft, item?.offsetWidth, list.clientWidth]);
+  if (item && layout !== revealed)
+    list.scrollLeft = Math.min(item.offsetLeft, Math.max(list.scrollLeft, item.offsetLeft + item.offsetWidth - list.clientWidth));
+  revealed = layout;
+}
+
 /** @param {string} label @param {import('./icons.js').IconName} picture @param {() => unknown} onclick */
 export function iconButton(label, picture, onclick) {
   return h('button.quiet', { type: 'button', 'aria-label': label, title: label, onclick }, icon(picture));
@@ -198,9 +211,11 @@ export function dock() {
   const height = all.length === 0 ? 0 : BAR_HEIGHT + (isOpen ? bodyHeight() : 0);
   // Pages leave this much room at their end. A maximised dock covers the page, which keeps its layout.
   document.documentElement.style.setProperty('--dock-height', `${isOpen && state.isMaximised ? BAR_HEIGHT : height}px`);
+  const updated = (/** @type {Element} */ list) => queueMicrotask(() => revealCurrentTab(list));
   return all.length > 0 && h('aside.dock', { key: 'dock', 'aria-label': 'Dock', style: { height: `${height}px` } },
     isOpen && !state.fillsWindow && resizeHandle(),
-    h('div.dock-bar', h('ul', all.map(entry => tab(entry, isOpen))), state.current && !state.fillsWindow && sizeButtons(isOpen)),
+    h('div.dock-bar', h('ul', { updated }, all.map(entry => tab(entry, isOpen))),
+      state.current && !state.fillsWindow && sizeButtons(isOpen)),
     h('div.dock-body', { style: { height: `${bodyHeight()}px` } },
       all.filter(entry => entry.draw).map(entry => panel(entry, isOpen && entry.id === state.current))));
 }

@@ -1,8 +1,9 @@
 // Makes a log line readable, and finds its level. JSON and logfmt become "time LEVEL message key=value".
 import { parseAnsi, printable } from '../ansi.js';
+import { overwritten } from './overwrite.js';
 
 /**
- * `level` is an index of LEVELS, or -1. `readable` is only there for JSON and logfmt.
+ * `level` is an index of LEVELS, or -1. `readable` is only there for JSON, logfmt and lines that write over themselves.
  * @typedef {import('../ansi.js').Styled} Styled
  * @typedef {{raw: Styled, readable?: Styled, level: number}} Shown
  */
@@ -13,6 +14,10 @@ const LEVEL_NAMES = [/^(trace|trc)$/i, /^(debug|dbg)$/i, /^(info|inf|information
 const LEVEL_IN_TEXT = new RegExp(
   '\\b(TRACE|DEBUG|DBG|INFO|INF|NOTICE|WARN|WARNING|WRN|ERROR|ERR|FATAL|PANIC|CRITICAL|SEVERE)\\b|' +
   '(?:^|\\[)([Dd]ebug|[Ii]nfo|notice|[Ww]arn|[Ww]arning|[Ee]rror|[Ff]atal|panic|crit|emerg)[:\\]]');
+/** klog and glog begin a line with the level's letter, the month and the day. */
+const KLOG = /^([IWEF])\d{4} \d\d:\d\d:\d\d/;
+/** @type {Dict<string>} */
+const KLOG_LEVELS = { I: 'info', W: 'warn', E: 'error', F: 'fatal' };
 const KEYS = {
   time: /^@?(time|timestamp|ts|t)$/i,
   level: /^@?(level|lvl|severity|levelname|log\.level)$/i,
@@ -22,6 +27,12 @@ const KEYS = {
 /** @param {string} name a word, or a number as Bunyan and Pino write it */
 function levelOf(name) {
   return /^[1-6]0$/.test(name) ? Math.min(4, Number(name) / 10 - 1) : LEVEL_NAMES.findIndex(names => names.test(name));
+}
+
+/** @param {string} text a line that has no fields */
+function levelInText(text) {
+  const [letter, word] = [KLOG.exec(text), LEVEL_IN_TEXT.exec(text.slice(0, 100))];
+  return levelOf(letter ? KLOG_LEVELS[letter[1]] : word?.[1] ?? word?.[2] ?? '');
 }
 
 /** @param {string} value */
@@ -109,12 +120,12 @@ function readableOf(fields) {
 /** @param {import('./reader.js').Line} line @returns {Shown} */
 export function shownOf(line) {
   if (line.shown) return line.shown;
-  const raw = parseAnsi(line.text);
-  const text = raw.text.trim();
+  const final = overwritten(line.text);
+  // The parser would take a carriage return before an escape sequence for the end of the line, and drop it.
+  const raw = parseAnsi(final ? line.text.replace(/\r(?=[^\r])/g, '\\r') : line.text);
+  const text = (final ?? raw).text.trim();
   const fields = jsonFields(text) ?? logfmtFields(text);
-  const { readable = undefined, level = -1 } = fields ? readableOf(fields) : {};
-  const word = fields ? null : LEVEL_IN_TEXT.exec(text.slice(0, 100));
-  line.shown = { raw, readable, level: word ? levelOf(word[1] ?? word[2]) : level };
+  line.shown = { raw, ...fields ? readableOf(fields) : { readable: final, level: levelInText(text) } };
   return line.shown;
 }
 

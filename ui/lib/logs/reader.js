@@ -8,7 +8,9 @@
  * @typedef {'start' | 'end'} Origin
  * @typedef {{file: number, offset: number, data: Uint8Array}} Frame
  * @typedef {{key: string, label: string, isStderr?: boolean, hasEnded?: boolean,
- *            frames: (origin: Origin, distance: number) => AsyncIterable<Frame>}} Source
+ *            frames: (origin: Origin, distance: number) => AsyncIterable<Frame>,
+ *            modifiedAt?: (file: number) => Promise<number | undefined>}} Source
+ *   `modifiedAt` gives a time after which nothing was written to a file, if one is known. It does not fail.
  *
  * @typedef {object} Mark a position between two lines
  * @property {number} file

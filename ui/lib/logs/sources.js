@@ -1,5 +1,5 @@
 // The logs that can be read: those of tasks, and the stream of an agent.
-import { ApiError, path, request, WITHOUT_TIMEOUT } from '../api.js';
+import { ApiError, get, path, request, WITHOUT_TIMEOUT } from '../api.js';
 import { sleep } from '../live.js';
 
 /** @typedef {import('./reader.js').Source & {download: () => Promise<BlobPart[]>}} Source */
@@ -15,6 +15,17 @@ let requests = 0;
 /** @type {((value?: unknown) => void)[]} */
 const waiting = [];
 
+async function takeTurn() {
+  if (requests < MAX_REQUESTS) requests++;
+  else await new Promise(done => waiting.push(done));
+}
+
+function endTurn() {
+  const next = waiting.shift();
+  if (next) next();
+  else requests--;
+}
+
 /** @param {string} json one frame of the API */
 function decodeFrame(json) {
   const { Data = '', File = '', Offset = 0 } = JSON.parse(json);
@@ -29,8 +40,7 @@ function decodeFrame(json) {
  * @param {string} target @param {Query} parameters
  */
 async function* taskFrames(target, parameters) {
-  if (requests < MAX_REQUESTS) requests++;
-  else await new Promise(done => waiting.push(done));
+  await takeTurn();
   const abort = new AbortController();
   const watch = () => setTimeout(() => abort.abort(), SILENCE_TIMEOUT_MS);
   let timer = watch();
@@ -58,22 +68,31 @@ async function* taskFrames(target, parameters) {
   } finally {
     clearTimeout(timer);
     if (!isComplete) abort.abort();
-    const next = waiting.shift();
-    if (next) next();
-    else requests--;
+    endTurn();
   }
+}
+
+/** @param {string} alloc @param {Query} parameters */
+async function modificationTime(alloc, parameters) {
+  await takeTurn();
+  const file = await get(path`/v1/client/fs/stat/${alloc}`, parameters).catch(() => undefined);
+  endTurn();
+  return Date.parse(file?.ModTime) || undefined;
 }
 
 /**
  * A task's log is polled, because a merged view has more logs than a browser has connections.
- * @param {{alloc: string, task: string, type: string, region: string, label: string, hasEnded: boolean}} log
+ * @param {{alloc: string, task: string, type: string, region: string, label: string, hasEnded: boolean,
+ *          endedAt?: number, canReadFiles: boolean}} log
  * @returns {Source}
  */
-export function taskLog({ alloc, task, type, region, label, hasEnded }) {
+export function taskLog({ alloc, task, type, region, label, hasEnded, endedAt, canReadFiles }) {
   const target = path`/v1/client/fs/logs/${alloc}`;
   return {
     key: `${alloc}/${task}/${type}`, label, hasEnded, isStderr: type === 'stderr',
     frames: (origin, offset) => taskFrames(target, { region, task, type, origin, offset }),
+    modifiedAt: async file =>
+      (canReadFiles && await modificationTime(alloc, { region, path: `alloc/logs/${task}.${type}.${file}` })) || endedAt,
     download: async () =>
       [await (await request(target, { region, task, type, origin: 'start', offset: 0, plain: true }, WITHOUT_TIMEOUT)).blob()],
   };

@@ -3,6 +3,7 @@
 // The window is a list of pages. Each page knows where every log stood at its start and its end, so pages at either
 // end can be dropped and read again. Only one of the asynchronous methods may run at a time.
 import { LogReader, START } from './reader.js';
+import { LogTimes } from './times.js';
 
 /**
  * @typedef {import('./reader.js').Line} Line
@@ -20,7 +21,6 @@ const PAGE_COST = 10;
 const MIN_READ_BYTES = 16 << 10;
 const RETRY_MS = 10000;
 const ENDED_POLL_MS = 30000;
-const TIME = /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))?(Z|[+-]\d\d:?\d\d)?/;
 
 /** One log of a window. */
 class Log extends LogReader {
@@ -57,33 +57,22 @@ class Log extends LogReader {
 }
 
 /**
- * Log files store no times, so they are taken from the start of the lines. A line without one gets that of its
- * neighbour, and times never decrease, so that sorting keeps the order of each log.
- * @param {Line[]} lines
- */
-function timesOf(lines) {
-  const found = lines.map(line => {
-    const [, year, month, day, clock, fraction = '0', zone = 'Z'] = TIME.exec(line.text.slice(0, 120)) ?? [];
-    return year ? Date.parse(`${year}-${month}-${day}T${clock}${zone}`) + 1000 * Number(`0.${fraction}`) : NaN;
-  });
-  let time = found.find(one => one > 0) ?? Infinity;
-  return found.map(one => time = one > time ? one : time);
-}
-
-/**
  * Sorts the lines of several logs by time. Lines beyond the point to which all logs have been read are left out.
- * Logs without times come last, where the message of a crash is seen.
- * @param {Batch[]} batches @param {boolean} isOlder @returns {{lines: Line[], taken: Line[][]}}
+ * Lines of which no time is known come first, so that they are never taken for the newest.
+ * @param {LogTimes} clock @param {{mark?: Mark, batch: Batch}[]} read @param {boolean} isOlder
+ * @returns {Promise<{lines: Line[], taken: Line[][]}>}
  */
-function merge(batches, isOlder) {
-  const filled = batches.filter(batch => batch.lines.length > 0);
-  if (filled.length < 2) return { lines: filled[0]?.lines ?? [], taken: batches.map(batch => batch.lines) };
-  const times = batches.map(batch => timesOf(batch.lines));
-  const edges = times.filter((its, at) => batches[at].hasMore).map(its => its[isOlder ? 0 : its.length - 1])
-    .filter(Number.isFinite);
+async function merge(clock, read, isOlder) {
+  const batches = read.map(({ batch }) => batch.lines);
+  if (batches.filter(lines => lines.length > 0).length < 2) return { lines: batches.flat(), taken: batches };
+  const ends = read.filter(({ mark, batch }) => isOlder ? !mark : !batch.hasMore).flatMap(({ batch }) => batch.lines.slice(-1));
+  const found = await clock.of(batches, ends);
+  // An estimate only says how late a line can be, so it does not hold back the older lines of other logs.
+  const edges = found.filter(({ isEstimate }, at) => read[at].batch.hasMore && !(isOlder && isEstimate))
+    .map(({ times }) => times[isOlder ? 0 : times.length - 1]).filter(Number.isFinite);
   const [earliest, latest] = isOlder ? [Math.max(...edges), Infinity] : [-Infinity, Math.min(...edges)];
-  const timed = batches.map((batch, at) => batch.lines.map((line, index) => ({ line, time: times[at][index] }))
-    .filter(({ time }) => time === Infinity || (time >= earliest && time <= latest)));
+  const timed = batches.map((lines, at) => lines.map((line, index) => ({ line, time: found[at].times[index] }))
+    .filter(({ time }) => time === -Infinity || (time >= earliest && time <= latest)));
   return {
     lines: timed.flat().sort((a, b) => a.time < b.time ? -1 : Number(a.time > b.time)).map(({ line }) => line),
     taken: timed.map(its => its.map(({ line }) => line)),
@@ -93,6 +82,7 @@ function merge(batches, isOlder) {
 export class LogWindow {
   constructor(limits = LIMITS) {
     this.limits = limits;
+    this.times = new LogTimes();
     /** @type {Map<string, Log>} */
     this.logs = new Map();
     /** @type {Page[]} */
@@ -125,6 +115,12 @@ export class LogWindow {
 
   hasOlder() {
     return [...this.pages[0]?.from ?? []].some(([key, mark]) => !mark.isFirst && this.logs.get(key)?.error === '');
+  }
+
+  /** Unlike hasOlder(), this also counts the logs that cannot be read now, and those that were removed. */
+  isAtStart() {
+    const from = this.pages[0]?.from ?? new Map();
+    return [...from.values()].every(mark => mark.isFirst) && [...this.logs].every(([key, log]) => !log.error || from.has(key));
   }
 
   /** Whether lines are known to follow the window. Otherwise new lines are found by polling newer(). */
@@ -200,7 +196,7 @@ export class LogWindow {
       return batch ? [{ log, mark, batch: mark || isOlder ? batch : { ...batch, hasMore: false } }] : [];
     }));
     const read = answers.flat();
-    const { lines, taken } = merge(read.map(one => one.batch), isOlder);
+    const { lines, taken } = await merge(this.times, read, isOlder);
     const page = { lines, from: new Map(marks), to: new Map(marks) };
     for (const [at, { log, mark, batch }] of read.entries()) {
       const [all, its] = [batch.lines, taken[at]];

@@ -22,17 +22,20 @@ const LAST_ALLOCS = 3;
  */
 function tasksOf(allocs, chosen) {
   return allocs.flatMap(alloc => Object.entries(alloc.TaskStates ?? {}).filter(([task]) => [task, ''].includes(chosen))
-    .map(([task, { State }]) => ({ alloc: alloc.ID, task, hasEnded: State === 'dead' })));
+    .map(([task, { State, FinishedAt }]) => ({ alloc: alloc.ID, task, hasEnded: State === 'dead',
+      endedAt: State === 'dead' && FinishedAt ? Date.parse(FinishedAt) : undefined })));
 }
 
 /**
  * Returns a function from tasks to their logs, for the output and the region that the URL has now.
- * @param {(task: {alloc: string, task: string}) => string} labelOf
+ * @param {string} namespace @param {(task: {alloc: string, task: string}) => string} labelOf
  */
-function logsBy(labelOf) {
+function logsBy(namespace, labelOf) {
+  const canReadFiles = can('read-fs', namespace);
   const [region, types] = [query('region'), ['stdout', 'stderr'].filter(type => [type, ''].includes(query('type')))];
   return (/** @type {ReturnType<typeof tasksOf>} */ tasks) =>
-    tasks.slice(0, MAX_TASKS).flatMap(one => types.map(type => taskLog({ ...one, type, region, label: labelOf(one) })));
+    tasks.slice(0, MAX_TASKS).flatMap(one =>
+      types.map(type => taskLog({ ...one, type, region, canReadFiles, label: labelOf(one) })));
 }
 
 /** @param {string[]} tasks @param {string} chosen */
@@ -55,7 +58,7 @@ export function allocLogs(alloc, task) {
     filters(streamFilters(names, task), !task && names.length > MAX_TASKS &&
       h('span.muted', `The first ${MAX_TASKS} of ${names.length} tasks are merged.`)),
     logPanel([alloc.ID, task, query('type')], title, () => {
-      const [logsOf, region] = [logsBy(one => one.task), query('region')];
+      const [logsOf, region] = [logsBy(alloc.Namespace, one => one.task), query('region')];
       let latest = alloc;
       const sources = () => {
         latest = peek(path`/v1/allocation/${alloc.ID}`, { region, health: true }).data ?? latest;
@@ -120,7 +123,8 @@ function jobPanel(job, hasSeveralTasks) {
   const [read, task] = [choiceOf(job), query('task')];
   return logPanel([job.Namespace, job.ID, choice], title.filter(Boolean).join(' '), () => {
     let latest = read();
-    const logsOf = logsBy(one => hasSeveralTasks && !task ? `${shortId(one.alloc)} ${one.task}` : shortId(one.alloc));
+    const logsOf = logsBy(job.Namespace,
+      one => hasSeveralTasks && !task ? `${shortId(one.alloc)} ${one.task}` : shortId(one.alloc));
     const sources = () => {
       try {
         latest = read();

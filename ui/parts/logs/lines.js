@@ -45,8 +45,11 @@ function heading(view, whenEmpty) {
     return ['Older lines have not been searched. ', h('button.log-more', { type: 'button', onclick: () => view.searchOn() },
       'Search further')];
   if (view.window.hasOlder()) return view.isFiltered() ? 'Searching older lines…' : 'Loading older lines…';
+  const hasErrors = view.window.errors().length > 0;
+  if (hasErrors && view.window.lines.length === 0) return 'The log cannot be read.';
+  if (!view.window.isAtStart())
+    return hasErrors ? 'Older lines cannot be read now.' : 'Older lines of replaced allocations are not shown.';
   if (view.shown().rows.length > 0) return 'The log begins here.';
-  if (view.window.errors().length > 0 && view.window.lines.length === 0) return 'The log cannot be read.';
   return view.isFiltered() ? 'No line matches.' : whenEmpty;
 }
 
@@ -63,7 +66,7 @@ function newLinesButton(view) {
 function counts(view) {
   const { window: logs, search, current } = view;
   const { rows, matches } = view.shown();
-  const isWhole = !logs.hasOlder() && !logs.hasNewer();
+  const isWhole = logs.isAtStart() && logs.isAtEnd();
   if (!view.isFiltered() && (!search || search.error)) return counted(rows.length, isWhole ? 'line' : 'loaded line');
   const count = (search && !search.error ? matches : rows).length.toLocaleString('en');
   const position = current && matches.includes(current) ? ` · at match ${matches.indexOf(current) + 1}` : '';
@@ -97,6 +100,6 @@ export function logLines(view, { wraps, hasLabels, whenEmpty, showContext }) {
       h('span', { role: 'status' }, view.seeking ? ['Searching… ', h('button.log-more', { type: 'button',
         onclick: () => view.seek(0) }, 'Stop searching')] : view.message),
       [...logs.logs.values()].some(log => log.source.isStderr) && h('span.roomy.log-legend', 'stderr has this bar'),
-      logs.logs.size > 1 && h('span.wide', 'Logs without times are not merged in order.')),
+      logs.logs.size > 1 && h('span.wide', 'The order of lines without times is approximate.')),
   ];
 }

@@ -6,7 +6,7 @@ import { LEVELS } from '../../lib/logs/format.js';
 import { redraw, whileShown } from '../../lib/store.js';
 import { button, card, link, notice } from '../basics.js';
 import { act, toast } from '../dialog.js';
-import { dockItem, iconButton, showDockItem } from '../dock.js';
+import { dockItem, heightAboveDock, iconButton, showDockItem } from '../dock.js';
 import { emptyState } from '../states.js';
 import { logLines } from './lines.js';
 import { LogView } from './view.js';
@@ -25,6 +25,8 @@ import { LogView } from './view.js';
 
 const WRAP_KEY = 'nomadLogsWrap';
 const RAW_KEY = 'nomadLogsRaw';
+/** The gap below a panel on a page, as in logs.css. */
+const BOTTOM_GAP = 12;
 const TYPING_PAUSE_MS = 150;
 /** Each takes one of the six connections that a browser allows to a host. */
 const MAX_DOCKED_STREAMS = 2;
@@ -63,6 +65,8 @@ class Panel {
     this.href = '';
     this.hasLabels = false;
     this.typingTimer = 0;
+    /** The layout for which fit() has last scrolled the page. */
+    this.fitted = '';
     queueMicrotask(() => this.view.run());
   }
 
@@ -138,12 +142,26 @@ class Panel {
         h('option', { key: value, value, selected: value === view.options.level },
           !value ? 'All levels' : value === 'error' ? 'error only' : `${value} and above`))),
       toggle('Wrap', wraps, value => setPreference(WRAP_KEY, value)),
-      toggle('Raw', view.options.isRaw, value => setPreference(RAW_KEY, value), 'Show JSON and logfmt as they were written'),
+      toggle('Raw', view.options.isRaw, value => setPreference(RAW_KEY, value), 'Show the lines as they were written'),
       h('div.log-buttons',
         iconButton('Go to the beginning', 'top', () => view.toStart()), iconButton('Go to the end', 'bottom', () => view.toEnd()),
         view.scroller.isFollowing ? button('Pause', () => view.pause(), 'small') : button('Follow', () => view.toEnd(), 'small'),
         button('Download', () => act(() => this.download()), 'small'),
         this.href ? link('Open its page', this.href) : button('Move to the dock', () => this.moveToDock(), 'small')));
+  }
+
+  /**
+   * On a page, the panel ends above the dock. If that leaves too little room, the page is scrolled to the panel's end.
+   * @param {HTMLElement} element
+   */
+  fit(element) {
+    if (this.href || !element.isConnected) return;
+    const top = Math.round(element.getBoundingClientRect().top + scrollY);
+    element.style.setProperty('--log-top', `${top}px`);
+    const layout = String([top, element.offsetHeight, heightAboveDock()]);
+    if (layout === this.fitted) return;
+    this.fitted = layout;
+    scrollBy(0, Math.max(0, element.getBoundingClientRect().bottom + BOTTOM_GAP - heightAboveDock()));
   }
 
   draw() {
@@ -159,8 +177,9 @@ class Panel {
       this.change({ hasContext: true, level: '' });
       /** @type {HTMLElement | undefined} */ (view.scroller.box)?.focus();
     } });
+    const updated = (/** @type {HTMLElement} */ element) => queueMicrotask(() => this.fit(element));
     // Notices come last, so that the lines do not move when one appears.
-    return h('div.log-panel', { key: this.id }, this.controls(wraps), lines,
+    return h('div.log-panel', { key: this.id, updated }, this.controls(wraps), lines,
       view.search?.error && notice('bad', view.search.error), feed.notices?.(),
       errors.length > 0 && notice('warn', `Some logs cannot be read now. ${errors.join('; ')}`));
   }

@@ -195,8 +195,11 @@ export class LogView {
     }
     if (!this.seeking) return;
     this.seeking = 0;
+    const isUnread = this.window.errors().length > 0 && !(isOlder && this.window.isAtStart());
     if (origin && !this.window.lines.includes(origin)) await this.reopenAt(origin);
-    this.message = this.search?.error ? '' : `There is no ${isOlder ? 'earlier' : 'later'} match.`;
+    if (this.search?.error) this.message = '';
+    else if (isUnread) this.message = `${isOlder ? 'Older' : 'Newer'} lines cannot be searched now.`;
+    else this.message = `There is no ${isOlder ? 'earlier' : 'later'} match.`;
   }
 
   /** The order of the line that must stay in memory. */
