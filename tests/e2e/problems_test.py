@@ -87,6 +87,23 @@ class ProblemsTest(support.TestCase):
         agent.task_process(agent.allocs("worker")[0]).kill()
         self.assert_has(problem(agent, "worker", "restarts"), Failures=1, Reason="signal", Severity="warning")
 
+    def test_causes_name_drains_cores_canaries_and_earlier_failures(self):
+        agent = self.dev_agent()
+        self.run_job(agent, "cores", support.job("cores").replace("cpu    = 20", "cores = 999"))
+        self.assertIn("999 whole cores needed", problem(agent, "cores", "unplaced")["Cause"])
+        self.run_job(agent, "off", kind="batch", more='periodic {\n crons = ["@daily"]\n enabled = false\n}')
+        self.assert_has(health(agent, "off"), Health="scheduled", Label="disabled")
+        retry = 'reschedule {\n delay = "5s"\n delay_function = "constant"\n unlimited = true\n}\n'
+        self.run_job(agent, "web", group=retry + 'update { min_healthy_time = "100ms" }')
+        wait_until(lambda: health(agent, "web")["Health"] == "healthy", "it is deployed")
+        self.run_job(agent, "web", script="exit 1", group=retry + "update { canary = 1 }")
+        wait_until(lambda: "This is a canary of version 1. At least 1 earlier allocation failed too."
+                   in problem(agent, "web", "crash-loop")["Cause"], "the first canary is remembered")
+        self.assertEqual(agent.nomad("node", "eligibility", "-disable", "-self")[0], 0)
+        self.run_job(agent, "late")
+        self.assertIn('Node "dev" meets its constraints, but was drained', problem(agent, "late", "unplaced")["Cause"])
+        self.assertNotIn("meets its constraints", problem(agent, "cores", "unplaced")["Cause"])
+
     def test_advice_fits_the_reason_of_a_failed_placement(self):
         agent = self.dev_agent("client {\n memory_total_mb = 1000\n}")
         port = 'network {\n port "http" { static = 8099 }\n}'

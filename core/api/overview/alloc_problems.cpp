@@ -24,6 +24,7 @@ constexpr Duration start_grace = 10min;
 constexpr Duration failure_shown_for = 10min;
 /// Failures within this time of the last one count as repeated.
 constexpr Duration repetition_window = 1h;
+constexpr std::int64_t max_predecessors_counted = 50;
 
 WallTime last_start(const model::Allocation& alloc) {
   WallTime last;
@@ -103,7 +104,7 @@ Problem AllocJudge::unreachable(const model::Allocation& alloc) const {
   return alloc_problem(alloc, {"node-unreachable",
                                "Node is unreachable",
                                "",
-                               fmt::format("Node \"{}\" stopped sending heartbeats.", alloc.node_name),
+                               cluster_.outage_text(alloc),
                                alloc.modify_time,
                                {.shared_key = outage != nullptr ? outage->key : "",
                                 .shared_text = "Nodes stopped sending heartbeats."}});
@@ -117,11 +118,27 @@ const model::Allocation* AllocJudge::failed_predecessor(const model::Allocation&
   return has_failed ? before.get() : nullptr;
 }
 
+// A reschedule resets a task's restarts. Without its predecessors, a long outage would always look new.
+Problem AllocJudge::task_problem(const model::Allocation& alloc, TaskCause cause) const {
+  std::int64_t earlier = 0;
+  for (const model::Allocation* one = failed_predecessor(alloc); one != nullptr && earlier < max_predecessors_counted;
+       one = failed_predecessor(*one)) {
+    ++earlier;
+    cause.time = std::min(cause.time, one->create_time);
+    spend_on_row(call_.budget);
+  }
+  const bool is_canary = alloc.deployment_status && alloc.deployment_status->canary;
+  if ((is_canary || earlier > 0) && !cause.text.ends_with('.')) cause.text += '.';
+  if (is_canary) cause.text += fmt::format(" This is a canary of version {}.", alloc.job->version);
+  if (earlier > 0) cause.text += fmt::format(" At least {} failed too.", counted(earlier, "earlier allocation"));
+  return alloc_problem(alloc, std::move(cause));
+}
+
 std::optional<Problem> AllocJudge::failure(const model::Allocation& alloc, model::Serving serving) const {
   const WallTime now = call_.now.wall;
   if (serving == model::Serving::node_unreachable || alloc.client_status == model::ClientStatus::lost)
     return unreachable(alloc);
-  if (auto cause = task_cause(alloc, now)) return alloc_problem(alloc, std::move(*cause));
+  if (auto cause = task_cause(alloc, now)) return task_problem(alloc, std::move(*cause));
   if (alloc.client_status == model::ClientStatus::failed)
     return alloc_problem(alloc, {"task-failed", "Allocation failed", "", alloc.client_description, alloc.modify_time});
   if (serving == model::Serving::checks_failing) return check_problem(alloc);
@@ -130,7 +147,7 @@ std::optional<Problem> AllocJudge::failure(const model::Allocation& alloc, model
     // failing job would look healthy between failures.
     if (const WallTime started = last_start(alloc); !started.is_set() || now < started + recovery_time)
       if (const model::Allocation* const before = failed_predecessor(alloc))
-        if (auto cause = task_cause(*before, now)) return alloc_problem(*before, std::move(*cause));
+        if (auto cause = task_cause(*before, now)) return task_problem(*before, std::move(*cause));
     if (auto problem = deployment_problem(alloc, serving)) return problem;
   }
   if (serving == model::Serving::checks_pending && is_first_pass_overdue(alloc, now)) return check_problem(alloc);

@@ -23,6 +23,7 @@ class AllocJudge {
   Problem unreachable(const model::Allocation& alloc) const;
 
  private:
+  Problem task_problem(const model::Allocation& alloc, TaskCause cause) const;
   const model::Allocation* failed_predecessor(const model::Allocation& alloc) const;
   std::optional<Problem> deployment_problem(const model::Allocation& alloc, model::Serving serving) const;
   std::optional<Problem> recent_failures(const model::Allocation& alloc) const;

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
+#include "core/api/overview/causes.hpp"
 #include "core/model/serving.hpp"
 #include "core/scheduler/cluster.hpp"
 
@@ -81,6 +84,8 @@ bool ClusterFacts::is_place_of(const model::Job& job, const Place& place) const 
 void ClusterFacts::measure_rooms() {
   rooms_.emplace();
   call_.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (node->scheduling_eligibility != model::Eligibility::eligible)
+      withdrawn_nodes_[{node->node_pool, node->datacenter}].push_back(node.get());
     if (!node->ready()) return spend_on_row(call_.budget);
     Room& room = (*rooms_)[{node->node_pool, node->datacenter}];
     model::Capacity left = model::capacity_of(*node);
@@ -105,6 +110,26 @@ std::optional<std::vector<ClusterFacts::ReadyNode>> ClusterFacts::ready_nodes_fo
     out.insert(out.end(), nodes.begin(), nodes.end());
   }
   return out;
+}
+
+std::vector<const model::Node*> ClusterFacts::withdrawn_nodes_for(const model::Job& job) {
+  std::vector<const model::Node*> out;
+  if (!may_read_nodes()) return out;
+  if (!rooms_) measure_rooms();
+  for (const auto& [place, nodes] : withdrawn_nodes_) {
+    if (!is_place_of(job, place)) continue;
+    nodes_returned_ += nodes.size();
+    if (nodes_returned_ > max_ready_nodes_returned || !call_.budget.spend(20 * nodes.size())) break;
+    out.insert(out.end(), nodes.begin(), nodes.end());
+  }
+  return out;
+}
+
+std::string ClusterFacts::outage_text(const model::Allocation& alloc) {
+  const Outage* const outage = may_read_nodes() ? outage_of(alloc.node_id) : nullptr;
+  const std::int64_t others = outage != nullptr ? std::ssize(outage->nodes) - 1 : 0;
+  return fmt::format("Node \"{}\"{} stopped sending heartbeats.", alloc.node_name,
+                     others > 0 ? " and " + counted(others, "other node") : "");
 }
 
 std::optional<ClusterFacts::Room> ClusterFacts::room_for(const model::Job& job) {

@@ -54,6 +54,11 @@ class ClusterFacts {
   /// Returns the ready nodes in the job's node pool and datacenters, or nullopt once the request has asked for too
   /// many.
   std::optional<std::vector<ReadyNode>> ready_nodes_for(const model::Job& job);
+  /// Returns the draining and ineligible nodes in the job's node pool and datacenters, within the same limit. Returns
+  /// none if the caller may not read nodes.
+  std::vector<const model::Node*> withdrawn_nodes_for(const model::Job& job);
+  /// Says that the allocation's node stopped sending heartbeats, and how many others did so with it.
+  std::string outage_text(const model::Allocation& alloc);
 
  private:
   using Place = std::pair<std::string_view, std::string_view>;  // node pool and datacenter
@@ -67,7 +72,8 @@ class ClusterFacts {
   std::map<std::string_view, std::size_t> outage_of_node_;  // these two hold indexes into `outages_`
   std::map<Place, std::size_t> latest_outage_;
   std::optional<std::map<Place, Room>> rooms_;
-  std::map<Place, std::vector<ReadyNode>> ready_nodes_;  // filled with `rooms_`
+  std::map<Place, std::vector<ReadyNode>> ready_nodes_;               // filled with `rooms_`
+  std::map<Place, std::vector<const model::Node*>> withdrawn_nodes_;  // filled with `rooms_`
   std::size_t nodes_returned_ = 0;
 };
 

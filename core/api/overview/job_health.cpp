@@ -40,6 +40,9 @@ class Diagnosis {
       if (auto problem = deployment_state_problem(job_, *deployment_)) out_.problems.push_back(std::move(*problem));
     if (auto problem = revert_problem(call_, job_)) out_.problems.push_back(std::move(*problem));
     link_consequences();
+    for (Problem& problem : out_.problems)
+      if (problem.kind == "crash-loop" && is_batch_job(job_) && job_.status == model::JobStatus::dead)
+        problem.title = "Job failed";
     for (const model::TaskGroup& group : job_.task_groups) out_.desired += group.count.value_or(0);
     if (is_system_job(job_)) out_.desired = out_.running + out_.starting + out_.failing + out_.complete + out_.unplaced;
     out_.health = verdict();
@@ -251,6 +254,7 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
   out.desired = out.running + out.starting + out.failing + out.unplaced;
   out.label = out.health = out.problems.empty() ? "scheduled" : "degraded";
   if (parent.is_parameterized() && out.problems.empty()) out.label = out.desired > 0 ? "running" : "ready";
+  if (parent.is_periodic() && !parent.periodic->enabled && out.problems.empty()) out.label = "disabled";
   return out;
 }
 

@@ -35,6 +35,12 @@ model::Capacity needs_of(const model::TaskGroup& group) {
   return model::used_by(resources);
 }
 
+std::int64_t cores_of(const model::TaskGroup& group) {
+  std::int64_t cores = 0;
+  for (const model::Task& task : group.tasks) cores += task.resources ? task.resources->cores : 0;
+  return cores;
+}
+
 struct Dimension {
   std::string_view key;
   std::string_view noun;
@@ -52,13 +58,19 @@ const Dimension* find_dimension(std::string_view key) {
 
 Obstacle exhaustion(const model::TaskGroup& group, const std::string& key) {
   constexpr const char* make_room = "Request less, stop other jobs, or add nodes.";
+  const std::int64_t cores = cores_of(group);
+  // The scheduler turns reserved cores into each node's MHz, so it may report them as "cpu".
+  if (key == "cores" || (key == "cpu" && cores > 0))
+    return {fmt::format("there is not enough free CPU ({} needed)", counted(cores, "whole core")),
+            {.reason = "resources",
+             .advice = "Request fewer cores, or add nodes with more.",
+             .dimension = "cores",
+             .needed = cores}};
   if (const Dimension* const dimension = find_dimension(key)) {
     const std::int64_t needed = needs_of(group).*dimension->amount;
     return {fmt::format("there is not enough free {} ({} {} needed)", dimension->noun, needed, dimension->unit),
             {.reason = "resources", .advice = make_room, .dimension = key, .needed = needed}};
   }
-  if (key == "cores")
-    return {"there are not enough free cores", {.reason = "resources", .advice = make_room, .dimension = key}};
   if (key == "max allocation exceeded")
     return {"the limit of allocations is reached",
             {.reason = "resources", .advice = "Raise node_max_allocs, or add nodes.", .dimension = "allocations"}};
@@ -156,7 +168,11 @@ void add_room(const model::TaskGroup& group, const ClusterFacts::Room& room, Cau
 
 std::string placement_cause(const model::Job& job, const model::TaskGroup& group, const model::AllocMetric& metric) {
   std::vector<std::string> reasons;
-  for (const Obstacle& obstacle : obstacles_of(group, metric))
+  std::vector<Obstacle> obstacles = obstacles_of(group, metric);
+  // A system job is placed node by node, and its metric describes only the first node that was full.
+  if (job.type.starts_with("sys") && metric.dimension_exhausted.size() == 1)
+    obstacles.front().nodes = std::max(obstacles.front().nodes, metric.coalesced_failures + 1);
+  for (const Obstacle& obstacle : obstacles)
     if (reasons.size() < max_placement_reasons)
       reasons.push_back(fmt::format("{} on {}", obstacle.text, counted(obstacle.nodes, "node")));
   if (!metric.volume_waits.empty()) reasons.push_back(metric.volume_waits.front());
@@ -185,6 +201,23 @@ CauseFacts placement_facts(const model::Job& job, const model::TaskGroup& group,
   if (dimension != nullptr)
     if (const auto room = cluster.room_for(job)) add_room(group, *room, facts);
   return facts;
+}
+
+const model::Node* suitable_withdrawn_node(const model::Job& job, const model::TaskGroup& group,
+                                           ClusterFacts& cluster) {
+  const std::vector<const model::Node*> nodes = cluster.withdrawn_nodes_for(job);
+  if (nodes.empty()) return nullptr;
+  const scheduler::JobRules job_rules(job);
+  const scheduler::GroupRules group_rules(group, false);
+  model::Capacity needs = needs_of(group);
+  needs.allocs = 0;
+  const auto found = std::ranges::find_if(nodes, [&](const model::Node* node) {
+    return job_rules.refuses(*node).empty() && group_rules.refuses(*node).empty() &&
+           group_rules.misses(*node).empty() &&
+           model::exhausted_dimension(model::capacity_of(*node), needs) == nullptr &&
+           cores_of(group) <= std::ssize(node->node_resources.cpu.reservable_cpu_cores);
+  });
+  return found != nodes.end() ? *found : nullptr;
 }
 
 std::optional<model::AllocMetric> present_obstacles(const model::Job& job, const model::TaskGroup& group,

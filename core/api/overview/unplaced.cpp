@@ -38,7 +38,9 @@ void blame_outage(ClusterFacts& cluster, const model::Job& job, const model::All
   if (lost == nullptr) return;
   problem.node_id = lost->node_id;
   problem.node_name = lost->node_name;
-  problem.cause = fmt::format("Node \"{}\" stopped sending heartbeats. {}", lost->node_name, problem.cause);
+  // An allocation that is not lost yet has a problem of its own, which names the node.
+  if (lost->client_status == model::ClientStatus::lost)
+    problem.cause = fmt::format("{} {}", cluster.outage_text(*lost), problem.cause);
 }
 
 }  // namespace
@@ -66,6 +68,13 @@ std::optional<Problem> unplaced_problem(const Call& call, ClusterFacts& cluster,
   out.facts = metric ? placement_facts(job, group, *metric, cluster)
                      : CauseFacts{.advice = "Run \"nomad job plan\" to see them again."};
   out.root_key = out.facts.shared_key.empty() ? out.root_key + '\n' + group.name : out.facts.shared_key;
+  if (const model::Node* const node = metric ? suitable_withdrawn_node(job, group, cluster) : nullptr) {
+    out.cause += fmt::format(" Node \"{}\" meets its constraints, but {}.", node->name,
+                             node->drain_strategy ? "is draining" : "was drained or marked ineligible");
+    out.facts.advice = "Make that node eligible again, or add one like it.";
+    out.node_id = node->id;
+    out.node_name = node->name;
+  }
   blame_outage(cluster, job, shortage.lost, out);
   return out;
 }

@@ -85,7 +85,8 @@ constexpr std::array defects{
              job.found = {{"Task", "main"}, {"Image", image}};
            }},
     Defect{"a missing variable", "template-blocked", 10, true, true, [](Patient& job) { job.need_variable(job.main); }},
-    Defect{"a failing check", "unhealthy check-failing", 15, false, true,
+    // Outside a deployment, a check that has never passed is a problem only after a minute.
+    Defect{"a failing check", "unhealthy check-failing", 70, false, true,
            [](Patient& job) {
              const json::object check{
                  {"Name", "up"}, {"Type", "http"}, {"Path", "/"}, {"Interval", 3 * second_ns}, {"Timeout", second_ns}};
