@@ -262,8 +262,11 @@ TEST(Marker, AnAgentStartsOnlyOnAFinishedAdoptionOfAnUnchangedState) {
   EXPECT_EQ(refusal({Marker{Stage::done, 7}, 7}), "");
   EXPECT_EQ(refusal({Marker{Stage::done, 7}, std::nullopt}), "");
   EXPECT_TRUE(refusal({Marker{Stage::done, 7}, 8}).contains("has run on /data since"));
-  for (const Stage stage : {Stage::recording, Stage::stopping, Stage::undoing})
-    EXPECT_NE(refusal({parse_marker(format_marker({stage, 7})).value(), 7}), "");
+  for (const Stage stage : {Stage::recording, Stage::stopping, Stage::undoing}) {
+    const std::optional<Marker> marker = parse_marker(format_marker({stage, 7}));
+    ASSERT_TRUE(marker);
+    EXPECT_NE(refusal({marker, 7}), "");
+  }
   EXPECT_FALSE(parse_marker("done 7"));
 }
 
