@@ -30,7 +30,7 @@ target_sources(core_api
     operator/archive_route.hpp
     overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
     overview/alloc_problems.hpp overview/cluster_facts.hpp overview/deployment_problems.hpp overview/problem.hpp overview/root_causes.hpp overview/unplaced.hpp
-    plans/drain_effects.hpp plans/drain_forecast.hpp plans/forecast.hpp plans/job_change.hpp plans/routes.hpp
+    plans/drain_effects.hpp plans/drain_forecast.hpp plans/forecast.hpp plans/job_change.hpp plans/jobs_plan.hpp plans/routes.hpp
     search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp search/row_order.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
 target_link_libraries(core_api PUBLIC core_acl core_consul core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_scheduler core_server core_hcl fmt::fmt PkgConfig::re2)

@@ -120,6 +120,9 @@ client {{
         self.put(f"/v1/node/{self.nodes['old']}/drain", {"DrainSpec": {"Deadline": -1}})
         cluster_is(moved | {"pair": [], "second": [], "report": [], "held": [], "agent": ["new"]})
         self.assertEqual([one["NodeName"] for one in self.server.in_state("held", "pending", 2)], ["new", "new"])
+        self.put(f"/v1/node/{self.nodes['old']}/drain", {"DrainSpec": None, "MarkEligible": True})
+        self.assertIn("has not been healthy since its last move. It moves again when it becomes healthy, or at the deadline",
+                      [one["Text"] for one in self.drain_plan("new")["held"]])
 
     def test_changes_do_what_their_plans_say(self) -> None:
         def counts(plan: Any) -> dict[str, int]:
@@ -153,6 +156,27 @@ client {{
         self.put("/v1/job/web/scale", {"Target": {"Group": "work"}, "Count": 9, "JobModifyIndex": evicting["JobModifyIndex"]})
         self.server.running("web", 3 + counts(evicting)["Place"])
         self.assertEqual(self.places("low"), [])
+
+    def test_a_submitted_job_is_planned_to_the_end_of_its_deployment(self) -> None:
+        self.add_client("only", 1000)
+        self.service("web", 10, 4)
+        self.deployed("web")
+        job = self.server.read("/v1/job/web")
+
+        def plan(**body: Any) -> Any:
+            return self.put("/v1/job/web/plan", {"Job": job, "Diff": True, **body})
+        unchanged = plan(WholeDeployment=True)
+        self.assertEqual((unchanged["Diff"]["Type"], unchanged["ChangeCount"]), ("None", 0))
+        self.put("/v1/operator/scheduler/configuration", {"MemoryOversubscriptionEnabled": False})
+        job["TaskGroups"][0]["Tasks"][0]["Resources"] |= {"MemoryMB": 400, "MemoryMaxMB": 500}
+        first, whole = plan(), plan(WholeDeployment=True)
+        self.assertIsNone(first["FailedTGAllocs"])
+        self.assertEqual(whole["FailedTGAllocs"]["work"]["CoalescedFailures"] + 1, 2)
+        self.assertIn("memory_max", whole["Warnings"])
+        self.assertEqual(whole["JobModifyIndex"], job["JobModifyIndex"])
+        self.assertEqual(whole["Diff"]["TaskGroups"][0]["Tasks"], first["Diff"]["TaskGroups"][0]["Tasks"])
+        self.assertEqual(self.server.read("/v1/job/web")["Version"], 0)
+        self.assertIn("only a batch job", self.change_plan({"JobID": "web", "Action": "rerun"})[0]["Error"])
 
     def test_wrong_requests_are_refused_with_their_cause(self) -> None:
         wait_until(self.server.leader, "the server leads")

@@ -17,6 +17,7 @@
 #include "core/api/jobs/server_fields.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/namespaces/namespaces.hpp"
+#include "core/api/plans/jobs_plan.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/api/volumes/routes.hpp"
@@ -399,10 +400,13 @@ Outcome job_plan(Call& call) {
   if (!body) return body.error();
   const auto diff = bool_member(*body, "Diff");
   if (!diff) return diff.error();
+  const auto is_whole = bool_member(*body, "WholeDeployment");
+  if (!is_whole) return is_whole.error();
   auto intake = checked_job(call, *body, "plan-job");
   if (!intake) return std::move(intake.error());
   model::Job& job = intake->job;
   if (std::string why = refusal_of_size(job); !why.empty()) return failure(413, std::move(why));
+  if (*is_whole) return plan_whole_deployment(call, job, std::move(intake->warnings), *diff);
   if (!spend_on_planning(call, job)) return over_budget(call.budget);
   auto scheduled = server::dry_run(call.state(), job, call.view.knows_deployments(), call.now, call.rng);
   if (!scheduled) return failure(500, scheduled.error());

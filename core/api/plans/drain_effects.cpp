@@ -52,8 +52,11 @@ DrainEffect DrainEffects::of(const model::Allocation& alloc, const model::DrainS
 DrainEffect DrainEffects::of_move(const model::Allocation& alloc, const model::Allocation& next, bool waits,
                                   bool has_deadline) {
   DrainEffect out{DrainAction::move, waits, "moves"};
-  if (waits && alloc.job->type == "service")
-    out.text = fmt::format("moves when {}{}", awaited_by(alloc), has_deadline ? ", or at the deadline" : "");
+  if (waits && alloc.job->type == "service") {
+    const Awaited& awaited = awaited_by(alloc);
+    out.text = awaited.alloc_id == alloc.id ? awaited.own_text : awaited.text;
+    if (has_deadline) out.text += ", or at the deadline";
+  }
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (group == nullptr) return out;
   if (group->count == 1 && !(next.handover && next.handover->overlaps()))
@@ -79,20 +82,28 @@ std::string DrainEffects::why_unplaced(const model::Allocation& alloc, const mod
 }
 
 // Finds the instance that uses up the group's `migrate.max_parallel`.
-const std::string& DrainEffects::awaited_by(const model::Allocation& alloc) {
+const DrainEffects::Awaited& DrainEffects::awaited_by(const model::Allocation& alloc) {
   const auto [entry, is_new] = awaited_.try_emplace({alloc.namespace_, alloc.job_id, alloc.task_group});
-  std::string& awaited = entry->second;
+  Awaited& awaited = entry->second;
   if (!is_new) return awaited;
-  awaited = "the group's missing instances run";
+  awaited.text = "moves when the group's missing instances run";
   const state::State& state = forecast_.before_deadline();
+  bool found_unhealthy = false;
   state.allocs_of_job(alloc.namespace_, alloc.job_id, [&](const state::Ref<model::Allocation>& other) {
     if (other->terminal() || other->task_group != alloc.task_group) return spend_on_row(call_.budget);
     const bool is_healthy = other->deployment_status && other->deployment_status->healthy;
     if (!is_healthy || !model::is_serving(*other, state.node(other->node_id).get())) {
-      awaited = fmt::format("{} on {} is healthy", other->name, other->node_name);
-      return false;
+      // A replacement from an earlier move holds up even the unhealthy allocations, which otherwise move first.
+      const auto previous = state.alloc(other->previous_allocation);
+      const bool has_moved = !is_healthy && previous != nullptr && previous->desired_transition.migrate.value_or(false);
+      awaited = {other->id, fmt::format("moves when {} on {} is healthy", other->name, other->node_name),
+                 has_moved ? "has not been healthy since its last move. It moves again when it becomes healthy"
+                           : "is not healthy. It moves when its group has recovered"};
+      found_unhealthy = true;
+      if (has_moved) return false;
+    } else if (!found_unhealthy && other->desired_transition.migrate.value_or(false)) {
+      awaited = {other->id, fmt::format("moves when {} has moved", other->name), "moves when its replacement is ready"};
     }
-    if (other->desired_transition.migrate.value_or(false)) awaited = fmt::format("{} has moved", other->name);
     return spend_on_row(call_.budget);
   });
   return awaited;

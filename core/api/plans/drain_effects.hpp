@@ -35,14 +35,21 @@ class DrainEffects {
   DrainEffect of(const model::Allocation& alloc, const model::DrainStrategy& drain);
 
  private:
+  /// What holds up the moves of a group.
+  struct Awaited {
+    std::string alloc_id;  // empty if no allocation does
+    std::string text;      // for the group's other allocations
+    std::string own_text;  // for that allocation itself
+  };
+
   DrainEffect of_move(const model::Allocation& alloc, const model::Allocation& next, bool waits, bool has_deadline);
   std::string why_unplaced(const model::Allocation& alloc, const model::AllocMetric& metric) const;
-  const std::string& awaited_by(const model::Allocation& alloc);
+  const Awaited& awaited_by(const model::Allocation& alloc);
 
   const Call& call_;
   const DrainForecast& forecast_;
   std::set<std::string> volumes_elsewhere_;  // names of the host volumes on nodes that are not draining
-  std::map<std::tuple<std::string, std::string, std::string>, std::string> awaited_;  // by namespace, job and group
+  std::map<std::tuple<std::string, std::string, std::string>, Awaited> awaited_;  // by namespace, job and group
 };
 
 }  // namespace core::api

@@ -57,6 +57,15 @@ ChangeResult forecast_start(const ChangeContext& in) {
   return in.restore(*last);
 }
 
+// Finished batch work runs again only in a new version. Stopping and starting the job makes one without changing it.
+ChangeResult forecast_rerun(const ChangeContext& in) {
+  if (in.job.type != "batch" && in.job.type != "sysbatch") return std::unexpected("only a batch job can run again");
+  if (in.job.stop) return std::unexpected("the job is stopped; start it instead");
+  if (in.job.status != model::JobStatus::dead) return std::unexpected("the job has not ended");
+  if (auto stopped = forecast_stop(in); !stopped) return stopped;
+  return in.restore(in.job);
+}
+
 ChangeResult forecast_revert(const ChangeContext& in) {
   const auto wanted =
       in.forecast.state().job_version(in.job.namespace_, in.job.id, static_cast<std::uint64_t>(in.change.version));
@@ -121,6 +130,7 @@ struct ChangeKind {
 constexpr std::array change_kinds{
     ChangeKind{"stop", "deregister-job", forecast_stop},
     ChangeKind{"start", "revert-job", forecast_start},
+    ChangeKind{"rerun", "revert-job", forecast_rerun},
     ChangeKind{"revert", "revert-job", forecast_revert, "Version"},
     ChangeKind{"scale", "scale-job", forecast_scale, "Count"},
     ChangeKind{"promote", "promote-deployment", forecast_promote},
@@ -162,10 +172,12 @@ std::expected<JobChange, Answer> job_change_in(const Call& call, const boost::js
   const auto* const kind = std::ranges::find(change_kinds, change->action, &ChangeKind::action);
   if (kind == change_kinds.end())
     return std::unexpected(
-        failure(400, "Action: expected stop, start, revert, scale, promote, fail or stop-allocations"));
+        failure(400, "Action: expected stop, start, rerun, revert, scale, promote, fail or stop-allocations"));
   if (!kind->required.empty() && member(item.get_object(), kind->required) == nullptr)
     return std::unexpected(failure(400, fmt::format("the action \"{}\" needs {}", kind->action, kind->required)));
   if (!call.may("read-job", change->namespace_) || !call.may(kind->needs, change->namespace_))
+    return std::unexpected(permission_denied());
+  if (kind->action == "rerun" && !call.may("deregister-job", change->namespace_))
     return std::unexpected(permission_denied());
   return change;
 }

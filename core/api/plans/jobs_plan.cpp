@@ -1,5 +1,7 @@
 // Implements /v1/jobs/plan, which shows the final result of changes to stored jobs. Each answer has the form of
 // /v1/job/:id/plan, but covers the whole deployment instead of its first step.
+#include "core/api/plans/jobs_plan.hpp"
+
 #include <set>
 #include <span>
 #include <utility>
@@ -123,6 +125,27 @@ json::object annotations_json(const Call& call, const Forecast& forecast, std::s
           {"PreemptedCount", forecast.preempted().size() - first_victim}};
 }
 
+/// Schedules a job that has just been changed in `forecast`, and adds what became of its allocations to `out`.
+AllocChanges add_result(const Call& call, const state::State& before, Forecast& forecast, const model::Job& job,
+                        const AppliedChange& applied, json::object& out) {
+  using Updates = Forecast::Updates;
+  // Canaries need room beside the old allocations, which the final result does not show.
+  scheduler::Scheduled first_step;
+  if (applied.deploys) first_step = forecast.evaluate(job, Updates::paced);
+  const std::size_t first_victim = forecast.preempted().size();
+  auto failures = forecast.schedule(job, applied.deploys ? Updates::at_once : Updates::paced);
+  failures.merge(first_step.eval.failed_tg_allocs);
+  AllocChanges changes(before, forecast, job);
+  out["Warnings"] = warnings_text(applied.warnings);
+  out["Annotations"] = annotations_json(call, forecast, first_victim, changes);
+  out["Rollout"] = rollout_json(job, first_step.plan, changes);
+  out["Changes"] = call.may("read-job", job.namespace_) ? changes.listed : json::array();
+  out["ChangeCount"] = changes.total;
+  out["ReplacedVersions"] = json::array(changes.replaced_versions.begin(), changes.replaced_versions.end());
+  add_failures(job, failures, out);
+  return changes;
+}
+
 json::object plan_of_change(const Call& call, Forecast& forecast, const JobChange& change) {
   json::object out{{"Namespace", change.namespace_}, {"JobID", change.job_id}, {"Error", "job not found"}};
   const auto stored = forecast.state().job(change.namespace_, change.job_id);
@@ -134,30 +157,32 @@ json::object plan_of_change(const Call& call, Forecast& forecast, const JobChang
   out["Error"] = applied ? "" : applied.error();
   if (!applied) return out;
   const auto job = forecast.state().job(change.namespace_, change.job_id);
-  using Updates = Forecast::Updates;
-  // Canaries need room beside the old allocations, which the final result does not show.
-  scheduler::Scheduled first_step;
-  if (applied->deploys) first_step = forecast.evaluate(*job, Updates::paced);
-  const std::size_t first_victim = forecast.preempted().size();
-  auto failures = forecast.schedule(*job, applied->deploys ? Updates::at_once : Updates::paced);
-  failures.merge(first_step.eval.failed_tg_allocs);
-  const AllocChanges changes(before, forecast, *job);
+  add_result(call, before, forecast, *job, *applied, out);
   out["RestoredVersion"] = applied->restored_version ? json::value(*applied->restored_version) : json::value();
   out["Stop"] = job->stop;
-  out["Warnings"] = warnings_text(applied->warnings);
   out["Diff"] =
       applied->deploys && job->version != stored->version ? diff_json(stored.get(), job.get()) : json::value();
-  out["Annotations"] = annotations_json(call, forecast, first_victim, changes);
-  out["Rollout"] = rollout_json(*job, first_step.plan, changes);
-  out["Changes"] = changes.listed;
-  out["ChangeCount"] = changes.total;
-  out["ReplacedVersions"] = json::array(changes.replaced_versions.begin(), changes.replaced_versions.end());
-  add_failures(*job, failures, out);
   add_live_children(call, *job, out);
   return out;
 }
 
 }  // namespace
+
+Answer plan_whole_deployment(const Call& call, const model::Job& job, std::vector<std::string> warnings, bool diff) {
+  Forecast forecast(call);
+  if (std::string error = forecast.apply(state::RegisterJob{job, {}, {}, call.now.wall}); !error.empty())
+    return failure(500, std::move(error));
+  const auto stored = call.state().job(job.namespace_, job.id);
+  const auto next = forecast.state().job(job.namespace_, job.id);
+  // An unchanged job starts no deployment, and does not resume one that has failed.
+  const AppliedChange applied{.deploys = stored == nullptr || stored->version != next->version,
+                              .warnings = std::move(warnings)};
+  json::object out{{"JobModifyIndex", stored != nullptr ? stored->job_modify_index : 0}};
+  const AllocChanges changes = add_result(call, call.state(), forecast, *next, applied, out);
+  out["Diff"] = diff ? diff_json(stored.get(), &job, changes.by_group) : json::value();
+  const json::value answer = std::move(out);
+  return spend_on_json(call.budget, answer, true) ? json_answer(call, answer) : over_budget(call.budget);
+}
 
 Outcome jobs_plan(Call& call) {
   const auto body = body_object(call.request);
