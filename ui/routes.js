@@ -19,6 +19,7 @@ import { execPage, jobPage } from './pages/jobs/job.js';
 import { jobsPage } from './pages/jobs/list.js';
 import { templatesPage } from './pages/jobs/templates.js';
 import { overviewPage } from './pages/overview.js';
+import { settingsPage } from './pages/settings.js';
 import { linkButton, pageHeader } from './parts/basics.js';
 import { allowedNavigation } from './parts/navigation.js';
 import { withShortIds } from './parts/short-ids.js';
@@ -66,6 +67,7 @@ const ROUTES = [
   ['/variables/var/*variable', params => /@[^/]*\/edit$/.test(params.variable)
     ? variableEditPage({ variable: params.variable.slice(0, -'/edit'.length) }) : variablePage(params)],
   ['/administration/:kind?/:id?', administrationPage],
+  ['/settings/user-settings', settingsPage],
   ['/settings/:tab?', signInPage],
 ];
 

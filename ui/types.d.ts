@@ -52,6 +52,7 @@ interface Group {
   ReschedulePolicy: { Attempts: number; Unlimited: boolean } | null;
 }
 interface Job {
+  Status: string;
   ID: string; Name: string; Namespace: string; ParentID: string; Type: string; Priority: number; NodePool: string;
   Datacenters: string[] | null; Version: number; Stable: boolean; Stop: boolean; SubmitTime: number; Dispatched: boolean;
   TaskGroups: Group[]; Meta: Dict<string> | null; VersionTag: { Name: string; Description: string } | null; JobModifyIndex: number;
@@ -71,10 +72,10 @@ interface Metric {
   ConstraintFiltered: Dict<number> | null; DimensionExhausted: Dict<number> | null;
 }
 interface Plan {
-  JobModifyIndex: number; Diff: Diff; Warnings: string; FailedTGAllocs: Dict<Metric> | null;
+  JobModifyIndex: number; Diff: Diff | null; Warnings: string; FailedTGAllocs: Dict<Metric> | null;
   Annotations: { DesiredTGUpdates: Dict<Dict<number>> | null; PreemptedAllocs?: { JobID: string; Namespace: string }[] | null;
     PreemptedCount?: number } | null;
-  /** Only /v1/jobs/plan has the following. */
+  /** Only the plan of a whole deployment has the following. */
   Causes?: Dict<string>; Rollout?: Dict<{ Canaries: number; AutoPromote: boolean; MaxParallel: number }>;
   Changes?: { Update: string; AllocID: string; Name: string; NodeName: string; ToNodeName: string }[]; ChangeCount?: number;
 }

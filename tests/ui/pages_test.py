@@ -27,12 +27,13 @@ from picture_cases import LargePictures, Pictures  # noqa: E402
 from plan_cases import Plans  # noqa: E402
 from problem_cases import Outages, Problems  # noqa: E402
 from stage import STAGE  # noqa: E402
+from submit_cases import Submitting  # noqa: E402
 
 
 def load_tests(loader, _tests, _pattern):
     """Orders the test classes. Problems must run before Cluster, whose leader change resets the heartbeat timers."""
     order = (Lists, BehindProxy, Logs, Dock, Pictures, LargePictures, Plans, Jobs, Allocations, SignIn, Administration, Drafts,
-             JobEditor, Variables, Problems, Everywhere, Cluster, Serving, Outages)
+             JobEditor, Submitting, Variables, Problems, Everywhere, Cluster, Serving, Outages)
     return unittest.TestSuite(map(loader.loadTestsFromTestCase, order))
 
 

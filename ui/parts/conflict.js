@@ -94,14 +94,29 @@ function conflictView(draft, theirs, submit) {
     submit: canMerge ? 'Merge' : '',
     more: [
       button(isDeleted ? 'Create it again' : 'Overwrite their changes', overwrite, 'danger'), discardButton(draft),
-      button('Back to the editor', change(() => { draft.conflict = undefined; })),
+      button('Back to the editor', change(() => {
+        draft.conflict = undefined;
+        draft.view.takesFocus = true;
+      })),
     ],
     run: values => {
       draft.rebase(theirs, merged(Object.fromEntries(clashes.map(name => [name, values.text(`winner ${name}`)]))).fields);
+      draft.view.takesFocus = true;
       toast('The changes were merged. Nothing is saved yet.');
     },
   }), subject.hidesValues &&
     button(view.showsValues ? 'Hide values' : 'Show values', change(() => { view.showsValues = !view.showsValues; }), 'small'));
+}
+
+/**
+ * Gives the form the focus when the user returns to it, because the button that had it is gone.
+ * @param {Draft} draft @param {HTMLElement} element
+ */
+function focusIfAsked(draft, element) {
+  if (!draft.view.takesFocus) return;
+  draft.view.takesFocus = false;
+  queueMicrotask(() => /** @type {HTMLElement | null} */ (
+    element.querySelector(':is(input, textarea):read-write') ?? element.querySelector('button'))?.focus());
 }
 
 /**
@@ -121,7 +136,8 @@ export function draftForm(draft, fields, { submit, more, run }) {
     if (draft.view.submitsAtOnce) element.querySelector('form')?.requestSubmit();
     draft.view.submitsAtOnce = false;
   };
-  return h('div.stack.draft', { key, mount: submitIfAsked },
+  return h('div.stack.draft',
+    { key, mount: submitIfAsked, updated: (/** @type {HTMLElement} */ element) => focusIfAsked(draft, element) },
     fate && h('div.notice.warn.with-action', { role: 'status' },
       `This ${draft.subject.noun} was ${fate} after you opened it.`,
       button(draft.isChanged ? 'Compare' : 'Open the current version', () => act(compare), 'small')),

@@ -2,6 +2,7 @@
 import { h } from '../lib/dom.js';
 import { redraw, refresh, remember } from '../lib/store.js';
 import { notice } from './basics.js';
+import { messageList } from './messages.js';
 
 /** @typedef {{text: (name: string) => string, all: (name: string) => string[], has: (name: string) => boolean}} Values */
 
@@ -11,9 +12,12 @@ export function field(label, name, props = {}, help) {
   return h('label.field', h('span', label), input, help && h('small', help));
 }
 
-/** @param {string} label @param {string} name @param {[string, string][]} options values and labels @param {string} [chosen] */
-export function selectField(label, name, options, chosen) {
-  return h('label.field', h('span', label), h('select', { name },
+/**
+ * @param {string} label @param {string} name @param {[string, string][]} options values and labels @param {string} [chosen]
+ * @param {import('../lib/dom.js').Props} [props]
+ */
+export function selectField(label, name, options, chosen, props) {
+  return h('label.field', h('span', label), h('select', { name, ...props },
     options.map(([value, text]) => h('option', { key: value, value, selected: value === chosen }, text))));
 }
 
@@ -65,6 +69,6 @@ export function form(key, fields, { submit, style = 'primary', more, run }) {
   };
   return h('form.form', { key, onsubmit },
     h('div.fields', fields),
-    state.error && h('div.form-error', { mount: showError }, notice('bad', state.error)),
+    state.error && h('div.form-error', { mount: showError }, notice('bad', messageList(state.error))),
     h('div.actions', submit && h('button.button', { class: style, 'aria-busy': state.isBusy && 'true' }, submit), more));
 }

@@ -3,6 +3,7 @@ import { h } from '../lib/dom.js';
 import { counted, shortId } from '../lib/format.js';
 import { badge, notice } from './basics.js';
 import { jobDiff, placementFailures } from './diff.js';
+import { messageList } from './messages.js';
 import { table } from './table.js';
 
 /**
@@ -43,7 +44,7 @@ export function evictions(victims, total = victims?.length ?? 0) {
  * @param {Plan} plan
  */
 export function planRisks(plan) {
-  return [plan.Warnings && notice('warn', plan.Warnings), placementFailures(plan.FailedTGAllocs, plan.Causes),
+  return [plan.Warnings && notice('warn', messageList(plan.Warnings)), placementFailures(plan.FailedTGAllocs, plan.Causes),
     evictions(plan.Annotations?.PreemptedAllocs, plan.Annotations?.PreemptedCount)];
 }
 

@@ -4,6 +4,7 @@ import { redraw } from '../lib/store.js';
 import { badge, notice } from './basics.js';
 import { closeButton, closeDialog, openDialog, toast } from './dialog.js';
 import { form } from './forms.js';
+import { messageList } from './messages.js';
 import { loading } from './states.js';
 import { table } from './table.js';
 
@@ -17,7 +18,7 @@ const TYPING_PAUSE_MS = 200;
  * last plan has an entry that the shown plan lacks, the user sees the new plan instead. `run` returns the text of a
  * notification, or a result for each row.
  * @template P
- * @typedef {{title: string, about?: Child, submit: string, isDestructive?: boolean, fields?: Child,
+ * @typedef {{title: string, about?: Child, submit: string, isDestructive?: boolean, fields?: Child | (() => Child),
  *            plan: (values: Values) => Promise<P>, draw: (plan: P) => Child, basis: (plan: P) => string[],
  *            hasEffect?: (plan: P) => boolean, run: (plan: P, values: Values) => Promise<string | RowResult[]>}} PlannedAction
  */
@@ -115,11 +116,12 @@ class PlanDialog {
     const { about, fields, submit, isDestructive, draw } = this.action;
     return form(key, [
       about && h('p.muted', about),
-      h('div.plan-fields', { mount: (/** @type {HTMLElement} */ element) => this.watch(element) }, fields),
+      h('div.plan-fields', { mount: (/** @type {HTMLElement} */ element) => this.watch(element) },
+        typeof fields === 'function' ? fields() : fields),
       this.wasOutdated && notice('bad', 'Something has changed since you saw the plan, so nothing was done. ',
         'This is the new plan.'),
       h('div.plan.planned', { 'aria-busy': String(this.isPlanning) },
-        this.error ? notice('bad', this.error) : this.plan === undefined ? loading() : draw(this.plan)),
+        this.error ? notice('bad', messageList(this.error)) : this.plan === undefined ? loading() : draw(this.plan)),
     ], {
       submit: '',
       more: [h('button.button', { class: isDestructive ? 'danger solid' : 'primary', disabled: !this.isReady() },

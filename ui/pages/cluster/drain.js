@@ -1,6 +1,7 @@
 // Renders the plan of a drain, and the progress of one that is under way.
 import { path, put } from '../../lib/api.js';
-import { h } from '../../lib/dom.js';
+import { h, valueOf } from '../../lib/dom.js';
+import { durationText, parseDuration } from '../../lib/duration.js';
 import { counted, toDate } from '../../lib/format.js';
 import { peek } from '../../lib/store.js';
 import { ago, badge, card, facts, jobLink, notice, statusBar } from '../../parts/basics.js';
@@ -10,10 +11,12 @@ import { askWithPlan, runEach } from '../../parts/planned-action.js';
 
 const PLAN_ROUTE = '/v1/nodes/drain/plan';
 const PROGRESS_MS = 3000;
+/** The servers count time in 64 bits of nanoseconds. */
+const LONGEST_DEADLINE_NS = 36500 * 86400e9;
 
 /** @type {[string, string][]} */
 const DEADLINES = [['600', '10 minutes'], ['3600', '1 hour'], ['14400', '4 hours'], ['43200', '12 hours'], ['86400', '1 day'],
-  ['0', 'Never'], ['-1', 'Stop everything now']];
+  ['other', 'Another duration'], ['0', 'Never'], ['-1', 'Stop everything now']];
 
 /** @param {DrainEffect} effect */
 function effectBadge({ Action, Waits }) {
@@ -55,22 +58,42 @@ function verdict({ Effects, HiddenCount, HiddenUnplacedCount }) {
 
 /** @param {import('../../parts/forms.js').Values} values */
 function drainSpec(values) {
-  return { Deadline: Number(values.text('seconds')) * 1e9, IgnoreSystemJobs: values.has('keep') };
+  const IgnoreSystemJobs = values.has('keep');
+  if (values.text('seconds') !== 'other') return { Deadline: Number(values.text('seconds')) * 1e9, IgnoreSystemJobs };
+  const Deadline = parseDuration(values.text('duration'));
+  if (!Deadline) throw new Error('Enter a duration above zero with its unit, such as 90s, 45m or 1h30m.');
+  if (Deadline > LONGEST_DEADLINE_NS) throw new Error('The duration is too long. Choose "Never" instead.');
+  return { Deadline, IgnoreSystemJobs };
+}
+
+/**
+ * Returns a function that draws the fields, because the duration is shown only when it is needed.
+ * @param {ClientNode['DrainStrategy']} [current]
+ */
+function drainFields(current) {
+  const deadline = current?.Deadline ?? 3600e9;
+  const first = deadline < 0 ? '-1' : DEADLINES.find(([seconds]) => Number(seconds) * 1e9 === deadline)?.[0] ?? 'other';
+  let chosen = first;
+  const onchange = (/** @type {Event} */ event) => { chosen = valueOf(event); };
+  return () => [
+    selectField('Stop remaining allocations after', 'seconds', DEADLINES, first, { onchange }),
+    chosen === 'other' &&
+      field('Duration', 'duration', { size: 10, placeholder: '1h30m', initial: first === 'other' ? durationText(deadline) : '' }),
+    checkbox('Keep system jobs running', 'keep', current?.IgnoreSystemJobs),
+  ];
 }
 
 /** @param {{ID: string, Name: string, DrainStrategy?: ClientNode['DrainStrategy']}[]} nodes */
 export function askDrain(nodes) {
   const current = nodes.length === 1 ? nodes[0].DrainStrategy : undefined;
   const name = nodes.length === 1 ? nodes[0].Name : counted(nodes.length, 'client');
-  const chosen = DEADLINES.find(([seconds]) => Number(seconds) * 1e9 === current?.Deadline)?.[0] ?? '3600';
   askWithPlan({
     title: current ? `Change the drain of ${name}?` : `Drain ${name}?`, submit: current ? 'Change drain' : 'Start drain',
     isDestructive: true,
     about: [nodes.length > 1 && `${nodes.slice(0, 12).map(node => node.Name).join(', ')}${nodes.length > 12 ? ', …' : '.'} `,
       'A drained client gets no new allocations until it is marked eligible.'],
-    fields: [selectField('Stop remaining allocations after', 'seconds', DEADLINES, chosen),
-      checkbox('Keep system jobs running', 'keep', current?.IgnoreSystemJobs)],
-    plan: values => /** @type {Promise<DrainPlan>} */ (
+    fields: drainFields(current),
+    plan: async values => /** @type {Promise<DrainPlan>} */ (
       put(PLAN_ROUTE, {}, { NodeIDs: nodes.map(node => node.ID), DrainSpec: drainSpec(values) })),
     // On a busy node allocations come and go, so only new harm needs another look.
     basis: plan => [`hidden ${plan.HiddenUnplacedCount}`, ...plan.PreemptedAllocs.map(one => `${one.JobID}@${one.Namespace}`),

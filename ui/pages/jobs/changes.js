@@ -119,6 +119,26 @@ export function askStart(job) {
   });
 }
 
+/**
+ * Finished work runs again only in a new version. Stopping and starting the job makes one without changing it.
+ * @param {Job} job
+ */
+export function askRunAgain(job) {
+  askWithPlan({
+    title: `Run ${job.Name} again?`, about: aboutJob(job), submit: 'Run again',
+    plan: () => planChange(job, { Action: 'rerun' }),
+    basis: basisOf,
+    draw: plan => [h('p', 'This stops the job and starts it as a new version. Work that has succeeded runs again too.'),
+      planView({ ...plan, Diff: null })],
+    run: async plan => {
+      await remove(path`/v1/job/${job.ID}`, { namespace: job.Namespace });
+      await restore({ ...plan, Version: plan.Version + 1 }).catch(error =>
+        Promise.reject(new Error(`The job was stopped, but not started again: ${error.message}`)));
+      return `${job.Name} runs again.`;
+    },
+  });
+}
+
 /** @param {ChangePlan} plan */
 function childrenNotice({ Children, ChildCount }) {
   const shown = Children.slice(0, 5);

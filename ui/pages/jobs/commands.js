@@ -1,14 +1,18 @@
 // The buttons of a job's page, the actions on many jobs, and the form that dispatches a job.
 import { path, put, toBase64 } from '../../lib/api.js';
-import { counted } from '../../lib/format.js';
+import { h } from '../../lib/dom.js';
+import { counted, equals } from '../../lib/format.js';
 import { jobUrl, navigate } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
-import { button, card, linkButton } from '../../parts/basics.js';
+import { peek } from '../../lib/store.js';
+import { button, linkButton } from '../../parts/basics.js';
+import { draftForm } from '../../parts/conflict.js';
 import { act, ask, toast } from '../../parts/dialog.js';
-import { field, form } from '../../parts/forms.js';
+import { textField } from '../../parts/draft-fields.js';
+import { needDraft } from '../../parts/drafts.js';
 import { emptyState } from '../../parts/states.js';
 import { rebalanceButton } from '../cluster/rebalance.js';
-import { askPurge, askStart, askStartAll, askStop, askStopAll } from './changes.js';
+import { askPurge, askRunAgain, askStart, askStartAll, askStop, askStopAll, fullName } from './changes.js';
 import { askRestart } from './restart.js';
 
 /** @returns {[string, (rows: JobHealth[]) => void, string][]} */
@@ -38,6 +42,16 @@ function askRelease(job) {
   });
 }
 
+/**
+ * The failing allocations include both those that have ended and those that run with a failing check.
+ * @param {Job} job @param {JobHealth} health
+ */
+function hasRunningAllocs(job, health) {
+  if (health.Periodic || health.Parameterized) return false;
+  const parameters = { namespace: job.Namespace, filter: equals('ClientStatus', 'running'), per_page: 1 };
+  return health.Running > 0 || (health.Failing > 0 && peek(path`/v1/job/${job.ID}/allocations`, parameters).data?.length > 0);
+}
+
 /** @param {Job} job @param {JobHealth} health */
 export function jobButtons(job, health) {
   const namespace = job.Namespace;
@@ -58,16 +72,18 @@ export function jobButtons(job, health) {
       can('purge-job', namespace) && button('Purge', () => askPurge(job), 'danger'),
     ];
   const isHeld = health.Health === 'held';
+  const hasEnded = ['batch', 'sysbatch'].includes(job.Type) && job.Status === 'dead' && !isHeld;
   return [
     isHeld && can('register-job', namespace) && button('Release', () => askRelease(job), 'primary'),
     health.Periodic && !isHeld && can('force-periodic-job', namespace) && button('Launch now', launch, 'primary'),
     health.Parameterized && can('dispatch-job', namespace) &&
       linkButton('Dispatch', jobUrl(job.ID, namespace, 'dispatch'), 'primary'),
+    hasEnded && can('deregister-job', namespace) && can('revert-job', namespace) &&
+      button('Run again', () => askRunAgain(job), 'primary'),
     hasFailures && can('evaluate-job', namespace) && button('Retry now', retry),
     edit,
     job.Type === 'service' && hasPreferences(job) && rebalanceButton(job),
-    !health.Periodic && !health.Parameterized && health.Running + health.Failing > 0 && can('alloc-lifecycle', namespace) &&
-      button('Restart', () => askRestart(job.Name, [job])),
+    can('alloc-lifecycle', namespace) && hasRunningAllocs(job, health) && button('Restart', () => askRestart(job.Name, [job])),
     can('deregister-job', namespace) && button('Stop', () => askStop(job), 'danger'),
   ];
 }
@@ -77,22 +93,29 @@ export function dispatchForm(job) {
   if (!job.ParameterizedJob) return emptyState('This job cannot be dispatched', 'Only a job with a "parameterized" block can.');
   const { Payload, MetaRequired, MetaOptional } = job.ParameterizedJob;
   const keys = [...MetaRequired ?? [], ...MetaOptional ?? []];
-  return card('Dispatch', form('dispatch', [
+  const empty = () => Object.fromEntries(['payload', ...keys.map(key => `meta ${key}`)].map(name => [name, '']));
+  const draft = needDraft({
+    id: `dispatch ${fullName(job)}`, noun: 'dispatch', title: () => `Dispatch ${job.ID}`,
+    href: jobUrl(job.ID, job.Namespace, 'dispatch'), fieldsOf: empty, start: empty, label: name => name, isSecret: () => true,
+  });
+  return draftForm(draft, () => [
+    h('h2', 'Dispatch'),
     keys.map(key => {
       const required = MetaRequired?.includes(key);
-      return field(required ? key : `${key} (optional)`, `meta ${key}`, { required, placeholder: job.Meta?.[key] });
+      return textField(draft, required ? key : `${key} (optional)`, `meta ${key}`, { required, placeholder: job.Meta?.[key] });
     }),
-    Payload !== 'forbidden' && field(Payload === 'required' ? 'Payload' : 'Payload (optional)', 'payload',
+    Payload !== 'forbidden' && textField(draft, Payload === 'required' ? 'Payload' : 'Payload (optional)', 'payload',
       { rows: 6, required: Payload === 'required' }),
   ], {
     submit: 'Dispatch job',
-    run: async values => {
+    run: async () => {
       const answer = await put(path`/v1/job/${job.ID}/dispatch`, { namespace: job.Namespace }, {
-        Meta: Object.fromEntries(keys.map(key => [key, values.text(`meta ${key}`)]).filter(([, value]) => value)),
-        Payload: toBase64(new TextEncoder().encode(values.text('payload'))),
+        Meta: Object.fromEntries(keys.map(key => [key, draft.text(`meta ${key}`)]).filter(([, value]) => value)),
+        Payload: toBase64(new TextEncoder().encode(Payload === 'forbidden' ? '' : draft.text('payload'))),
       });
+      draft.close();
       navigate(jobUrl(answer.DispatchedJobID, job.Namespace));
       toast('The job was dispatched.');
     },
-  }));
+  });
 }

@@ -7,7 +7,7 @@ import { button, card, notice } from '../../parts/basics.js';
 import { act, toast } from '../../parts/dialog.js';
 import { form } from '../../parts/forms.js';
 import { planView } from '../../parts/plan.js';
-import { formatOf, parseDraft, parseFields } from './source.js';
+import { formatOf, hasEditsInOtherFormat, parseDraft, parseFields } from './source.js';
 
 /** @typedef {import('../../parts/drafts.js').Draft} Draft */
 /** @typedef {{name: string, written: number, current: number, isKept: boolean}} Count */
@@ -53,9 +53,24 @@ function jobToRun({ job, counts }) {
   return counts.length > 0 ? { ...job, TaskGroups: job.TaskGroups.map(withCount) } : job;
 }
 
-/** @param {{job: Job, counts: Count[]}} planned @returns {Promise<Plan>} */
+/**
+ * Such a job has no deployment. Its ordinary plan shows whether one of its children would find room.
+ * @param {Job} job
+ */
+function launchesChildren(job) {
+  return Boolean(job.Periodic || job.ParameterizedJob);
+}
+
+/**
+ * A whole deployment costs the servers more than its first step, so a very large job gets only that.
+ * @param {{job: Job, counts: Count[]}} planned @returns {Promise<Plan>}
+ */
 function requestPlan({ job, counts }) {
-  return put(path`/v1/job/${job.ID}/plan`, { namespace: job.Namespace }, { Job: jobToRun({ job, counts }), Diff: true });
+  const request = (/** @type {boolean} */ WholeDeployment) => put(path`/v1/job/${job.ID}/plan`, { namespace: job.Namespace },
+    { Job: jobToRun({ job, counts }), Diff: true, WholeDeployment });
+  if (launchesChildren(job)) return request(false);
+  return request(true).catch(error =>
+    error.message.includes('request is too expensive') ? request(false) : Promise.reject(error));
 }
 
 /**
@@ -113,7 +128,12 @@ function countChoice(state, planned, count) {
 function warnings(draft, { job, plan }) {
   const { stored, fields } = draft.opened;
   const isSame = isEdited(draft, job);
+  const [planned, other] = formatOf(draft) === 'source' ? ['job file', 'JSON'] : ['JSON', 'job file'];
   return [
+    hasEditsInOtherFormat(draft) &&
+      `This is the plan of the ${planned}. Your changes to the ${other} are not in it, and running the job discards them.`,
+    !plan.Rollout && !launchesChildren(job) &&
+      'This plan covers only the first step of the deployment. Later steps may find no room.',
     stored && !isSame && `The text names another job. ${stored.ID} in namespace ${stored.Namespace} stays as it is.`,
     !isSame && plan.JobModifyIndex > 0 && 'A job with this name exists. Running this replaces it.',
     isSame && stored.Stop && 'The job is stopped. Running this starts it.',
@@ -127,6 +147,7 @@ export function planCard(draft, state, planned) {
   const { job, plan, counts } = planned;
   const back = () => {
     state.planned = undefined;
+    draft.view.takesFocus = true;
     redraw();
   };
   const title = h('span', { tabindex: -1, mount: (/** @type {HTMLElement} */ element) => element.focus() },

@@ -10,12 +10,15 @@ import { draftForm } from '../../parts/conflict.js';
 import { act } from '../../parts/dialog.js';
 import { choiceField, codeField, itemRows, membersOf, validateMembers } from '../../parts/draft-fields.js';
 import { hasDraft, needDraft } from '../../parts/drafts.js';
+import { listedNamespace } from '../../parts/filters.js';
 import { viewSwitch } from '../../parts/forms.js';
 import { forbidden, guard } from '../../parts/states.js';
 import { keyValueTable } from '../../parts/table.js';
 import { decodeText, neededFiles, uploadButton } from './editor-files.js';
 import { makePlan, planCard } from './editor-plan.js';
-import { JOB_SUBJECT, definitionOf, formatOf, jobFields, parseDraft, versionFields } from './source.js';
+import {
+  JOB_SUBJECT, definitionOf, formatOf, hasEditsInOtherFormat, isJsonEdited, isSourceEdited, jobFields, parseDraft, versionFields,
+} from './source.js';
 import { askSaveTemplate, templateText } from './templates.js';
 
 /** @typedef {import('../../parts/drafts.js').Draft} Draft */
@@ -23,20 +26,11 @@ import { askSaveTemplate, templateText } from './templates.js';
 const FORMATS = ['Job file', 'JSON'];
 const SUBJECT = { ...JOB_SUBJECT, validate: (/** @type {Draft} */ draft) => validateMembers(draft, 'flag') };
 
-/** @param {Draft} draft */
-function isJsonEdited(draft) {
-  return draft.text('definition') !== (draft.view.converted ?? draft.initial.definition ?? '');
-}
-
-/** @param {Draft} draft */
-function isSourceEdited({ fields, initial }) {
-  return Object.keys({ ...fields, ...initial }).some(name => name !== 'definition' && fields[name] !== initial[name]);
-}
-
 /** @param {Draft} draft @param {string} namespace */
 async function convertToJson(draft, namespace) {
   draft.view.format = 'source';
   draft.view.converted = definitionOf((await parseDraft(draft, namespace)).job);
+  draft.view.convertedFrom = draft.fields;
   draft.set('definition', draft.view.converted);
   draft.view.format = 'definition';
 }
@@ -90,8 +84,7 @@ function editorFields(draft, namespace) {
       neededFiles(draft), codeField(draft, 'Job file (HCL or JSON)', 'source'), variableFields(draft)];
   return [
     toolbar,
-    isSourceEdited(draft) && (isJsonEdited(draft) || !draft.view.converted) &&
-      notice('warn', 'You have changed the job file too. Only this JSON is planned.'),
+    hasEditsInOtherFormat(draft) && notice('warn', 'You have changed the job file too. Only this JSON is planned.'),
     codeField(draft, 'JSON definition', 'definition'),
   ];
 }
@@ -184,7 +177,7 @@ async function copyOfJob(name, version) {
 function newJobEditor() {
   const from = query('from');
   const origin = { from, version: query('version'), template: query('template') };
-  const namespace = ['', '*'].includes(query('namespace')) ? 'default' : query('namespace');
+  const namespace = listedNamespace() === '*' ? 'default' : listedNamespace();
   return editor(needDraft({
     ...SUBJECT, id: `new job ${JSON.stringify(origin)}`, href: url('/jobs/run', origin),
     title: ({ source }) => `New job ${/^\s*job\s+"([^"\n]{0,60})/m.exec(source)?.[1] ?? ''}`.trim(),

@@ -4,7 +4,7 @@
 // "definition" (the job in the API's JSON, which is there even if no source is stored).
 import { ApiError, get, path, put } from '../../lib/api.js';
 import { parseJson } from '../../lib/json.js';
-import { areEqual } from '../../lib/merge.js';
+import { areEqual, changedNames } from '../../lib/merge.js';
 import { errorPlace } from '../../parts/code-editor.js';
 import { memberFields, membersOf } from '../../parts/draft-fields.js';
 
@@ -64,6 +64,28 @@ export function formatOf(draft) {
   const { view, initial } = draft;
   view.format = view.format ?? (initial.source || !initial.definition ? 'source' : 'definition');
   return view.format;
+}
+
+/** @param {Draft} draft */
+export function isJsonEdited(draft) {
+  return draft.text('definition') !== (draft.view.converted ?? draft.initial.definition ?? '');
+}
+
+/**
+ * Whether the job file or its variables differ from `before`.
+ * @param {Draft} draft @param {Dict<string>} before
+ */
+export function isSourceEdited({ fields, initial }, before = initial) {
+  return changedNames(before, fields).some(name => name !== 'definition' && name !== 'namespace');
+}
+
+/**
+ * Whether the format that is not shown has changes that the shown one lacks.
+ * @param {Draft} draft
+ */
+export function hasEditsInOtherFormat(draft) {
+  if (formatOf(draft) === 'source') return isJsonEdited(draft);
+  return isSourceEdited(draft, draft.view.converted ? draft.view.convertedFrom : draft.initial);
 }
 
 /** @param {import('../../parts/drafts.js').Version} version */
