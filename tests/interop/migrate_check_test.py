@@ -74,7 +74,8 @@ class MigrateCheckTest(support.TestCase):
 
         live, saved = self.check(old.server.address, 2), self.check(archive, 2)
         self.assertEqual(verdicts(live), {
-            "secrets": ("runs", ["secret"]), "mesh": ("runs", ["connect"]), "podman": ("runs", ["podman", "held"]),
+            "secrets": ("runs", ["secret", "deployment"]), "mesh": ("runs", ["connect", "deployment"]),
+            "podman": ("runs", ["podman", "held"]),
             "download": ("blocked", ["config", "podman", "held"]), "lxc": ("blocked", ["driver", "held"]),
             "bucket": ("blocked", ["artifact", "held"])})
         self.assertEqual(live["Jobs"], saved["Jobs"])
@@ -85,7 +86,7 @@ class MigrateCheckTest(support.TestCase):
         new = shop.Cluster(support.NOMAD, self.agent("new", shop.QUIET + shop.SERVER), "")
         refusal = new.type("operator", "snapshot", "restore", archive, code=1)
         left = sorted(line.removeprefix("  * ") for line in refusal.splitlines() if line.startswith("  * "))
-        self.assertEqual(len(left), 3)
+        self.assertEqual(len(left), 1)
         self.assertEqual([one["Message"] for one in live["Cluster"]], [f"Cannot be imported: {one}" for one in left])
         new.type("operator", "snapshot", "restore", "-leave-behind", archive)
         for file in files:
