@@ -30,10 +30,17 @@ from stage import STAGE  # noqa: E402
 from submit_cases import Submitting  # noqa: E402
 
 
+# Each part is a test of its own in ctest. Problems must run before Cluster, whose leader change resets the heartbeat timers.
+PARTS = {
+    "views": (Lists, BehindProxy, Logs, Dock, Pictures, LargePictures),
+    "changes": (Plans, Drafts, JobEditor, Submitting, Variables),
+    "pages": (Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Serving, Outages),
+}
+
+
 def load_tests(loader, _tests, _pattern):
-    """Orders the test classes. Problems must run before Cluster, whose leader change resets the heartbeat timers."""
-    order = (Lists, BehindProxy, Logs, Dock, Pictures, LargePictures, Plans, Jobs, Allocations, SignIn, Administration, Drafts,
-             JobEditor, Submitting, Variables, Problems, Everywhere, Cluster, Serving, Outages)
+    wanted = os.environ.get("NOMAD_UI_PART")
+    order = PARTS[wanted] if wanted else sum(PARTS.values(), ())
     return unittest.TestSuite(map(loader.loadTestsFromTestCase, order))
 
 

@@ -1,10 +1,12 @@
-# Tests the web UI in headless Chromium. All cases run in one program, because they share a cluster and a browser.
+# Tests the web UI in headless Chromium. The cases of one part (PARTS in pages_test.py) share a cluster and a browser.
 if(TARGET nomad)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  add_test(NAME ui.pages COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/ui/pages_test.py -v)
-  set_tests_properties(ui.pages PROPERTIES TIMEOUT 900 COST 100 SKIP_RETURN_CODE 77 LABELS processes
-    ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
-  if(TARGET nomad-sim)
-    set_property(TEST ui.pages APPEND PROPERTY ENVIRONMENT NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>)
-  endif()
+  foreach(part views changes pages)
+    add_test(NAME ui.${part} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/ui/pages_test.py -v)
+    set_tests_properties(ui.${part} PROPERTIES TIMEOUT 900 COST 100 SKIP_RETURN_CODE 77 LABELS processes
+      ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;NOMAD_UI_PART=${part};PYTHONDONTWRITEBYTECODE=1")
+    if(TARGET nomad-sim)
+      set_property(TEST ui.${part} APPEND PROPERTY ENVIRONMENT NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>)
+    endif()
+  endforeach()
 endif()
