@@ -4,6 +4,7 @@ import json
 
 import stage
 from editing import ASKS_BEFORE_LEAVING, EditCase
+from support import wait_until
 
 RULES = 'namespace "default" {\n  policy = "read"\n}\n\nnode {\n  policy = "read"\n}\n'
 DENY = 'namespace "secret" {\n  policy = "deny"\n}\n'
@@ -57,7 +58,8 @@ class Drafts(EditCase):
         self.ui.see("operator {", where="[aria-label='Their changes']")
         self.ui.click("Overwrite their changes")
         self.ui.see("The policy was saved", where="body")
-        self.assertEqual(self.rules("clash"), theirs.replace("default", "ours"))
+        # The notification may still be that of the case before.
+        wait_until(lambda: self.rules("clash") == theirs.replace("default", "ours"), "the policy is overwritten")
 
     def test_the_policies_of_a_role_are_merged_one_by_one(self):
         for name in ("p-one", "p-two", "p-three"):

@@ -56,7 +56,7 @@ class Jobs(stage.Case):
         self.ui.see("healthy", where=".title")
 
         self.edit(source("second"))
-        self.ui.see("1 allocation created for the canary test", "echo first", "echo second")
+        self.ui.see("first starts 1 canary", "2 allocations replaced", "echo first", "echo second")
         self.assertEqual((self.ui.text("del"), self.ui.text("ins")), ("first;", "second;"))
         self.ui.screenshots("plan")
         self.ui.click("Run job")

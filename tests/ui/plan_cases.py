@@ -226,6 +226,7 @@ class Plans(stage.Case):
             wait_until(lambda old=before: self.ui.text(".selection") != old, "the selection is drawn")
 
     def finish(self, button, *results):
+        self.ui.until("!!document.querySelector('dialog[open]')", "the dialog is open")  # the list has a button of that name too
         self.ui.click(button)
         self.ui.see(*results, where="dialog")
         self.ui.submit_dialog("Close")
