@@ -78,7 +78,9 @@ class Adoption {
   int adopt() {
     const auto& marker = machine_.contents.marker;
     if (marker && marker->stage == adoption::Stage::done && !machine_.contents.has_nomad_run_since()) {
-      call_.output("This machine is already adopted");
+      call_.output(
+          "This machine is already adopted, and nothing was changed. To adopt it with other options, stop the agent "
+          "and run this command with -undo first");
       return 0;
     }
     check_locks();
@@ -145,13 +147,15 @@ class Adoption {
   // A cluster without the imported state would give the tasks' templates empty answers, and then stop the tasks.
   void check_later_server() {
     const config::AgentConfig& config = host_.setup.config;
+    // A dry run may come before any server has moved.
+    auto& into = options_.dry_run ? findings_.warnings : findings_.blockers;
     if (config.server.bootstrap_expect == 1)
-      findings_.blockers.emplace_back(
-          "With bootstrap_expect = 1, this server would start an empty cluster. Add -snapshot and -first-server");
+      into.emplace_back(
+          "With bootstrap_expect = 1, this server would start an empty cluster. Adopt it with -first-server");
     else if (!options_.snapshot.empty() && find_own_server(call_.api(), config).empty())
-      findings_.warnings.emplace_back(
-          "No server of the new cluster was found. Exactly one server must be adopted with -first-server, before the "
-          "others");
+      into.emplace_back(
+          "No server of the new cluster was found. Adopt the first server with -first-server, and the others with "
+          "-address");
   }
 
   void check_first_server() {

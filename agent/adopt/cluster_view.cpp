@@ -17,11 +17,17 @@ using core::adoption::ClusterView;
 constexpr core::Duration cluster_timeout = std::chrono::seconds(60);
 constexpr core::Duration probe_timeout = std::chrono::seconds(3);
 
-std::expected<bool, std::string> is_own_cluster(cli::Api& api) {
+/// During a move, the servers of both clusters can be members of one gossip pool.
+enum class Whose { answering_server, any_member };
+
+std::expected<bool, std::string> is_own(cli::Api& api, Whose whose) {
   const auto members = api.get("/v1/agent/members");
   if (!members) return std::unexpected(members.error().text);
-  return std::ranges::any_of(cli::items(*members, "Members"), [](const cli::Json& member) {
-    return cli::text(cli::at(member, {"Tags", "revision"})).starts_with("cpp-");
+  const std::string answering = cli::text(*members, "ServerName") + '.' + cli::text(*members, "ServerRegion");
+  return std::ranges::any_of(cli::items(*members, "Members"), [&](const cli::Json& member) {
+    const bool counts =
+        whose == Whose::any_member ? cli::text(member, "Status") == "alive" : cli::text(member, "Name") == answering;
+    return counts && cli::text(cli::at(member, {"Tags", "revision"})).starts_with("cpp-");
   });
 }
 
@@ -67,8 +73,8 @@ std::expected<ClusterView, std::string> view_of_cluster(cli::Api& api, const std
         fmt::format("Cannot ask the new cluster at {}: {}. Name one of its servers with -address, or use -snapshot",
                     api.options().address, why));
   };
-  const auto is_own = is_own_cluster(api);
-  if (!is_own || !*is_own) return failed(is_own ? "HashiCorp's Nomad answers there" : is_own.error());
+  const auto is_new = is_own(api, Whose::answering_server);
+  if (!is_new || !*is_new) return failed(is_new ? "HashiCorp's Nomad answers there" : is_new.error());
   ClusterView out;
   if (node_id.empty()) return out;
   const auto node = api.get("/v1/node/" + cli::url_escaped(node_id));
@@ -93,6 +99,7 @@ std::expected<ClusterView, std::string> view_of_cluster(cli::Api& api, const std
 
 std::string find_own_server(cli::Api api, const config::AgentConfig& config) {
   api.options().patience = probe_timeout;
+  if (is_own(api, Whose::any_member).value_or(false)) return api.options().address;
   const config::ServerConfig& server = config.server;
   for (const auto* const peers :
        {&server.retry_join, &server.start_join, &server.server_join.retry_join, &server.server_join.start_join})
@@ -100,7 +107,7 @@ std::string find_own_server(cli::Api api, const config::AgentConfig& config) {
       if (peer.contains('=')) continue;  // a query to a cloud provider
       api.options().address =
           fmt::format("{}://{}:{}", config.tls.http ? "https" : "http", host_of(peer), config.ports.http);
-      if (is_own_cluster(api).value_or(false)) return api.options().address;
+      if (is_own(api, Whose::any_member).value_or(false)) return api.options().address;
     }
   return "";
 }

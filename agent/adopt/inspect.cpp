@@ -39,7 +39,7 @@ constexpr const char* cni_cache_folder = "/var/lib/cni/results";
 constexpr std::size_t max_token_bytes = 16384;
 
 std::vector<std::string> nomad_databases(const Folders& folders) {
-  std::vector<std::string> out{folders.state + "/state.db"};
+  std::vector<std::string> out{folders.state_db()};
   for (const std::string& server : {folders.server(), folders.nomad_server()})
     for (const char* const name : {"/raft/raft.db", "/raft/wal/wal-meta.db"}) out.push_back(server + name);
   return out;
@@ -143,7 +143,7 @@ std::expected<Machine, std::string> inspect_machine(const daemon::HostConfig& ho
   struct statvfs disk{};
   if (::statvfs(out.folders.data.c_str(), &disk) == 0) out.free_bytes = disk.f_bavail * disk.f_frsize;
   if (out.contents.state_hash) {
-    const std::string path = out.folders.state + "/state.db";
+    const std::string path = out.folders.nomad_state(out.contents);
     const auto bytes = cli::read_file({}, path);
     auto nomad = bytes ? core::adoption::read_nomad_client(*bytes) : std::unexpected(bytes.error());
     if (!nomad) return std::unexpected(fmt::format("{}: {}", path, nomad.error()));

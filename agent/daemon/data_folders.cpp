@@ -58,7 +58,10 @@ std::expected<core::adoption::Contents, std::string> read_contents(const core::a
   if (!marker) return std::unexpected(marker.error());
   if (*marker) out.marker = core::adoption::parse_marker(**marker);
   if (*marker && !out.marker) return std::unexpected(marker_path + " is damaged");
-  const auto state = read_if_there(folders.state + "/state.db");
+  auto state = read_if_there(folders.state_db());
+  out.is_state_aside =
+      state && (!*state || **state == core::adoption::guard_text) && is_there(folders.state_db_aside());
+  if (out.is_state_aside) state = read_if_there(folders.state_db_aside());
   if (!state) return std::unexpected(state.error());
   if (*state) out.state_hash = core::adoption::hash_of_state(**state);
   out.has_nomad_client = *state && !out.marker && has_no_own_records(folders.records());

@@ -24,6 +24,11 @@ struct Folders {
   std::string records() const { return data + "/client"; }
   std::string server() const { return data + "/server"; }
   std::string nomad_server() const { return data + "/server.hashicorp"; }
+  std::string state_db() const { return state + "/state.db"; }
+  std::string state_db_aside() const { return state + "/state.db.hashicorp"; }
+  std::string nomad_state(const Contents& contents) const {
+    return contents.is_state_aside ? state_db_aside() : state_db();
+  }
   std::string of_task(const world::TaskKey& key) const { return alloc + '/' + key.alloc_id + '/' + key.task; }
 };
 

@@ -10,6 +10,11 @@ namespace core::adoption {
 
 inline constexpr const char* marker_file = "adoption";
 
+/// Stands in for files that HashiCorp's Nomad needs, so that it fails to start on an adopted directory. It would
+/// otherwise find servers without its allocations, and delete their data.
+inline constexpr std::string_view guard_text =
+    "This directory was adopted. To start HashiCorp's Nomad on it, first run: nomad operator migrate adopt -undo\n";
+
 enum class Stage {
   recording,  // our records are being written; no process has been touched
   stopping,   // the records are final; Nomad's processes are being stopped
@@ -32,6 +37,7 @@ struct Contents {
   std::optional<std::uint64_t> state_hash;  // unset if there is no `state.db`
   bool has_nomad_client = false;            // `state.db`, and no records of ours
   bool has_nomad_server = false;            // `server` has Nomad's Raft log
+  bool is_state_aside = false;              // `state.db` was moved away, and nothing but the guard has replaced it
 
   bool has_nomad_run_since() const { return marker && state_hash && *state_hash != marker->state_hash; }
 };

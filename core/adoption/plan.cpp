@@ -29,12 +29,24 @@ bool keeps_logmon(const Machine& machine, const NomadAlloc& alloc, const model::
   return fate_of(machine, alloc, task) == Fate::keeps_running && alloc.tasks.at(task.name).logs_to_pipe;
 }
 
+void plan_state_guard(const Machine& machine, std::vector<Step>& out) {
+  const Folders& folders = machine.folders;
+  if (!machine.contents.state_hash) return;
+  if (!machine.contents.is_state_aside) {
+    out.emplace_back(RemovePath{folders.state_db_aside()});
+    out.emplace_back(MoveFolder{folders.state_db(), folders.state_db_aside()});
+  }
+  out.emplace_back(WriteFile{folders.state_db(), std::string(guard_text)});
+}
+
 void plan_server(const Machine& machine, bool seeds, std::vector<Step>& out) {
   if (machine.contents.has_nomad_server)
     out.emplace_back(MoveFolder{machine.folders.server(), machine.folders.nomad_server()});
   else if (machine.contents.marker && machine.has_nomad_server_aside && machine.has_server_folder)
     out.emplace_back(RemovePath{machine.folders.server()});  // the seed of an interrupted run, which no agent has used
   if (seeds) out.emplace_back(SeedServer{});
+  // Nomad's server needs a directory of this name before it opens its Raft log.
+  if (machine.is_server) out.emplace_back(WriteFile{machine.folders.server() + "/keystore", std::string(guard_text)});
 }
 
 void plan_records(const Machine& machine, const ClusterView& cluster, std::vector<Step>& out) {
@@ -113,6 +125,7 @@ std::vector<Step> plan_adoption(const Machine& machine, const ClusterView& clust
   // Once a task has been signalled, its exit says nothing about its work. So the records are never written again.
   if (!is_recorded(machine)) {
     mark(Stage::recording);
+    plan_state_guard(machine, out);
     plan_server(machine, seeds, out);
     if (machine.client && machine.contents.state_hash) plan_records(machine, cluster, out);
     mark(Stage::stopping);

@@ -100,6 +100,10 @@ Undoing plan_undo(const Machine& machine, const OwnState& own) {
     out.emplace_back(MoveFolder{folders.server(), folders.data + "/server.undone"});
   if (machine.has_nomad_server_aside && !machine.contents.has_nomad_server)
     out.emplace_back(MoveFolder{folders.nomad_server(), folders.server()});
+  if (machine.contents.is_state_aside) {
+    out.emplace_back(RemovePath{folders.state_db()});
+    out.emplace_back(MoveFolder{folders.state_db_aside(), folders.state_db()});
+  }
   out.emplace_back(RemovePath{marker});
   return {std::move(out), warnings_of_undo(machine, own)};
 }

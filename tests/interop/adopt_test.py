@@ -258,6 +258,23 @@ class OneMachineTest(Moving):
         super().setUp()
         subprocess.run(["sh", "-c", machines.OWN_FOLDERS], check=True)
 
+    def test_nomad_does_not_start_on_an_adopted_directory(self) -> None:
+        """Its server would be empty, and its client would delete every allocation's data."""
+        self.start_cluster(1)
+        oak = self.first
+        oak.type("operator", "migrate", "prepare", oak.address, self.snapshot)
+        self.assertIn("HashiCorp's Nomad answers", oak.type("operator", "migrate", "status", oak.address, self.snapshot, code=1))
+        oak.stop()
+        oak.adopt("-snapshot", self.snapshot, "-first-server")
+
+        def output_of_failed_start() -> str:
+            seen = len(oak.output())
+            self.assertEqual(oak.start(through=oak.through, program=OTHER).ended(), 1)
+            return oak.output()[seen:]
+        self.assertIn("keystore", output_of_failed_start())
+        pathlib.Path(oak.data, "server/keystore").unlink()  # the client has a guard of its own
+        self.assertIn("state database", output_of_failed_start())
+
     def test_adopted_allocations_live_and_end_like_our_own(self) -> None:
         self.start_cluster(1)
         oak = self.first

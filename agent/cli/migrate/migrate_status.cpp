@@ -95,6 +95,10 @@ int operator_migrate_status(Call& call) {
   const auto files = open_nomad_archive(call, call.args[1]);
   const auto saved = files ? core::migration::read_nomad_state(*files) : std::unexpected(files.error());
   if (!saved) return call.fail("Error reading the snapshot: " + saved.error());
+  if (const auto self = call.api().get("/v1/agent/self");
+      self && !text(at(*self, {"config", "Version", "Revision"})).starts_with("cpp-"))
+    return call.fail(fmt::format("Error: HashiCorp's Nomad answers at {}. Name the new cluster with -address",
+                                 call.api().options().address));
   const auto here = migrate::read_listing(call.api());
   if (!here) return call.fail("Error reading the new cluster: " + here.error());
   auto api = migrate::connect_to_old_cluster(call, call.args[0]);
