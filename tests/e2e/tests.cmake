@@ -14,5 +14,6 @@ if(TARGET nomad)
     set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 300 COST 100 SKIP_RETURN_CODE 77 LABELS processes
       ENVIRONMENT "${e2e_environment}")
   endforeach()
+  set_tests_properties(e2e.adopt_test PROPERTIES TIMEOUT 900)  # it runs the command about a hundred times
   set_tests_properties(e2e.package_test PROPERTIES TIMEOUT 900 RESOURCE_LOCK package)  # it installs a Debian first
 endif()
