@@ -90,6 +90,8 @@ class MovingTest(support.TestCase):
                 agent.signal(signal.SIGINT)
                 agent.ended()
             elif command == "dpkg -i --force-confold hashicorp-nomad.deb":
+                self.assertFalse(agent.runs())
+            elif command == "systemctl daemon-reload && systemctl start nomad":
                 agent.start(program=OTHER).answers()
             elif found := re.fullmatch(r"sed -i s/[\w-]+/([\w-]+)/ /etc/nomad.d/nomad.hcl", command):
                 agent.configure(shop.QUIET + self.client_config(name, [self.machines[found[1]]]))
