@@ -26,7 +26,8 @@ PACKAGE = {
     "usr/lib/systemd/system/nomad.service": UNIT.format(type="notify", program="/usr/bin/nomad", more="RestartSec=2"),
     "etc/nomad.d/nomad.hcl": 'data_dir = "/opt/nomad/data"\nserver {\n  enabled = true\n  bootstrap_expect = 1\n}\n'
                              'client {\n  enabled = true\n  cni_path = "/usr/lib/cni"\n}\n'}
-INSTALL = "dpkg -i --force-confold /payload/nomad.deb"
+# The full path selects Debian's dpkg. The guest's BusyBox shell prefers its own, which runs the scripts in another order.
+INSTALL = "/usr/bin/dpkg -i --force-confold /payload/nomad.deb"
 ADOPT = "nomad operator migrate adopt"
 
 
@@ -49,7 +50,7 @@ class AdoptTest(unittest.TestCase):
         self.machine = machine.Machine({"nomad.deb": machine.make_package(), "theirs.deb": theirs})
         self.addCleanup(self.machine.close)
         self.machine.await_boot()
-        self.machine.run("dpkg -i /payload/theirs.deb")
+        self.machine.run("/usr/bin/dpkg -i /payload/theirs.deb")
         self.machine.write("/etc/nomad.d/tests.hcl", machine.SETTINGS)
         self.machine.add_engine("docker")
         self.machine.run("systemctl enable --quiet --now nomad")
@@ -85,7 +86,7 @@ class AdoptTest(unittest.TestCase):
         self.assertIn("cpp-", guest.api("agent/self")["config"]["Version"]["Revision"])
         self.await_notes("began", "stopped", "began")
         self.assertEqual(guest.attempt("pgrep -fa 'nomad [led]'")[1], "")  # logmon, executor, docker_logger
-        self.assertEqual(guest.run("find /sys/fs/cgroup/nomad.slice -name '*.held.scope' -printf '%h'"),
+        self.assertEqual(guest.run("/usr/bin/find /sys/fs/cgroup/nomad.slice -name '*.held.scope' -printf '%h'"),
                          f"{machine.SLICE}/nomad-tasks.scope")
         self.assertEqual(guest.limits("held")["memory.max"], str(32 * 2**20))
         self.assertEqual([guest.alloc(job)["ID"] for job in ("web", "held")], allocs)
@@ -93,10 +94,11 @@ class AdoptTest(unittest.TestCase):
         self.assertEqual(guest.run("systemctl is-enabled nomad"), "enabled")
 
         guest.run(f"systemctl stop nomad; {ADOPT} -undo")
-        guest.run("dpkg -i --force-confold /payload/theirs.deb; systemctl daemon-reload; systemctl restart nomad")
+        guest.run("/usr/bin/dpkg -i --force-confold /payload/theirs.deb; systemctl daemon-reload; systemctl restart nomad")
         self.assertEqual(guest.run(configuration), before)
         guest.await_node("docker", "exec")
-        guest.run("/root/new/usr/bin/nomad operator migrate resume http://127.0.0.1:4646")
+        resume = "/root/new/usr/bin/nomad operator migrate resume http://127.0.0.1:4646"
+        wait_until(lambda: guest.attempt(resume)[0] == 0, "the old cluster is resumed")
         self.await_notes("began", "stopped", "began", "stopped", "began")
         self.assertEqual((self.containers(), guest.answers(8081)), (containers, True))
 
