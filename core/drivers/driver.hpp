@@ -95,6 +95,8 @@ struct TaskOrder {
   world::TaskStop stop{};
   /// The client's DNS server, for a container whose resolv.conf the engine writes. Empty to keep the engine's choice.
   std::string name_server{};
+  std::vector<world::TaskDevice> devices{};  // as device plugins have reserved them; their mounts are in `mounts`
+  std::map<std::string, std::string> device_env{};  // the part of `env` that device plugins have set
 };
 
 /// Asks the driver to create an allocation's network namespace and keep it alive.

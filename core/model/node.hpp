@@ -12,6 +12,7 @@
 
 #include "core/base/text_map.hpp"
 #include "core/model/csi_info.hpp"
+#include "core/model/device.hpp"
 #include "core/model/resources.hpp"
 
 namespace core::model {
@@ -60,9 +61,10 @@ struct NodeResources {
   std::vector<NodeNetwork> node_networks;
   std::int32_t min_dynamic_port = 20000;
   std::int32_t max_dynamic_port = 32000;
+  std::vector<NodeDeviceGroup> devices{};  // level 4
 };
 BOOST_DESCRIBE_STRUCT(NodeResources, (),
-                      (cpu, memory, disk, networks, node_networks, min_dynamic_port, max_dynamic_port))
+                      (cpu, memory, disk, networks, node_networks, min_dynamic_port, max_dynamic_port, devices))
 
 struct NodeReservedCpu {
   std::int64_t cpu_shares = 0;

@@ -87,6 +87,7 @@ struct TaskHandle {
   std::string address_ipv6{};
   bool in_named_network = false;  // one that an operator has made, not the engine's default bridge
   bool reports_shutdown = false;  // its supervisor sets TaskExited::interrupted; those of release 0.3.0 do not
+  std::string plugin_state{};     // what an external driver needs to recover the task; opaque outside that driver
   friend bool operator==(const TaskHandle&, const TaskHandle&) = default;
 };
 /// A task's `secrets`, which lies in memory where the agent may mount that.
@@ -134,6 +135,12 @@ struct TaskMount {
   bool read_only = false;
   std::string propagation = "private";  // host-to-task, bidirectional
 };
+/// A device node of the host that the task finds at `target`.
+struct TaskDevice {
+  std::string source;
+  std::string target;
+  std::string permissions = "rwm";  // as in a cgroup's device rule
+};
 /// What the task may use. Zero and empty: as much as there is.
 struct TaskLimits {
   std::int64_t cpu_mhz = 0;        // its share beside the others
@@ -177,6 +184,7 @@ struct StartTask {
   std::string denied_uids;
   std::string denied_gids;
   TaskStop stop{};
+  std::vector<TaskDevice> devices{};  // only with `isolation`
 };
 struct TaskStarted {
   TaskKey key;
@@ -280,20 +288,22 @@ BOOST_DESCRIBE_STRUCT(HostFingerprinted, (),
                        boot_id, has_systemd))
 BOOST_DESCRIBE_STRUCT(TaskKey, (), (alloc_id, task))
 BOOST_DESCRIBE_STRUCT(TaskHandle, (),
-                      (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network, reports_shutdown))
+                      (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network, reports_shutdown,
+                       plugin_state))
 BOOST_DESCRIBE_STRUCT(SecretsFolder, (), (size_mb, for_any_user))
 BOOST_DESCRIBE_STRUCT(FolderAccess, (), (users, any_user, nosuid))
 BOOST_DESCRIBE_STRUCT(MakeAllocDir, (), (alloc_id, tasks, data_from, secrets, mode, access, linked_tasks))
 BOOST_DESCRIBE_STRUCT(AllocDirMade, (), (alloc_id, error, was_missing))
 BOOST_DESCRIBE_STRUCT(RemoveAllocDir, (), (alloc_id))
 BOOST_DESCRIBE_STRUCT(TaskMount, (), (source, target, read_only, propagation))
+BOOST_DESCRIBE_STRUCT(TaskDevice, (), (source, target, permissions))
 BOOST_DESCRIBE_STRUCT(TaskLimits, (), (cpu_mhz, cores, memory_mb, memory_max_mb, oom_score_adj, shared_cores))
 BOOST_DESCRIBE_STRUCT(TaskStop, (), (signal, timeout))
 BOOST_DESCRIBE_STRUCT(TaskIsolation, (), (root, capabilities, host_pid, host_ipc))
 BOOST_DESCRIBE_STRUCT(StartTask, (),
                       (key, driver, command, args, env, user, logs_disabled, log_max_files, log_max_file_bytes,
-                       work_dir, limits, mounts, isolation, network_namespace, hostname, denied_uids, denied_gids,
-                       stop))
+                       work_dir, limits, mounts, isolation, network_namespace, hostname, denied_uids, denied_gids, stop,
+                       devices))
 BOOST_DESCRIBE_STRUCT(TaskStarted, (), (key, handle, warnings))
 BOOST_DESCRIBE_STRUCT(TaskStartFailed, (), (key, error, recoverable))
 BOOST_DESCRIBE_STRUCT(RecoverTask, (), (key, handle, log_max_files, log_max_file_bytes))

@@ -13,6 +13,7 @@
 #include "core/world/host.hpp"
 #include "core/world/net.hpp"
 #include "core/world/network.hpp"
+#include "core/world/plugin.hpp"
 #include "core/world/process.hpp"
 #include "core/world/session.hpp"
 #include "core/world/telemetry.hpp"
@@ -30,7 +31,8 @@ struct EventKinds
           ConnectionRefused, ArtifactFetched, TaskFileWritten, TaskFileRead, ProgramRan, EngineAnswered, HttpAnswered,
           TcpConnected, NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, HostMeasured,
           TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed, ProcessInspected, MetricsDumpRequested,
-          ReloadEnded, LoopWasSlow, TasksFound, TaskAdjusted, DnsListening, DnsQueried, DnsForwarded> {};
+          ReloadEnded, LoopWasSlow, TasksFound, TaskAdjusted, DnsListening, DnsQueried, DnsForwarded, PluginStarted,
+          PluginEnded, PluginLogged, PluginAnswered, PluginTaskPrepared, PluginTaskReleased> {};
 using Event = base::Variant<EventKinds, base::Copies::yes>;
 
 /// What to do, to be carried out in order.
@@ -43,7 +45,8 @@ struct EffectKinds
           RemoveNetworkNamespace, OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
           SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection,
           EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks, KillFoundTasks, OpenRelaySocket,
-          CloseRelaySocket, AdjustTask, ListenDns, CloseDns, AnswerDns, ForwardDns> {};
+          CloseRelaySocket, AdjustTask, ListenDns, CloseDns, AnswerDns, ForwardDns, StartPlugin, StopPlugin, CallPlugin,
+          SendToPlugin, EndPluginCall, PreparePluginTask, ReleasePluginTask> {};
 using Effect = base::Variant<EffectKinds, base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

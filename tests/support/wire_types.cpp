@@ -92,6 +92,7 @@ void add_model_evaluation(std::vector<ValueType>& out) {
 }
 void add_model_node(std::vector<ValueType>& out) {
   using namespace core::model;
+  add<DeviceAttribute, DeviceLocality, NodeDevice, NodeDeviceGroup>(out);
   add<NodeCpu, NodeMemory, NodeDisk, NodeNetworkAddress, NodeNetwork, NodeResources, NodeReservedCpu,
       NodeReservedNetworks, NodeReservedResources, DriverInfo, HostVolume, NodeEvent, DrainSpec, DrainStrategy,
       DrainMetadata, Node>(out);
@@ -131,6 +132,7 @@ void add_world_work(std::vector<ValueType>& out) {
       NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, CpuTime, DiskUse, HostMeasured,
       TaskMeasured, TaskSocketFailed, ProcessInspected, MetricsDumpRequested, DnsListening, DnsQueried, DnsForwarded>(
       out);
+  add<PluginStarted, PluginEnded, PluginLogged, PluginAnswered, PluginTaskPrepared, PluginTaskReleased>(out);
 }
 void add_world_net(std::vector<ValueType>& out) {
   using namespace core::world;
