@@ -20,6 +20,8 @@
 #include "core/state/command.hpp"
 #include "core/state/record.hpp"
 #include "core/wire/csi/messages.hpp"
+#include "core/wire/plugin/base.hpp"
+#include "core/wire/plugin/hclspec.hpp"
 #include "core/wire/protobuf/recording.hpp"
 #include "core/wire/rpc/messages.hpp"
 #include "core/wire/rpc/volume_call.hpp"
@@ -176,6 +178,13 @@ void add_csi(std::vector<ValueType>& out) {
       ControllerExpandResponse, NodeStageRequest, NodePublishRequest, NodeUnmountRequest, NodeExpandRequest>(out);
 }
 
+void add_plugin_base(std::vector<ValueType>& out) {
+  using namespace core::wire::plugin;
+  add<PluginInfoResponse, SchemaResponse, TopologyDistances, TopologyCore, ClientTopology, NomadDriverConfig,
+      NomadConfig, SetConfigRequest, PluginAttribute, PluginTime, SpecObject, SpecArray, SpecAttribute, SpecBlock,
+      SpecBlockList, SpecBlockMap, SpecDefault, SpecLiteral, HclSpec>(out);
+}
+
 void add_recording(std::vector<ValueType>& out) {
   add<core::wire::RecordingHeader, core::wire::RecordedEvent, core::wire::Observed, core::wire::Checkpoint>(out);
 }
@@ -212,6 +221,7 @@ std::vector<ValueType> wire_types() {
   add_rpc(out);
   add_volumes(out);
   add_csi(out);
+  add_plugin_base(out);
   add_recording(out);
   return out;
 }
