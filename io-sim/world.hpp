@@ -174,6 +174,8 @@ class World {
   /// The keys that all of them share.
   std::map<std::string, std::string> consul_keys;
   std::uint64_t consul_key_changes = 0;
+  /// The number of requests that each agent has sent to a cloud's metadata service.
+  std::map<NodeId, std::uint64_t> metadata_requests;
   /// There is no Vault before it is opened.
   Vault& open_vault();
   Vault* vault() { return vault_.get(); }

@@ -230,6 +230,10 @@ constexpr Setting rows[] = {
     {"client.cni_path",
      "Directories of CNI plugins, separated by colons. With the default value, the client also searches `/usr/lib/cni` "
      "and `/usr/libexec/cni`."},
+    {"client.cloud",
+     "Cloud that the machine runs in: `aws`, `azure`, `digitalocean` or `gce`. The client then reads node attributes, "
+     "and credentials for artifacts, from the metadata service."},
+    {"client.cloud_metadata_url", "Address of the cloud's metadata service, such as `http://[fd00:ec2::254]`."},
     {"client.cni_config_dir",
      "Directory of CNI network configurations. A network called `NAME` is available as mode `cni/NAME`."},
     {"client.bridge_network_name", "Name of the bridge for the `bridge` network mode."},

@@ -143,6 +143,10 @@ struct Config {
   TemplateSettings templates;
   PlacementSettings placement;
   DnsSettings dns{};
+  world::MetadataService instance{};
+  Duration artifact_s3_timeout = 30min;  // these three replace `artifacts.time` for their kind of source
+  Duration artifact_gcs_timeout = 30min;
+  Duration artifact_hg_timeout = 30min;
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -155,7 +159,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        consul, vaults, introduction, artifacts, templates, placement, artifact_git_timeout))
 /// Boost.Describe supports at most 52 members, so this type describes the remaining members of Config.
 struct MoreOfConfig : Config {};
-BOOST_DESCRIBE_STRUCT(MoreOfConfig, (), (dns))
+BOOST_DESCRIBE_STRUCT(MoreOfConfig, (), (dns, instance, artifact_s3_timeout, artifact_gcs_timeout, artifact_hg_timeout))
 
 struct CheckResult;
 

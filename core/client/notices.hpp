@@ -20,6 +20,7 @@ struct StoredState;
 struct HostKnown {
   std::shared_ptr<const world::HostFingerprinted> host;
   bool had_ids = false;  // the state directory already contained node IDs
+  std::shared_ptr<const StoredState> stored{};
 };
 /// The node IDs are persisted. Each part now restores its stored state and starts.
 struct ClientStarted {

@@ -30,16 +30,23 @@ std::optional<Words> option_list(const Options& options, const std::string& name
 
 bool is_listed(const Words& words, std::string_view word) { return std::ranges::find(words, word) != words.end(); }
 
+// Applies the options KIND.allowlist and KIND.denylist.
+bool lists_permit(const Options& options, const std::string& kind, std::string_view name) {
+  const Words allowed = option_list(options, kind + ".allowlist", kind + ".whitelist").value_or(Words{});
+  const Words denied = option_list(options, kind + ".denylist", kind + ".blacklist").value_or(Words{});
+  return (allowed.empty() || is_listed(allowed, name)) && !is_listed(denied, name);
+}
+
 }  // namespace
 
 std::optional<Words> denied_variables(const Options& options) {
   return option_list(options, "env.denylist", "env.blacklist");
 }
 
-bool may_use_driver(const Options& options, std::string_view driver) {
-  const Words allowed = option_list(options, "driver.allowlist", "driver.whitelist").value_or(Words{});
-  const Words denied = option_list(options, "driver.denylist", "driver.blacklist").value_or(Words{});
-  return (allowed.empty() || is_listed(allowed, driver)) && !is_listed(denied, driver);
+bool may_use_driver(const Options& options, std::string_view driver) { return lists_permit(options, "driver", driver); }
+
+bool may_fingerprint(const Options& options, std::string_view name) {
+  return lists_permit(options, "fingerprint", name);
 }
 
 bool may_run_as(const Options& options, std::string_view driver, std::string_view user) {

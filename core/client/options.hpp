@@ -16,6 +16,8 @@ using Options = std::map<std::string, std::string>;
 std::optional<std::vector<std::string>> denied_variables(const Options& options);
 /// Returns true if `driver.allowlist` and `driver.denylist` permit the driver.
 bool may_use_driver(const Options& options, std::string_view driver);
+/// Returns true if `fingerprint.allowlist` and `fingerprint.denylist` permit the fingerprinter, such as "env_aws".
+bool may_fingerprint(const Options& options, std::string_view name);
 /// Returns false if `driver` is in `user.checked_drivers` and `user` is in `user.denylist`.
 bool may_run_as(const Options& options, std::string_view driver, std::string_view user);
 /// Returns `driver.raw_exec.private_folders`, which denies other users access to an allocation directory even if a task

@@ -19,6 +19,7 @@ constexpr const char* volumes_file = "volumes";
 constexpr const char* consul_tokens_file = "consul-tokens";
 constexpr const char* service_attributes_file = "service-attributes";
 constexpr const char* dns_services_file = "dns-services";
+constexpr const char* cloud_attributes_file = "cloud-attributes";
 constexpr const char* heartbeat_file = "heartbeat-due";  // Unix nanoseconds, in decimal
 constexpr std::string_view unfinished = ".new";
 
@@ -65,6 +66,8 @@ StoredState load_state(const world::DirectoryRead& read) {
       out.service_attributes = file.bytes;
     else if (file.name == dns_services_file)
       out.dns_services = file.bytes;
+    else if (file.name == cloud_attributes_file)
+      out.cloud_attributes = file.bytes;
     else if (file.name == heartbeat_file)
       std::from_chars(file.bytes.data(), file.bytes.data() + file.bytes.size(), out.heartbeat_due.unix_ns);
     else if (file.name == metadata_file)
@@ -156,6 +159,12 @@ StoreChange Store::put_dns_services(std::string services) const {
   std::vector<world::DiskOp> ops;
   replace(ops, dns_services_file, std::move(services));
   return {"the services for DNS", std::move(ops)};
+}
+
+StoreChange Store::put_cloud_attributes(std::string attributes) const {
+  std::vector<world::DiskOp> ops;
+  replace(ops, cloud_attributes_file, std::move(attributes));
+  return {"the cloud attributes", std::move(ops)};
 }
 
 StoreChange Store::put_service_attributes(std::string attributes) const {

@@ -33,6 +33,7 @@ struct StoredState {
   bool is_foreign = false;           // the folder is that of a client of HashiCorp's Nomad
   std::vector<std::string> refused;  // "tasks-...: truncated at byte 12"
   std::string dns_services{};        // encoded by DnsCatalog
+  std::string cloud_attributes{};    // encoded by CloudAttributes
 };
 StoredState load_state(const world::DirectoryRead& read);
 
@@ -65,6 +66,7 @@ class Store {
   StoreChange put_consul_tokens(std::string tokens) const;
   StoreChange put_service_attributes(std::string attributes) const;
   StoreChange put_dns_services(std::string services) const;
+  StoreChange put_cloud_attributes(std::string attributes) const;
   StoreChange put_heartbeat_due(WallTime due) const;
   /// `alloc` may be null: the one on the disk stays.
   StoreChange put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks) const;

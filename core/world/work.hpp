@@ -31,6 +31,11 @@ struct FetchLimits {
   std::uint64_t files = 0;    // number of files unpacked from an archive
   std::uint32_t retries = 0;  // retries of a failed transfer; used only by core
 };
+/// The metadata service of the cloud instance that the agent runs on.
+struct MetadataService {
+  std::string cloud{};  // "aws", "azure", "digitalocean" or "gce"; if empty, no metadata service may be contacted
+  std::string url{};    // the prefix of all requests, which ends with "/"; empty for the cloud's standard address
+};
 /// Effect: make one attempt to download, verify and unpack `source` in a staging area. `destination` is not modified.
 /// Answered by ArtifactFetched.
 ///
@@ -51,6 +56,7 @@ struct FetchArtifact {
   /// The token of a failed attempt at the same artifact, or zero. Its staging area is reused, and the download resumes
   /// if the server supports that. Otherwise the download starts over.
   WorkToken resumes{};
+  MetadataService instance{};  // the last source of credentials for S3 and Google Cloud Storage
 };
 /// Event: the artifact is staged, unless `error` is set. On error, at most one of `status` and `interrupted` is set.
 /// Neither is set for a wrong checksum, a bad archive, an exceeded limit or a git failure.
@@ -221,8 +227,10 @@ struct CloseRelaySocket {
 };
 
 BOOST_DESCRIBE_STRUCT(FetchLimits, (), (time, bytes, files, retries))
+BOOST_DESCRIBE_STRUCT(MetadataService, (), (cloud, url))
 BOOST_DESCRIBE_STRUCT(FetchArtifact, (),
-                      (token, key, source, options, headers, mode, destination, insecure, owner, limits, resumes))
+                      (token, key, source, options, headers, mode, destination, insecure, owner, limits, resumes,
+                       instance))
 BOOST_DESCRIBE_STRUCT(ArtifactFetched, (), (token, error, recoverable, status, interrupted))
 BOOST_DESCRIBE_STRUCT(InstallArtifact, (), (token, key, staged))
 BOOST_DESCRIBE_STRUCT(AllocFileChange, (), (kind, path, bytes, offset, mode, uid, gid))

@@ -22,6 +22,7 @@ struct Machinery {
   bool qemu = true;
   std::map<std::string, std::string> files{};  // host files by path
   bool consul_cni = false;                     // whether the consul-cni plugin is installed
+  std::string cloud{};                         // the cloud whose metadata service answers; empty if none
 
   /// The value in `attributes`, or `usual`. Simulated software reports its version and similar facts this way.
   std::string attribute(const std::string& name, const std::string& usual) const;

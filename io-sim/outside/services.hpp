@@ -30,6 +30,7 @@ inline constexpr std::array services{
     ServiceRow{"artifacts", "the artifact servers"},
     ServiceRow{"files", "the folders and files of tasks"},
     ServiceRow{"namespaces", "the kernel's network namespaces"},
+    ServiceRow{"metadata", "the cloud's metadata service"},
 };
 
 /// Refers to a row of the `services` table. Constructing it from an unknown name is a compile error.

@@ -40,6 +40,7 @@ struct MachinePlan {
   bool networks = true;
   Share plugins_fail;
   std::map<std::string, Place> attribute_places{};  // of those that a scenario file states
+  std::string cloud{};                              // the cloud whose metadata service answers
 };
 /// The attribute that sets a client's address.
 inline constexpr const char* address_attribute = "unique.network.ip-address";

@@ -164,6 +164,8 @@ struct ClientConfig {
   std::string common_plugin_dir;
   std::int32_t node_max_allocs = 0;
   ClientDns dns{};
+  std::string cloud{};
+  std::string cloud_metadata_url{};
 };
 BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                       (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
@@ -179,7 +181,7 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
 
 /// Boost.Describe supports at most 52 members, so this type describes the remaining members of ClientConfig.
 struct MoreOfClientConfig : ClientConfig {};
-BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs, dns))
+BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs, dns, cloud, cloud_metadata_url))
 
 }  // namespace agent::config
 

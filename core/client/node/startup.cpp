@@ -61,7 +61,7 @@ void Startup::make_node_when_ready(Turn& turn) {
   node_.set(make_node(config_, id, secret, *host));
   if (!host->is_root)
     for (const char* missing : missing_without_root) turn.log(world::LogLevel::warn, missing);
-  turn.tell(HostKnown{host, has_ids});
+  turn.tell(HostKnown{host, has_ids, stored});
   ClientStarted started{stored, host->network_namespaces};
   if (!store_.keeps()) {
     state_ = Ready{std::move(started)};
