@@ -31,7 +31,7 @@ ALLOWED = {
     "core/storage": ["core/raft", "core/world"],
     "core/gossip": ["core/wire/serf"],
     "core/state": ["core/describe", "core/model"],
-    "core/keyring": ["core/crypto", "core/describe", "core/model", "core/state"],
+    "core/keyring": ["core/crypto", "core/describe", "core/model", "core/state", "core/vault", "core/world"],
     "core/scheduler": ["core/describe", "core/model", "core/state"],
     "core/server": ["core/cron", "core/crypto", "core/describe", "core/gossip", "core/hcl", "core/keyring", "core/model", "core/parts", "core/raft", "core/scheduler", "core/state",
                     "core/storage", "core/wire", "core/world"],

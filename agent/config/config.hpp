@@ -15,6 +15,7 @@
 
 #include "agent/config/blocks/client.hpp"
 #include "agent/config/blocks/consul.hpp"
+#include "agent/config/blocks/keyring.hpp"
 #include "agent/config/blocks/server.hpp"
 #include "agent/config/blocks/telemetry.hpp"
 #include "agent/config/blocks/ui.hpp"
@@ -148,6 +149,7 @@ struct AgentConfig {
 
   /// Not a key: the agent of `-dev`.
   bool dev_mode = false;
+  std::map<std::string, KeyringBlock> keyring;  // by provider ID: the label, and ".NAME" if the block has a name
 };
 BOOST_DESCRIBE_STRUCT(AgentConfig, (),
                       (region, datacenter, name, data_dir, plugin_dir, bind_addr, log_level, log_json,
@@ -155,7 +157,7 @@ BOOST_DESCRIBE_STRUCT(AgentConfig, (),
                        enable_syslog, syslog_facility, enable_debug, leave_on_interrupt, leave_on_terminate,
                        disable_update_check, disable_anonymous_signature, http_api_response_headers, ports, addresses,
                        advertise, server, client, plugin, acl, autopilot, tls, telemetry, limits, consul, vault, ui,
-                       audit, sentinel, dev_mode))
+                       audit, sentinel, dev_mode, keyring))
 
 }  // namespace agent::config
 

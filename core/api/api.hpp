@@ -23,6 +23,7 @@
 #include "core/consul/config.hpp"
 #include "core/jobspec/consul.hpp"
 #include "core/jobspec/vault.hpp"
+#include "core/keyring/provider.hpp"
 #include "core/model/node.hpp"
 #include "core/server/leader/scheduling/scheduler_workers.hpp"
 #include "core/server/requests/job_limits.hpp"
@@ -157,6 +158,8 @@ class View {
   virtual const jobspec::ConsulIdentities& consul_identities() const;
   /// After which root keys are rotated.
   virtual Duration root_key_rotation() const { return 720h; }
+  /// The `keyring` blocks of this server.
+  virtual std::vector<keyring::Provider> key_providers() const { return {}; }
 
   // --- of a client ---
   virtual const model::Node* node() const = 0;
@@ -212,6 +215,8 @@ struct Request {
   std::expected<std::string, std::string> step_result{};
   std::uint16_t step_status = 0;    // of that answer; 500 where none came
   bool step_found_no_path = false;  // the node that was called is not connected
+  /// The contents, or the error, of each ReadHostFile by its path.
+  std::map<std::string, std::expected<std::string, std::string>> host_files{};
 };
 
 struct Answer {
@@ -275,6 +280,10 @@ struct FetchDocument {
 };
 /// Only the file in the server's data directory says it: the request is routed again with it.
 struct ReadResetIndex {};
+/// Reads a small file that an operator has named on this server's host: the request is routed again with it.
+struct ReadHostFile {
+  std::string path;
+};
 /// A file or a directory of an allocation on this client is wanted; `answer` makes the reply of what was read.
 struct ReadFile {
   world::ReadAllocFile read;  // without token
@@ -434,7 +443,7 @@ struct OutcomeKinds
                          MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
                          TellTasks, SaveSnapshot, RestoreArchive, TalkToTask, SetSchedulers, Measure, AskIdentity,
                          ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata, CallNode,
-                         CollectAllocs, ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion> {};
+                         CollectAllocs, ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion, ReadHostFile> {};
 using Outcome = base::Variant<OutcomeKinds>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.

@@ -86,6 +86,27 @@ struct OneTimeToken {
 BOOST_DESCRIBE_STRUCT(OneTimeToken, (), (one_time_secret_id, accessor_id, expires_at, create_index, modify_index))
 
 /// How an auth method validates credentials.
+/// An operator's RSA key for client assertions, and how the provider finds its public part.
+struct ClientAssertionKey {
+  std::string pem_key;
+  std::string pem_key_file;   // a path on the servers
+  std::string key_id_header;  // kid, x5t, x5t#S256
+  std::string pem_cert;
+  std::string pem_cert_file;
+  std::string key_id;
+};
+BOOST_DESCRIBE_STRUCT(ClientAssertionKey, (), (pem_key, pem_key_file, key_id_header, pem_cert, pem_cert_file, key_id))
+
+/// Authenticates to an OIDC provider with a signed JWT (RFC 7523) instead of the client secret.
+struct ClientAssertion {
+  std::string key_source;  // nomad, client_secret, private_key
+  std::vector<std::string> audience;
+  std::optional<ClientAssertionKey> private_key;
+  std::map<std::string, std::string> extra_headers;
+  std::string key_algorithm;
+};
+BOOST_DESCRIBE_STRUCT(ClientAssertion, (), (key_source, audience, private_key, extra_headers, key_algorithm))
+
 struct AuthMethodConfig {
   std::vector<std::string> jwt_validation_pub_keys;
   std::string jwks_url;
@@ -107,12 +128,14 @@ struct AuthMethodConfig {
   std::map<std::string, std::string> claim_mappings;
   std::map<std::string, std::string> list_claim_mappings;
   bool verbose_logging = false;
+  std::optional<ClientAssertion> oidc_client_assertion;
 };
 BOOST_DESCRIBE_STRUCT(AuthMethodConfig, (),
                       (jwt_validation_pub_keys, jwks_url, jwks_ca_cert, oidc_discovery_url, oidc_client_id,
                        oidc_client_secret, oidc_enable_pkce, oidc_disable_user_info, oidc_scopes, bound_audiences,
                        bound_issuer, allowed_redirect_uris, discovery_ca_pem, signing_algs, expiration_leeway,
-                       not_before_leeway, clock_skew_leeway, claim_mappings, list_claim_mappings, verbose_logging))
+                       not_before_leeway, clock_skew_leeway, claim_mappings, list_claim_mappings, verbose_logging,
+                       oidc_client_assertion))
 
 struct AuthMethod {
   std::string name;
@@ -159,6 +182,7 @@ struct JsonRules<model::AuthMethodConfig> {
                                     JsonRule{"oidc_discovery_url", "OIDCDiscoveryURL"},
                                     JsonRule{"oidc_client_id", "OIDCClientID"},
                                     JsonRule{"oidc_client_secret", "OIDCClientSecret"},
+                                    JsonRule{"oidc_client_assertion", "OIDCClientAssertion"},
                                     JsonRule{"oidc_enable_pkce", "OIDCEnablePKCE"},
                                     JsonRule{"oidc_disable_user_info", "OIDCDisableUserInfo"},
                                     JsonRule{"oidc_scopes", "OIDCScopes"},

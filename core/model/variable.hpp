@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -70,9 +71,24 @@ struct RootKey {
   Bytes wrapped_rsa;     // RSA key; slow to generate, and used instead of wrapped_signer once set
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
+  /// The wrapping key as encrypted by a provider other than "aead". If it is set, `wrapping_key` is stored empty.
+  std::string encrypted_wrapping_key;
+  /// The public parts of the two signing keys, in DER. They are stored with `encrypted_wrapping_key`, so that tokens
+  /// can be verified while the provider is unavailable.
+  Bytes public_signer;
+  Bytes public_rsa;
+  std::uint64_t rewraps = 0;  // how often the provider or the encrypted wrapping key was replaced
 };
 BOOST_DESCRIBE_STRUCT(RootKey, (),
                       (key_id, algorithm, state, create_time, publish_time, provider, provider_id, wrapping_key,
-                       wrapped_key, wrapped_signer, wrapped_rsa, create_index, modify_index))
+                       wrapped_key, wrapped_signer, wrapped_rsa, create_index, modify_index, encrypted_wrapping_key,
+                       public_signer, public_rsa, rewraps))
+
+/// What one server knows, in memory only, about a root key's `encrypted_wrapping_key`.
+struct UnwrappedKey {
+  std::string wrapping_key;  // empty until the provider has decrypted it
+  std::string error;         // why the last attempt failed
+};
+using UnwrappedKeys = std::map<std::string, UnwrappedKey>;  // by key ID
 
 }  // namespace core::model

@@ -184,7 +184,7 @@ struct EventKinds
                          world::Computed, Asked, RaftReceived, Answered, PeerLost, AskerLost, WriteRequested,
                          ReadRequested, JoinRequested, LeaveRequested, ForceLeaveRequested, KeysRequested,
                          RemovePeerRequested, TransferRequested, SnapshotRequested, RestoreRequested, SettingsChanged,
-                         Stalled> {};
+                         Stalled, world::HttpAnswered> {};
 using Event = base::Variant<EventKinds>;
 
 // --- effects, beside those on the world ---

@@ -22,6 +22,7 @@
 #include "core/model/deployment.hpp"
 #include "core/model/evaluation.hpp"
 #include "core/model/node.hpp"
+#include "core/model/variable.hpp"
 #include "core/state/command.hpp"
 #include "core/state/cooling.hpp"
 #include "core/state/record.hpp"
@@ -71,6 +72,11 @@ class State {
   void raise_level(SnapshotLevel to) {
     if (to.level > level_.level) level_ = std::move(to);
   }
+
+  /// The wrapping keys that this server has had decrypted (core/keyring). They go with copies of the State, so that any
+  /// thread can decrypt, but are never replicated, hashed or dumped. Null: there are none.
+  const model::UnwrappedKeys* unwrapped_keys() const { return unwrapped_keys_.get(); }
+  void attach(std::shared_ptr<const model::UnwrappedKeys> keys) { unwrapped_keys_ = std::move(keys); }
 
   /// All of it as records, for a Raft snapshot: the head first, or its level. The visitor returns false to stop.
   void dump(const std::function<bool(const Record&)>& visit) const;
@@ -221,6 +227,7 @@ class State {
   std::uint64_t index_ = 0;
   std::uint64_t ahead_ = 0;  // of the Raft log
   SnapshotLevel level_;
+  std::shared_ptr<const model::UnwrappedKeys> unwrapped_keys_;
 };
 
 }  // namespace core::state

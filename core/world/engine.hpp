@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/world/calls.hpp"
 #include "core/world/error_code.hpp"
 #include "core/world/host.hpp"
 
@@ -47,6 +49,7 @@ struct CallEngine {
   /// socket gets access to the allocation directory. If that user is root or the endpoint is not a Unix socket, all
   /// users get access.
   bool rootless = false;
+  std::optional<ClientTls> tls{};  // for a TCP endpoint
 };
 /// Event: the response, or its next chunk. With `error`, this is the final event, and status and body hold the data
 /// received so far.
@@ -79,16 +82,17 @@ struct CollectContainerLogs {
   bool tty = false;  // the output is raw instead of framed
   std::uint32_t log_max_files = 10;
   std::uint64_t log_max_file_bytes = 10 * 1024 * 1024;
+  std::optional<ClientTls> tls{};
 };
 
 BOOST_DESCRIBE_STRUCT(GivenPath, (), (path, exact, refusal))
 BOOST_DESCRIBE_STRUCT(CallEngine, (),
                       (call, endpoint, method, target, headers, body, body_file, in_pieces, patience, when_there,
-                       both_ways, task, paths, rootless))
+                       both_ways, task, paths, rootless, tls))
 BOOST_DESCRIBE_STRUCT(EngineAnswered, (), (call, status, body, more, error, code))
 BOOST_DESCRIBE_STRUCT(SendToEngine, (), (call, bytes, ends))
 BOOST_DESCRIBE_STRUCT(EndEngineCall, (), (call))
 BOOST_DESCRIBE_STRUCT(CollectContainerLogs, (),
-                      (call, key, endpoint, container, tty, log_max_files, log_max_file_bytes))
+                      (call, key, endpoint, container, tty, log_max_files, log_max_file_bytes, tls))
 
 }  // namespace core::world

@@ -113,6 +113,7 @@ struct ClusterPlan {
   std::optional<DnsPlan> dns;
   bool rsa = false;  // identities are signed as by real agents, and not with Ed25519
   Duration vault_token_ttl{300'000'000'000};
+  bool transit = false;  // the servers' root keys are wrapped by Vault's transit engine
 
   /// What a node of this group is of; of no group: a spare.
   const std::string& region_of(const NodeGroup* group) const;

@@ -70,6 +70,7 @@ void add_model_node_pool(std::vector<ValueType>& out) {
 }
 void add_model_acl(std::vector<ValueType>& out) {
   using namespace core::model;
+  add<ClientAssertionKey, ClientAssertion>(out);
   add<JobAcl, AclPolicy, AclRole, AclToken, OneTimeToken, AuthMethodConfig, AuthMethod, BindingRule>(out);
 }
 void add_model_namespace(std::vector<ValueType>& out) {

@@ -10,6 +10,7 @@ namespace core::agent {
 namespace {
 
 constexpr const char* reset_file = "acl-bootstrap-reset";
+constexpr std::uint64_t longest_host_file = 1 << 20;
 
 // Returns 0 if the reset file is missing or does not contain a number.
 std::uint64_t reset_index_in(Turn& turn, const world::DirectoryRead& read) {
@@ -78,6 +79,20 @@ void Steps::on(Turn& turn, const Routed<api::ReadResetIndex>& routed) {
         if (!read.error.empty())
           return replies_.fail(later, waiting.caller, 500, "failed to check for the ACL reset file: " + read.error);
         waiting.request.reset_index = reset_index_in(later, read);
+        later.route(std::move(waiting));
+      });
+}
+
+void Steps::on(Turn& turn, const Routed<api::ReadHostFile>& routed) {
+  world::ReadTaskFile wanted;
+  wanted.path = routed.what.path;
+  wanted.limit = longest_host_file;
+  wanted.on_host = true;
+  ask(turn, calls_, std::move(wanted), host_timeout,
+      [waiting = std::move(routed.request), path = routed.what.path](Turn& later, world::TaskFileRead& read) mutable {
+        auto& file = waiting.request.host_files[path];
+        file = std::move(read.bytes);
+        if (!read.error.empty()) file = std::unexpected(std::move(read.error));
         later.route(std::move(waiting));
       });
 }

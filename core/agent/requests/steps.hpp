@@ -17,11 +17,12 @@ class Steps {
   Steps(Calls& calls, Replies& replies) : calls_(calls), replies_(replies) {}
 
   using Hooks = parts::Hooks<Routed<api::CallNode>, Routed<api::ReadInRegion>, Routed<api::FetchDocument>,
-                             Routed<api::ReadResetIndex>>;
+                             Routed<api::ReadResetIndex>, Routed<api::ReadHostFile>>;
   void on(Turn& turn, const Routed<api::CallNode>& routed);
   void on(Turn& turn, const Routed<api::ReadInRegion>& routed);
   void on(Turn& turn, const Routed<api::FetchDocument>& routed);
   void on(Turn& turn, const Routed<api::ReadResetIndex>& routed);
+  void on(Turn& turn, const Routed<api::ReadHostFile>& routed);
 
  private:
   /// Routes `question` as an internal request. When it is answered, `request` continues with `next`.

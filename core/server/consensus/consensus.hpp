@@ -146,6 +146,11 @@ class Consensus {
   Instant deadline() const;
 
   const state::State& state() const { return state_; }
+  /// Attaches the keys to the state, and to every state that replaces it (State::attach).
+  void attach(std::shared_ptr<const model::UnwrappedKeys> keys) {
+    unwrapped_keys_ = std::move(keys);
+    state_.attach(unwrapped_keys_);
+  }
   const EventLog& event_log() const { return events_; }
   const raft::Raft* raft() const { return raft_.get(); }
   bool is_leader() const;
@@ -201,6 +206,7 @@ class Consensus {
   RegionLevel region_;
   std::set<std::string> waiting_;  // for older servers, as far as the log was told
   RaftMetrics metrics_;
+  std::shared_ptr<const model::UnwrappedKeys> unwrapped_keys_;
 };
 
 }  // namespace core::server

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
 #include "core/parts/hooks.hpp"
@@ -78,6 +79,12 @@ class Leader {
   virtual void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) = 0;
   /// Returns a token for a computation, which completes with world::Computed.
   virtual world::ComputeToken next_computation() = 0;
+  /// Sends an HTTP request. `then` receives the response, unless leadership has ended. Only a leader with a keyring
+  /// provider makes such calls.
+  using HttpAnswer = std::function<void(Now, const world::HttpAnswered&, Effects&)>;
+  virtual void call_http(const world::CallHttp& /*call*/, const HttpAnswer& /*then*/, Effects& /*effects*/) {
+    check(false, "this leader can make HTTP calls");
+  }
   /// Adds `more` to a counter metric. Counters are kept across leadership terms.
   virtual void count(const char* metric, std::uint64_t more) = 0;
 

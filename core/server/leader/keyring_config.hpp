@@ -2,11 +2,13 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include <boost/describe/class.hpp>
 
 #include "core/base/time.hpp"
 #include "core/describe/type.hpp"
+#include "core/keyring/provider.hpp"
 
 namespace core::server {
 
@@ -19,8 +21,9 @@ struct KeyringConfig {
   /// The random secret from which new keys are derived. It never leaves this server. If empty, the seeded RNG is used,
   /// which is safe only in simulations.
   describe::Bytes secret;
+  std::vector<keyring::Provider> providers{};  // the `keyring` blocks; at most one is active
 };
-BOOST_DESCRIBE_STRUCT(KeyringConfig, (), (interval, rotation_threshold, gc_threshold, rsa, issuer, secret))
+BOOST_DESCRIBE_STRUCT(KeyringConfig, (), (interval, rotation_threshold, gc_threshold, rsa, issuer, secret, providers))
 
 /// Whether new clients must present an introduction token.
 struct IntroductionConfig {
