@@ -48,8 +48,9 @@ BOOST_DESCRIBE_STRUCT(ServiceAddresses, (), (http, rpc, serf))
 struct PluginConfig {
   std::vector<std::string> args;
   boost::json::value config;
+  bool external = false;  // run the file in `plugin_dir`, although a built-in driver answers to this label
 };
-BOOST_DESCRIBE_STRUCT(PluginConfig, (), (args, config))
+BOOST_DESCRIBE_STRUCT(PluginConfig, (), (args, config, external))
 
 struct AclConfig {
   bool enabled = false;

@@ -27,6 +27,7 @@
 #include "core/describe/type.hpp"
 #include "core/model/node.hpp"
 #include "core/parts/call_table.hpp"
+#include "core/plugins/plugins.hpp"
 #include "core/vault/config.hpp"
 #include "core/wire/rpc/messages.hpp"
 #include "core/world/world.hpp"
@@ -147,6 +148,7 @@ struct Config {
   Duration artifact_s3_timeout = 30min;  // these three replace `artifacts.time` for their kind of source
   Duration artifact_gcs_timeout = 30min;
   Duration artifact_hg_timeout = 30min;
+  core::plugins::Settings external{};  // plugins that are programs
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -159,7 +161,8 @@ BOOST_DESCRIBE_STRUCT(Config, (),
                        consul, vaults, introduction, artifacts, templates, placement, artifact_git_timeout))
 /// Boost.Describe supports at most 52 members, so this type describes the remaining members of Config.
 struct MoreOfConfig : Config {};
-BOOST_DESCRIBE_STRUCT(MoreOfConfig, (), (dns, instance, artifact_s3_timeout, artifact_gcs_timeout, artifact_hg_timeout))
+BOOST_DESCRIBE_STRUCT(MoreOfConfig, (),
+                      (dns, instance, artifact_s3_timeout, artifact_gcs_timeout, artifact_hg_timeout, external))
 
 struct CheckResult;
 
@@ -225,7 +228,9 @@ struct EventKinds
           world::HttpAnswered, world::TcpConnected, world::NetworkNamespaceMade, world::NetworkNamespaceRemoved,
           world::OpenSession, world::SendToSession, world::ResizeSession, world::CloseSession, world::MeasureTask,
           world::HostMeasured, world::TaskSocketFailed, VolumeCalled, LookAtHostAgain, world::Computed,
-          world::TasksFound, world::TaskAdjusted, world::DnsListening, world::DnsQueried, world::DnsForwarded> {};
+          world::TasksFound, world::TaskAdjusted, world::DnsListening, world::DnsQueried, world::DnsForwarded,
+          world::PluginStarted, world::PluginEnded, world::PluginLogged, world::PluginAnswered,
+          world::PluginTaskPrepared, world::PluginTaskReleased> {};
 using Event = base::Variant<EventKinds>;
 
 /// What a driver tells of such a wish. Of others the host tells the agent itself.

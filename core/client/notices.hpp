@@ -11,6 +11,7 @@
 
 #include "core/base/variant.hpp"
 #include "core/drivers/driver.hpp"
+#include "core/plugins/plugins.hpp"
 
 namespace core::client {
 
@@ -35,6 +36,13 @@ struct NodeIdsInUse {};
 struct NodeIdsReplaced {};
 /// A driver reported its first fingerprint or a changed one.
 struct DriverDetected {};
+/// An external plugin has started, or started again, and has accepted its configuration. world::PluginEnded tells of
+/// its end.
+struct PluginReady {
+  plugins::Plugin plugin;
+};
+/// Every external plugin has become ready or has failed at least once, or startup has stopped waiting for them.
+struct PluginsLoaded {};
 /// CNI plugin detection has finished.
 struct CniPluginsDetected {};
 /// The first request to Consul or a Vault cluster since startup has succeeded or failed.
@@ -85,12 +93,12 @@ struct ConsulChecksRead {};
 /// All notice types, including those from drivers (drivers::News).
 struct NoticeKinds
     : base::Alternatives<HostKnown, ClientStarted, NodeChanged, NodeIdsInUse, NodeIdsReplaced, DriverDetected,
-                         CniPluginsDetected, ServiceProbed, ServersKnown, Registered, HeartbeatAnswered, AllocsPulled,
-                         AllocsListed, AllocProgressed, AllocChanged, AllocReportLost, AllocRemoved, TaskDataChanged,
-                         VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said, drivers::NotStarted,
-                         drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted, world::TaskExited,
-                         world::TaskLost, world::ProgramRan, world::SessionOutput, world::SessionEnded,
-                         world::TaskMeasured> {};
+                         PluginReady, PluginsLoaded, CniPluginsDetected, ServiceProbed, ServersKnown, Registered,
+                         HeartbeatAnswered, AllocsPulled, AllocsListed, AllocProgressed, AllocChanged, AllocReportLost,
+                         AllocRemoved, TaskDataChanged, VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said,
+                         drivers::NotStarted, drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted,
+                         world::TaskExited, world::TaskLost, world::ProgramRan, world::SessionOutput,
+                         world::SessionEnded, world::TaskMeasured> {};
 using Notice = base::Variant<NoticeKinds>;
 
 }  // namespace core::client

@@ -21,4 +21,4 @@ target_sources(core_drivers
     podman/config.hpp podman/image.hpp podman/podman.hpp podman/socket.hpp podman/spec.hpp
     qemu/qemu.hpp
     raw_exec/raw_exec.hpp)
-target_link_libraries(core_drivers PUBLIC core_model core_world core_describe PRIVATE fmt::fmt Boost::json)
+target_link_libraries(core_drivers PUBLIC core_plugins core_model core_world core_describe PRIVATE fmt::fmt Boost::json)

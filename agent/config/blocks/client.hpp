@@ -109,6 +109,12 @@ struct ClientDns {
 };
 BOOST_DESCRIBE_STRUCT(ClientDns, (), (enabled, address, port, domain, ttl, recursors, allow_from))
 
+struct ClientUsers {
+  std::int32_t dynamic_user_min = 80'000;
+  std::int32_t dynamic_user_max = 89'999;
+};
+BOOST_DESCRIBE_STRUCT(ClientUsers, (), (dynamic_user_min, dynamic_user_max))
+
 struct ClientConfig {
   bool enabled = false;
   std::string state_dir;  // default <data_dir>/client
@@ -166,6 +172,7 @@ struct ClientConfig {
   ClientDns dns{};
   std::string cloud{};
   std::string cloud_metadata_url{};
+  ClientUsers users{};
 };
 BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                       (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
@@ -181,7 +188,7 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
 
 /// Boost.Describe supports at most 52 members, so this type describes the remaining members of ClientConfig.
 struct MoreOfClientConfig : ClientConfig {};
-BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs, dns, cloud, cloud_metadata_url))
+BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs, dns, cloud, cloud_metadata_url, users))
 
 }  // namespace agent::config
 

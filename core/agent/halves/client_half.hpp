@@ -52,10 +52,12 @@ class ClientHalf {
   /// Returns true once, when the client has finished leaving or shutting down.
   bool take_left() { return std::exchange(left_, false); }
 
-  using Hooks = parts::Hooks<parts::Timer, world::AllocDirMade, world::TaskStarted, world::TaskStartFailed,
-                             world::TaskExited, world::TaskLost, world::TaskAdjusted, world::TaskSocketFailed,
-                             world::EngineAnswered, world::DnsQueried>;
-  /// Passes the client the events that have no token: task, task directory and container engine events.
+  using Hooks =
+      parts::Hooks<parts::Timer, world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited,
+                   world::TaskLost, world::TaskAdjusted, world::TaskSocketFailed, world::EngineAnswered,
+                   world::DnsQueried, world::PluginStarted, world::PluginEnded, world::PluginLogged,
+                   world::PluginAnswered, world::PluginTaskPrepared, world::PluginTaskReleased>;
+  /// Passes the client the events that have no token: task, task directory, container engine and plugin events.
   template <class Event>
     requires base::AlternativeOf<Event, client::EventKinds>
   void on(Turn& turn, const Event& event) {
