@@ -24,6 +24,7 @@
 #include "core/jobspec/consul.hpp"
 #include "core/jobspec/vault.hpp"
 #include "core/keyring/provider.hpp"
+#include "core/model/device_stats.hpp"
 #include "core/model/node.hpp"
 #include "core/server/leader/scheduling/scheduler_workers.hpp"
 #include "core/server/requests/job_limits.hpp"
@@ -334,7 +335,8 @@ struct TaskUsage {
 struct Usage {
   std::optional<Readings<world::HostMeasured>> host;
   std::vector<TaskUsage> tasks;
-  std::map<std::string, double> process{};  // world::ProcessInspected::figures
+  std::map<std::string, double> process{};         // world::ProcessInspected::figures
+  std::vector<model::DeviceGroupStats> devices{};  // not for metrics
 };
 /// What this client's host and running tasks use; `answer` makes the reply of it.
 struct Measure {

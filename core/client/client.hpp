@@ -25,6 +25,7 @@
 #include "core/client/volumes/settings.hpp"
 #include "core/consul/config.hpp"
 #include "core/describe/type.hpp"
+#include "core/model/device_stats.hpp"
 #include "core/model/node.hpp"
 #include "core/parts/call_table.hpp"
 #include "core/plugins/plugins.hpp"
@@ -307,6 +308,8 @@ class Client {
   AllocCounts counts(const std::string& alloc_id) const;
   const StepCounts& step_counts() const;
   DnsCounts dns_counts() const;
+  /// The latest statistics that device plugins have sent.
+  std::vector<model::DeviceGroupStats> device_stats() const;
 
  private:
   class Machine;

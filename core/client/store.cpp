@@ -20,6 +20,7 @@ constexpr const char* consul_tokens_file = "consul-tokens";
 constexpr const char* service_attributes_file = "service-attributes";
 constexpr const char* dns_services_file = "dns-services";
 constexpr const char* cloud_attributes_file = "cloud-attributes";
+constexpr const char* devices_file = "devices";
 constexpr const char* heartbeat_file = "heartbeat-due";  // Unix nanoseconds, in decimal
 constexpr std::string_view unfinished = ".new";
 
@@ -68,6 +69,8 @@ StoredState load_state(const world::DirectoryRead& read) {
       out.dns_services = file.bytes;
     else if (file.name == cloud_attributes_file)
       out.cloud_attributes = file.bytes;
+    else if (file.name == devices_file)
+      out.devices = file.bytes;
     else if (file.name == heartbeat_file)
       std::from_chars(file.bytes.data(), file.bytes.data() + file.bytes.size(), out.heartbeat_due.unix_ns);
     else if (file.name == metadata_file)
@@ -171,6 +174,12 @@ StoreChange Store::put_service_attributes(std::string attributes) const {
   std::vector<world::DiskOp> ops;
   replace(ops, service_attributes_file, std::move(attributes));
   return {"the Consul and Vault attributes", std::move(ops)};
+}
+
+StoreChange Store::put_devices(std::string devices) const {
+  std::vector<world::DiskOp> ops;
+  replace(ops, devices_file, std::move(devices));
+  return {"the list of devices", std::move(ops)};
 }
 
 StoreChange Store::put_heartbeat_due(WallTime due) const {

@@ -33,6 +33,7 @@ struct StoredState {
   bool is_foreign = false;           // the folder is that of a client of HashiCorp's Nomad
   std::vector<std::string> refused;  // "tasks-...: truncated at byte 12"
   std::string dns_services{};        // encoded by DnsCatalog
+  std::string devices{};             // encoded by KnownDevices
   std::string cloud_attributes{};    // encoded by CloudAttributes
 };
 StoredState load_state(const world::DirectoryRead& read);
@@ -67,6 +68,7 @@ class Store {
   StoreChange put_service_attributes(std::string attributes) const;
   StoreChange put_dns_services(std::string services) const;
   StoreChange put_cloud_attributes(std::string attributes) const;
+  StoreChange put_devices(std::string devices) const;
   StoreChange put_heartbeat_due(WallTime due) const;
   /// `alloc` may be null: the one on the disk stays.
   StoreChange put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks) const;

@@ -35,6 +35,7 @@ struct RegisterNode {
   model::Node node;
   std::vector<model::Evaluation> evals;
   WallTime time;
+  std::vector<model::NodeEvent> events{};  // reported by the client; level 4
 };
 struct DeregisterNodes {
   std::vector<std::string> node_ids;
@@ -278,7 +279,7 @@ struct UpdateRebalance {
   std::uint64_t chosen_at_index = 0;  // as in UpdateDesiredTransition, for `moves`
   WallTime time{};
 };
-BOOST_DESCRIBE_STRUCT(RegisterNode, (), (node, evals, time))
+BOOST_DESCRIBE_STRUCT(RegisterNode, (), (node, evals, time, events))
 BOOST_DESCRIBE_STRUCT(DeregisterNodes, (), (node_ids, evals, time))
 BOOST_DESCRIBE_STRUCT(UpdateNodeStatus, (), (node_id, status, event, evals, time))
 BOOST_DESCRIBE_STRUCT(UpdateNodeEligibility, (), (node_id, eligibility, event, evals, time))

@@ -23,6 +23,17 @@ void add_event(model::Node& node, model::NodeEvent event, std::uint64_t index) {
   node.events.push_back(std::move(event));
 }
 
+// Leaves room for the leader's own events, because it reads them to undo a leave and to time a disconnect.
+void add_client_event(model::Node& node, const model::NodeEvent& event, std::uint64_t index) {
+  const auto is_of_client = [](const model::NodeEvent& one) {
+    return one.subsystem != "Cluster" && one.subsystem != "Drain";
+  };
+  if (!is_of_client(event)) return;
+  if (std::cmp_greater_equal(std::ranges::count_if(node.events, is_of_client), max_node_events / 2))
+    node.events.erase(std::ranges::find_if(node.events, is_of_client));
+  add_event(node, event, index);
+}
+
 void set_status(model::Node& node, model::NodeStatus status, std::uint64_t index, std::int64_t unix_seconds) {
   if (node.status == status) return;
   if (unresponsive(status) && !unresponsive(node.status)) node.last_missed_heartbeat_index = index;
@@ -74,6 +85,7 @@ Apply::Error Apply::on(const RegisterNode& command) {
     node.events.clear();
     add_event(node, {.message = "Node registered", .subsystem = "Cluster", .timestamp = time_}, index_);
   }
+  for (const model::NodeEvent& event : command.events) add_client_event(node, event, index_);
   put_node(std::move(node));
   put_evals(command.evals);
   return {};

@@ -21,6 +21,7 @@
 #include "core/state/record.hpp"
 #include "core/wire/csi/messages.hpp"
 #include "core/wire/plugin/base.hpp"
+#include "core/wire/plugin/device.hpp"
 #include "core/wire/plugin/hclspec.hpp"
 #include "core/wire/protobuf/recording.hpp"
 #include "core/wire/rpc/messages.hpp"
@@ -169,6 +170,13 @@ void add_volumes(std::vector<ValueType>& out) {
       CsiClaimGranted, VolumeCall, StoredMount, StoredVolumes>(out);
 }
 
+void add_plugin_device(std::vector<ValueType>& out) {
+  using namespace core::wire::plugin;
+  add<DetectedLocality, DetectedDevice, DetectedGroup, DeviceFingerprint, ReserveRequest, ReservedMount,
+      ReservedDeviceNode, DeviceReservation, ReserveResponse, DeviceStatsRequest, StatFloat, StatInt, StatString,
+      StatBool, StatValue, StatObject, MeasuredDevice, MeasuredGroup, DeviceStatsResponse>(out);
+}
+
 void add_csi(std::vector<ValueType>& out) {
   using namespace core::wire::csi;
   add<Empty, BoolValue, Timestamp, Feature, Capability, Capabilities, PluginInfo, ProbeResponse, NodeInfo, AccessMode,
@@ -221,6 +229,7 @@ std::vector<ValueType> wire_types() {
   add_raft(out);
   add_rpc(out);
   add_volumes(out);
+  add_plugin_device(out);
   add_csi(out);
   add_plugin_base(out);
   add_recording(out);

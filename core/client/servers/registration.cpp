@@ -88,12 +88,15 @@ void Registration::wake(Turn& turn) {
   if (is_held_) return;
   if (call_.is_open() || !link_.can_call()) return;
   is_outdated_ = false;
+  const auto node = std::make_shared<const model::Node>(node_.get());
   call_.send<wire::rpc::NodeHeard>(
       turn,
-      wire::rpc::NodeRegister{std::make_shared<const model::Node>(node_.get()), life_, config_.introduction,
-                              identity_.token(), identity_.wants_renewal(turn.now)},
+      wire::rpc::NodeRegister{node, life_, config_.introduction, identity_.token(), identity_.wants_renewal(turn.now)},
       {"a server to register this node", register_timeout},
-      [this](Turn& next, const wire::rpc::NodeHeard& heard) { answered(next, heard); },
+      [this, node](Turn& next, const wire::rpc::NodeHeard& heard) {
+        node_.forget_events_of(*node);
+        answered(next, heard);
+      },
       [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
 }
 

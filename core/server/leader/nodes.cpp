@@ -21,6 +21,7 @@ namespace {
 using wire::rpc::FailureCode;
 
 constexpr Duration update_batch_window = 50ms;  // clients' reports are gathered that long into one entry
+constexpr std::size_t max_events_a_registration = 4;
 constexpr std::size_t max_allocs_a_report = 4096;
 constexpr std::size_t max_updates_an_entry = 1024;  // then one is written at once; with a report's more it fits the log
 constexpr Duration heartbeat_when_in_doubt = 2s;    // whether there are two of a node
@@ -52,6 +53,19 @@ std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>&
 
 model::NodeEvent node_event(std::string message, std::string subsystem, Now now) {
   return {std::move(message), std::move(subsystem), {}, now.wall, 0};
+}
+
+// Returns the events in a registration that the node does not have yet. A client sends them again if it got no answer.
+std::vector<model::NodeEvent> new_events_of(const model::Node& registered, const model::Node* known) {
+  std::vector<model::NodeEvent> out;
+  for (const model::NodeEvent& event : registered.events) {
+    const auto is_same = [&](const model::NodeEvent& one) {
+      return one.timestamp == event.timestamp && one.message == event.message;
+    };
+    if (known != nullptr && std::ranges::any_of(known->events, is_same)) continue;
+    if (out.size() < max_events_a_registration) out.push_back(event);
+  }
+  return out;
 }
 
 }  // namespace
@@ -101,7 +115,8 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
   if (!is_in_its_pool && !is_introduced(now, caller, body, effects)) return;
   if (is_second_agent(caller, node.id, twins_.registers(now.instant, node.id, body.life), effects)) return;
   if (known) undo_leave(now, *known, {body.life, node.status == model::NodeStatus::initializing}, effects);
-  state::RegisterNode command{node, {}, now.wall};
+  state::RegisterNode command{node, {}, now.wall, new_events_of(node, known.get())};
+  command.node.events.clear();
   command.node.status = known ? known->status : model::NodeStatus::initializing;
   if (!known) command.node.events = {node_event("Node registered", "Cluster", now)};
   // An awaited node is ready at once, like a restarted one, so that the jobs that have waited for it can use it.
