@@ -60,6 +60,14 @@ struct HostThread::Impl {
   void on(const CarriedBy<io_real::engine::Engine> auto& effect) { engine.carry_out(effect); }
   void on(const CarriedBy<io_real::outgoing::Calls> auto& effect) { calls.carry_out(effect); }
   void on(const CarriedBy<io_real::host::Sessions> auto& effect) { sessions.carry_out(effect); }
+  // Plugins are not carried out yet.
+  void on(const core::world::StartPlugin&) {}
+  void on(const core::world::StopPlugin&) {}
+  void on(const core::world::CallPlugin&) {}
+  void on(const core::world::SendToPlugin&) {}
+  void on(const core::world::EndPluginCall&) {}
+  void on(const core::world::PreparePluginTask&) {}
+  void on(const core::world::ReleasePluginTask&) {}
   void on(const core::world::EndWork& effect) {
     host.carry_out(effect);
     fetcher.carry_out(effect);

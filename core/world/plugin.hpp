@@ -71,7 +71,9 @@ struct EndPluginCall {
   PluginId plugin;
   PluginCallId call;
 };
-/// Event: the next messages of a call, and possibly its end.
+/// Event: the next messages of a call, and possibly its end. The I/O layer ends a call with status 8
+/// (ResourceExhausted) if a message is too large, if the plugin floods a call without `both_ways`, or if it leaves too
+/// many requests unread.
 struct PluginAnswered {
   PluginId plugin;
   PluginCallId call;
@@ -83,16 +85,17 @@ struct PluginAnswered {
 };
 
 /// Effect: provide what an external driver expects of the agent for one task. What exists already is kept, so this also
-/// recovers it after a restart of the agent. Answered by PluginTaskPrepared.
+/// recovers it after a restart of the agent, and moves it to other cores. Answered by PluginTaskPrepared.
 struct PreparePluginTask {
   TaskKey key;
   bool collects_logs = true;  // make FIFOs, and a reader that outlives the agent
   std::uint32_t log_max_files = 10;
   std::uint64_t log_max_file_bytes = 10 * 1024 * 1024;
-  TaskLimits limits{};
+  TaskLimits limits{};                        // only the cores are applied; the plugin sets the other limits
   std::map<std::string, std::string> root{};  // build a chroot in the task's directory, as in TaskIsolation
-  std::string mounts_dir{};                   // bind the task's directories below this one, for `user`
-  std::string user{};
+  std::string mounts_dir{};  // bind the task's directory at MOUNTS_DIR/ALLOC-TASK, with `alloc` in it, for `user`
+  std::string user{};        // a user of the host or "nomad-UID", who gets access to the task's files
+  TaskStop stop{};
 };
 struct PluginTaskPrepared {
   TaskKey key;
@@ -100,6 +103,8 @@ struct PluginTaskPrepared {
   std::string stderr_path{};
   std::string cgroup_path{};  // empty if the agent cannot make cgroups
   std::string error{};
+  bool recoverable = false;             // the error is transient
+  std::vector<std::string> warnings{};  // as in TaskStarted
 };
 /// Effect: undo PreparePluginTask, and kill the processes that are left in the task's cgroup. Output that was written
 /// before still reaches the log files. Answered by PluginTaskReleased.
@@ -120,8 +125,9 @@ BOOST_DESCRIBE_STRUCT(SendToPlugin, (), (plugin, call, message, ends))
 BOOST_DESCRIBE_STRUCT(EndPluginCall, (), (plugin, call))
 BOOST_DESCRIBE_STRUCT(PluginAnswered, (), (plugin, call, messages, done, status, error, details))
 BOOST_DESCRIBE_STRUCT(PreparePluginTask, (),
-                      (key, collects_logs, log_max_files, log_max_file_bytes, limits, root, mounts_dir, user))
-BOOST_DESCRIBE_STRUCT(PluginTaskPrepared, (), (key, stdout_path, stderr_path, cgroup_path, error))
+                      (key, collects_logs, log_max_files, log_max_file_bytes, limits, root, mounts_dir, user, stop))
+BOOST_DESCRIBE_STRUCT(PluginTaskPrepared, (),
+                      (key, stdout_path, stderr_path, cgroup_path, error, recoverable, warnings))
 BOOST_DESCRIBE_STRUCT(ReleasePluginTask, (), (key))
 BOOST_DESCRIBE_STRUCT(PluginTaskReleased, (), (key))
 

@@ -17,16 +17,18 @@ using WorkEffect = core::base::Variant<WorkEffectKinds>;
 
 /// What only an agent with a client asks of it.
 struct ClientEffectKinds
-    : core::base::Alternatives<core::world::FingerprintHost, core::world::MeasureHost, core::world::MakeAllocDir,
-                               core::world::RemoveAllocDir, core::world::ReadAllocFile, core::world::ListAllocDir,
-                               core::world::ChangeAllocFiles, core::world::WriteTaskFile, core::world::FetchArtifact,
-                               core::world::InstallArtifact, core::world::MakeNetworkNamespace,
-                               core::world::RemoveNetworkNamespace, core::world::StartTask, core::world::RecoverTask,
-                               core::world::SignalTask, core::world::KillTask, core::world::AdjustTask,
-                               core::world::MeasureTask, core::world::FindTasks, core::world::KillFoundTasks,
-                               core::world::OpenSession, core::world::SendToSession, core::world::ResizeSession,
-                               core::world::CloseSession, core::world::CallEngine, core::world::SendToEngine,
-                               core::world::EndEngineCall, core::world::CollectContainerLogs> {};
+    : core::base::Alternatives<
+          core::world::FingerprintHost, core::world::MeasureHost, core::world::MakeAllocDir,
+          core::world::RemoveAllocDir, core::world::ReadAllocFile, core::world::ListAllocDir,
+          core::world::ChangeAllocFiles, core::world::WriteTaskFile, core::world::FetchArtifact,
+          core::world::InstallArtifact, core::world::MakeNetworkNamespace, core::world::RemoveNetworkNamespace,
+          core::world::StartTask, core::world::RecoverTask, core::world::SignalTask, core::world::KillTask,
+          core::world::AdjustTask, core::world::MeasureTask, core::world::FindTasks, core::world::KillFoundTasks,
+          core::world::OpenSession, core::world::SendToSession, core::world::ResizeSession, core::world::CloseSession,
+          core::world::CallEngine, core::world::SendToEngine, core::world::EndEngineCall,
+          core::world::CollectContainerLogs, core::world::StartPlugin, core::world::StopPlugin, core::world::CallPlugin,
+          core::world::SendToPlugin, core::world::EndPluginCall, core::world::PreparePluginTask,
+          core::world::ReleasePluginTask> {};
 using ClientEffect = core::base::Variant<ClientEffectKinds>;
 
 /// Carries out the effects of the two lists above. The loop has an overload for each other effect, so a new one does
