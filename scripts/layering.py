@@ -37,7 +37,7 @@ ALLOWED = {
                     "core/storage", "core/wire", "core/world"],
     "core/migration": ["core/acl", "core/crypto", "core/describe", "core/hcl", "core/jobspec", "core/keyring", "core/model",
                        "core/scheduler", "core/server", "core/state", "core/wire/serf"],
-    "core/plugins": ["core/describe", "core/hcl", "core/wire/plugin", "core/wire/protobuf", "core/wire/serf/msgpack.hpp", "core/world"],
+    "core/plugins": ["core/describe", "core/hcl", "core/scheduler/version.hpp", "core/wire/plugin", "core/wire/protobuf", "core/wire/serf/msgpack.hpp", "core/world"],
     "core/drivers": ["core/describe", "core/model", "core/world"],
     "core/drivers/external": ["core/describe", "core/drivers", "core/model", "core/plugins", "core/wire/plugin", "core/wire/protobuf",
                               "core/world"],
