@@ -17,6 +17,7 @@ target_sources(core_drivers
     engine/core_pins.hpp engine/epoch.hpp engine/engine_driver.hpp engine/engine_watch.hpp engine/execs.hpp engine/image_name.hpp engine/images.hpp engine/programs.hpp
     engine/pull_progress.hpp engine/removals.hpp engine/sessions.hpp engine/settings.hpp
     exec/exec.hpp exec/id_ranges.hpp exec/isolation.hpp
+    external/run_record.hpp
     java/java.hpp
     podman/config.hpp podman/image.hpp podman/podman.hpp podman/socket.hpp podman/spec.hpp
     qemu/qemu.hpp

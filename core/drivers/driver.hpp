@@ -9,8 +9,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,6 +21,7 @@
 
 #include <boost/json/value.hpp>
 
+#include "core/base/rng.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
 #include "core/describe/type.hpp"
@@ -29,9 +32,10 @@ namespace core::drivers {
 
 /// A driver's filesystem isolation. It determines the paths at which tasks see their directories.
 enum class Files {
-  host,   // no isolation; task directories have their host paths
-  root,   // a chroot built from host directories, with /alloc, /local and /secrets
-  image,  // a container image, with /alloc, /local and /secrets; the agent's environment is not inherited
+  host,    // no isolation; task directories have their host paths
+  root,    // a chroot built from host directories, with /alloc, /local and /secrets
+  image,   // a container image, with /alloc, /local and /secrets; the agent's environment is not inherited
+  unveil,  // the host's files, of which the driver hides some; task directories are bound below `alloc_mounts_dir`
 };
 
 struct Abilities {
@@ -47,7 +51,19 @@ struct Abilities {
   bool limits_memory = true;
   /// True if the driver runs arbitrary host programs, so a task that starts as root may switch to another user.
   bool changes_user = false;
+  /// True for a plugin. It receives the hostname and DNS settings and writes its tasks' name files itself.
+  bool is_external = false;
+  /// True if the driver owns the group's network namespace, but needs the CNI plugins to connect it.
+  bool holds_networks = false;
+  /// True if a task without `user` runs as a user of its own (dynamic_user_name()).
+  bool dynamic_users = false;
+
+  /// True if the client cannot know which user a task runs as, so that any user must be able to read its secrets.
+  bool hides_user() const { return files == Files::image || (is_external && files == Files::root && !dynamic_users); }
 };
+
+/// The name by which drivers know a user ID that is not in the host's user database.
+inline std::string dynamic_user_name(std::int32_t id) { return "nomad-" + std::to_string(id); }
 
 /// The hostname, DNS and address settings in a task's `config`. The client handles them the same way for all drivers.
 struct NetworkOptions {
@@ -68,6 +84,7 @@ struct Setup {
   std::map<std::string, std::string> chroot_env;  // empty to use the driver's default
   std::string alloc_dir;                          // the parent of all allocation directories
   std::string node_name;
+  std::string alloc_mounts_dir{};  // see Files::unveil
 };
 
 struct LogLimits {
@@ -97,6 +114,16 @@ struct TaskOrder {
   std::string name_server{};
   std::vector<world::TaskDevice> devices{};  // as device plugins have reserved them; their mounts are in `mounts`
   std::map<std::string, std::string> device_env{};  // the part of `env` that device plugins have set
+  std::string user{};                               // the task's `user`, or its dynamic user
+  world::TaskHandle planned{};                      // from Driver::plan(), and already on disk
+  std::int64_t node_cpu_mhz = 0;                    // what all tasks on the node may use
+};
+
+/// What is known about a task's next run when the client stores its intent to start it.
+struct RunPlan {
+  world::TaskKey key;
+  std::string user;
+  std::string cores;  // as in world::TaskLimits
 };
 
 /// Asks the driver to create an allocation's network namespace and keep it alive.
@@ -110,6 +137,7 @@ struct NetworkHeld {
   std::int64_t pid = 0;  // a process in the namespace
   bool is_new = false;   // the namespace was just created and is empty
   std::string error;     // set if the namespace could not be created or was lost
+  std::string path{};    // of the namespace; replaces `pid`
 };
 
 /// The reason why a task could not start.
@@ -164,20 +192,29 @@ class Driver {
   /// Called once with the host fingerprint, before any task. The driver emits Found, either now or later.
   virtual void begin(Now now, const world::HostFingerprinted& host, Out& out) = 0;
 
-  /// True if a task with this `config` cannot start because its container engine is unreachable. The driver emits Found
-  /// when the engine is reachable again.
+  /// What an external driver's plugin has reported, or nullopt until then. A built-in driver's are in its Row.
+  virtual std::optional<Abilities> abilities() const { return std::nullopt; }
+
+  /// True if a task with this `config` cannot start because its container engine or plugin is unreachable. The driver
+  /// emits Found when it is reachable again.
   virtual bool is_away(const boost::json::value& /*config*/) const { return false; }
   /// Pulls the image of a task that has not started, and keeps it until forget(). The task has no directory yet.
   /// Results in Prefetched, unless start() or forget() is called first.
   virtual void prefetch(Now /*now*/, const TaskOrder& order, Out& out) { out.news.emplace_back(Prefetched{order.key}); }
+  /// Returns the handle to store before start(), for a driver that cannot look a task up by name.
+  virtual world::TaskHandle plan(const RunPlan& /*run*/, Rng& /*rng*/) const { return {}; }
   /// Starts a task, resulting in TaskStarted or NotStarted. Never called while the task is starting or running.
   virtual void start(Now now, TaskOrder order, Out& out) = 0;
   /// Recovers a task after an agent restart, resulting in TaskStarted, TaskExited or TaskLost. If the agent stopped
-  /// before saving the handle, `handle` is empty and the task is looked up by name.
+  /// before saving the handle, `handle` is the one from plan(). If that is empty, the task is looked up by name.
   virtual void recover(Now now, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs,
                        Out& out) = 0;
   /// An empty `signal` selects the task's default stop signal, which an image may define.
   virtual void signal(Now now, const world::TaskKey& key, const std::string& signal, Out& out) = 0;
+  /// Asks the task to exit. kill() follows after `how.timeout`.
+  virtual void stop(Now now, const world::TaskKey& key, const world::TaskStop& how, Out& out) {
+    signal(now, key, how.signal, out);
+  }
   /// Kills all of the task's processes immediately. Results in TaskExited, or in NotStarted if the task is still
   /// starting.
   virtual void kill(Now now, const world::TaskKey& key, Out& out) = 0;
@@ -199,6 +236,8 @@ class Driver {
     out.news.emplace_back(
         world::TaskMeasured{.token = what.token, .error = "the driver does not report resource usage"});
   }
+  /// Called once the end of a run is on disk, so that no later agent will ask the driver how it ended.
+  virtual void exit_stored(Now /*now*/, const world::TaskKey& /*key*/, Out& /*out*/) {}
   /// Cleans up after a task that will not run again or whose allocation is being removed.
   virtual void forget(Now /*now*/, const world::TaskKey& /*key*/, Out& /*out*/) {}
 
@@ -211,6 +250,13 @@ class Driver {
   /// need only be unique within one driver.
   virtual void handle(Now /*now*/, const world::EngineAnswered& /*event*/, Out& /*out*/) {}
   virtual void handle(Now /*now*/, const world::ProgramRan& /*event*/, Out& /*out*/) {}
+  /// For an external driver. PluginStarted comes after SetConfig, at each start of its plugin. The other events may
+  /// belong to other plugins and their tasks.
+  virtual void handle(Now /*now*/, const world::PluginStarted& /*event*/, Out& /*out*/) {}
+  virtual void handle(Now /*now*/, const world::PluginEnded& /*event*/, Out& /*out*/) {}
+  virtual void handle(Now /*now*/, const world::PluginAnswered& /*event*/, Out& /*out*/) {}
+  virtual void handle(Now /*now*/, const world::PluginTaskPrepared& /*event*/, Out& /*out*/) {}
+  virtual void handle(Now /*now*/, const world::PluginTaskReleased& /*event*/, Out& /*out*/) {}
   virtual void wake(Now /*now*/, Out& /*out*/) {}
   virtual Instant deadline() const { return Instant::never(); }
 };
@@ -228,10 +274,22 @@ struct Row {
   std::string_view plugin_name{};
 };
 
-/// Returns all drivers, sorted by name.
+/// Returns all built-in drivers, sorted by name.
 std::span<const Row> rows();
 const Row* find_row(std::string_view driver);
 /// Returns the driver that `plugin "LABEL"` configures, or null if there is none.
 const Row* find_row_of_plugin(std::string_view label);
+
+/// The drivers that one client knows: the built-in ones, and the external ones that have reported their abilities.
+class Rows {
+ public:
+  /// An external driver hides a built-in one of the same name. Its Row has only a name and abilities.
+  const Row* find(std::string_view driver) const;
+  /// Adds or updates an external driver. Pointers from find() stay valid.
+  void set(const std::string& driver, const Abilities& abilities);
+
+ private:
+  std::map<std::string, Row, std::less<>> external_;
+};
 
 }  // namespace core::drivers

@@ -52,4 +52,15 @@ const Row* find_row_of_plugin(std::string_view label) {
   return label.empty() || found == all.end() ? find_row(label) : found;
 }
 
+const Row* Rows::find(std::string_view driver) const {
+  const auto found = external_.find(driver);
+  return found == external_.end() ? find_row(driver) : &found->second;
+}
+
+void Rows::set(const std::string& driver, const Abilities& abilities) {
+  auto& [name, row] = *external_.try_emplace(driver).first;
+  row.name = name;
+  row.abilities = abilities;
+}
+
 }  // namespace core::drivers

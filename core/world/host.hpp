@@ -88,6 +88,7 @@ struct TaskHandle {
   bool in_named_network = false;  // one that an operator has made, not the engine's default bridge
   bool reports_shutdown = false;  // its supervisor sets TaskExited::interrupted; those of release 0.3.0 do not
   std::string plugin_state{};     // what an external driver needs to recover the task; opaque outside that driver
+  std::map<std::string, std::int32_t> port_map{};  // by label, the ports at `address` that an external driver reports
   friend bool operator==(const TaskHandle&, const TaskHandle&) = default;
 };
 /// A task's `secrets`, which lies in memory where the agent may mount that.
@@ -289,7 +290,7 @@ BOOST_DESCRIBE_STRUCT(HostFingerprinted, (),
 BOOST_DESCRIBE_STRUCT(TaskKey, (), (alloc_id, task))
 BOOST_DESCRIBE_STRUCT(TaskHandle, (),
                       (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network, reports_shutdown,
-                       plugin_state))
+                       plugin_state, port_map))
 BOOST_DESCRIBE_STRUCT(SecretsFolder, (), (size_mb, for_any_user))
 BOOST_DESCRIBE_STRUCT(FolderAccess, (), (users, any_user, nosuid))
 BOOST_DESCRIBE_STRUCT(MakeAllocDir, (), (alloc_id, tasks, data_from, secrets, mode, access, linked_tasks))

@@ -2,6 +2,7 @@
 
 #include "core/base/address.hpp"
 #include "core/client/stored.hpp"
+#include "core/drivers/external/run_record.hpp"
 #include "core/model/acl.hpp"
 #include "core/model/allocation.hpp"
 #include "core/model/autopilot.hpp"
@@ -22,6 +23,7 @@
 #include "core/wire/csi/messages.hpp"
 #include "core/wire/plugin/base.hpp"
 #include "core/wire/plugin/device.hpp"
+#include "core/wire/plugin/driver.hpp"
 #include "core/wire/plugin/hclspec.hpp"
 #include "core/wire/protobuf/recording.hpp"
 #include "core/wire/rpc/messages.hpp"
@@ -194,6 +196,19 @@ void add_plugin_base(std::vector<ValueType>& out) {
       SpecBlockList, SpecBlockMap, SpecDefault, SpecLiteral, HclSpec>(out);
 }
 
+void add_plugin_driver(std::vector<ValueType>& out) {
+  using namespace core::wire::plugin;
+  add<DriverCapabilities, CapabilitiesResponse, DriverFingerprint, DriverHosts, NetworkIsolationSpec, DriverDns,
+      DriverCpu, DriverMemory, DriverPort, DriverNetwork, DriverAllocatedResources, DriverLinuxResources,
+      DriverResources, DriverMount, DriverDevice, DriverTaskConfig, DriverTaskHandle, NetworkOverride, StartTaskRequest,
+      StartTaskResponse, RpcStatusDetail, RpcStatus, RecoverableError, RecoverTaskRequest, WaitTaskRequest,
+      DriverExitResult, WaitTaskResponse, StopTaskRequest, DestroyTaskRequest, SignalTaskRequest, TaskStatsRequest,
+      DriverCpuUsage, DriverMemoryUsage, DriverUsage, DriverTaskStats, TaskStatsResponse, DriverTaskEvent,
+      ExecTaskRequest, ExecTaskResponse, ExecStreamSetup, ExecStreamSize, ExecStreamData, ExecStreamRequest,
+      ExecStreamResponse, CreateNetworkRequest, CreateNetworkResponse, DestroyNetworkRequest>(out);
+  add<core::drivers::external::ExternalRunRecord>(out);
+}
+
 void add_recording(std::vector<ValueType>& out) {
   add<core::wire::RecordingHeader, core::wire::RecordedEvent, core::wire::Observed, core::wire::Checkpoint>(out);
 }
@@ -232,6 +247,7 @@ std::vector<ValueType> wire_types() {
   add_plugin_device(out);
   add_csi(out);
   add_plugin_base(out);
+  add_plugin_driver(out);
   add_recording(out);
   return out;
 }

@@ -1,6 +1,7 @@
 #include "core/client/alloc/alloc_folder.hpp"
 
 #include "core/client/alloc/folder_access.hpp"
+#include "core/client/node/drivers.hpp"
 #include "core/client/task/task_event.hpp"
 
 namespace core::client {
@@ -28,14 +29,13 @@ world::MakeAllocDir AllocFolder::order() const {
     effect.tasks.push_back(name);
     if (const auto& wanted = task.spec().resources; wanted && wanted->secrets_mb > 0)
       effect.secrets[name].size_mb = wanted->secrets_mb;
-    const drivers::Row* const driver = drivers::find_row(task.spec().driver);
-    if (driver == nullptr || driver->abilities.files != drivers::Files::image) continue;
-    effect.secrets[name].for_any_user = true;
+    if (task.abilities().hides_user()) effect.secrets[name].for_any_user = true;
+    if (task.abilities().files != drivers::Files::image) continue;
     // Link the shared directory into the task directory, so that the path "alloc/x" refers to /alloc/x in the
     // container, whether the job uses it as a destination or as a mount source.
     effect.linked_tasks.push_back(name);
   }
-  effect.access = folder_access(*placement_.group, facilities_.config.options);
+  effect.access = folder_access(*placement_.group, facilities_.config.options, facilities_.drivers.rows());
   return effect;
 }
 

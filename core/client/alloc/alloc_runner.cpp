@@ -400,8 +400,10 @@ bool AllocRunner::advance_network(Turn& turn) {
 }
 
 bool AllocRunner::start_tasks(Turn& turn) {
-  if (ended() || !folder_.is_whole() || !network_.is_ready()) return false;
+  if (ended()) return false;
   bool moved = false;
+  for (auto& [name, task] : tasks_.all()) moved = task.recover_if_possible(turn) || moved;
+  if (!folder_.is_whole() || !network_.is_ready()) return moved;
   for (auto& [name, task] : tasks_.all()) moved = task.prepare_if_possible(turn) || moved;
   return moved || (has_network() && tasks_.start_next(turn, is<Stopping>()));
 }

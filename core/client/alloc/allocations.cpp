@@ -47,22 +47,23 @@ bool lacks_a_report(const model::Allocation& stored, const model::Allocation& ow
 
 Allocations::Allocations(const Config& config, Calls& calls, const Store& store, const LocalNode& node,
                          Queries& queries, Drivers& drivers, CniHost& cni, const ConsulLink& consul, Volumes& volumes)
-    : facilities_{config,
-                  calls,
-                  store,
-                  node,
-                  queries.catalogue(),
-                  drivers,
-                  cni,
-                  consul,
-                  volumes,
-                  step_counts_,
-                  host_env_,
-                  boot_id_,
-                  shared_cores_,
-                  [this](const std::string& id) {
-                    return is_closed_ || find(id) == nullptr || find(id)->alloc().terminal();
-                  }},
+    : dynamic_users_(config.external.dynamic_user_min, config.external.dynamic_user_max),
+      facilities_{
+          config,
+          calls,
+          store,
+          node,
+          queries.catalogue(),
+          drivers,
+          cni,
+          consul,
+          volumes,
+          step_counts_,
+          host_env_,
+          boot_id_,
+          shared_cores_,
+          [this](const std::string& id) { return is_closed_ || find(id) == nullptr || find(id)->alloc().terminal(); },
+          dynamic_users_},
       calls_(calls) {}
 
 AllocRunner* Allocations::find(const std::string& id) const {

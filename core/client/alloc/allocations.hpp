@@ -23,6 +23,7 @@
 #include "core/client/node/drivers.hpp"
 #include "core/client/servers/queries.hpp"
 #include "core/client/services/consul_link.hpp"
+#include "core/client/task/dynamic_users.hpp"
 #include "core/client/volumes/volumes.hpp"
 
 namespace core::client {
@@ -99,6 +100,7 @@ class Allocations {
   std::string boot_id_;
   SharedCores shared_cores_;
   StepCounts step_counts_;
+  DynamicUsers dynamic_users_;
   Facilities facilities_;
   Calls::Owner calls_;
   std::map<std::string, std::unique_ptr<AllocRunner>> runners_;

@@ -4,16 +4,14 @@
 #include <string>
 #include <utility>
 
-#include "core/drivers/driver.hpp"
-
 namespace core::client {
 
-world::FolderAccess folder_access(const model::TaskGroup& group, const Options& options) {
+world::FolderAccess folder_access(const model::TaskGroup& group, const Options& options, const drivers::Rows& rows) {
   world::FolderAccess access;
   std::set<std::pair<std::string, std::string>> parties;  // the distinct (driver, user) pairs of the tasks
   bool has_confined_task = false;
   for (const model::Task& task : group.tasks) {
-    const drivers::Row* const row = drivers::find_row(task.driver);
+    const drivers::Row* const row = rows.find(task.driver);
     if (row == nullptr) continue;
     const drivers::Abilities& driver = row->abilities;
     const bool is_on_host = driver.files == drivers::Files::host;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/client/options.hpp"
+#include "core/drivers/driver.hpp"
 #include "core/model/allocation.hpp"
 #include "core/world/host.hpp"
 
@@ -13,6 +14,7 @@ namespace core::client {
 ///   the operator has configured private directories.
 /// - Setuid bits are disabled unless all tasks run on the host with the same driver and user. Such tasks could place a
 ///   setuid program elsewhere anyway, and may need one here, for example for a build in a chroot.
-world::FolderAccess folder_access(const model::TaskGroup& group, const Options& options);
+world::FolderAccess folder_access(const model::TaskGroup& group, const Options& options,
+                                  const drivers::Rows& rows = {});
 
 }  // namespace core::client

@@ -38,8 +38,12 @@ void DnsAskers::index(const std::string& alloc_id) {
     const TaskPlace place = task.place();
     if (place.files != drivers::Files::image) {
       marks.push_back('/' + alloc_id + '.' + name);
-    } else if (place.handle != nullptr && !place.handle->container.empty()) {
-      for (const char* const prefix : {"/", "/docker-", "/libpod-"}) marks.push_back(prefix + place.handle->container);
+    } else if (place.handle != nullptr && (!place.handle->container.empty() || task.abilities().is_external)) {
+      if (task.abilities().is_external)
+        marks.push_back('/' + alloc_id + '.' + name);
+      else
+        for (const char* const prefix : {"/", "/docker-", "/libpod-"})
+          marks.push_back(prefix + place.handle->container);
       marks.push_back(dns_address(place.handle->address, 0).ip);
       marks.push_back(dns_address(place.handle->address_ipv6, 0).ip);
     } else if (!task.is_idle()) {

@@ -33,14 +33,15 @@ allow iptables "$3"
           .output_limit = rules_output};
 }
 
-// Bind-mounts the network namespace of process `pid` in place of the empty namespace at `path`, so that tasks of other
-// drivers can join it. If the process has exited, `path` is removed, because CNI plugins refuse to clean up when the
-// path exists but is not a namespace.
-world::RunProgram take_over(std::int64_t pid, const std::string& path) {
+// Bind-mounts the network namespace that a driver holds in place of the empty namespace at `path`, so that tasks of
+// other drivers can join it. If the process has exited, `path` is removed, because CNI plugins refuse to clean up when
+// the path exists but is not a namespace.
+world::RunProgram take_over(const drivers::NetworkHeld& held, const std::string& path) {
   constexpr const char* script = R"(umount "$2" || exit
-mount --bind "/proc/$1/ns/net" "$2" || { rm -f "$2"; exit 1; })";
+mount --bind "$1" "$2" || { rm -f "$2"; exit 1; })";
   return {.token = {},
-          .argv = {"sh", "-c", script, "sh", std::to_string(pid), path},
+          .argv = {"sh", "-c", script, "sh", held.path.empty() ? fmt::format("/proc/{}/ns/net", held.pid) : held.path,
+                   path},
           .env = {},
           .input = {},
           .inside = {},
@@ -161,7 +162,7 @@ void AllocNetwork::held(Turn& turn, const drivers::NetworkHeld& held) {
     lose(turn, held.error.empty() ? "the container that held the network namespace has exited" : held.error);
   if (phase_ != Phase::holding) return;
   if (!held.error.empty()) return failed(turn, "failed to create network for alloc: " + held.error);
-  run(turn, take_over(held.pid, attachment_.network_namespace), Phase::joining);
+  run(turn, take_over(held, attachment_.network_namespace), Phase::joining);
 }
 
 void AllocNetwork::fill(Turn& turn) {

@@ -10,10 +10,12 @@
 namespace core::client {
 namespace {
 
-// True if the task's driver holds the group's namespace and can create a network without CNI plugins.
-bool has_holding_driver(const model::Task& task) {
-  const drivers::Row* const row = drivers::find_row(task.driver);
-  return row != nullptr && row->abilities.group_networks;
+// True if the drivers of all tasks can create a network without CNI plugins.
+bool have_own_networks(const model::TaskGroup& group, const drivers::Rows& rows) {
+  return std::ranges::all_of(group.tasks, [&](const model::Task& task) {
+    const drivers::Row* const row = rows.find(task.driver);
+    return row != nullptr && row->abilities.group_networks;
+  });
 }
 
 // Maps both TCP and UDP, because jobs do not specify the protocol.
@@ -48,11 +50,11 @@ GroupNetwork::GroupNetwork(Turn& turn, const Facilities& facilities, Placement& 
                            const std::optional<StoredNetwork>& stored)
     : facilities_(facilities), placement_(placement) {
   if (placement_.group == nullptr) return;
-  if (!stored && (wanted() == nullptr || std::ranges::all_of(placement_.group->tasks, has_holding_driver))) return;
+  if (!stored && (wanted() == nullptr || have_own_networks(*placement_.group, facilities.drivers.rows()))) return;
   create(stored);
   is_restored_ = network_->is_up();
   if (network_->is_up()) placement_.alloc.network_status = network_->status();
-  tell_holder(turn, network_->take_hold(), network_->take_release());
+  pass_on_requests(turn);
 }
 
 void GroupNetwork::create(const std::optional<StoredNetwork>& stored) {
@@ -60,6 +62,28 @@ void GroupNetwork::create(const std::optional<StoredNetwork>& stored) {
 }
 
 const model::NetworkResource* GroupNetwork::wanted() const { return own_network(*placement_.group); }
+
+bool GroupNetwork::has_holding_driver(const model::Task& task) const {
+  const drivers::Row* const row = facilities_.drivers.rows().find(task.driver);
+  return row != nullptr && (row->abilities.group_networks || row->abilities.holds_networks);
+}
+
+// Returns the first task, by name, whose driver must own the namespace, or null.
+const model::Task* GroupNetwork::holder() const {
+  const model::Task* first = nullptr;
+  for (const model::Task& task : placement_.group->tasks)
+    if (has_holding_driver(task) && (first == nullptr || task.name < first->name)) first = &task;
+  return first;
+}
+
+// The requests stay pending while a driver that may be the holder is still unknown.
+void GroupNetwork::pass_on_requests(Turn& turn) {
+  const auto is_unknown = [&](const model::Task& task) {
+    return facilities_.drivers.rows().find(task.driver) == nullptr;
+  };
+  if (facilities_.drivers.awaits_plugins() && std::ranges::any_of(placement_.group->tasks, is_unknown)) return;
+  tell_holder(turn, network_->take_hold(), network_->take_release());
+}
 
 bool GroupNetwork::admits_tasks() const {
   if (!is_ready()) return false;
@@ -86,7 +110,7 @@ std::optional<std::string> GroupNetwork::advance(Turn& turn, Demand demand) {
     network_->remove(turn);
   else if (makes && !network_->is_up() && !failure)
     failure = make(turn);
-  tell_holder(turn, network_->take_hold(), network_->take_release());
+  pass_on_requests(turn);
   if (network_->is_up()) placement_.alloc.network_status = network_->status();
   return failure;
 }
@@ -116,7 +140,7 @@ AllocNetwork::Plan GroupNetwork::plan_for(std::string config) const {
   plan.config = std::move(config);
   plan.port_mappings = port_mappings(placement_.alloc.allocated_resources, cni.maps_by_address());
   plan.args = plugin_arguments(network, TaskEnv(group_place(place_of(facilities_, placement_, tasks.front()))));
-  plan.is_held = std::ranges::any_of(tasks, has_holding_driver);
+  plan.is_held = holder() != nullptr;
   if (network.mode == "bridge") {
     plan.bridge = cni.bridge().name;
     plan.subnet = cni.bridge().subnet;
@@ -128,6 +152,10 @@ AllocNetwork::Plan GroupNetwork::plan_for(std::string config) const {
 std::optional<std::string> GroupNetwork::make(Turn& turn) {
   const auto config = facilities_.cni.network(wanted()->mode);
   if (!config) return "no CNI network config found for \"" + wanted()->mode + '"';
+  for (const model::Task& task : placement_.group->tasks)
+    if (has_holding_driver(task) && task.driver != holder()->driver)
+      return "tasks " + holder()->name + " and " + task.name +
+             " want to initiate networking but only one driver can do so";
   AllocNetwork::Plan plan = plan_for(*config);
   add_transparent_proxy(place_of(facilities_, placement_, placement_.group->tasks.front()), plan);
   network_->make(turn, plan);
@@ -139,9 +167,7 @@ void GroupNetwork::release_driver(Turn& turn) {
 }
 
 void GroupNetwork::tell_holder(Turn& turn, bool holds, bool releases) {
-  const model::Task* holder = nullptr;  // the first task, by name, whose driver can own the namespace
-  for (const model::Task& task : placement_.group->tasks)
-    if (has_holding_driver(task) && (holder == nullptr || task.name < holder->name)) holder = &task;
+  const model::Task* const holder = this->holder();
   if (holder == nullptr || (!holds && !releases)) return;
   facilities_.drivers.use(turn, holder->driver, [&](drivers::Driver& driver, drivers::Out& out) {
     if (releases) driver.release_network(turn.now, placement_.alloc.id, out);

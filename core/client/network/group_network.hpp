@@ -52,6 +52,9 @@ class GroupNetwork {
 
  private:
   const model::NetworkResource* wanted() const;
+  bool has_holding_driver(const model::Task& task) const;
+  const model::Task* holder() const;
+  void pass_on_requests(Turn& turn);
   void create(const std::optional<StoredNetwork>& stored);
   AllocNetwork::Plan plan_for(std::string config) const;
   std::optional<std::string> make(Turn& turn);

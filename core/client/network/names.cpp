@@ -35,8 +35,8 @@ bool is_ip_address(const std::string& text) {
   return text.contains(':') ? Address::parse('[' + text + "]:1").has_value() : Address::parse(text + ":1").has_value();
 }
 
-bool runs_in_container(const model::Task& task) {
-  const drivers::Row* const row = drivers::find_row(task.driver);
+bool runs_in_container(const TaskPlace& place, const model::Task& task) {
+  const drivers::Row* const row = place.driver_of(task);
   return row != nullptr && row->abilities.files == drivers::Files::image;
 }
 
@@ -44,14 +44,15 @@ bool runs_in_container(const model::Task& task) {
 // because the network is created before those steps run.
 std::string hostname_of_containers(const TaskPlace& any) {
   for (const model::Task& task : any.group.tasks) {
-    if (!runs_in_container(task)) continue;
+    if (!runs_in_container(any, task)) continue;
     const TaskPlace place{.alloc = any.alloc,
                           .group = any.group,
                           .task = task,
                           .node = any.node,
                           .region = any.region,
                           .alloc_dir = any.alloc_dir,
-                          .files = drivers::Files::image};
+                          .files = drivers::Files::image,
+                          .rows = any.rows};
     const drivers::NetworkOptions options = network_options(place, TaskEnv(place));
     if (!options.leaves_group_network && !options.hostname.empty()) return options.hostname;
   }
@@ -83,7 +84,7 @@ std::string hostname_of(const TaskPlace& place) {
   if (network == nullptr) return "";
   std::string name = network->hostname;
   if (!name.empty()) name = TaskEnv(group_place(place)).interpolate(std::string_view(name));
-  return name.empty() && runs_in_container(place.task) ? hostname_of_containers(place) : name;
+  return name.empty() && runs_in_container(place, place.task) ? hostname_of_containers(place) : name;
 }
 
 std::expected<std::optional<std::string>, std::string> hosts_file(const TaskPlace& place,

@@ -26,6 +26,9 @@ class Drivers {
   void wake(Turn& turn);
   Instant deadline() const { return deadline_; }
 
+  const drivers::Rows& rows() const { return rows_; }
+  /// True while a configured plugin may still turn out to be a driver that rows() lacks.
+  bool awaits_plugins() const { return awaits_plugins_; }
   bool has(const std::string& name) const { return drivers_.contains(name); }
   /// True if the driver has been fingerprinted or does not exist.
   bool is_detected(const std::string& name) const;
@@ -54,6 +57,8 @@ class Drivers {
   LocalNode& node_;
   Calls::Owner calls_;
   std::map<std::string, Entry> drivers_;
+  drivers::Rows rows_;
+  bool awaits_plugins_ = false;
   Instant deadline_ = Instant::never();  // the earliest driver deadline
 };
 

@@ -128,10 +128,25 @@ void set_group_networks(model::Node& node) {
   networks.push_back(std::move(bridge));
 }
 
+namespace {
+
+// An external driver may report attributes under a prefix that is not its name, as long as no other driver has it.
+bool is_of_other_driver(const model::Node& node, const std::string& own, const std::string& key) {
+  constexpr std::size_t name_begins = std::string_view("driver.").size();
+  if (key.starts_with("driver." + own + '.') || !key.starts_with("driver.")) return false;
+  const std::string name = key.substr(name_begins, key.find('.', name_begins) - name_begins);
+  return name != own && (drivers::find_row(name) != nullptr || node.drivers.contains(name));
+}
+
+}  // namespace
+
 void set_driver(model::Node& node, const drivers::Found& found, WallTime now) {
   const std::string own = "driver." + found.driver;
   const std::string prefix = own + '.';
   node.attributes.erase_if([&](const auto& entry) { return entry.first == own || entry.first.starts_with(prefix); });
+  if (const auto old = node.drivers.find(found.driver); old != node.drivers.end())
+    for (const auto& [key, value] : old->second.attributes)
+      if (!is_of_other_driver(node, found.driver, key)) node.attributes.erase(key);
   if (!found.detected) {
     node.drivers.erase(found.driver);
   } else {
@@ -140,7 +155,8 @@ void set_driver(model::Node& node, const drivers::Found& found, WallTime now) {
                            .healthy = found.healthy,
                            .health_description = found.health_description,
                            .update_time = now};
-    for (const auto& [key, value] : found.attributes) node.attributes[key] = value;
+    for (const auto& [key, value] : found.attributes)
+      if (!is_of_other_driver(node, found.driver, key)) node.attributes[key] = value;
     info.attributes[own] = "true";
     if (found.healthy)
       node.attributes[own] = "1";

@@ -77,8 +77,8 @@ std::optional<Found> in_container(const TaskPlace& place, const std::string& lab
   if (only_if_advertised && !handle->in_named_network && !by_ipv6) return std::nullopt;
   const std::string& host = by_ipv6 || handle->address.empty() ? handle->address_ipv6 : handle->address;
   if (label.empty()) return ReachedAt{host, 0};
-  if (const auto mapped = options.port_map.find(label); mapped != options.port_map.end())
-    return ReachedAt{host, mapped->second};
+  for (const auto* const ports : {&options.port_map, &handle->port_map})
+    if (const auto mapped = ports->find(label); mapped != ports->end()) return ReachedAt{host, mapped->second};
   if (const auto port = find_port(place.alloc, place.task.name, label))
     return ReachedAt{host, port->to > 0 ? port->to : port->value};
   return numbered(host, label, "port labels in driver address_mode must be numeric or in the driver's port map");

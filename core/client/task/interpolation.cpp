@@ -71,7 +71,7 @@ model::VolumeMount interpolated(const TaskEnv& env, const model::VolumeMount& wr
 }
 
 drivers::NetworkOptions network_options(const TaskPlace& place, const TaskEnv& env) {
-  const drivers::Row* const row = drivers::find_row(place.task.driver);
+  const drivers::Row* const row = place.driver_of(place.task);
   if (row == nullptr || row->network_options == nullptr) return {};
   // Interpolate with a copy of `env`, so that `config` does not count twice against the task's expansion limit.
   return row->network_options(TaskEnv(env).interpolate(place.task.config));

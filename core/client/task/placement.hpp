@@ -15,6 +15,7 @@ class Catalogue;
 class CniHost;
 class ConsulLink;
 class Drivers;
+class DynamicUsers;
 class LocalNode;
 class SharedCores;
 class Store;
@@ -37,6 +38,7 @@ struct Facilities {
   const SharedCores& shared_cores;
   /// True if another allocation's tasks have stopped or are stopping.
   std::function<bool(const std::string& alloc_id)> is_ending;
+  DynamicUsers& dynamic_users;
 };
 
 /// The allocation from the servers, merged with the client's task states.
@@ -48,9 +50,12 @@ struct Placement {
 TaskPlace place_of(const Facilities& facilities, const Placement& placement, const model::Task& task);
 /// Returns the user that the task runs as, or "" for the agent's user or the image's default.
 std::string user_of(const model::Task& task);
+/// The same with the client's external drivers and the task's dynamic user.
+std::string user_of(const TaskPlace& place);
 /// Sets the owner of any file written for a task. An owner-only file belongs to the task's user, unless the job sets
 /// `uid` or `gid`. All other files belong to the agent's user.
 void set_owner(world::WriteTaskFile& file, const model::Task& task);
+void set_owner(world::WriteTaskFile& file, const TaskPlace& place);
 /// The `selinux_label` of each `volume_mount` that has one, by its destination.
 std::map<std::string, std::string> selinux_labels_of(const model::Task& task, const TaskEnv& env);
 /// Returns a label for messages: `task "web" of allocation 5f1c...`.

@@ -70,8 +70,7 @@ bool Task::prefetch(Turn& turn) {
 
 void Task::prefetch_image(Turn& turn) {
   prefetch_.stage = Prefetch::Stage::done;
-  const drivers::Row* const row = drivers::find_row(spec_->driver);
-  if (row == nullptr || row->abilities.files != drivers::Files::image) return;
+  if (abilities().files != drivers::Files::image) return;
   if (!prefetch_.is_awaited && has_one_off_tasks(*placement_.group)) return;
   const TaskEnv env(place());
   if (!is_image_known_early(*spec_, env)) {

@@ -1,16 +1,15 @@
 #include "core/client/task/task.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include <fmt/format.h>
 
 #include "core/client/alloc/lifecycle.hpp"
 #include "core/client/alloc/shared_cores.hpp"
-#include "core/client/dns/task_resolver.hpp"
-#include "core/client/network/names.hpp"
 #include "core/client/node/drivers.hpp"
-#include "core/client/options.hpp"
 #include "core/client/services/consul_link.hpp"
+#include "core/client/task/dynamic_users.hpp"
 #include "core/client/task/interpolation.hpp"
 #include "core/client/task/secret_references.hpp"
 #include "core/client/task/task_event.hpp"
@@ -23,9 +22,10 @@ namespace {
 constexpr drivers::Abilities no_abilities{};
 constexpr Duration default_kill_timeout = 5s;
 constexpr Duration slow_recovery = 2s;
-constexpr Duration driver_timeout = 5min;             // how long a start waits for the container engine
+constexpr Duration driver_timeout = 5min;             // how long a start waits for the container engine or the plugin
 constexpr Duration slow_start = 5min;                 // a start may include an image pull
 constexpr std::string_view stored_variable = "env:";  // prefix of "NAME=value" in StoredTask::steps
+constexpr std::string_view stored_user = "user:";     // prefix of the dynamic user's ID there
 
 Variables stored_variables(const StoredTask& stored) {
   Variables out;
@@ -37,13 +37,23 @@ Variables stored_variables(const StoredTask& stored) {
   return out;
 }
 
-TaskRunner::Config runner_config(const Config& client, const Placement& placement, const model::Task& task) {
+std::optional<std::int32_t> stored_dynamic_user(const StoredTask& stored) {
+  for (const std::string& entry : stored.steps) {
+    std::int32_t id = 0;
+    if (entry.starts_with(stored_user) &&
+        std::from_chars(entry.data() + stored_user.size(), entry.data() + entry.size(), id).ec == std::errc{})
+      return id;
+  }
+  return std::nullopt;
+}
+
+TaskRunner::Config runner_config(const Facilities& facilities, const Placement& placement, const model::Task& task) {
   TaskRunner::Config config;
   config.restart = restart_policy_of(*placement.group, task);
   config.restart_on_success = restarts_on_success(placement.alloc.job->type, task);
   config.kill_timeout = std::clamp(task.kill_timeout.value_or(default_kill_timeout), Duration{},
-                                   std::max(client.max_kill_timeout, Duration{}));
-  if (const drivers::Row* const driver = drivers::find_row(task.driver);
+                                   std::max(facilities.config.max_kill_timeout, Duration{}));
+  if (const drivers::Row* const driver = facilities.drivers.rows().find(task.driver);
       driver != nullptr && driver->abilities.own_stop_signal)
     config.kill_signal.clear();
   if (!task.kill_signal.empty())
@@ -68,17 +78,6 @@ TaskRunner::Event filtered(const SecretFilter& secrets, TaskRunner::Event event)
   return event;
 }
 
-// Returns nullopt for invalid limits. Validation rejects them, but older servers may not.
-std::optional<drivers::LogLimits> log_limits_of(const model::Task& task) {
-  drivers::LogLimits out;
-  if (!task.log_config) return out;
-  if (task.log_config->max_files < 1 || task.log_config->max_file_size_mb < 1) return std::nullopt;
-  out.disabled = task.log_config->disabled;
-  out.max_files = static_cast<std::uint32_t>(task.log_config->max_files);
-  out.max_file_bytes = static_cast<std::uint64_t>(task.log_config->max_file_size_mb) * 1024 * 1024;
-  return out;
-}
-
 }  // namespace
 
 Task::Task(Turn& turn, const Facilities& facilities, const Placement& placement, const GroupNetwork& network,
@@ -87,16 +86,23 @@ Task::Task(Turn& turn, const Facilities& facilities, const Placement& placement,
       placement_(placement),
       network_(network),
       spec_(&spec),
-      runner_(runner_config(facilities.config, placement, spec), turn.rng.fork(), stored, waits_for_servers),
+      runner_(runner_config(facilities, placement, spec), turn.rng.fork(), stored, waits_for_servers),
       preparation_(StoredStep(stored.steps.begin(), stored.steps.end())),
       remembered_(stored_variables(stored)),
-      handle_(stored.handle) {
+      handle_(stored.handle),
+      dynamic_user_(stored_dynamic_user(stored)) {
+  if (dynamic_user_) facilities.dynamic_users.restore(*dynamic_user_);
   carry_out(turn, runner_.first_effects());
+}
+
+const drivers::Abilities& Task::abilities() const {
+  const drivers::Row* const row = facilities_.drivers.rows().find(spec_->driver);
+  return row == nullptr ? no_abilities : row->abilities;
 }
 
 void Task::update(const model::Task& spec) {
   spec_ = &spec;
-  runner_.update(runner_config(facilities_.config, placement_, spec));
+  runner_.update(runner_config(facilities_, placement_, spec));
   if (!prepared_ || !is_running()) return;
   // Services are updated in place and may now refer to different secrets.
   const std::size_t before = remembered_.size();
@@ -111,6 +117,11 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
     remembered_ = added_variables_in_services(place(), prepared_->env);
     remembered_.merge(secrets_in_services(place(), prepared_->env));
   }
+  if (base::holds_alternative<TaskRunner::Persisted>(event) && !runner_.has_process() &&
+      runner_.awaited() == TaskRunner::Awaited::nothing && std::exchange(has_unstored_run_, false))
+    facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+      driver.exit_stored(turn.now, key(), out);
+    });
   TaskRunner::Effects effects;
   if (const auto* const exited = base::get_if<TaskRunner::Exited>(&event)) {
     runner_.handle(turn.now,
@@ -167,7 +178,9 @@ void Task::follow_shared_cores(Turn& turn) {
 
 void Task::signal(Turn& turn, const std::string& signal, model::TaskEvent why) {
   note(turn, std::move(why));
-  carry_out(turn, TaskRunner::SendSignal{signal});
+  facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+    driver.signal(turn.now, key(), signal, out);
+  });
 }
 
 void Task::input_changed(Turn& turn, StepInput input) {
@@ -199,19 +212,25 @@ bool Task::prepare_if_possible(Turn& turn) {
   if (waits_for_driver()) {
     if (driver_awaited_until_ || !facilities_.drivers.is_detected(spec_->driver)) return false;
     driver_awaited_until_ = turn.now.instant + driver_timeout;
-    note(turn, task_event::driver_message("Waiting for the container engine to respond", {}));
+    note(turn, task_event::driver_message(abilities().is_external ? "Waiting for the driver's plugin to respond"
+                                                                  : "Waiting for the container engine to respond",
+                                          {}));
     return true;
   }
   if (driver_awaited_until_ != Instant::never()) driver_awaited_until_.reset();
   if (!network_.admits_tasks()) return false;
   waits_to_prepare_ = false;
   prepared_.reset();
-  with_steps(turn, [&](StepTurn& steps) { preparation_.begin(steps); });
+  if (take_dynamic_user(turn))
+    with_steps(turn, [&](StepTurn& steps) { preparation_.begin(steps); });
+  else
+    feed(turn, TaskRunner::PrepareFailed{task_event::setup_failure("no user ID of client.users is free", false), true});
   return true;
 }
 
 void Task::release_driver(Turn& turn) {
   check(is_dead(), "only a dead task is released from its driver");
+  if (dynamic_user_) facilities_.dynamic_users.release(*std::exchange(dynamic_user_, std::nullopt));
   facilities_.drivers.use(turn, spec_->driver,
                           [&](drivers::Driver& driver, drivers::Out& out) { driver.forget(turn.now, key(), out); });
 }
@@ -222,7 +241,11 @@ void Task::wake(Turn& turn) {
   // engine is unresponsive, and still needs its API socket, tokens and templates.
   if (assume_running_at_ <= turn.now.instant) {
     assume_running_at_ = Instant::never();
-    with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
+    // The steps depend on the driver's abilities.
+    if (waits_to_recover_)
+      note(turn, task_event::driver_message("Waiting for the driver's plugin to start", {}));
+    else
+      with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
   }
   if (driver_awaited_until_ && *driver_awaited_until_ <= turn.now.instant) driver_awaited_until_ = Instant::never();
   if (prefetch_.retry_at <= turn.now.instant) prefetch_.retry_at = Instant::never();
@@ -240,6 +263,8 @@ StoredTask Task::stored() const {
   StoredTask out = runner_.stored();
   StoredStep steps = preparation_.stored();
   for (const auto& [name, value] : remembered_) steps.insert(fmt::format("{}{}={}", stored_variable, name, value));
+  std::erase_if(steps, [](const std::string& entry) { return entry.starts_with(stored_user); });
+  if (dynamic_user_) steps.insert(fmt::format("{}{}", stored_user, *dynamic_user_));
   out.steps.assign(steps.begin(), steps.end());
   return out;
 }
@@ -248,6 +273,7 @@ TaskPlace Task::place() const {
   TaskPlace out = place_of(facilities_, placement_, *spec_);
   if (prepared_) out.added = &prepared_->env.added();
   out.remembered = &remembered_;
+  out.dynamic_user = dynamic_user_;
   if (is_running()) out.handle = &handle_;
   out.has_network_namespace = !network_.path().empty();
   return out;
@@ -279,7 +305,7 @@ void Task::enter(Turn& turn, Work work) {
 void Task::with_steps(Turn& turn, Work work) {
   TaskPlace of_run = place_of(facilities_, placement_, *spec_);  // excludes values from earlier runs
   of_run.has_network_namespace = !network_.path().empty();
-  const drivers::Row* const row = drivers::find_row(spec_->driver);
+  of_run.dynamic_user = dynamic_user_;
   consul::Consul* const consul_agent = facilities_.consul.get();
   if (!prepared_) prepared_.emplace(Prepared{.env = TaskEnv(of_run), .mounts = {}});
   of_run.added = &prepared_->env.added();
@@ -289,7 +315,7 @@ void Task::with_steps(Turn& turn, Work work) {
                  .calls = facilities_.calls,
                  .place = of_run,
                  .config = facilities_.config,
-                 .abilities = row == nullptr ? no_abilities : row->abilities,
+                 .abilities = abilities(),
                  .prepared = *prepared_,
                  .news = news,
                  .catalogue = facilities_.catalogue,
@@ -315,7 +341,7 @@ void Task::act_on(Turn& turn, StepNews& news) {
   base::visit(
       [&]<class T>(T& said) {
         if constexpr (std::same_as<T, StepDone>)
-          feed(turn, TaskRunner::Prepared{});
+          feed(turn, TaskRunner::Prepared{plan_run(turn)});
         else if constexpr (std::same_as<T, StepFailed>)
           feed(turn, TaskRunner::PrepareFailed{std::move(said.event), said.recoverable});
         else if constexpr (std::same_as<T, StepNoted>)
@@ -370,72 +396,9 @@ void Task::carry_out(Turn& turn, const TaskRunner::StopPreparing&) {
   with_steps(turn, [&](StepTurn& steps) { preparation_.stop(steps); });
 }
 
-void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
-  check(prepared_.has_value(), "a task is prepared before it starts");
-  const auto fail = [&](std::string error, bool recoverable, bool invalid) {
-    feed(turn, TaskRunner::StartFailed{std::move(error), recoverable, invalid});
-  };
-  // The network or the driver may have become unavailable during preparation.
-  if (!network_.admits_tasks() || waits_for_driver()) return feed(turn, TaskRunner::Postponed{});
-  driver_awaited_until_.reset();
-  const model::Node& node = facilities_.node.get();
-  const auto found = node.drivers.find(spec_->driver);
-  const bool is_away = facilities_.drivers.is_away(*spec_);
-  if (!facilities_.drivers.has(spec_->driver) || found == node.drivers.end() || (!found->second.detected && !is_away))
-    return fail(fmt::format("driver \"{}\" not found on this node", spec_->driver), false, false);
-  // A driver with several engines is unhealthy if any of them is unreachable, so check only this task's engine.
-  const bool has_engine = drivers::find_row(spec_->driver)->abilities.files == drivers::Files::image;
-  if (has_engine ? is_away : !found->second.healthy)
-    return fail(fmt::format("driver \"{}\" is not healthy: {}", spec_->driver, found->second.health_description), true,
-                false);
-  const auto logs = log_limits_of(*spec_);
-  if (!logs) return fail("logs.max_files and logs.max_file_size must be at least 1", false, true);
-  const TaskEnv& env = prepared_->env;
-  if (const std::string unknown = spec_->secrets.empty() ? "" : unknown_secret_in(env, spec_->config); !unknown.empty())
-    return fail(fmt::format("failed to parse config: the task's secrets have no value for {}", unknown), false, true);
-  boost::json::value config = env.interpolate(spec_->config);
-  const model::DnsConfig dns = dns_of(place(), env, {}).value_or(model::DnsConfig{});
-  const std::string name_server =
-      facilities_.config.dns.enabled ? client_name_server(place(), network_options(place(), env)) : "";
-  if (env.has_overflowed())
-    return fail(fmt::format("the values of the task's ${{...}} references exceed the total limit of {} bytes",
-                            max_expansion_bytes),
-                false, true);
-  if (!may_run_as(facilities_.config.options, spec_->driver, spec_->user))
-    return fail(fmt::format("running as user \"{}\" is disallowed", spec_->user), false, true);
-  shared_cores_ = limits().shared_cores;
-  facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
-    driver.start(turn.now,
-                 {.key = key(),
-                  .alloc = placement_.alloc,
-                  .group = *placement_.group,
-                  .task = *spec_,
-                  .config = std::move(config),
-                  .env = env.variables(),
-                  .alloc_dir = fmt::format("{}/{}", facilities_.config.alloc_dir, placement_.alloc.id),
-                  .mounts = prepared_->mounts,
-                  .selinux_labels = selinux_labels_of(*spec_, env),
-                  .limits = limits(),
-                  .logs = *logs,
-                  .network_namespace = network_.path(),
-                  .hostname = hostname_of(place()),
-                  .dns = dns,
-                  .stop = stop(),
-                  .name_server = name_server},
-                 out);
-  });
-}
-
-void Task::carry_out(Turn& turn, const TaskRunner::Recover& recover) {
-  const bool has_driver = facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
-    driver.recover(turn.now, key(), recover.handle, log_limits_of(*spec_).value_or(drivers::LogLimits{}), out);
-  });
-  if (!has_driver) turn.tell(world::TaskLost{key(), fmt::format("driver \"{}\" not found", spec_->driver)});
-}
-
 void Task::carry_out(Turn& turn, const TaskRunner::SendSignal& send_signal) {
   facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
-    driver.signal(turn.now, key(), send_signal.signal, out);
+    driver.stop(turn.now, key(), {send_signal.signal, runner_.config().kill_timeout}, out);
   });
 }
 

@@ -3,6 +3,8 @@
 // has_changes() and reports when the state is persisted.
 #pragma once
 
+#include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 
@@ -33,6 +35,9 @@ class Task final : StepHost {
   /// Starts the steps if waits_to_prepare() is true and the network and driver are ready. Requires a ready allocation
   /// directory. Returns false if nothing changed.
   bool prepare_if_possible(Turn& turn);
+  /// Recovers a task whose driver's plugin had not answered when the task was restored. Returns false if nothing
+  /// changed.
+  bool recover_if_possible(Turn& turn);
   /// Begins or retries the work of prefetch.hpp. Call while the allocation waits. Returns false if nothing changed.
   bool prefetch(Turn& turn);
   void image_prefetched(Turn& turn, const drivers::Refused& why);
@@ -56,6 +61,8 @@ class Task final : StepHost {
   void mark_saved() { has_changes_ = false; }
 
   const model::Task& spec() const { return *spec_; }
+  /// Those of the task's driver, or the defaults if the client has no such driver.
+  const drivers::Abilities& abilities() const;
   const TaskRunner& runner() const { return runner_; }
   bool is_dead() const { return runner_.dead(); }
   bool is_running() const { return runner_.state().state == model::TaskRunState::running; }
@@ -75,6 +82,10 @@ class Task final : StepHost {
   void prefetch_failed(Turn& turn, const StepFailed& failure);
   void follow_wait(Turn& turn);
   bool waits_for_driver() const;
+  bool has_wrong_driver() const;
+  bool take_dynamic_user(Turn& turn);
+  world::TaskHandle plan_run(Turn& turn);
+  std::expected<drivers::TaskOrder, drivers::Refused> order() const;
   bool has_restart_turn() const;
   bool was_interrupted(const TaskRunner::Exited& exited) const;
   world::TaskLimits limits() const;
@@ -110,6 +121,9 @@ class Task final : StepHost {
   bool waits_to_prepare_ = false;                // the steps have not started yet
   std::optional<Instant> driver_awaited_until_;  // end of the wait for the driver; never() once expired
   std::optional<std::string> shared_cores_;      // this run's cpuset; unset after an agent restart
+  std::optional<std::int32_t> dynamic_user_;     // held until release_driver()
+  bool waits_to_recover_ = false;                // the plugin of the task's driver has not answered yet
+  bool has_unstored_run_ = false;                // the driver has a run, and has not been told that its end is on disk
   bool has_changes_ = false;
   TaskRunner::Awaited awaited_ = TaskRunner::Awaited::nothing;
   std::optional<PendingEvent> pending_;  // reports the wait for `awaited_` in the pending call list and the log

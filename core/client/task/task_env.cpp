@@ -87,7 +87,8 @@ TaskPlace group_place(const TaskPlace& of_task) {
           .node = of_task.node,
           .region = of_task.region,
           .alloc_dir = of_task.alloc_dir,
-          .cgroup_parent = of_task.cgroup_parent};
+          .cgroup_parent = of_task.cgroup_parent,
+          .rows = of_task.rows};
 }
 
 TaskEnv::TaskEnv(const TaskPlace& place) : added_(place.added == nullptr ? AddedVariables{} : *place.added) {
@@ -172,9 +173,14 @@ void TaskEnv::add_folders(const TaskPlace& place) {
     variables_["NOMAD_ALLOC_DIR"] = fmt::format("{}/{}", place.alloc_dir, place.alloc.id);
     return;
   }
-  const bool on_host = place.files == drivers::Files::host;
-  const std::string root = on_host ? fmt::format("{}/{}", place.alloc_dir, place.alloc.id) : "";
-  const std::string of_task = on_host ? fmt::format("{}/{}", root, place.task.name) : "";
+  std::string root;
+  std::string of_task;
+  if (place.files == drivers::Files::host) {
+    root = fmt::format("{}/{}", place.alloc_dir, place.alloc.id);
+    of_task = fmt::format("{}/{}", root, place.task.name);
+  } else if (place.files == drivers::Files::unveil) {
+    root = of_task = fmt::format("{}/{}-{}", place.mounts_dir, place.alloc.id, place.task.name);
+  }
   variables_["NOMAD_ALLOC_DIR"] = root + "/alloc";
   variables_["NOMAD_TASK_DIR"] = of_task + "/local";
   variables_["NOMAD_SECRETS_DIR"] = of_task + "/secrets";

@@ -7,6 +7,7 @@
 // Secrets are not variables. As in Nomad, `${secret.NAME.KEY}` is not replaced in `meta`, in paths or for a group.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -49,8 +50,15 @@ struct TaskPlace {
   const Variables* remembered = nullptr;
   const world::TaskHandle* handle = nullptr;  // set while the task runs
   bool has_network_namespace = false;         // the client has created one for the group
+  const drivers::Rows* rows = nullptr;        // null: only the built-in drivers exist
+  std::string_view mounts_dir{};              // see drivers::Files::unveil
+  std::optional<std::int32_t> dynamic_user{};
 
   bool is_group() const { return task.name.empty(); }
+  /// Returns the driver of any task of the group, or null if the client has no such driver.
+  const drivers::Row* driver_of(const model::Task& one) const {
+    return rows == nullptr ? drivers::find_row(one.driver) : rows->find(one.driver);
+  }
 };
 
 /// Returns the context of the task's group, in which `task` is an empty task.

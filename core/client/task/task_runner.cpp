@@ -55,6 +55,7 @@ StoredTask TaskRunner::stored() const {
   out.state = state_;
   if (is<Storing>() || is<Starting>()) {
     out.run = StoredRun::starting;
+    out.handle = is<Storing>() ? base::get<Storing>(life_).planned : base::get<Starting>(life_).planned;
   } else if (const auto* const recovering = base::get_if<Recovering>(&life_)) {
     out.run = recovering->was_running ? StoredRun::running : StoredRun::starting;
     out.handle = recovering->handle;
@@ -109,9 +110,9 @@ void TaskRunner::on(Now, const Begin&, Effects& effects) {
   launch(effects);
 }
 
-void TaskRunner::on(Now, const Prepared&, Effects& effects) {
+void TaskRunner::on(Now, const Prepared& event, Effects& effects) {
   if (!is<Preparing>()) return;
-  life_ = Storing{};
+  life_ = Storing{event.planned};
   effects.push_back(Persist{});
 }
 
@@ -123,7 +124,7 @@ void TaskRunner::on(Now now, const PrepareFailed& event, Effects& effects) {
 
 void TaskRunner::on(Now, const Persisted&, Effects& effects) {
   if (!is<Storing>()) return;
-  life_ = Starting{};
+  life_ = Starting{std::move(base::get<Storing>(life_).planned), {}};
   effects.push_back(Start{});
 }
 

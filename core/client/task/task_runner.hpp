@@ -43,7 +43,9 @@ class TaskRunner {
   /// The task directory exists and the task's lifecycle dependencies are met.
   struct Begin {};
   /// All preparation steps have finished.
-  struct Prepared {};
+  struct Prepared {
+    world::TaskHandle planned{};  // stored with the intent to start
+  };
   struct PrepareFailed {
     model::TaskEvent event;
     bool recoverable = false;
@@ -124,6 +126,7 @@ class TaskRunner {
   struct Recover {
     world::TaskHandle handle;
   };
+  /// Asks the process to exit.
   struct SendSignal {
     std::string signal;
   };
@@ -194,8 +197,11 @@ class TaskRunner {
 
   struct Waiting {};    // waits for Begin
   struct Preparing {};  // runs the preparation steps
-  struct Storing {};    // persists the intent to start
-  struct Starting {     // waits for the host to start the process
+  struct Storing {      // persists the intent to start
+    world::TaskHandle planned;
+  };
+  struct Starting {  // waits for the host to start the process
+    world::TaskHandle planned;
     Deferred deferred;
   };
   struct Recovering {  // waits for the host to report whether the task still runs
@@ -249,7 +255,7 @@ class TaskRunner {
   void on(Now now, const RestartTurnRequested& event, Effects& effects);
   void on(Now now, const ServersContacted&, Effects& effects);
   void on(Now now, const Woken&, Effects& effects);
-  void on(Now now, const Prepared&, Effects& effects);
+  void on(Now now, const Prepared& event, Effects& effects);
   void on(Now now, const PrepareFailed& event, Effects& effects);
   void on(Now now, const RestartRequested& event, Effects& effects);
   void on(Now now, const FailRequested& event, Effects& effects);

@@ -23,6 +23,7 @@ class NameFiles final : public Step {
  public:
   void begin(StepTurn& turn) override {
     calls_.cancel_all();
+    if (turn.abilities.is_external) return turn.news.push_back(StepDone{});
     const drivers::NetworkOptions options = network_options(turn.place, turn.prepared.env);
     const auto hosts = hosts_file(turn.place, options);
     if (!hosts) {

@@ -8,7 +8,7 @@ void write_secret_files(StepTurn& turn, StepCalls& calls, std::vector<SecretFile
   SecretFile file = std::move(files.back());
   files.pop_back();
   // Make the file world-readable for container tasks, because the client does not know which user an image runs as.
-  const std::uint32_t mode = turn.abilities.files == drivers::Files::image ? 0644 : 0600;
+  const std::uint32_t mode = turn.abilities.hides_user() ? 0644 : 0600;
   calls.send<world::TaskFileWritten>(
       turn,
       world::WriteTaskFile{.key = turn.key(),

@@ -145,7 +145,7 @@ class StepCalls {
   /// Like send(), but only assigns a call token to `effect`. The caller must send the effect.
   template <class Answer, class Effect, class Then>
   parts::Ticket open(StepTurn& turn, Effect& effect, const std::string& what, Then then, parts::Ticket reserved = {}) {
-    if constexpr (std::same_as<Effect, world::WriteTaskFile>) set_owner(effect, turn.place.task);
+    if constexpr (std::same_as<Effect, world::WriteTaskFile>) set_owner(effect, turn.place);
     return open_call<Answer>(
         turn.client, owner(turn), effect, what + " for " + task_label(turn.key()),
         [host = &turn.host, then = std::move(then)](Turn& next, const Answer& answer) {

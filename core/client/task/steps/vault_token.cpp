@@ -133,13 +133,12 @@ class VaultToken final : public Step {
   void on_token_ready(StepTurn& turn) {
     share_token(turn);
     if (vault_block_of(turn).disable_file) return file_is_there(turn);
-    const bool is_of_image = turn.abilities.files == drivers::Files::image;
     last_write_ = calls_.send<world::TaskFileWritten>(
         turn,
         world::WriteTaskFile{.key = turn.key(),
                              .path = path_in_alloc(turn.place, "secrets/vault_token", false).value(),
                              .bytes = session_->token(),
-                             .mode = is_of_image ? for_any_user : for_its_user},
+                             .mode = turn.abilities.hides_user() ? for_any_user : for_its_user},
         "the disk to write the Vault token", [this](StepTurn& next, const world::TaskFileWritten& written) {
           if (written.token.value != last_write_.value) return;  // a newer token is being written
           if (!written.error.empty()) return fail(next, "failed to write Vault token to disk: " + written.error);
