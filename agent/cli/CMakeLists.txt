@@ -17,7 +17,7 @@ target_sources(agent_cli
     jobs/job_tag.cpp jobs/monitor.cpp jobs/placement.cpp jobs/plan_format.cpp jobs/scaling_commands.cpp jobs/scaling_format.cpp
     jobs/job_hold.cpp jobs/problem_format.cpp jobs/service_commands.cpp
     namespaces/namespace_commands.cpp namespaces/namespace_file.cpp
-    nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
+    nodes/device_format.cpp nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
     operator/autopilot_commands.cpp operator/client_state.cpp operator/debug_bundle.cpp operator/debug_services.cpp operator/keyring_commands.cpp
     operator/operator_api.cpp operator/operator_debug.cpp operator/raft_commands.cpp operator/rehearse.cpp operator/root_keyring_commands.cpp
     operator/nomad_archive.cpp operator/problems.cpp operator/rebalance.cpp operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
@@ -33,7 +33,7 @@ target_sources(agent_cli
     jobs/deployment_format.hpp jobs/download.hpp jobs/eval_format.hpp jobs/job_file.hpp jobs/job_format.hpp jobs/job_functions.hpp jobs/monitor.hpp
     jobs/placement.hpp jobs/plan_format.hpp jobs/problem_format.hpp jobs/scaling_format.hpp
     namespaces/namespace_file.hpp
-    nodes/node_format.hpp
+    nodes/device_format.hpp nodes/node_format.hpp
     operator/debug_bundle.hpp operator/debug_services.hpp operator/nomad_archive.hpp operator/rehearse.hpp operator/state_json.hpp
     output/columns.hpp output/go_data.hpp output/style.hpp output/times.hpp
     setup/completion.hpp setup/completion_install.hpp

@@ -6,6 +6,7 @@
 #include "core/api/nodes/node_address.hpp"
 #include "core/api/shape_builder.hpp"
 #include "core/describe/json.hpp"
+#include "core/model/device_use.hpp"
 #include "core/state/state.hpp"
 
 namespace core::api {
@@ -45,12 +46,17 @@ json::value legacy_total(const model::AllocatedResources& held) {
   std::int64_t cpu = 0;
   std::int64_t memory = 0;
   json::array networks = networks_json(held.shared.networks);
+  json::array devices;
   for (const auto& [name, task] : held.tasks) {
     cpu += task.cpu.cpu_shares;
     memory += task.memory.memory_mb;
     for (const auto& network : task.networks) networks.push_back(to_json(network));
+    for (const model::AllocatedDevice& one : task.devices)
+      devices.push_back(to_json(model::RequestedDevice{model::device_name(one), one.device_ids.size(), {}, {}}));
   }
-  return legacy_resources(cpu, memory, held.shared.disk_mb, std::move(networks));
+  json::object total = legacy_resources(cpu, memory, held.shared.disk_mb, std::move(networks));
+  total["Devices"] = null_if_empty(std::move(devices));
+  return total;
 }
 
 json::value legacy_by_task(const model::AllocatedResources& held) {
@@ -124,7 +130,6 @@ JsonShape make_node_shape() {
   out.member("SecretID").get = empty_text;
   out.remove("ReportLife");
   out.remove("ReportNumber");
-  out.member("NodeResources").add(null_member("Devices"));
   // Tools look into these without asking whether they are null.
   for (const char* const name : {"HostVolumes", "Links", "CSIControllerPlugins", "CSINodePlugins"})
     out.member(name).null_when_empty = false;

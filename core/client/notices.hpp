@@ -57,6 +57,7 @@ struct Registered {
 struct HeartbeatAnswered {
   bool was_late = false;       // the heartbeat was so late that the servers may have marked the node down
   bool stores_health = false;  // all servers are new enough to store which checks fail
+  bool wants_devices = false;  // all servers are new enough to store devices, and have none for this node
 };
 /// The allocations received from the servers have been applied.
 struct AllocsPulled {};

@@ -113,7 +113,6 @@ constexpr IgnoredField ignored_rows[] = {
     {"Resources", "disk_mb",
      "disk in a task's resources block has no effect: set the size of the group's ephemeral_disk instead"},
     {"Resources", "iops", "IOPS has been deprecated as of Nomad 0.9.0. Please remove IOPS from resource block."},
-    {"Resources", "devices", "devices are not supported: a group that requests one cannot be placed"},
     {"Template", "vault_grace",
      "VaultGrace has been deprecated as of Nomad 0.11 and ignored since Vault 0.5. Please remove VaultGrace / "
      "vault_grace from template block."},

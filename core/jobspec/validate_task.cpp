@@ -41,6 +41,17 @@ void check_numa(const model::Resources& resources, Errors& out) {
       out.push_back(fmt::format("numa device \"{}\" not requested as task resource", device));
 }
 
+void check_device(const model::RequestedDevice& device, Errors& out) {
+  if (device.name.empty())
+    out.emplace_back("device name must be given as one of the following: type, vendor/type, or vendor/type/name");
+  constraints(device.constraints, false, out);
+  for (std::size_t i = 0; i < device.constraints.size(); ++i)
+    if (const std::string& operand = device.constraints[i].operand;
+        operand == "distinct_hosts" || operand == "distinct_property")
+      out.push_back(fmt::format("Constraint {} validation failed: using unsupported operand \"{}\"", i + 1, operand));
+  affinities(device.affinities, out);
+}
+
 void check_resources(const model::Resources& resources, Errors& out) {
   if (resources.cores > 0 && resources.cpu > 0)
     out.emplace_back("Task can only ask for 'cpu' or 'cores' resource, not both.");
@@ -59,9 +70,7 @@ void check_resources(const model::Resources& resources, Errors& out) {
   check_numa(resources, out);
   for (std::size_t i = 0; i < resources.devices.size(); ++i) {
     Errors inner;
-    if (resources.devices[i].name.empty()) inner.emplace_back("device name must be given");
-    constraints(resources.devices[i].constraints, false, inner);
-    affinities(resources.devices[i].affinities, inner);
+    check_device(resources.devices[i], inner);
     nest(out, fmt::format("device {}", i + 1), inner);
   }
 }

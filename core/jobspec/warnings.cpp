@@ -44,6 +44,31 @@ void warn_of_overlap(const model::TaskGroup& group, Errors& out) {
                     group.name, why));
 }
 
+// Nomad accepts these blocks, although they cannot do what their author meant.
+void warn_of_device(const model::RequestedDevice& device, const std::string& place, Errors& out) {
+  if (device.count == 0) out.push_back(place + " has a count of 0, so the group cannot be placed");
+  const auto check_sides = [&](const auto& rule) {
+    for (const std::string& side : {rule.l_target, rule.r_target})
+      if (side.starts_with("${") && !side.starts_with("${device.attr.") && side != "${device.vendor}" &&
+          side != "${device.type}" && side != "${device.model}" && side != "${device.ids}")
+        out.push_back(
+            fmt::format("{} refers to {}, which is never set. A device block can use ${{device.vendor}}, "
+                        "${{device.type}}, ${{device.model}}, ${{device.ids}} and ${{device.attr.NAME}}",
+                        place, side));
+  };
+  std::ranges::for_each(device.constraints, check_sides);
+  std::ranges::for_each(device.affinities, check_sides);
+}
+
+void warn_of_devices(const model::TaskGroup& group, Errors& out) {
+  for (const model::Task& task : group.tasks) {
+    if (!task.resources) continue;
+    for (const model::RequestedDevice& device : task.resources->devices)
+      warn_of_device(device,
+                     fmt::format(R"(Device "{}" of task "{}" in group "{}")", device.name, task.name, group.name), out);
+  }
+}
+
 void warn_of_count(const model::Job& job, const model::TaskGroup& group, Errors& out) {
   if (std::string warning = count_warning(job, group); !warning.empty()) out.push_back(std::move(warning));
 }
@@ -129,6 +154,7 @@ void warnings(const model::Job& job, Errors& out) {
     warn_of_update(group, out);
     if (job.type == "service") warn_of_sticky_canaries(group, out);
     warn_of_overlap(group, out);
+    warn_of_devices(group, out);
     warn_of_count(job, group, out);
     warn_of_deprecated(group, out);
     warn_of_driver(group, out);

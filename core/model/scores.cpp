@@ -8,8 +8,8 @@ namespace core::model {
 
 Scores::Name::Name(std::string_view text) {
   // Never freed, like the type tables, because other threads may read the names while the process exits.
-  static const auto& usual = *new std::array<std::string, 5>{"allocation-spread", "binpack", "job-anti-affinity",
-                                                             "node-affinity", "node-reschedule-penalty"};
+  static const auto& usual = *new std::array<std::string, 6>{
+      "allocation-spread", "binpack", "devices", "job-anti-affinity", "node-affinity", "node-reschedule-penalty"};
   const auto* const found = std::ranges::find(usual, text);
   // A shared_ptr without an owner is copied without reference counting.
   text_ = found != usual.end() ? std::shared_ptr<const std::string>(std::shared_ptr<void>(), found)

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/describe/compare.hpp"
+#include "core/model/device_use.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/capacity.hpp"
 
@@ -35,6 +36,17 @@ std::string check_updates(const state::State& state, const Part& part) {
     if (stored != nullptr && stored->node_id != placement->node_id) return "allocation is on another node";
   }
   return {};
+}
+
+/// A new allocation's devices may have failed or disappeared since the plan's snapshot.
+bool lacks_devices(const state::State& state, const model::Node& node, const model::Allocation& placement) {
+  for (const auto& [name, task] : placement.allocated_resources.tasks)
+    for (const model::AllocatedDevice& held : task.devices)
+      for (const std::string& id : held.device_ids)
+        if (const auto* const device = model::find_device(node.node_resources.devices, held, id);
+            device == nullptr || !device->healthy)
+          return state.alloc(placement.id) == nullptr;
+  return false;
 }
 
 /// New allocations still have their host volumes: another plan may have taken one, or an operator begun to delete it.
@@ -85,6 +97,8 @@ std::string check_fit(const state::State& state, const model::Node& node, const 
     (alloc->server_terminal() ? others : proposed).push_back(alloc.get());
     return true;
   });
+  for (const model::Allocation* placement : part.placements)
+    if (lacks_devices(state, node, *placement)) return "device is missing or unhealthy";
   const auto handed_over = take_handed_over(proposed);
   if (std::string why = check_volumes(state, node, part, proposed); !why.empty()) return why;
   if (const auto why = fits(node, proposed); why || (others.empty() && handed_over.empty())) return why.value_or("");

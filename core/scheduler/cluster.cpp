@@ -154,7 +154,7 @@ void Cluster::place(SlotIndex index, std::string_view alloc_id, std::string_view
   live_.insert_or_assign(std::string(alloc_id), Live{index, slot.node, group});
   if (resources.shared.ports.empty() && resources.shared.networks.empty() && holdings_.empty()) {
     const bool plain = std::ranges::all_of(resources.tasks, [](const auto& task) {
-      return task.second.networks.empty() && task.second.cpu.reserved_cores.empty();
+      return task.second.networks.empty() && task.second.cpu.reserved_cores.empty() && task.second.devices.empty();
     });
     if (plain) return;
   }

@@ -88,7 +88,7 @@ class Cluster {
              const model::AllocatedResources& resources);
   /// The same on a node that only another version of the job may use.
   void place_elsewhere(const model::Node& node, std::string_view alloc_id, std::string_view group);
-  /// Ports and cores held on a node.
+  /// Ports, cores and devices held on a node.
   Holdings& holdings(SlotIndex index);
 
   VolumePlan& volumes() { return volumes_; }

@@ -45,13 +45,14 @@ class CompiledConstraint {
   CompiledConstraint& operator=(CompiledConstraint&&) noexcept;
 
   bool met_by(const model::Node& node) const;
+  /// Applies the operator to the values of the two sides. Nullopt is a property that is not set.
+  bool compare(std::optional<std::string_view> left, std::optional<std::string_view> right) const;
   /// As users read it: "${attr.kernel.name} = linux".
   const std::string& text() const { return text_; }
   /// Must each node be looked at, whatever its class?
   bool escapes_class() const { return left_.is_unique() || right_.is_unique(); }
 
  private:
-  bool compare(std::optional<std::string_view> left, std::optional<std::string_view> right) const;
   bool matches_pattern(std::string_view text, std::string_view pattern) const;
   bool matches_version(std::string_view text, std::string_view constraints, VersionRules rules) const;
 

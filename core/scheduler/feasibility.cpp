@@ -48,7 +48,7 @@ JobRules::JobRules(const model::Job& job) { escaped_ = compile(job.constraints, 
 
 std::string_view JobRules::refuses(const model::Node& node) const { return first_unmet(constraints_, node); }
 
-GroupRules::GroupRules(const model::TaskGroup& group, bool has_consul) {
+GroupRules::GroupRules(const model::TaskGroup& group, bool has_consul) : devices_(group) {
   escaped_ = compile(group.constraints, constraints_, has_consul);
   for (const model::Task& task : group.tasks) {
     escaped_ |= compile(task.constraints, constraints_);
@@ -56,8 +56,6 @@ GroupRules::GroupRules(const model::TaskGroup& group, bool has_consul) {
     if (model::is_proxy(task))
       constraints_.emplace_back(fmt::format("${{attr.{}}}", model::proxies_attribute), "=", "true");
     drivers_.insert(task.driver);
-    // Clients find no devices yet, so no node has one.
-    if (task.resources && !task.resources->devices.empty()) nowhere_ = "missing devices";
   }
   ask_for_volumes(group);
   if (group.networks.empty()) return;
@@ -102,7 +100,6 @@ std::string_view GroupRules::refuses(const model::Node& node) const {
 }
 
 std::string_view GroupRules::misses(const model::Node& node) const {
-  if (!nowhere_.empty()) return nowhere_;
   if (lacks_volume(node)) return missing_volumes;
   if (lacks_network(node)) return "missing network";
   for (const auto& [target, missing] : host_networks_) {
@@ -112,7 +109,7 @@ std::string_view GroupRules::misses(const model::Node& node) const {
     });
     if (!found) return missing;
   }
-  return {};
+  return devices_.fit(node) ? std::string_view() : missing_devices;
 }
 
 Feasibility::Feasibility(const Cluster& cluster, const model::Job& job)
@@ -157,7 +154,14 @@ std::string_view Feasibility::refuses(const model::TaskGroup& group, SlotIndex s
   if (const std::string_view why = ask(job_, job_classes_); !why.empty()) return why;
   Group& known = group_of(group);
   if (const std::string_view why = ask(known.rules, known.classes); !why.empty()) return why;
-  return known.rules.misses(cluster_->node(slot));
+  const std::string_view why = known.rules.misses(cluster_->node(slot));
+  if (why != missing_devices && !known.rules.devices().empty()) known.classes_with_devices.insert(class_id);
+  return why;
+}
+
+bool Feasibility::may_stay(const model::TaskGroup& group, SlotIndex slot) {
+  const std::string_view why = refuses(group, slot);
+  return why.empty() || why == missing_devices;
 }
 
 std::map<std::string, bool> Feasibility::class_eligibility() const {
@@ -166,8 +170,12 @@ std::map<std::string, bool> Feasibility::class_eligibility() const {
     const std::string name(cluster_->classes()[id]);
     // Only a class that the job's constraints let through is shown to its groups. One group that fits is enough.
     if (const ClassVerdict& verdict = job_classes_[id]; verdict && !verdict->empty()) eligible[name] = false;
-    for (const Group& group : groups_)
-      if (const ClassVerdict& verdict = group.classes[id]) eligible[name] = eligible[name] || verdict->empty();
+    for (const Group& group : groups_) {
+      const bool has_devices =
+          group.rules.devices().empty() || group.classes_with_devices.contains(static_cast<std::uint32_t>(id));
+      if (const ClassVerdict& verdict = group.classes[id])
+        eligible[name] = eligible[name] || (verdict->empty() && has_devices);
+    }
   }
   return eligible;
 }

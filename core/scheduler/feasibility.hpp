@@ -15,6 +15,7 @@
 #include "core/model/node.hpp"
 #include "core/scheduler/cluster.hpp"
 #include "core/scheduler/constraint.hpp"
+#include "core/scheduler/device_requests.hpp"
 
 namespace core::scheduler {
 
@@ -37,13 +38,15 @@ class JobRules {
 /// The constraints of a group and its tasks, their drivers and the networks, volumes and devices they need.
 class GroupRules {
  public:
-  /// `has_consul`: some node that the job may use has one.
+  /// `has_consul`: some node that the job may use has one. The group must outlive this object.
   GroupRules(const model::TaskGroup& group, bool has_consul);
   /// What nodes of one computed class have in common, unless `escaped`.
   std::string_view refuses(const model::Node& node) const;
   bool lacks_driver(const model::Node& node) const;
-  /// What is each node's own: its class says nothing of its networks and volumes.
+  /// What is each node's own: its class says nothing of its networks, volumes and healthy devices. Devices are checked
+  /// last.
   std::string_view misses(const model::Node& node) const;
+  const DeviceRequests& devices() const { return devices_; }
   bool escaped() const { return escaped_; }
 
  private:
@@ -62,7 +65,7 @@ class GroupRules {
   std::string network_mode_;                                   // empty: no network is asked for
   std::vector<std::pair<Target, std::string>> host_networks_;  // name and what is said when it is missing
   std::vector<HostVolume> host_volumes_;
-  std::string nowhere_;  // why no node can run the group: it needs what none offers; empty: some may
+  DeviceRequests devices_;
   bool escaped_ = false;
 };
 
@@ -73,6 +76,8 @@ class Feasibility {
 
   /// Why the node cannot run the group; empty when it can.
   std::string_view refuses(const model::TaskGroup& group, SlotIndex slot);
+  /// Whether an allocation that is on the node may stay. It has its devices, even if they are unhealthy or gone.
+  bool may_stay(const model::TaskGroup& group, SlotIndex slot);
 
   /// For blocked evaluations: by computed class, can any group run there? Classes not looked at are absent.
   std::map<std::string, bool> class_eligibility() const;
@@ -84,6 +89,7 @@ class Feasibility {
     const model::TaskGroup* group;
     GroupRules rules;
     std::vector<ClassVerdict> classes;
+    std::set<std::uint32_t> classes_with_devices{};  // those in which a node has the group's devices
   };
   Group& group_of(const model::TaskGroup& group);
   bool has_consul(const model::TaskGroup& group);

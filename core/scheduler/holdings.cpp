@@ -94,10 +94,18 @@ std::optional<std::string> Holdings::add(const model::AllocatedResources& resour
       collision = fmt::format("reserved port collision: {}", port->number);
   }
   for (const model::HostPort& port : ports) ports_[port.number].push_back(port);
-  for (const auto& [name, task] : resources.tasks)
+  for (const auto& [name, task] : resources.tasks) {
     for (const std::uint16_t core : task.cpu.reserved_cores)
       if (!cores_.insert(core).second && !collision) collision = "cores";
+    for (const model::AllocatedDevice& held : task.devices)
+      for (const std::string& id : held.device_ids)
+        if (!devices_.emplace(id, held.vendor, held.type).second && !collision) collision = "device oversubscribed";
+  }
   return collision;
+}
+
+bool Holdings::holds(const model::NodeDeviceGroup& group, std::string_view device_id) const {
+  return devices_.contains(std::tie(device_id, group.vendor, group.type));
 }
 
 bool Holdings::held(std::string_view address, std::int32_t port, bool shares) const {

@@ -1,4 +1,4 @@
-// What allocations hold of a node that does not add up: host ports and whole CPU cores.
+// What allocations hold of a node that does not add up: host ports, whole CPU cores and devices.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -31,8 +32,10 @@ class Holdings {
  public:
   explicit Holdings(const model::Node& node);
 
-  /// Takes what an allocation holds. Says what was held already: "reserved port collision: 8080" or "cores".
+  /// Takes what an allocation holds. Says what was held already: "reserved port collision: 8080", "cores" or
+  /// "device oversubscribed".
   std::optional<std::string> add(const model::AllocatedResources& resources);
+  bool holds(const model::NodeDeviceGroup& group, std::string_view device_id) const;
 
   /// Why the group could not get its ports and cores here, as AllocMetric.dimension_exhausted has it
   /// ("network: reserved port collision http=8080"); empty when it can.
@@ -67,6 +70,7 @@ class Holdings {
   std::map<std::string, Ranges, std::less<>> reserved_on_;      // by address: of the host network that has it
   std::map<std::int32_t, std::vector<model::HostPort>> ports_;  // by number
   std::set<std::uint16_t> cores_;
+  std::set<std::tuple<std::string, std::string, std::string>, std::less<>> devices_;  // ID, vendor and type
 };
 
 /// Does the group ask for ports or cores at all?

@@ -7,6 +7,7 @@
 
 #include "core/model/serving.hpp"
 #include "core/scheduler/balance.hpp"
+#include "core/scheduler/device_requests.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/state/arrivals.hpp"
 
@@ -77,6 +78,8 @@ std::string reason_to_stay(const state::State& state, const model::Job& job, con
   if (job.spreads.empty() && group.spreads.empty() && affinities_in(job, group).empty())
     return "it has no spread or affinity";
   if (std::string data = data_kept_by(group); !data.empty()) return data;
+  // The measure of balance knows only nodes, so a move could exchange a preferred device for another.
+  if (DeviceRequests(group).has_affinities()) return "it has an affinity for devices";
   if (group.migrate && group.migrate->max_parallel < 1) return "its migrate.max_parallel is 0";
   if (const auto deployment = state.latest_deployment(job.namespace_, job.id)) {
     if (deployment->active()) return "a deployment is in progress";

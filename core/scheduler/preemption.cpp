@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "core/model/device_use.hpp"
+
 namespace core::scheduler {
 namespace {
 
@@ -12,14 +14,20 @@ constexpr std::size_t max_nodes = 100;         // nodes tried per allocation
 
 std::int32_t priority_of(const model::Allocation& alloc) { return alloc.job != nullptr ? alloc.job->priority : 0; }
 
-/// The squared distance between the held and the requested resources, each relative to the request.
-double distance(const Capacity& ask, const Capacity& held) {
+/// The squared distance between the held and the requested resources, each relative to the request. Devices
+/// are the scarcest, so their distance comes first.
+std::pair<double, double> distance(const Capacity& ask, std::int64_t devices,
+                                   const model::AllocatedResources& resources) {
   const auto part = [](std::int64_t wanted, std::int64_t there) {
     if (wanted <= 0) return 0.0;
     const double off = static_cast<double>(wanted - there) / static_cast<double>(wanted);
     return off * off;
   };
-  return part(ask.cpu, held.cpu) + part(ask.memory_mb, held.memory_mb) + part(ask.disk_mb, held.disk_mb);
+  const Capacity held = used_by(resources);
+  const double amounts =
+      part(ask.cpu, held.cpu) + part(ask.memory_mb, held.memory_mb) + part(ask.disk_mb, held.disk_mb);
+  if (devices == 0) return {0, amounts};
+  return {part(devices, static_cast<std::int64_t>(model::device_count(resources))), amounts};
 }
 
 }  // namespace
@@ -36,8 +44,9 @@ Preemption::Victims Preemption::candidates(const model::TaskGroup& group, SlotIn
     return true;
   });
   const Capacity ask = used_by(resources_of(group));
-  const auto key = [&ask](const state::Ref<model::Allocation>& alloc) {
-    return std::tuple(priority_of(*alloc), distance(ask, used_by(alloc->allocated_resources)));
+  const std::int64_t devices = devices_requested(group);
+  const auto key = [&](const state::Ref<model::Allocation>& alloc) {
+    return std::tuple(priority_of(*alloc), distance(ask, devices, alloc->allocated_resources));
   };
   std::ranges::stable_sort(out, {}, key);
   return out;

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <limits>
 
+#include "core/base/check.hpp"
+
 namespace core::scheduler {
 namespace {
 
@@ -98,7 +100,7 @@ Selector::Group& Selector::group_of(const model::TaskGroup& group) {
     if (task.resources) made.cores += std::max(task.resources->cores, 0);
   }
   if (job_->type != "batch") made.limit = std::max(least_ranked, ceil_log2(cluster_->size()));
-  if (!made.affinities.empty() || !made.spread.empty())
+  if (!made.affinities.empty() || !made.spread.empty() || made.devices.has_affinities())
     made.limit = std::max(node_limit_, static_cast<std::size_t>(std::max(0, group.count.value_or(1))));
   for (const auto& [id, live] : cluster_->live()) {
     if (live.slot == no_slot || live.group != group.name) continue;
@@ -167,7 +169,7 @@ std::optional<Choice> Selector::select_on(const model::TaskGroup& group, SlotInd
 
 bool Selector::can_stay(const model::TaskGroup& group, SlotIndex slot, const model::AllocatedResources& resources) {
   Group& known = group_of(group);
-  if (!feasibility_.refuses(group, slot).empty()) return false;
+  if (!may_stay(group, slot)) return false;
   if (!distinct_.refuses(group, slot, known.collisions[slot]).empty()) return false;
   const Slot& at = cluster_->slot(slot);
   // It has its room already, so what is stopping there is not in its way. Nor is a lower `node_max_allocs`.
@@ -181,6 +183,12 @@ Choice Selector::choose(Group& group, SlotIndex slot) {
   if (group.holdings) {
     Holdings holdings = cluster_->holdings(slot);
     holdings.assign(*group.group, *rng_, choice.resources);
+  }
+  if (!group.devices.empty()) {
+    auto offer = group.devices.offer(cluster_->node(slot), cluster_->holdings(slot));
+    check(offer.has_value(), "a node that was ranked has the devices");
+    for (auto& [task, devices] : offer->by_task)
+      choice.resources.tasks[std::string(task)].devices.push_back(std::move(devices));
   }
   return choice;
 }
@@ -275,6 +283,7 @@ void Selector::judge(Group& group, SlotIndex slot) {
   known.binpack = binpack(at, used);
   known.sum = known.binpack;
   known.scores = 1;
+  if (!group.devices.empty() && !judge_devices(group, slot)) return;
   std::uint32_t collisions = group.collisions[slot];
   if (const auto leaving = group.leaving.find(slot); leaving != group.leaving.end()) collisions -= leaving->second;
   if (collisions > 0) {
@@ -287,6 +296,21 @@ void Selector::judge(Group& group, SlotIndex slot) {
     known.sum += affinity_of(group, slot);
     ++known.scores;
   }
+}
+
+bool Selector::judge_devices(Group& group, SlotIndex slot) {
+  Known& known = group.known[slot];
+  const auto offer = group.devices.offer(cluster_->node(slot), cluster_->holdings(slot));
+  if (!offer) {
+    known.exhausted = exclusion(Exclusions::Kind::exhausted, offer.error(), slot);
+    return false;
+  }
+  if (group.devices.has_affinities()) {
+    group.device_scores[slot] = offer->score;
+    known.sum += offer->score;
+    ++known.scores;
+  }
+  return true;
 }
 
 double Selector::affinity_of(Group& group, SlotIndex slot) {
@@ -323,6 +347,7 @@ model::NodeScore Selector::explain(const Ranked& ranked) const {
   score.scores.reserve(ranked.spread != 0 ? 5 : 4);
   if (ranked.spread != 0) score.scores["allocation-spread"] = ranked.spread;
   score.scores["binpack"] = known.binpack;
+  if (current_->devices.has_affinities()) score.scores["devices"] = current_->device_scores.at(ranked.slot);
   score.scores["job-anti-affinity"] = known.anti_affinity;
   score.scores["node-affinity"] = std::isnan(affinity) ? 0.0 : affinity;
   score.scores["node-reschedule-penalty"] = ranked.penalised ? -1.0 : 0.0;

@@ -14,6 +14,7 @@
 #include "core/model/allocation.hpp"
 #include "core/model/job.hpp"
 #include "core/scheduler/cluster.hpp"
+#include "core/scheduler/device_requests.hpp"
 #include "core/scheduler/distinct.hpp"
 #include "core/scheduler/exclusions.hpp"
 #include "core/scheduler/feasibility.hpp"
@@ -42,7 +43,7 @@ class Selector {
   std::optional<Choice> select(const model::TaskGroup& group, const Wishes& wishes);
   /// Can the group run on this one node now? For allocations that belong there; metrics() tells why not.
   std::optional<Choice> select_on(const model::TaskGroup& group, SlotIndex slot);
-  /// Could it stay there, with the ports it has? The caller has taken its own usage out of the cluster.
+  /// Could it stay there, with the ports and devices it has? The caller has taken its own usage out of the cluster.
   bool can_stay(const model::TaskGroup& group, SlotIndex slot, const model::AllocatedResources& resources);
   /// How the last select() went.
   model::AllocMetric metrics() const;
@@ -57,6 +58,8 @@ class Selector {
 
   /// Can the node run the group at all, whatever is on it?
   bool feasible(const model::TaskGroup& group, SlotIndex slot) { return feasibility_.refuses(group, slot).empty(); }
+  /// Like feasible(), for an allocation that is there already and has its devices.
+  bool may_stay(const model::TaskGroup& group, SlotIndex slot) { return feasibility_.may_stay(group, slot); }
 
   /// Do the job's other allocations keep the group from the node, by a distinct constraint?
   bool is_kept_apart(const model::TaskGroup& group, SlotIndex slot) {
@@ -74,7 +77,7 @@ class Selector {
     Exclusions::Id exhausted = Exclusions::none;
     double binpack = 0;
     double anti_affinity = 0;
-    double sum = 0;            // of binpack, anti-affinity and affinity
+    double sum = 0;            // of binpack, devices, anti-affinity and affinity
     std::uint32_t scores = 0;  // how many of them count
   };
   struct Group {
@@ -92,6 +95,8 @@ class Selector {
     std::vector<Known> known;                // by slot
     std::vector<Exclusions::Id> infeasible;  // by slot: why the node can never run the group; or none, or not_asked
     std::map<SlotIndex, std::uint32_t> leaving{};  // the part of `collisions` that scores ignore
+    DeviceRequests devices{*group};
+    std::map<SlotIndex, double> device_scores{};  // as of `known`; only with device affinities
   };
   struct Ranked {
     SlotIndex slot = no_slot;
@@ -108,6 +113,8 @@ class Selector {
   /// Why the volumes or the distinct constraints of the plan so far keep the group from a node.
   Exclusions::Id refusal_of_plan(Group& group, SlotIndex slot);
   void judge(Group& group, SlotIndex slot);
+  /// Adds the score of the node's devices, or returns false if too few are free.
+  bool judge_devices(Group& group, SlotIndex slot);
   double affinity_of(Group& group, SlotIndex slot);
   double binpack(const Slot& slot, const Capacity& used) const;
   std::optional<Ranked> best_of_walk(Group& group, const Wishes& wishes);
@@ -136,7 +143,7 @@ class Selector {
   std::vector<Ranked> best_;  // the first few, best first
 };
 
-/// What a group asks for, as an allocation would hold it: without ports and cores, which depend on the node.
+/// What a group asks for, as an allocation would hold it: without ports, cores and devices, which depend on the node.
 model::AllocatedResources resources_of(const model::TaskGroup& group);
 
 }  // namespace core::scheduler

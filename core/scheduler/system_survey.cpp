@@ -93,22 +93,22 @@ class SystemSurvey {
     const bool is_current = !is_older(alloc, job_);
     const SlotIndex slot = pass_.cluster().find(alloc.node_id);
     if (slot != no_slot && std::exchange(group.places[slot].is_taken, true)) return stop(&group, alloc, not_needed);
-    const bool feasible = slot == no_slot || pass_.selector().feasible(*group.spec, slot);
+    const bool feasible = slot == no_slot || pass_.selector().may_stay(*group.spec, slot);
     // Stop the allocation if its node is no longer feasible, with two exceptions. A sysbatch allocation may finish,
     // because it would not be placed again. An unavailable driver is tolerated, because the task may still be running
-    // and the driver may soon recover.
+    // and the driver may soon recover. Devices that are unhealthy or gone do not count, for the same reason.
     if (is_current && !feasible && !is_sysbatch_ &&
         !GroupRules(*group.spec, false).lacks_driver(pass_.cluster().node(slot)))
       return stop(&group, alloc, not_needed);
     if (is_current) group.found.current.push_back(&alloc);
     if (is_current || slot == no_slot)  // allocations on draining or ineligible nodes are not updated
       ++updates(alloc).ignore;
-    else if (!feasible)
-      group.found.misplaced.push_back(&alloc);
-    else if (can_change_in_place(alloc, *group.spec))
+    else if (feasible && can_change_in_place(alloc, *group.spec))
       group.found.in_place.push_back(&alloc);
-    else
+    else if (feasible && pass_.selector().feasible(*group.spec, slot))
       group.found.outdated.push_back(&alloc);
+    else
+      group.found.misplaced.push_back(&alloc);
   }
 
   bool can_change_in_place(const model::Allocation& alloc, const model::TaskGroup& group) {

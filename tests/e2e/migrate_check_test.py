@@ -125,7 +125,6 @@ class AddressTest(support.TestCase):
     def test_each_job_has_its_reasons(self):
         cases = {
             "driver": ({"Driver": "lxc"}, "blocked", '"lxc"'),
-            "device": ({"Resources": {"Devices": [{"Name": "nvidia/gpu", "Count": 1}]}}, "blocked", "device"),
             "config": ({"Config": {"image": "a", "mount": [{"colour": "red"}]}}, "blocked", "mount[0].colour"),
             "template": ({"Templates": [{"DestPath": "a", "EmbeddedTmpl": "{{ nothing }}"}]}, "blocked", "nothing"),
             "invalid": ({"KillTimeout": -1}, "blocked", "KillTimeout"),
@@ -191,8 +190,8 @@ class AddressTest(support.TestCase):
         self.serve()
         cluster = self.report(2)["Cluster"]
         self.assertEqual(findings(cluster), [
-            ("blocked", "keyring"), ("blocked", "os"), ("blocked", "version"), ("differs", "device"), ("differs", "driver"),
-            ("differs", "dropped"), *[("differs", "enterprise")] * 3, ("note", "region")])
+            ("blocked", "keyring"), ("blocked", "os"), ("blocked", "version"), ("differs", "driver"),
+            ("differs", "dropped"), *[("differs", "enterprise")] * 3, ("note", "device"), ("note", "region")])
         for words in ("awskms", "(elm)", "(two.global)", "nvidia/gpu/T4", "(ash)", "VaultConfiguration", "(no-root)", "(west)"):
             self.assertIn(words, json.dumps(cluster))
 

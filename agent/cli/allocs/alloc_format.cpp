@@ -8,6 +8,7 @@
 
 #include "agent/cli/allocs/serving_format.hpp"
 #include "agent/cli/jobs/placement.hpp"
+#include "agent/cli/nodes/device_format.hpp"
 #include "agent/cli/volumes/format.hpp"
 
 namespace agent::cli {
@@ -144,7 +145,12 @@ std::string format_resources(const Json& alloc, const Json& stats, const std::st
   std::vector<Row> rows{{"CPU", "Memory", "Disk", "Addresses"},
                         {cpu + " MHz", memory, disk, addresses.empty() ? "" : addresses[0]}};
   for (std::size_t i = 1; i < addresses.size(); ++i) rows.push_back({"", "", "", addresses[i]});
-  return style.paint.bold("Task Resources:") + "\n" + format_table(rows, Blank::kept) + "\n";
+  const std::string out = style.paint.bold("Task Resources:") + "\n" + format_table(rows, Blank::kept) + "\n";
+  // Statistics name the task's devices, but a task that does not run has none.
+  const std::string summaries = format_device_summaries(at(stats, {"Tasks", task, "ResourceUsage", "DeviceStats"}));
+  if (!summaries.empty()) return fmt::format("{}\nDevice Stats\n{}\n", out, summaries);
+  const std::string devices = format_task_devices(resources);
+  return devices.empty() ? out : fmt::format("{}\nDevices\n{}\n", out, devices);
 }
 
 /// The figures a driver measured, for -stats.
@@ -174,6 +180,8 @@ std::string format_usage(const Json& stats, const std::string& task) {
                                                                : go_number(real(at(cpu, key))));
   }
   table("CPU", std::move(names), std::move(values));
+  if (const std::string devices = format_device_stats(at(usage, "DeviceStats")); !devices.empty())
+    out += fmt::format("\nDevice Stats\n{}\n", devices);
   return out;
 }
 

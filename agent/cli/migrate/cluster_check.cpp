@@ -61,8 +61,8 @@ void ClusterCheck::add_node(const Json& node) {
       add(Severity::differs, "driver",
           fmt::format("Nodes have the driver \"{}\", which this agent does not support", driver), name);
   for (const Json& device : items(at(node, {"NodeResources", "Devices"})))
-    add(Severity::differs, "device",
-        fmt::format("Nodes have the device \"{}/{}/{}\", but this agent does not support device plugins",
+    add(Severity::note, "device",
+        fmt::format("Nodes have the device \"{}/{}/{}\". Keep its plugin in plugin_dir, and its plugin block",
                     text(device, "Vendor"), text(device, "Type"), text(device, "Name")),
         name);
   if (const std::string system = text(at(node, "Attributes"), "os.name"); is_other_system(system))

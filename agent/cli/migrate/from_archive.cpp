@@ -35,8 +35,7 @@ std::expected<Findings, std::string> check_archive(const core::server::PackedByt
   for (const auto& [name, name_space] : read->state.namespaces())
     cluster.add_namespace(core::describe::to_json(*name_space));
   check_import(read->state, read->left_behind, found, cluster);
-  cluster.add(Severity::note, "archive",
-              "Node devices and server settings are not in the archive. Pass a server address to check them");
+  cluster.add(Severity::note, "archive", "Server settings are not in the archive. Pass a server address to check them");
   found.cluster = cluster.findings();
   return found;
 }

@@ -67,8 +67,6 @@ constexpr Obstacle obstacles[] = {
        task.driver = "exec";
        return true;
      }},
-    {"device",
-     [](core::model::Task& task) { return task.resources && !std::exchange(task.resources->devices, {}).empty(); }},
     {"template",
      [](core::model::Task& task) {
        for (core::model::Template& one : task.templates)

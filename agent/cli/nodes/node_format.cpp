@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/jobs/job_format.hpp"
+#include "agent/cli/nodes/device_format.hpp"
 #include "agent/cli/volumes/format.hpp"
 
 namespace agent::cli {
@@ -74,6 +75,10 @@ std::string format_basics(const NodeParts& parts, const NodeView& view, const St
 
 std::string section(const Style& style, const char* heading, const std::string& body) {
   return "\n\n" + style.paint.bold(heading) + "\n" + body;
+}
+
+std::string section_if_any(const Style& style, const char* heading, const std::string& body) {
+  return body.empty() ? body : section(style, heading, body);
 }
 
 std::string format_host_volumes(const Json& node, const Style& style) {
@@ -209,7 +214,8 @@ std::string format_host_stats(const Json& stats, const Style& style) {
                            {"Inodes Percent", fmt::format("{:.2f}%", real(at(disk, "InodesUsedPercent")))}});
   }
   return section(style, "CPU Stats", cpus) + section(style, "Memory Stats", format_pairs(rows)) +
-         section(style, "Disk Stats", disks);
+         section(style, "Disk Stats", disks) +
+         section_if_any(style, "Device Stats", format_device_stats(at(stats, "DeviceStats")));
 }
 
 std::string format_map(const Json& map) {
@@ -252,15 +258,19 @@ std::string format_node(const NodeParts& parts, const NodeView& view, const Styl
   auto out = format_basics(parts, view, style);
   if (!view.brief) {
     if (style.verbose) out += format_host_volumes(parts.node, style) + format_drivers(parts.node, style);
+    if (style.verbose) out += section_if_any(style, "Devices", format_device_holders(parts.node, parts.allocations));
     out += format_node_events(parts.node, style);
     out += format_allocated(parts, style);
     out += format_alloc_use(parts, style);
     out += format_host_use(parts, style);
+    out += section_if_any(style, "Device Resource Utilization",
+                          format_device_summaries(at(parts.host_stats, "DeviceStats"), parts.node));
     if (view.stats) out += format_host_stats(parts.host_stats, style);
   }
   if (size(parts.allocations) > 0) out += section(style, "Allocations", format_allocs(parts.allocations, false, style));
   if (style.verbose && !view.brief) {
     out += section(style, "Attributes", format_map(at(parts.node, "Attributes")));
+    out += section_if_any(style, "Device Group Attributes", format_device_attributes(parts.node));
     out += section(style, "Meta", format_map(at(parts.node, "Meta")));
   }
   return out;

@@ -4,7 +4,9 @@
 
 #include "core/api/agent/metric_labels.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/device_use.hpp"
 #include "core/scheduler/capacity.hpp"
+#include "core/scheduler/holdings.hpp"
 
 namespace core::agent {
 namespace {
@@ -28,6 +30,27 @@ NodeGauges resource_gauges(const client::Client& client) {
           {"allocated.max_memory", max_memory}, {"allocated.disk", used.disk_mb},
           {"unallocated.cpu", left.cpu},        {"unallocated.memory", left.memory_mb},
           {"unallocated.disk", left.disk_mb}};
+}
+
+void add_device_metrics(const client::Client& client, base::Metric::Labels labels, std::vector<base::Metric>& out) {
+  const model::Node& node = client.node();
+  if (node.node_resources.devices.empty()) return;
+  scheduler::Holdings holdings(node);
+  for (const model::Allocation* const alloc : client.allocs())
+    if (!alloc->client_terminal()) holdings.add(alloc->allocated_resources);
+  for (const model::NodeDeviceGroup& group : node.node_resources.devices) {
+    NodeGauges gauges{{"allocated.devices", 0}, {"unallocated.devices", 0}, {"unhealthy.devices", 0}};
+    for (const model::NodeDevice& device : group.instances) {
+      if (holdings.holds(group, device.id))
+        ++gauges["allocated.devices"];
+      else if (device.healthy)
+        ++gauges["unallocated.devices"];
+      if (!device.healthy) ++gauges["unhealthy.devices"];
+    }
+    labels["device"] = model::device_name(group);
+    for (const auto& [name, value] : gauges)
+      out.push_back(base::Metric::gauge_of("client." + name, static_cast<double>(value), labels));
+  }
 }
 
 std::string phase_of(const client::Client& client, const model::Allocation& alloc) {
@@ -106,6 +129,7 @@ std::vector<base::Metric> client_metrics(const client::Client& client, const tel
     for (const auto& [task, of_task] : counts.tasks)
       add_task_counters(of_task, api::task_labels(*alloc, task, config), out);
   }
+  add_device_metrics(client, labels, out);
   add_dns_metrics(client, out);
   if (config.hooks) add_hook_metrics(client, out);
   return out;

@@ -9,6 +9,7 @@
 
 #include "core/api/overview/causes.hpp"
 #include "core/api/overview/cluster_facts.hpp"
+#include "core/scheduler/device_requests.hpp"
 #include "core/scheduler/feasibility.hpp"
 
 namespace core::api {
@@ -56,6 +57,18 @@ const Dimension* find_dimension(std::string_view key) {
   return found != std::end(measured_dimensions) ? found : nullptr;
 }
 
+/// "2 of nvidia/gpu, 1 of fpga"
+std::string devices_text(const model::TaskGroup& group) {
+  std::vector<std::string> blocks;
+  for (const model::Task& task : group.tasks) {
+    if (!task.resources) continue;
+    for (const model::RequestedDevice& device : task.resources->devices)
+      blocks.push_back(
+          fmt::format("{} of {}{}", device.count, device.name, device.constraints.empty() ? "" : " with constraints"));
+  }
+  return fmt::format("{}", fmt::join(blocks, ", "));
+}
+
 Obstacle exhaustion(const model::TaskGroup& group, const std::string& key) {
   constexpr const char* make_room = "Request less, stop other jobs, or add nodes.";
   const std::int64_t cores = cores_of(group);
@@ -71,6 +84,14 @@ Obstacle exhaustion(const model::TaskGroup& group, const std::string& key) {
     return {fmt::format("there is not enough free {} ({} {} needed)", dimension->noun, needed, dimension->unit),
             {.reason = "resources", .advice = make_room, .dimension = key, .needed = needed}};
   }
+  if (key == scheduler::zero_devices)
+    return {"a device block has a count of 0", {.reason = "device", .advice = "Raise the count, or remove the block."}};
+  if (key == scheduler::devices_in_use)
+    return {fmt::format("the devices ({}) are in use", devices_text(group)),
+            {.reason = "device",
+             .advice = "Request fewer devices, stop the jobs that hold them, or add nodes with devices.",
+             .dimension = "devices",
+             .needed = scheduler::devices_requested(group)}};
   if (key == "max allocation exceeded")
     return {"the limit of allocations is reached",
             {.reason = "resources", .advice = "Raise node_max_allocs, or add nodes.", .dimension = "allocations"}};
@@ -108,7 +129,11 @@ Obstacle exclusion(const model::TaskGroup& group, const std::string& key) {
             {.reason = "volume",
              .advice = "Check the volume's claims and the health of its plugin.",
              .volume = volume_sources(group, true)}};
-  if (key == "missing devices") return {"the scheduler found no devices", {.reason = "device"}};
+  if (key == scheduler::missing_devices)
+    return {fmt::format("the devices ({}) are missing or unhealthy", devices_text(group)),
+            {.reason = "device",
+             .advice = "Compare the device blocks with the devices of the nodes, and check the device plugins.",
+             .needed = scheduler::devices_requested(group)}};
   if (key == "missing network" || key.starts_with("missing host network "))
     return {fmt::format("the network is not available ({})", key),
             {.reason = "network", .advice = "Check the group's network mode and the clients' host networks."}};
@@ -128,10 +153,10 @@ std::vector<Obstacle> obstacles_of(const model::TaskGroup& group, const model::A
   for (const auto& [key, nodes] : metric.constraint_filtered) out.emplace_back(exclusion(group, key)).nodes = nodes;
   std::ranges::stable_sort(out, std::greater<>(), [](const Obstacle& one) {
     const std::string_view reason = one.facts.reason;
-    const int stage = reason == "resources" || reason == "port" ? 3
-                      : reason == "constraint"                  ? 0
-                      : reason == "driver"                      ? 1
-                                                                : 2;
+    const int stage = reason == "resources" || reason == "port" || one.facts.dimension == "devices" ? 3
+                      : reason == "constraint"                                                      ? 0
+                      : reason == "driver"                                                          ? 1
+                                                                                                    : 2;
     return std::pair(one.facts.constraint.starts_with("distinct_") ? 2 : stage, one.nodes);
   });
   return out;

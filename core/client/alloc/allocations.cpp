@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/model/capacity.hpp"
+#include "core/model/device_use.hpp"
 #include "core/model/host_ports.hpp"
 #include "core/model/volume_use.hpp"
 
@@ -197,8 +198,8 @@ bool Allocations::lacks_room(const model::Allocation& alloc) const {
   return model::exhausted_dimension(model::capacity_of(facilities_.node.get()), used) != nullptr;
 }
 
-// Starts a waiting allocation unless another allocation blocks it. The servers assign a core or an unshared port to one
-// allocation at a time, so an allocation that still holds it is about to stop.
+// Starts a waiting allocation unless another allocation blocks it. The servers assign a core, a device or an unshared
+// port to one allocation at a time, so an allocation that still holds it is about to stop.
 void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
   if (!runner.is_waiting() || !admitted_.contains(runner.alloc().id)) return;
   const model::Allocation& alloc = runner.alloc();
@@ -213,6 +214,7 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
         model::writers_conflict(facilities_.node.get(), volumes, model::volume_uses(other->alloc(), "host")))
       return;
     if (share_a_core(alloc, other->alloc()) || std::ranges::count(alloc.preempted_allocations, id) != 0) return;
+    if (model::share_a_device(alloc.allocated_resources, other->alloc().allocated_resources)) return;
   }
   if (lacks_room(alloc)) return;
   if (before.empty()) return runner.release(turn, {});

@@ -8,6 +8,7 @@
 #include "core/client/node/node_networks.hpp"
 #include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
+#include "core/model/device_use.hpp"
 
 namespace core::client {
 namespace {
@@ -219,6 +220,14 @@ std::string computed_class(const model::Node& node) {
   };
   add_all(node.attributes);
   add_all(node.meta);
+  for (const model::NodeDeviceGroup& group : node.node_resources.devices) {
+    hasher.add(model::device_name(group));
+    for (const auto& [key, value] : group.attributes) {
+      if (key.starts_with("unique.")) continue;
+      hasher.add(key);
+      hasher.add(describe::hash_of(value));
+    }
+  }
   return fmt::format("v1:{}", hasher.value());
 }
 

@@ -69,7 +69,9 @@ void Heartbeat::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
   identity_.signed_by_server(turn, heard.identity);
   // Send the next heartbeat early if the node identity is due for renewal before then.
   if (identity_.renew_at() > now) send_at_ = std::min(send_at_, identity_.renew_at());
-  turn.tell(HeartbeatAnswered{.was_late = since_last > old_ttl + min_grace, .stores_health = heard.stores_health});
+  turn.tell(HeartbeatAnswered{.was_late = since_last > old_ttl + min_grace,
+                              .stores_health = heard.stores_health,
+                              .wants_devices = heard.wants_devices});
 }
 
 void Heartbeat::failed(Turn& turn, const CallFailure& failure) {

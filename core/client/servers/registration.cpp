@@ -59,6 +59,12 @@ void Registration::on(Turn& turn, const CniPluginsDetected&) {
 
 void Registration::on(Turn& turn, const ServiceProbed&) { on(turn, DriverDetected{}); }
 
+// Servers drop a node's devices while one of them is too old to store devices.
+void Registration::on(Turn& turn, const HeartbeatAnswered& answered) {
+  if (answered.wants_devices && !node_.get().node_resources.devices.empty() && !call_.is_open())
+    on(turn, NodeChanged{});
+}
+
 void Registration::lost(Instant when) {
   if (state_ == State::without_stored_ids) return;
   state_ = State::unregistered;

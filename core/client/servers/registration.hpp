@@ -30,7 +30,7 @@ class Registration {
   static constexpr Duration retry = 15s;
 
   using Hooks = parts::Hooks<parts::Timer, ClientStarted, ServersKnown, NodeChanged, DriverDetected, CniPluginsDetected,
-                             ServiceProbed, NodeIdsInUse, NodeIdsReplaced>;
+                             ServiceProbed, NodeIdsInUse, NodeIdsReplaced, HeartbeatAnswered>;
   void on(Turn& turn, const ClientStarted&);
   void on(Turn& turn, const ServersKnown&);
   void on(Turn& turn, const NodeChanged&);
@@ -39,6 +39,7 @@ class Registration {
   void on(Turn& turn, const ServiceProbed&);
   void on(Turn& turn, const NodeIdsInUse&);
   void on(Turn& turn, const NodeIdsReplaced&);
+  void on(Turn& turn, const HeartbeatAnswered& answered);
   void wake(Turn& turn);
   Instant deadline() const { return register_at_; }
 

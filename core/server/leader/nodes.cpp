@@ -29,6 +29,7 @@ constexpr double least_signatures_a_second = 100;
 constexpr std::int64_t signatures_at_once = 128;
 constexpr Duration longest_leave = 24h * 365 * 100;  // so that its end is a valid time
 constexpr std::uint32_t level_of_health_reports = 4;
+constexpr std::uint32_t level_of_devices = 4;
 
 std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>& registered) {
   if (registered == nullptr) return "missing node for client registration";
@@ -251,6 +252,7 @@ void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_i
   heard.index = leader_.state().index();
   heard.ineligible = node && node->scheduling_eligibility == model::Eligibility::ineligible;
   heard.stores_health = leader_.knows(level_of_health_reports);
+  heard.wants_devices = node && node->node_resources.devices.empty() && leader_.knows(level_of_devices);
   if (node && with_identity && may_sign(now.instant)) heard.identity = sign_identity(now, *node);
   reply(caller, std::move(heard), effects);
 }

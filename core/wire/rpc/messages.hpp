@@ -89,6 +89,7 @@ struct NodeHeard {
   std::string identity{};      // signed anew for the node; empty: it keeps the one that it has
   bool ineligible = false;     // for the labels of the client's metrics
   bool stores_health = false;  // see Done
+  bool wants_devices = false;  // all servers can store devices, and have none for this node
 };
 /// The failure that another agent under the node's ids gets.
 inline constexpr std::string_view second_agent_text = "another agent runs under this node's ID";
@@ -235,7 +236,8 @@ BOOST_DESCRIBE_STRUCT(Hello, (), (version, region, name, server_id, node_id))
 BOOST_DESCRIBE_STRUCT(NodeRegister, (), (node, life, introduction, identity, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (), (node_id, secret_id, status, life, stamp, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeard, (),
-                      (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible, stores_health))
+                      (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible, stores_health,
+                       wants_devices))
 BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore_system_jobs))
 BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed))
 BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index, waiting))

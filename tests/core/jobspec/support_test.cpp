@@ -78,9 +78,8 @@ TEST(Support, AnOrdinaryJobHasNoWarnings) {
   for (const bool brief : {true, false}) EXPECT_EQ(warnings_of(std::string(core::jobspec::example_job(brief))), "");
 }
 
-TEST(Support, WarnsOnceOfDevicesStaggerAndDeprecatedFields) {
+TEST(Support, WarnsOnceOfStaggerAndDeprecatedFields) {
   const std::pair<std::string, std::string> cases[] = {
-      {tests::small_job("", "", "resources {\ndevice \"nvidia/gpu\" {}\n}"), "devices are not supported"},
       {tests::small_job("update { stagger = \"5s\" }"), "stagger has no effect"},
       {tests::small_job("", "", "resources { iops = 5 }"), "IOPS has been deprecated"},
       {tests::small_job("", "network { mbits = 5 }"), "mbits has been deprecated"}};

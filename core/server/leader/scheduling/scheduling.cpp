@@ -12,6 +12,12 @@
 namespace core::server {
 namespace {
 
+// A node's devices change in number and health while its class stays, so an evaluation's verdict on that class may be
+// outdated. No evaluation has a verdict on the empty class, which therefore wakes all.
+std::string class_to_wake(const model::Node& node) {
+  return node.node_resources.devices.empty() ? node.computed_class : "";
+}
+
 constexpr std::size_t cancel_batch = 728;  // evaluations in one log entry
 constexpr std::size_t max_plan_queue = 4096;
 constexpr std::size_t max_placements_an_entry = 4096;  // a few megabytes
@@ -101,12 +107,12 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, state::RegisterNode>) {
           take(now, what.evals, effects);
-          capacity_changed(now, what.node.id);
+          node_changed(now, what.node.id);
         } else if constexpr (std::same_as<T, state::UpdateNodeStatus> ||
                              std::same_as<T, state::UpdateNodeEligibility>) {
           take(now, what.evals, effects);
           evaluate_stranded(now, {what.node_id}, what.evals, effects);
-          capacity_changed(now, what.node_id);
+          node_changed(now, what.node_id);
         } else if constexpr (std::same_as<T, state::UpdateDeployment> || std::same_as<T, state::PromoteDeployment> ||
                              std::same_as<T, state::LaunchJob> || std::same_as<T, state::HoldJob>) {
           if (what.eval) take(now, {*what.eval}, effects);
@@ -116,7 +122,7 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
               look_again_at_job(now, deployment->namespace_, deployment->job_id);
         } else if constexpr (std::same_as<T, state::DrainNode>) {
           take(now, what.evals, effects);
-          capacity_changed(now, what.node_id);
+          node_changed(now, what.node_id);
         } else if constexpr (std::same_as<T, state::RegisterJob> || std::same_as<T, state::DeregisterJob>) {
           // A refused command stores no evaluation that could take the place of the blocked one.
           if (!what.eval || !result.error.empty()) return;
@@ -199,7 +205,7 @@ void Scheduling::evaluate_stranded(Now now, const std::set<std::string>& node_id
 void Scheduling::look_again_at_blocked(Now now) {
   std::set<std::string> classes;
   leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
-    if (node->ready()) classes.insert(node->computed_class);
+    if (node->ready()) classes.insert(class_to_wake(*node));
     return true;
   });
   for (const std::string& computed_class : classes)
@@ -441,6 +447,11 @@ void Scheduling::capacity_changed(Now now, const std::string& node_id) {
   const auto node = leader_.state().node(node_id);
   if (!node || !node->ready()) return;
   run_again(now, blocked_.unblock(node->computed_class, leader_.state().index()));
+}
+
+void Scheduling::node_changed(Now now, const std::string& node_id) {
+  const auto node = leader_.state().node(node_id);
+  if (node && node->ready()) run_again(now, blocked_.unblock(class_to_wake(*node), leader_.state().index()));
 }
 
 // Those that are still blocked: the state cancels some by itself, when a later one of their job was dealt with.
