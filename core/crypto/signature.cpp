@@ -6,6 +6,7 @@
 #include <openssl/ec.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
+#include <openssl/hmac.h>
 #include <openssl/param_build.h>
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
@@ -201,8 +202,25 @@ std::string sign(std::string_view private_key, std::string_view text) {
 }
 
 std::string SigningKey::sign(std::string_view text) const {
-  const std::string& algorithm = public_.algorithm;
-  if (algorithm.starts_with("ES")) return "";
+  return public_.algorithm.starts_with("ES") ? "" : signature(public_.algorithm, text);
+}
+
+std::string SigningKey::sign_with_rsa(std::string_view algorithm, std::string_view text) const {
+  const bool fits = public_.algorithm == "RS256" && algorithm.starts_with("RS") && is_known_algorithm(algorithm);
+  return fits ? signature(algorithm, text) : "";
+}
+
+std::string sign_with_secret(std::string_view algorithm, std::string_view secret, std::string_view text) {
+  if (algorithm != "HS256" && algorithm != "HS384" && algorithm != "HS512") return "";
+  std::string out(EVP_MAX_MD_SIZE, '\0');
+  unsigned int size = 0;
+  HMAC(digest_of(algorithm), secret.data(), static_cast<int>(secret.size()), octets(text), text.size(),
+       reinterpret_cast<unsigned char*>(out.data()), &size);
+  out.resize(size);
+  return out;
+}
+
+std::string SigningKey::signature(std::string_view algorithm, std::string_view text) const {
   const DigestContext context(EVP_MD_CTX_new());
   std::size_t size = 0;
   if (EVP_DigestSignInit(context.get(), nullptr, digest_of(algorithm), nullptr, key_.get()) != 1 ||

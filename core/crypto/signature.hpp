@@ -27,8 +27,12 @@ class SigningKey {
   const PublicKey& public_part() const { return public_; }
   /// See the free function sign() below.
   std::string sign(std::string_view text) const;
+  /// Signs with RS256, RS384 or RS512. Returns "" for another algorithm, or if this is not an RSA key.
+  std::string sign_with_rsa(std::string_view algorithm, std::string_view text) const;
 
  private:
+  std::string signature(std::string_view algorithm, std::string_view text) const;
+
   std::shared_ptr<evp_pkey_st> key_;
   PublicKey public_;
 };
@@ -43,6 +47,8 @@ std::optional<PublicKey> public_key_of_pem(std::string_view pem);
 /// Returns "" if the key cannot be used for signing. Signatures must be deterministic, so ECDSA keys are supported only
 /// for verification.
 std::string sign(std::string_view private_key, std::string_view text);
+/// Returns the MAC for HS256, HS384 or HS512, and "" for another algorithm.
+std::string sign_with_secret(std::string_view algorithm, std::string_view secret, std::string_view text);
 bool is_signature(const PublicKey& key, std::string_view text, std::string_view signature);
 /// Verifies a third-party token, which may use an RSA key with any RSA algorithm. Returns false if the key type does
 /// not match the algorithm.

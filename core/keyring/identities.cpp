@@ -9,6 +9,7 @@
 #include "core/keyring/extra_claims.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/keyring/signer.hpp"
+#include "core/keyring/wrapping.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::keyring {
@@ -92,7 +93,8 @@ std::optional<Believed> believe(const state::State& state, std::string_view text
 
 std::optional<Believed> believe(Signer& signer, const state::State& state, std::string_view text, WallTime now) {
   auto token = crypto::parse_token(text);
-  const auto root = token ? state.row<state::RootKeys>(token->key_id) : nullptr;
+  auto root = token ? state.row<state::RootKeys>(token->key_id) : nullptr;
+  if (auto usable = usable_key(state, root)) root = std::move(usable);
   if (root == nullptr || !signer.has_signed(*root, text, *token)) return std::nullopt;
   const auto ends = time_claim(token->claims, "exp");
   if (!is_for_nomad(token->claims) || (ends && *ends <= now.unix_ns / second)) return std::nullopt;
@@ -133,8 +135,7 @@ bool introduces(const state::State& state, std::string_view token, const model::
 json::array public_keys(const state::State& state) {
   json::array out;
   state.rows<state::RootKeys>("", [&](const auto& root) {
-    const auto key = root->state != model::RootKeyState::deprecated ? signing_key(*root) : std::nullopt;
-    const auto public_key = key ? crypto::public_key(*key) : std::nullopt;
+    const auto public_key = root->state != model::RootKeyState::deprecated ? public_key_of(state, root) : std::nullopt;
     if (public_key)
       if (auto jwk = crypto::to_jwk(*public_key, root->key_id)) out.emplace_back(std::move(*jwk));
     return true;

@@ -6,6 +6,7 @@
 
 #include "core/crypto/seal.hpp"
 #include "core/keyring/root_keys.hpp"
+#include "core/keyring/wrapping.hpp"
 
 namespace core::keyring {
 namespace {
@@ -17,7 +18,7 @@ std::string context_of(const model::Variable& variable, const std::string& key_i
 }  // namespace
 
 bool seal_items(const state::State& state, const Items& items, Rng& rng, model::Variable& variable) {
-  const auto root = active_key(state);
+  const auto root = usable_key(state, active_key(state));
   const auto key = root != nullptr ? sealing_key(*root) : std::nullopt;
   if (!key) return false;
   boost::json::object object;
@@ -34,7 +35,7 @@ bool seal_items(const state::State& state, const Items& items, Rng& rng, model::
 
 std::optional<Items> open_items(const state::State& state, const model::Variable& variable) {
   if (variable.data.data.empty()) return Items{};  // a variable that is only used as a lock has no items
-  const auto root = state.row<state::RootKeys>(variable.key_id);
+  const auto root = usable_key(state, state.row<state::RootKeys>(variable.key_id));
   const auto key = root != nullptr ? sealing_key(*root) : std::nullopt;
   const auto text = key ? crypto::open(*key, variable.data.data, context_of(variable, variable.key_id)) : std::nullopt;
   if (!text) return std::nullopt;

@@ -6,6 +6,7 @@
 #include "core/crypto/rsa_key.hpp"
 #include "core/crypto/seal.hpp"
 #include "core/crypto/signature.hpp"
+#include "core/keyring/wrapping.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::keyring {
@@ -31,6 +32,7 @@ model::RootKey make_root_key(std::string_view secret, std::string key_id, WallTi
 model::RootKey with_rsa(model::RootKey key, std::string_view secret) {
   const std::string made = crypto::rsa_key(crypto::derive(secret, key.key_id, "nomad rsa", crypto::key_bytes));
   key.wrapped_rsa = {crypto::wrap_key(key.wrapping_key.data, made)};
+  if (const auto public_part = crypto::public_key(made)) key.public_rsa = {public_part->der};
   return key;
 }
 
@@ -45,6 +47,10 @@ state::Ref<model::RootKey> active_key(const state::State& state) {
 }
 
 state::SnapshotEntry row_of(model::RootKey key) {
+  if (is_wrapped_by_provider(key))
+    key.wrapping_key = {};
+  else
+    key.public_signer = key.public_rsa = {};  // older servers do not know these fields
   return {state::RootKeyRecord{std::make_shared<const model::RootKey>(std::move(key))}};
 }
 
@@ -71,6 +77,15 @@ std::optional<std::string> signing_key(const model::RootKey& key) {
 }
 const describe::Bytes& wrapped_signing_key(const model::RootKey& key) {
   return key.wrapped_rsa.data.empty() ? key.wrapped_signer : key.wrapped_rsa;
+}
+
+std::optional<crypto::PublicKey> public_key_of(const state::State& state, const state::Ref<model::RootKey>& key) {
+  const bool has_rsa = !key->wrapped_rsa.data.empty();
+  if (const std::string& stored = (has_rsa ? key->public_rsa : key->public_signer).data; !stored.empty())
+    return crypto::PublicKey{has_rsa ? "RS256" : "EdDSA", stored};
+  const auto usable = usable_key(state, key);
+  const auto secret = usable != nullptr ? signing_key(*usable) : std::nullopt;
+  return secret ? crypto::public_key(*secret) : std::nullopt;
 }
 
 bool seals_variables(const state::State& state, std::string_view key_id) {

@@ -1,11 +1,12 @@
 // Creates, rotates and unwraps root keys. Each has a 32-byte key that encrypts variables and a private key that signs
-// workload identities. Both are stored in the state, wrapped by a third key.
+// workload identities. Both are stored in the state, wrapped by a third key (wrapping.hpp).
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "core/crypto/signature.hpp"
 #include "core/state/state.hpp"
 
 namespace core::keyring {
@@ -23,7 +24,8 @@ state::Ref<model::RootKey> active_key(const state::State& state);
 /// Makes `next` the active key. Earlier keys become inactive or, with `full`, are marked for re-encryption of their
 /// variables.
 state::PutRows rotation(const state::State& state, model::RootKey next, bool full, WallTime now);
-/// Wraps a key in a state row, for a command that writes or deletes it.
+/// Wraps a key in a state row, for a command that writes or deletes it. A wrapping key that a provider keeps is left
+/// out.
 state::SnapshotEntry row_of(model::RootKey key);
 
 /// These two functions unwrap the encryption key and the signing key. They return nullopt if the stored key is corrupt.
@@ -31,6 +33,9 @@ std::optional<std::string> sealing_key(const model::RootKey& key);
 std::optional<std::string> signing_key(const model::RootKey& key);
 /// Returns the signing key in its stored, wrapped form.
 const describe::Bytes& wrapped_signing_key(const model::RootKey& key);
+
+/// Returns the public part of the signing key. It is known even while the key's provider is unavailable.
+std::optional<crypto::PublicKey> public_key_of(const state::State& state, const state::Ref<model::RootKey>& key);
 
 /// Whether any variable is encrypted with this key.
 bool seals_variables(const state::State& state, std::string_view key_id);

@@ -2,6 +2,7 @@
 
 #include "core/crypto/seal.hpp"
 #include "core/keyring/root_keys.hpp"
+#include "core/keyring/wrapping.hpp"
 
 namespace core::keyring {
 namespace {
@@ -11,7 +12,7 @@ constexpr std::size_t max_opened_keys = 16;  // the cache grows only on key rota
 }  // namespace
 
 const crypto::SigningKey* Signer::open(const model::RootKey& root, const describe::Bytes& wrapped) {
-  if (wrapped.data.empty()) return nullptr;
+  if (wrapped.data.empty() || root.wrapping_key.data.empty()) return nullptr;
   auto found = opened_.find(wrapped.data);
   if (found == opened_.end() || found->second.wrapping_key != root.wrapping_key.data) {
     if (opened_.size() >= max_opened_keys) opened_.clear();
@@ -24,7 +25,7 @@ const crypto::SigningKey* Signer::open(const model::RootKey& root, const describ
 }
 
 std::string Signer::sign(const state::State& state, const boost::json::object& claims) {
-  const auto root = active_key(state);
+  const auto root = usable_key(state, active_key(state));
   const crypto::SigningKey* const key = root != nullptr ? open(*root, wrapped_signing_key(*root)) : nullptr;
   if (key == nullptr) return "";
   std::string token = crypto::sign_token(*key, root->key_id, claims);
@@ -33,15 +34,18 @@ std::string Signer::sign(const state::State& state, const boost::json::object& c
 }
 
 bool Signer::has_signed(const model::RootKey& root, std::string_view text, const crypto::Token& token) {
-  for (const describe::Bytes* const wrapped : {&root.wrapped_rsa, &root.wrapped_signer}) {
-    const crypto::SigningKey* const key = open(root, *wrapped);
-    if (key == nullptr) continue;
-    if (known_ != nullptr && known_->is_valid(key->public_part(), text)) return true;
-    if (!crypto::is_signed_by(token, key->public_part())) continue;
-    if (known_ != nullptr) known_->add_valid(key->public_part(), text);
+  const auto verifies = [&](const crypto::PublicKey& key) {
+    if (known_ != nullptr && known_->is_valid(key, text)) return true;
+    if (!crypto::is_signed_by(token, key)) return false;
+    if (known_ != nullptr) known_->add_valid(key, text);
     return true;
-  }
-  return false;
+  };
+  const auto is_by = [&](const char* algorithm, const describe::Bytes& stored, const describe::Bytes& wrapped) {
+    if (!stored.data.empty()) return verifies({algorithm, stored.data});
+    const crypto::SigningKey* const key = open(root, wrapped);
+    return key != nullptr && verifies(key->public_part());
+  };
+  return is_by("RS256", root.public_rsa, root.wrapped_rsa) || is_by("EdDSA", root.public_signer, root.wrapped_signer);
 }
 
 }  // namespace core::keyring

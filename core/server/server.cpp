@@ -15,6 +15,8 @@
 #include "core/parts/parts.hpp"
 #include "core/server/archive/saving.hpp"
 #include "core/server/consensus/raft_link.hpp"
+#include "core/server/keys/token_renewal.hpp"
+#include "core/server/keys/unwrapping.hpp"
 #include "core/server/membership/leave.hpp"
 #include "core/server/membership/transfer.hpp"
 #include "core/server/requests/api_requests.hpp"
@@ -30,6 +32,8 @@ using parts::Wired;
 // clang-format off
 using ServerParts = parts::Parts<
     Wired<Replica,         Config, Calls>,
+    Wired<KeyUnwrapping,   Config, Calls, Replica>,
+    Wired<TokenRenewal,    Config, Calls>,
     Wired<GossipPool,      Config, Calls, Replica>,
     Wired<ClusterIdentity, Replica, GossipPool>,
     Wired<Levels,          Config, Replica, GossipPool, ClusterIdentity>,

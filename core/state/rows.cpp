@@ -24,15 +24,30 @@ bool for_whole_row(const Record& record, Use&& use) {
   });
 }
 
-/// Merges concurrent writes to a root key: the leader may add an RSA key to it while an operator rotates or deletes the
-/// root key. Neither write undoes the other. Returns nullopt if the root key was deleted.
+model::RootKey with_wrapping_of(const model::RootKey& source, model::RootKey key) {
+  key.provider = source.provider;
+  key.provider_id = source.provider_id;
+  key.wrapping_key = source.wrapping_key;
+  key.encrypted_wrapping_key = source.encrypted_wrapping_key;
+  key.public_signer = source.public_signer;
+  key.public_rsa = source.public_rsa;
+  key.rewraps = source.rewraps;
+  return key;
+}
+
+/// Merges concurrent writes to a root key: the leader may add an RSA key to it or rewrap it while an operator rotates
+/// or deletes the root key. Neither write undoes the other. Returns nullopt if the root key was deleted.
 std::optional<model::RootKey> merged_root_key(const model::RootKey* stored, model::RootKey written) {
   if (stored == nullptr && written.create_index != 0) return std::nullopt;
   if (stored == nullptr) return written;
-  if (written.wrapped_rsa.data.empty())
+  if (written.rewraps > stored->rewraps) return with_wrapping_of(written, *stored);
+  if (written.rewraps < stored->rewraps) written = with_wrapping_of(*stored, std::move(written));
+  if (written.wrapped_rsa.data.empty()) {
     written.wrapped_rsa = stored->wrapped_rsa;
-  else if (stored->wrapped_rsa.data.empty())
+    written.public_rsa = stored->public_rsa;
+  } else if (stored->wrapped_rsa.data.empty()) {
     written.state = stored->state;
+  }
   return written;
 }
 

@@ -214,6 +214,9 @@ class Views::View final : public api::View {
   server::JobLimits job_limits() const override { return config_.server ? config_.server->jobs : server::JobLimits{}; }
   server::SchedulerWorkers scheduler_workers() const override { return server_->schedulers(); }
   std::size_t evaluations_at_work() const override { return server_->stats().broker_unacked; }
+  std::vector<keyring::Provider> key_providers() const override {
+    return config_.server ? config_.server->keyring.providers : std::vector<keyring::Provider>{};
+  }
   Duration root_key_rotation() const override {
     return config_.server ? config_.server->keyring.rotation_threshold : Duration{};
   }

@@ -35,6 +35,7 @@ void Api::agree(std::string_view engine, std::string_view least) {
 world::CallEngine Api::request(std::string method, std::string_view target) const {
   world::CallEngine call;
   call.endpoint = endpoint_;
+  call.tls = tls_;
   call.method = std::move(method);
   call.target = version_ + std::string(target);
   call.patience = call_timeout_;

@@ -33,6 +33,7 @@ class Api {
   Api(std::size_t number, Duration call_timeout) : last_call_{first_id(number)}, call_timeout_(call_timeout) {}
 
   void set_endpoint(std::string endpoint) { endpoint_ = std::move(endpoint); }
+  void set_tls(std::optional<world::ClientTls> tls) { tls_ = std::move(tls); }
   /// Negotiates the API version. `engine` and `least` are the engine's newest and oldest versions, such as "1.41".
   void agree(std::string_view engine, std::string_view least);
 
@@ -59,9 +60,11 @@ class Api {
   /// Excludes all earlier calls from waits_since(), because some of them may have been cancelled.
   void forget_waits() { unanswered_.clear(); }
   const std::string& endpoint() const { return endpoint_; }
+  const std::optional<world::ClientTls>& tls() const { return tls_; }
 
  private:
   std::string endpoint_;
+  std::optional<world::ClientTls> tls_;
   std::string version_;  // such as "/v1.41"; empty before negotiation
   world::EngineCallId last_call_;
   Duration call_timeout_;

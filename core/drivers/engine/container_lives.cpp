@@ -61,7 +61,8 @@ void Containers::collect(Turn& turn, Life& life) {
                                                           .container = life.id,
                                                           .tty = life.plan.tty,
                                                           .log_max_files = life.plan.logs.max_files,
-                                                          .log_max_file_bytes = life.plan.logs.max_file_bytes});
+                                                          .log_max_file_bytes = life.plan.logs.max_file_bytes,
+                                                          .tls = api_.tls()});
 }
 
 void Containers::wait(Turn& turn, Life& life) { ask(turn, life, api_.wait_request(life.id), &Containers::on_waited); }

@@ -426,6 +426,7 @@ void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Eff
           snapshots_.received(std::move(what.snapshot));
         } else if constexpr (std::same_as<T, raft::SnapshotInstalled>) {
           state_ = snapshots_.installed(what.meta);
+          state_.attach(unwrapped_keys_);
           origin_ = unknown_origin;
           out.push_back(StateReplaced{});
         } else if constexpr (std::same_as<T, raft::ProposalAccepted>) {
@@ -495,6 +496,7 @@ void Consensus::apply(const raft::Entry& entry, std::vector<Output>& out, world:
     events_.before(*read->command, state_);
     state::Applied result = known != nullptr ? known->apply(state_, origin_, entry.index.value, read->command)
                                              : state_.apply(entry.index.value, *read->command);
+    state_.attach(unwrapped_keys_);  // a restore or a shared result replaces the whole State
     events_.applied(state_.index(), *read->command, result, state_);
     metrics_.applied();
     out.push_back(Applied{state_.index(), proposal, std::move(read->command), std::move(result)});

@@ -6,6 +6,7 @@
 
 #include "core/keyring/items.hpp"
 #include "core/keyring/root_keys.hpp"
+#include "core/keyring/wrapping.hpp"
 
 namespace core::server {
 namespace {
@@ -47,9 +48,20 @@ void Keyring::applied(Now now, const state::Command& command, const state::Appli
 }
 
 void Keyring::wake(Now now, Effects& effects) {
-  if (look_at_ > now.instant || pending_proposals_ > 0) return;
+  if (deadline() > now.instant) return;
+  wrapper_.looked(now);
   look_at_ = now.instant + leader_.config().keyring.interval;
   look(now, effects);
+}
+
+Instant Keyring::deadline() const {
+  return pending_proposals_ > 0 ? Instant::never() : std::min(look_at_, wrapper_.deadline());
+}
+
+state::Ref<model::RootKey> Keyring::usable(Now now, const state::Ref<model::RootKey>& key) {
+  auto out = keyring::usable_key(leader_.state(), key);
+  if (out == nullptr) wrapper_.look_again(now);
+  return out;
 }
 
 void Keyring::propose(Now now, state::Command command, Effects& effects) {
@@ -61,20 +73,34 @@ void Keyring::propose(Now now, state::Command command, Effects& effects) {
   leader_.propose(now, std::move(command), {.then = then}, effects);
 }
 
-void Keyring::look(Now now, Effects& effects) {
-  const auto active = keyring::active_key(leader_.state());
-  if (active == nullptr) {
+// A region with a provider cannot be rolled back anyway, so any leader creates its first key.
+void Keyring::create_first(Now now, Effects& effects) {
+  if (!wrapper_.has_provider()) {
     if (!region_begins_) return;
     if (!leader_.knows(level_of_root_keys)) {
       region_begins_ = now.instant < began_ + peer_discovery_timeout;
       look_at_ = now.instant + until_levels_are_known;
       return;
     }
-    region_begins_ = false;
-    model::RootKey key = keyring::make_root_key(leader_.config().keyring.secret.data, leader_.rng().uuid(), now.wall);
-    log(effects, world::LogLevel::info, "nomad.keyring", "initialized keyring", {{"id", key.key_id}});
-    return propose(now, state::PutRows{{keyring::row_of(std::move(key))}, now.wall}, effects);
+  } else if (!leader_.knows(keyring::level_of_providers) && now.instant < began_ + peer_discovery_timeout) {
+    look_at_ = now.instant + until_levels_are_known;
+    return;
   }
+  region_begins_ = false;
+  const auto make = [&] {
+    return keyring::make_root_key(leader_.config().keyring.secret.data, leader_.rng().uuid(), now.wall);
+  };
+  const auto store = [this](Now at, model::RootKey key, Effects& later) {
+    if (keyring::active_key(leader_.state()) != nullptr) return;  // a request has created one meanwhile
+    log(later, world::LogLevel::info, "nomad.keyring", "initialized keyring", {{"id", key.key_id}});
+    propose(at, state::PutRows{{keyring::row_of(std::move(key))}, at.wall}, later);
+  };
+  wrapper_.wrap(now, make, store, effects);
+}
+
+void Keyring::look(Now now, Effects& effects) {
+  const auto active = keyring::active_key(leader_.state());
+  if (active == nullptr) return create_first(now, effects);
   // Concurrent rotations can leave two active keys. Keep the newer one and mark the other inactive.
   if (state::PutRows retiring = keyring::rotation(leader_.state(), *active, false, now.wall);
       retiring.rows.size() > 1) {
@@ -82,7 +108,7 @@ void Keyring::look(Now now, Effects& effects) {
     return propose(now, std::move(retiring), effects);
   }
   if (rotate(now, effects)) return;
-  if (leader_.config().keyring.rsa) add_rsa(effects);
+  if (leader_.config().keyring.rsa) add_rsa(now, effects);
   std::vector<state::Ref<model::RootKey>> others;
   leader_.state().rows<state::RootKeys>("", [&](const auto& key) {
     if (key->state != RootKeyState::active && key->state != RootKeyState::prepublished) others.push_back(key);
@@ -90,6 +116,7 @@ void Keyring::look(Now now, Effects& effects) {
   });
   for (const auto& key : others) {
     if (key->state != RootKeyState::inactive) {
+      if (usable(now, key) == nullptr || usable(now, active) == nullptr) continue;
       if (seal_anew(now, *key, effects)) return;
       if (keyring::seals_variables(leader_.state(), key->key_id)) continue;  // some variables could not be decrypted
     }
@@ -104,16 +131,32 @@ void Keyring::look(Now now, Effects& effects) {
     log(effects, world::LogLevel::info, "nomad.keyring", "removing an unused root key", {{"id", key->key_id}});
     return propose(now, state::DeleteRows{{keyring::row_of(*key)}, now.wall}, effects);
   }
+  rewrap(now, *active, effects);
+}
+
+void Keyring::rewrap(Now now, const model::RootKey& active, Effects& effects) {
+  const auto key = wrapper_.find_outdated(now, active, effects);
+  if (key == nullptr) return;
+  // Older backups hold this key unprotected, so it must not become the active key.
+  if (key->state == RootKeyState::prepublished && !keyring::is_wrapped_by_provider(*key)) {
+    log(effects, world::LogLevel::info, "nomad.keyring",
+        "removing a prepublished root key that no provider has wrapped", {{"id", key->key_id}});
+    return propose(now, state::DeleteRows{{keyring::row_of(keyring::without_material(*key))}, now.wall}, effects);
+  }
+  const auto store = [this](Now at, model::RootKey next, Effects& later) {
+    propose(at, state::PutRows{{keyring::row_of(std::move(next))}, at.wall}, later);
+  };
+  wrapper_.rewrap(now, *key, store, effects);
 }
 
 // Starts generating an RSA key for an active or prepublished root key that lacks one. Only one is generated at a time.
 // The result is added to the root key's latest row, so concurrent changes are kept.
-void Keyring::add_rsa(Effects& effects) {
+void Keyring::add_rsa(Now now, Effects& effects) {
   if (making_) return;
   state::Ref<model::RootKey> wanted;
   leader_.state().rows<state::RootKeys>("", [&](const auto& key) {
     const bool signs = key->state == RootKeyState::active || key->state == RootKeyState::prepublished;
-    if (signs && key->wrapped_rsa.data.empty()) wanted = key;
+    if (signs && key->wrapped_rsa.data.empty()) wanted = usable(now, key);
     return wanted == nullptr;
   });
   if (wanted == nullptr) return;
@@ -133,6 +176,7 @@ bool Keyring::computed(Now now, world::ComputeToken token, Effects& effects) {
   if (there == nullptr || pending_proposals_ > 0) return true;
   model::RootKey next = *there;
   next.wrapped_rsa = made.wrapped_rsa;
+  next.public_rsa = made.public_rsa;
   propose(now, state::PutRows{{keyring::row_of(std::move(next))}, now.wall}, effects);
   return true;
 }
@@ -148,7 +192,7 @@ bool Keyring::rotate(Now now, Effects& effects) {
     return true;
   });
   if (next != nullptr) {
-    if (next->publish_time > now.wall) return false;
+    if (next->publish_time > now.wall || usable(now, next) == nullptr) return false;
     log(effects, world::LogLevel::info, "nomad.keyring", "rotating root keys", {{"id", next->key_id}});
     propose(now, keyring::rotation(leader_.state(), *next, false, now.wall), effects);
     return true;
@@ -156,11 +200,17 @@ bool Keyring::rotate(Now now, Effects& effects) {
   const Duration threshold = leader_.config().keyring.rotation_threshold;
   const WallTime since = std::max(active->create_time, active->publish_time);
   if (now.wall - since < threshold / 2) return false;
-  model::RootKey key = keyring::make_root_key(leader_.config().keyring.secret.data, leader_.rng().uuid(), now.wall);
-  key.state = RootKeyState::prepublished;
-  key.publish_time = std::max(since, now.wall + -threshold) + threshold;
-  propose(now, state::PutRows{{keyring::row_of(std::move(key))}, now.wall}, effects);
-  return true;
+  const auto make = [&] {
+    model::RootKey key = keyring::make_root_key(leader_.config().keyring.secret.data, leader_.rng().uuid(), now.wall);
+    key.state = RootKeyState::prepublished;
+    key.publish_time = std::max(since, now.wall + -threshold) + threshold;
+    return key;
+  };
+  const auto store = [this](Now at, model::RootKey key, Effects& later) {
+    propose(at, state::PutRows{{keyring::row_of(std::move(key))}, at.wall}, later);
+  };
+  wrapper_.wrap(now, make, store, effects);
+  return pending_proposals_ > 0;
 }
 
 // Re-encrypts a batch of the variables that use `key`. Returns false if none is left that can be re-encrypted.

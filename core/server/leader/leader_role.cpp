@@ -147,6 +147,15 @@ void LeaderRole::ask_region(std::string region, wire::rpc::ApiForward request, R
   effects.outputs.emplace_back(RegionCall{{call}, std::move(region), std::move(request)});
 }
 
+void LeaderRole::call_http(const world::CallHttp& call, const HttpAnswer& then, Effects& effects) {
+  world::CallHttp sent = call;
+  sent.token = {open_call<world::HttpAnswered>(calls_, [then](Turn& turn, const world::HttpAnswered& answer) {
+    turn.needs_scheduling = true;
+    then(turn.now, answer, turn.effects);
+  })};
+  effects.world.emplace_back(std::move(sent));
+}
+
 world::ComputeToken LeaderRole::next_computation() {
   return {open_call<world::Computed>(calls_, [this](Turn& turn, const world::Computed& done) {
     lead(turn).computed(turn.now, done.token, turn.effects);

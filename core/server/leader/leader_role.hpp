@@ -57,6 +57,7 @@ class LeaderRole : public Leader {
   void propose(Now now, state::Command command, Proposal proposal, Effects& effects) override;
   void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) override;
   world::ComputeToken next_computation() override;
+  void call_http(const world::CallHttp& call, const HttpAnswer& then, Effects& effects) override;
   void count(const char* metric, std::uint64_t more) override { counted_[metric] += more; }
 
   // For PeerSet, the only duty that uses Raft and gossip.
