@@ -16,6 +16,7 @@
 #include "io-sim/host/instruments.hpp"
 #include "io-sim/host/machinery.hpp"
 #include "io-sim/host/networks.hpp"
+#include "io-sim/host/plugin_effects.hpp"
 #include "io-sim/host/programs.hpp"
 #include "io-sim/host/sessions.hpp"
 #include "io-sim/host/task_life.hpp"
@@ -52,13 +53,14 @@ class Host {
 
   template <class Effect>
   static constexpr bool plays = host_takes<Effect, AgentLink, Tasks, AllocFiles, Artifacts, Networks, Sessions,
-                                           Programs, EngineSocket, Instruments, TaskSockets, DnsSockets>;
+                                           Programs, EngineSocket, Instruments, TaskSockets, DnsSockets, PluginEffects>;
   template <class Effect>
     requires plays<Effect>
   void on(const Effect& effect) {
     const auto tell = [&]<class... Parts>(Parts&... parts) { (tell_part(parts, effect), ...); };
     // Tasks write their logs before files are read.
-    tell(link_, tasks_, files_, artifacts_, networks_, sessions_, programs_, engine_, instruments_, sockets_, dns_);
+    tell(link_, tasks_, files_, artifacts_, networks_, sessions_, programs_, engine_, instruments_, sockets_, dns_,
+         plugins_);
   }
 
   /// Processes and containers, those that have ended too.
@@ -82,6 +84,8 @@ class Host {
   const DnsSockets& dns() const { return dns_; }
   EngineSocket& engine() { return engine_; }
   const EngineSocket& engine() const { return engine_; }
+  /// Null if the machine has no plugins.
+  plugins::PluginHost* plugins() const { return plugins_.host(); }
 
   /// The kernel kills a running task for want of memory.
   void kill_for_memory(const core::world::TaskKey& key);
@@ -120,6 +124,7 @@ class Host {
   Instruments instruments_{link_, machinery_, tasks_, networks_};
   TaskSockets sockets_;
   DnsSockets dns_{link_};
+  PluginEffects plugins_{link_, machinery_, tasks_};
 };
 
 }  // namespace io_sim

@@ -47,7 +47,7 @@ ALLOWED = {
                  "core/state", "core/telemetry", "core/wire", "core/world"],
     "core/agent": ["core"],
     "io-real": ["core/artifact", "core/world", "core/describe", "io-real"],
-    "io-sim": ["core/artifact", "core/world", "core/describe", "io-sim"],
+    "io-sim": ["core/artifact", "core/world", "core/describe", "core/model/device.hpp", "core/wire/protobuf/varint.hpp", "io-sim"],
     "agent": ["core", "io-real", "agent"],
     "packaging": [],
     "tests": ["core", "io-real", "io-sim", "simulator", "agent", "tests"],

@@ -13,7 +13,7 @@ endfunction()
 
 simulator_library(simulator_scenario scenario)
 target_link_libraries(simulator_scenario PUBLIC agent_config core_base io_sim Boost::json
-  PRIVATE agent_cli core_jobspec core_scheduler PkgConfig::fyaml)
+  PRIVATE agent_cli core_drivers core_jobspec core_scheduler PkgConfig::fyaml)
 
 simulator_library(simulator_generated drive/generated)
 target_link_libraries(simulator_generated PUBLIC core_state Boost::json PRIVATE core_migration)

@@ -47,6 +47,7 @@ void Host::agent_ended() {
   engine_.agent_ended();
   sockets_ = {};
   dns_.agent_ended();
+  plugins_.agent_ended();
 }
 
 void Host::lose_data() {
@@ -58,6 +59,7 @@ void Host::lose_power(Engine::Ending containers) {
   engine_.stop(containers == Engine::Ending::shut_down ? Engine::Ending::machine_shut_down : containers);
   if (containers == Engine::Ending::shut_down) tasks_.shut_down();
   tasks_.lose_power();
+  plugins_.lose_power();
   networks_.all().clear();
   volumes_.lose_power();
   files_.lose_memory();

@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "core/base/time.hpp"
+#include "core/model/device.hpp"
 #include "core/world/host.hpp"
 
 namespace io_sim {
@@ -20,9 +22,11 @@ struct Machinery {
   double plugins_fail = 0;                        // fraction of CNI calls that fail
   bool java = true;
   bool qemu = true;
-  std::map<std::string, std::string> files{};  // host files by path
-  bool consul_cni = false;                     // whether the consul-cni plugin is installed
-  std::string cloud{};                         // the cloud whose metadata service answers; empty if none
+  std::map<std::string, std::string> files{};           // host files by path
+  bool consul_cni = false;                              // whether the consul-cni plugin is installed
+  std::string cloud{};                                  // the cloud whose metadata service answers; empty if none
+  std::vector<std::string> drivers{};                   // external task drivers
+  std::vector<core::model::NodeDeviceGroup> devices{};  // each vendor has a device plugin; its IDs are unique
 
   /// The value in `attributes`, or `usual`. Simulated software reports its version and similar facts this way.
   std::string attribute(const std::string& name, const std::string& usual) const;

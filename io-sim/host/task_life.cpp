@@ -10,6 +10,14 @@ constexpr bool is_non_fatal(std::int32_t signal) { return (signal >= 17 && signa
 
 }  // namespace
 
+std::set<std::string> devices_in(const std::map<std::string, std::string>& env) {
+  std::set<std::string> out;
+  for (auto found = env.lower_bound(std::string(device_variable_prefix));
+       found != env.end() && found->first.starts_with(device_variable_prefix); ++found)
+    out.insert(found->second);
+  return out;
+}
+
 bool TaskLife::is_ended_by(std::int32_t signal) const {
   return signal == sigkill || !(ignores_signals || is_non_fatal(signal) || (survives & signal_bit(signal)) != 0);
 }

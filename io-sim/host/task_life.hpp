@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -26,7 +27,14 @@ struct Launch : core::world::StartTask {
   std::string image;
   std::string network_mode{};                        // the container's network mode
   std::map<std::int64_t, std::int64_t> published{};  // maps host ports to container ports
+  bool is_external = false;                          // a plugin starts it
 };
+
+/// The simulated device plugins set one variable with this prefix for each device of a task. Its value is the device's
+/// path.
+inline constexpr std::string_view device_variable_prefix = "SIM_DEVICE_";
+/// Returns the paths of the devices that a task with this environment uses.
+std::set<std::string> devices_in(const std::map<std::string, std::string>& env);
 
 /// A period in which a task fails its checks. The times are measured from the task's start.
 struct CheckFailure {

@@ -67,7 +67,9 @@ HostTask& Tasks::add(const Launch& launch, const TaskLife& life, world::TaskHand
                             .own_ports = ports_of(launch, "NOMAD_PORT_"),
                             .stop_signal = signal_number(launch.stop.signal).value_or(sigterm),
                             .logs = !launch.logs_disabled,
-                            .cores = launch.limits.cores.empty() ? launch.limits.shared_cores : launch.limits.cores};
+                            .cores = launch.limits.cores.empty() ? launch.limits.shared_cores : launch.limits.cores,
+                            .is_external = launch.is_external,
+                            .devices = devices_in(launch.env)};
   if (!files_.folders().contains(launch.key.alloc_id)) return task;
   for (const auto& [path, text] : life.writes) files_.contents()[{launch.key.alloc_id, path}] = text;
   if (task.logs)
@@ -87,13 +89,17 @@ void Tasks::on(const world::StartTask& start) {
   if (life.fails_to_start) return refuse("simulated start failure", true);
   // A real host would fail the start if the network namespace were missing. Here the task starts, so that the NETWORK
   // rule reports the missing namespace.
+  link_.tell(world::TaskStarted{start.key, spawn(launch, life, takes).handle}, takes);
+}
+
+const HostTask& Tasks::spawn(const Launch& launch, const TaskLife& life, core::Duration takes) {
   const HostTask& task = add(launch, life,
                              {.pid = ++last_pid_,
                               .start_ticks = static_cast<std::uint64_t>(link_.now().ns),
                               .boot_id = boot_id(),
                               .reports_shutdown = true});
-  if (life.runs) end_after(takes + *life.runs, start.key, 0);
-  link_.tell(world::TaskStarted{start.key, task.handle}, takes);
+  if (life.runs) end_after(takes + *life.runs, launch.key, 0);
+  return task;
 }
 
 void Tasks::on(const world::RecoverTask& recover) {
@@ -145,9 +151,15 @@ void Tasks::end_after(core::Duration delay, const Key& key, std::int32_t signal)
 
 void Tasks::kill_for_memory(const Key& key) { end({key, killed_by + sigkill, sigkill, true}); }
 
-// Records the task's exit, and notifies the agent if the agent is running.
+void Tasks::kill_cgroup(const Key& key) {
+  note_signal(key, sigkill);
+  end({key, killed_by + sigkill, sigkill, false});
+}
+
+// Records the task's exit, and notifies its plugin, or the agent if the agent is running.
 void Tasks::end(const world::TaskExited& exited) {
   note_end(exited);
+  if (tasks_.at(exited.key).is_external) return on_external_end(exited);
   link_.tell(exited);
 }
 
@@ -196,8 +208,11 @@ void Tasks::on(const world::FindTasks& find) const { link_.tell(found(find.token
 
 void Tasks::on(const world::KillFoundTasks& kill) {
   for (const world::FoundTask& one : kill.tasks)
-    if (const HostTask* const task = running(one.key); task != nullptr && task->handle == one.supervisor)
-      note_end({one.key, killed_by + sigkill, sigkill, false});
+    if (const HostTask* const task = running(one.key); task != nullptr && task->handle == one.supervisor) {
+      const world::TaskExited exited{one.key, killed_by + sigkill, sigkill, false};
+      note_end(exited);
+      if (task->is_external) on_external_end(exited);
+    }
   link_.tell(found(kill.token), link_.program_time());
 }
 

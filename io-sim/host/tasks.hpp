@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -28,6 +29,8 @@ struct HostTask {
   std::string cores{};                       // allowed CPU cores; empty means all
   TrueTime stops_since = TrueTime::never();  // when it was signalled to stop, or else when it exited
   TrueTime ended_at = TrueTime::never();
+  bool is_external = false;         // a plugin has started it, and reports its exit
+  std::set<std::string> devices{};  // the paths of the devices that it uses
 
   bool is_container() const { return !handle.container.empty(); }
   bool listens(TrueTime now, std::uint16_t port) const { return !ended && runs_since <= now && ports.contains(port); }
@@ -60,6 +63,15 @@ class Tasks {
   void note_signal(const Key& key, std::int32_t signal);
   void note_end(const core::world::TaskExited& exited);
 
+  // Also called by external drivers.
+  /// Starts a process. Its run time counts from the end of `takes`.
+  const HostTask& spawn(const Launch& launch, const TaskLife& life, core::Duration takes);
+  void send_signal(const Key& key, std::int32_t signal);
+  /// Ends a running task at once, as the removal of its cgroup does.
+  void kill_cgroup(const Key& key);
+  /// Gets the exits of external tasks in place of the agent.
+  std::function<void(const core::world::TaskExited&)> on_external_end;
+
   /// Simulates an OOM kill.
   void kill_for_memory(const Key& key);
   /// Simulates the loss of the state directory. Each task's supervisor detects the loss and stops its task.
@@ -84,7 +96,6 @@ class Tasks {
   TrueTime removed_at() const { return removed_at_; }
 
  private:
-  void send_signal(const Key& key, std::int32_t signal);
   /// Ends the task with `signal` after `delay`. A `signal` of 0 means that the task exits by itself.
   void end_after(core::Duration delay, const Key& key, std::int32_t signal);
   void end(const core::world::TaskExited& exited);

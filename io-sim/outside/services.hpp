@@ -31,6 +31,7 @@ inline constexpr std::array services{
     ServiceRow{"files", "the folders and files of tasks"},
     ServiceRow{"namespaces", "the kernel's network namespaces"},
     ServiceRow{"metadata", "the cloud's metadata service"},
+    ServiceRow{"plugins", "the driver and device plugins", true},
 };
 
 /// Refers to a row of the `services` table. Constructing it from an unknown name is a compile error.

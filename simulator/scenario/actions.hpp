@@ -170,6 +170,23 @@ struct ServiceTrouble : CallPlan {
   Selectors on;  // empty: everybody
 };
 
+/// A driver or device plugin misbehaves (io-sim/plugins/faults.hpp).
+struct PluginFault {
+  Place place;
+  Selectors who;
+  TextList how;        // one is drawn; empty: all kinds
+  std::string plugin;  // a driver or a vendor; empty: one is drawn
+  TextList during;     // one is drawn
+};
+/// Devices turn unhealthy or vanish.
+struct DeviceFault {
+  Place place;
+  Selectors who;
+  bool vanishes = false;
+  std::string device;  // as in a job's `device` block; empty: all devices
+  Count instances{1, 1};
+};
+
 // --- membership ---
 struct Leave {
   Selectors who;
@@ -254,7 +271,7 @@ using Action =
                  Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky, ClockChange, DiskFull, DiskSlow,
                  DiskCorrupt, DiskTorn, SyncError, ReadError, Clone, RemoveData, ConsulAway, Drain, Intrude,
                  VaultTrouble, ExpensiveRequest, Reboot, EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble,
-                 ConsulKey, FailChecks, LookUpService, RebalanceJobs>;
+                 ConsulKey, FailChecks, LookUpService, RebalanceJobs, PluginFault, DeviceFault>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

@@ -29,6 +29,7 @@ void check_machine(MachinePlan& machine, const yaml::Value& value, Reading& read
   limit("cpu_mhz", machine.cpu_mhz, 100'000'000);
   limit("cores", machine.cores, 65'535);
   limit("memory_mb", machine.memory_mb, 1'000'000'000);
+  check_plugins(machine, value, reading);
   const yaml::Value* const attributes = value_of(value, "attributes");
   if (attributes == nullptr) return;
   for (const yaml::Entry& entry : *attributes->map()) {
@@ -92,6 +93,10 @@ void describe(Keys<MachinePlan>& keys) {
       .key("qemu", &MachinePlan::qemu, "whether QEMU is installed")
       .key("networks", &MachinePlan::networks, "whether the CNI plugins for group networks are installed")
       .key("plugins_fail", &MachinePlan::plugins_fail, "fraction of CNI plugin calls that fail partway through")
+      .key("drivers", &MachinePlan::drivers,
+           "names of external task drivers; each is a plugin whose tasks take `command` and `args`")
+      .key("devices", &MachinePlan::devices,
+           "devices by VENDOR/TYPE/MODEL, such as nvidia/gpu/T4; each vendor has a device plugin")
       .check(check_machine);
 }
 

@@ -22,4 +22,12 @@ void describe(Keys<FailChecks>& keys);
 void describe(Keys<LookUpService>& keys);
 void describe(Keys<ServiceTrouble>& keys);
 
+// plugin_keys.cpp
+void describe(Keys<DevicePlan>& keys);
+void describe(Keys<PluginFault>& keys);
+void describe(Keys<DeviceFault>& keys);
+void check_plugins(const MachinePlan& machine, const yaml::Value& value, Reading& reading);
+/// Fails if a workload or a fault names a driver, plugin or device that no machine has.
+void check_plugin_names(const Scenario& scenario, const yaml::Value& root, Reading& reading);
+
 }  // namespace simulator

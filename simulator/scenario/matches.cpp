@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/glob.hpp"
+#include "simulator/scenario/host_keys.hpp"
 #include "simulator/scenario/known_jobs.hpp"
 #include "simulator/scenario/rules.hpp"
 #include "simulator/scenario/shape.hpp"
@@ -146,6 +147,7 @@ class Matches {
 
 void check_matches(const Scenario& scenario, const yaml::Value& value, Reading& reading) {
   Matches(scenario, reading).check(value);
+  check_plugin_names(scenario, value, reading);
 }
 
 }  // namespace simulator

@@ -25,14 +25,14 @@ namespace simulator {
 namespace {
 
 constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words{
-    "run",         "stop",          "operator",    "crash",     "power_loss",  "start",
-    "restart",     "reformat",      "replace",     "pause",     "resume",      "slow",
-    "upgrade",     "leave",         "force_leave", "join",      "partition",   "heal",
-    "loss",        "flaky",         "clock",       "disk_full", "disk_slow",   "disk_corrupt",
-    "disk_torn",   "sync_error",    "read_error",  "clone",     "remove_data", "consul_away",
-    "drain",       "intrude",       "vault",       "expensive", "reboot",      "engine_restart",
-    "engine_hang", "out_of_memory", "backup",      "trouble",   "consul_key",  "fail_checks",
-    "look_up",     "rebalance"};
+    "run",         "stop",          "operator",     "crash",       "power_loss",  "start",
+    "restart",     "reformat",      "replace",      "pause",       "resume",      "slow",
+    "upgrade",     "leave",         "force_leave",  "join",        "partition",   "heal",
+    "loss",        "flaky",         "clock",        "disk_full",   "disk_slow",   "disk_corrupt",
+    "disk_torn",   "sync_error",    "read_error",   "clone",       "remove_data", "consul_away",
+    "drain",       "intrude",       "vault",        "expensive",   "reboot",      "engine_restart",
+    "engine_hang", "out_of_memory", "backup",       "trouble",     "consul_key",  "fail_checks",
+    "look_up",     "rebalance",     "plugin_fault", "device_fault"};
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
 
@@ -57,7 +57,8 @@ constexpr bool lasts =
     std::same_as<T, DiskFull> || std::same_as<T, DiskSlow> || std::same_as<T, DiskTorn> || std::same_as<T, SyncError> ||
     std::same_as<T, ReadError> || std::same_as<T, ConsulAway> || std::same_as<T, VaultTrouble> ||
     std::same_as<T, Reboot> || std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> ||
-    std::same_as<T, FailChecks> || std::same_as<T, ServiceTrouble>;
+    std::same_as<T, FailChecks> || std::same_as<T, ServiceTrouble> || std::same_as<T, PluginFault> ||
+    std::same_as<T, DeviceFault>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = core::base::visit([]<class T>(const T&) { return lasts<T>; }, action);
@@ -197,7 +198,6 @@ void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& r
         reading.fail(place_of(value, key), fmt::format("\"{}\"", name), one_of({known.begin(), known.end()}));
   };
   check_names("types", workload.types, generated::job_types);
-  check_names("drivers", workload.drivers, generated::task_drivers);
   check_names("with", workload.with, generated::features);
   // Without changes there would be no job.
   check_names("without", workload.without, std::span(generated::step_kinds).subspan(1));

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "core/model/device.hpp"
 #include "io-sim/distribution.hpp"
 #include "simulator/scenario/actions.hpp"
 #include "simulator/scenario/condition.hpp"
@@ -25,6 +26,14 @@
 namespace simulator {
 
 // --- the cluster ---
+/// A machine's devices of one model.
+struct DevicePlan {
+  Count count{1, 1};
+  std::map<std::string, core::model::DeviceAttribute> attributes{};
+  std::vector<std::string> ids{};        // in place of `count`
+  std::vector<std::string> unhealthy{};  // some of `ids`
+};
+
 struct MachinePlan {
   Count cpu_mhz{4000, 4000};
   Count cores{4, 4};
@@ -41,6 +50,8 @@ struct MachinePlan {
   Share plugins_fail;
   std::map<std::string, Place> attribute_places{};  // of those that a scenario file states
   std::string cloud{};                              // the cloud whose metadata service answers
+  std::vector<std::string> drivers{};               // external ones
+  std::map<std::string, DevicePlan> devices{};      // by "VENDOR/TYPE/MODEL"
 };
 /// The attribute that sets a client's address.
 inline constexpr const char* address_attribute = "unique.network.ip-address";

@@ -28,6 +28,7 @@ const Shape& word_shape(Happening*);
 const Shape& word_shape(Condition*);
 const Shape& word_shape(Settings*);
 const Shape& word_shape(Requirement*);
+const Shape& word_shape(core::model::DeviceAttribute*);
 
 /// Reads a Count of MHz or MB, which may be larger than other counts.
 const Shape& amount_shape();

@@ -142,6 +142,9 @@ class Director {
   void act(const Doing& doing, const OutOfMemory& shortage);
   void act(const Doing& doing, const ServiceTrouble& wanted);
 
+  // plugins.cpp
+  void act(const Doing& doing, const PluginFault& wanted);
+  void act(const Doing& doing, const DeviceFault& wanted);
   // services.cpp
   void act(const Doing& doing, const FailChecks& failure);
   void act(const Doing& doing, const LookUpService& lookup);

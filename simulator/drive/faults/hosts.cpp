@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "io-sim/plugins/plugin_host.hpp"
 #include "simulator/drive/faults/director.hpp"
 
 namespace simulator {
@@ -44,6 +45,7 @@ void Director::heal_host(NodeId node) {
   io_sim::World& world = cluster_.world();
   world.host(node).engine().thaw();
   world.host(node).recover_checks();
+  if (io_sim::plugins::PluginHost* const plugins = world.host(node).plugins()) plugins->heal();
   if (engines_down_.erase(node) > 0) world.start_engine(node);
   if (io_sim::Consul* const consul = world.consul(node)) consul->start(false);
 }

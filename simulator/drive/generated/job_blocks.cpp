@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "simulator/drive/generated/behaviour.hpp"
+#include "simulator/drive/generated/devices.hpp"
 #include "simulator/drive/generated/placement_blocks.hpp"
 #include "simulator/drive/generated/storage.hpp"
 
@@ -147,6 +148,7 @@ json::value draw_tasks(const Drawing& drawing) {
   if (drawing.mix.has("templates") && dice.chance(70)) add_changing_template(drawing, main);
   if (drawing.mix.has("health") && dice.chance(40)) add_serving_template(main);
   draw_task_placement(drawing, main);
+  if (drawing.mix.has("devices")) draw_device_requests(drawing, main);
   if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
   json::array tasks{std::move(main)};
   if (!dice.chance(25)) return tasks;
@@ -158,6 +160,7 @@ json::value draw_tasks(const Drawing& drawing) {
     if (!sidecar && dice.chance(15)) behaviour[exit_code_name] = "1";
     json::object task = task_of(drawing, hook, min_memory, std::move(behaviour));
     task["Lifecycle"] = json::object{{"Hook", hook}, {"Sidecar", sidecar}};
+    if (drawing.mix.has("devices")) draw_device_requests(drawing, task);
     tasks.push_back(std::move(task));
   }
   if (dice.chance(30)) tasks.front().as_object()["Leader"] = true;
@@ -262,6 +265,7 @@ constexpr std::array blocks{
     Block{group, "Networks", "service system ", 85, 0, draw_networks, "health"},
     Block{group, "Services", "service system ", 100, 4, draw_service, "health"},
     Block{group, "Spreads", "service ", 50, 8, draw_spreads, "rebalance"},
+    Block{job, "Priority", "", 50, 4, draw_priority, "devices"},
 };
 
 }  // namespace

@@ -179,6 +179,7 @@ bool relax_job(json::object& job) {
     json::object& main = group.at("Tasks").as_array().front().as_object();
     main.erase("Constraints");
     main.at("Resources").as_object().erase("Cores");
+    for (json::value& task : group.at("Tasks").as_array()) task.at("Resources").as_object().erase("Devices");
     main.at("Resources").as_object()["CPU"] = 20;
   }
   make_consistent(job);

@@ -16,16 +16,17 @@ inline constexpr std::string_view job_prefix = "gen-";
 inline constexpr std::array<std::string_view, 6> job_types{"service",  "batch",    "system",
                                                            "sysbatch", "periodic", "parameterized"};
 inline constexpr std::array<std::string_view, 4> task_drivers{"raw_exec", "exec", "docker", "podman"};
-inline constexpr std::array<std::string_view, 33> step_kinds{
-    "change",     "scale",       "promote",     "pause",      "fail",       "revert",       "stop",
-    "start",      "purge",       "dispatch",    "drain",      "undrain",    "exclude",      "stop_alloc",
-    "evaluate",   "collect",     "lock",        "end_task",   "power_loss", "cut",          "leave",
-    "return",     "purge_node",  "preemption",  "new_leader", "relabel",    "set_variable", "csi_plugin",
-    "csi_volume", "host_volume", "fail_checks", "rebalance",  "favour"};
+inline constexpr std::array<std::string_view, 36> step_kinds{
+    "change",      "scale",      "promote",      "pause",        "fail",         "revert",
+    "stop",        "start",      "purge",        "dispatch",     "drain",        "undrain",
+    "exclude",     "stop_alloc", "evaluate",     "collect",      "lock",         "end_task",
+    "power_loss",  "cut",        "leave",        "return",       "purge_node",   "preemption",
+    "new_leader",  "relabel",    "set_variable", "csi_plugin",   "csi_volume",   "host_volume",
+    "fail_checks", "rebalance",  "favour",       "break_device", "break_plugin", "restart_agent"};
 /// Features that are generated only on request. Without them, saved choices give the same steps as before they existed.
-inline constexpr std::array<std::string_view, 11> features{
-    "corrections", "templates",        "csi",       "sticky_volumes", "regions", "health",
-    "handovers",   "rolling_restarts", "rebalance", "broken_jobs",    "moves"};
+inline constexpr std::array<std::string_view, 13> features{
+    "corrections",      "templates", "csi",         "sticky_volumes", "regions", "health",       "handovers",
+    "rolling_restarts", "rebalance", "broken_jobs", "moves",          "devices", "plugin_faults"};
 
 struct Mix {
   std::size_t jobs = 2;

@@ -17,6 +17,7 @@
 #include <boost/json/object.hpp>
 
 #include "core/state/state.hpp"
+#include "io-sim/plugins/faults.hpp"
 #include "simulator/drive/generated/dice.hpp"
 #include "simulator/drive/generated/mix.hpp"
 
@@ -62,10 +63,30 @@ struct Relabel {
   std::optional<std::string> value;
 };
 struct NewLeader {};
+/// A device is unhealthy or absent for a while.
+struct DeviceOutage {
+  std::string node_name;
+  std::string vendor;
+  std::string id;
+  bool vanishes = false;
+  core::Duration lasts{};
+};
+/// A driver or device plugin misbehaves for a while.
+struct PluginOutage {
+  std::string node_name;
+  io_sim::plugins::Fault fault;
+  core::Duration lasts{};
+};
+/// A client's agent is killed and starts again. Its tasks keep running.
+struct RestartAgent {
+  std::string node_name;
+};
 
 struct Step {
   std::string text;  // description shown in the output
-  std::variant<std::monostate, Requests, NodeEvent, EndTask, Relabel, NewLeader, CheckOutage> action;
+  std::variant<std::monostate, Requests, NodeEvent, EndTask, Relabel, NewLeader, CheckOutage, DeviceOutage,
+               PluginOutage, RestartAgent>
+      action;
 };
 
 /// State that the simulated operators keep between steps.

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "io-sim/plugins/plugin_host.hpp"
 #include "simulator/drive/workload/diagnosis_queries.hpp"
 
 namespace simulator {
@@ -127,6 +128,35 @@ void GeneratedSteps::carry_out(const generated::CheckOutage& outage) {
   host.fail_checks(outage.alloc_id, outage.flaps_every);
   cluster_.world().at(cluster_.world().now() + outage.lasts,
                       [&host, id = outage.alloc_id] { host.recover_checks(id); });
+}
+
+void GeneratedSteps::carry_out(const generated::DeviceOutage& outage) {
+  using io_sim::plugins::DeviceTrouble;
+  const auto node = cluster_.find(outage.node_name);
+  const io_sim::plugins::PluginHost* const host = node ? cluster_.world().host(*node).plugins() : nullptr;
+  io_sim::plugins::DevicePlugin* const devices = host == nullptr ? nullptr : host->devices_of(outage.vendor);
+  if (devices == nullptr) return;
+  devices->break_device(outage.id, outage.vanishes ? DeviceTrouble::vanished : DeviceTrouble::unhealthy);
+  cluster_.world().at(cluster_.world().now() + outage.lasts, [devices, id = outage.id] { devices->mend_device(id); });
+}
+
+// This counts as a fault, because the plugin's tasks can neither start nor stop while it lasts.
+void GeneratedSteps::carry_out(const generated::PluginOutage& outage) {
+  const auto node = cluster_.find(outage.node_name);
+  io_sim::plugins::PluginHost* const host = node ? cluster_.world().host(*node).plugins() : nullptr;
+  if (host == nullptr || host->record(outage.fault.plugin) == nullptr) return;
+  faults_.begin();
+  cluster_.world().at(cluster_.world().now() + outage.lasts, [this, host, id = host->begin_fault(outage.fault)] {
+    host->end_fault(id);
+    if (!is_over_) faults_.end(cluster_.world().now());
+  });
+}
+
+void GeneratedSteps::carry_out(const generated::RestartAgent& restart) {
+  const auto node = cluster_.find(restart.node_name);
+  if (!node || !cluster_.world().is_up(*node) || cluster_.has_left(*node)) return;
+  cluster_.world().kill(*node);
+  cluster_.world().start(*node);
 }
 
 // Asks the servers in turn for the service of each job.

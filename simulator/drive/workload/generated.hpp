@@ -40,6 +40,9 @@ class GeneratedSteps {
   void carry_out(const generated::Relabel& relabel);
   void carry_out(const generated::CheckOutage& outage);
   void carry_out(generated::NewLeader);
+  void carry_out(const generated::DeviceOutage& outage);
+  void carry_out(const generated::PluginOutage& outage);
+  void carry_out(const generated::RestartAgent& restart);
   std::string target_of(const generated::Request& request) const;
   void look_up_services(std::size_t round);
   void bring_back(NodeId node);

@@ -172,6 +172,20 @@ inline constexpr std::string_view points[] = {
     "a DNS query was answered while the servers were away",
     "a DNS query was forwarded",
     "a DNS query was refused",
+    // plugins and devices
+    "an external driver started a task",
+    "a plugin crashed",
+    "a plugin crashed between starting a task and responding",
+    "a plugin gave a wrong response",
+    "an agent killed a plugin that hung",
+    "a new plugin process recovered a task",
+    "a plugin could not recover a task",
+    "a task of another driver started during a plugin's fault",
+    "a task started with devices",
+    "a device went to another allocation",
+    "a reservation of devices failed",
+    "a node reported an unhealthy device",
+    "an allocation was evicted for its devices",
 };
 inline constexpr std::size_t point_count = std::size(points);
 

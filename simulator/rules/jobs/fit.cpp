@@ -10,6 +10,7 @@
 
 #include "core/base/glob.hpp"
 #include "core/model/consul_wish.hpp"
+#include "simulator/rules/jobs/device_fit.hpp"
 #include "simulator/rules/jobs/room.hpp"
 #include "simulator/rules/jobs/versions.hpp"
 
@@ -106,7 +107,8 @@ std::optional<bool> may_run_on(const model::Job& job, const model::TaskGroup& gr
   if (std::ranges::none_of(job.datacenters, has_node)) return false;
   if (job.node_pool != "all" && job.node_pool != node.node_pool) return false;
   if (!group.networks.empty() && !has_host_networks(node, group.networks.front())) return false;
-  bool is_sure = true;
+  // Missing devices prevent a placement, but do not stop an allocation that runs.
+  bool is_sure = has_free_devices(group, node, {});
   for (const auto& [name, request] : group.volumes) {
     const auto is_there = has_volume(node, request);
     if (is_there == false) return false;

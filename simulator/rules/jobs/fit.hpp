@@ -13,8 +13,8 @@ namespace simulator::promises {
 std::optional<std::string> value_of(const std::string& target, const model::Node& node);
 /// Returns whether the node satisfies the constraint, or nullopt if this checker cannot evaluate the constraint.
 std::optional<bool> holds(const model::Constraint& constraint, const model::Node& node);
-/// Checks the datacenter, node pool, drivers, host volumes, host networks and all constraints except the `distinct`
-/// ones. Returns nullopt if the result is unknown.
+/// Checks the datacenter, node pool, drivers, devices, host volumes, host networks and all constraints except the
+/// `distinct` ones. Returns nullopt if the result is unknown.
 std::optional<bool> may_run_on(const model::Job& job, const model::TaskGroup& group, const model::Node& node);
 /// Whether the group or its job has `distinct_hosts` or `distinct_property`.
 bool wants_distinct(const model::Job& job, const model::TaskGroup& group);

@@ -76,6 +76,9 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("ARRIVAL", make_arrivals,
              "An imported allocation is neither lost nor replaced, and its node gets no new ones, until its machine "
              "has moved or is given up."),
+    job_rule("DEVICES", make_devices,
+             "A task gets as many devices as it asks for. They are healthy, meet its constraints, and belong to no "
+             "other task."),
 };
 
 }  // namespace

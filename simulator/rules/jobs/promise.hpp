@@ -106,6 +106,10 @@ class Hosts {
   /// Returns whether the allocation really serves, if that has been so for long enough that the servers must know it.
   /// Returns nullopt after a recent change or fault.
   virtual std::optional<bool> serves(const model::Allocation&) const { return std::nullopt; }
+
+  /// The worst that an external driver or a device plugin of the allocation has done on its host.
+  enum class PluginFaults { none, failed, lied };
+  virtual PluginFaults plugin_faults(const model::Allocation&) const { return PluginFaults::none; }
 };
 
 /// A view of the cluster at one point in time.

@@ -1,4 +1,4 @@
-// RESOURCES: an allocation gets the CPU, cores, memory, disk and ports that its job requests. Its cores, devices and
+// RESOURCES: an allocation gets the CPU, cores, memory, disk and ports that its job requests. Its cores and
 // ports are not shared with other allocations or reserved by the node.
 #include <algorithm>
 
@@ -56,20 +56,7 @@ class Resources final : public Promise {
           std::ranges::any_of(others, [&](const Alloc& other) { return holds_core(*other, core); }))
         return fmt::format("core {}, which is not free", core);
     }
-    for (const model::AllocatedDevice& device : got.devices)
-      for (const std::string& id : device.device_ids)
-        if (std::ranges::any_of(others, [&](const Alloc& other) { return holds_device(*other, device, id); }))
-          return fmt::format("device {}, which is not free", id);
     return std::nullopt;
-  }
-
-  static bool holds_device(const model::Allocation& alloc, const model::AllocatedDevice& kind, const std::string& id) {
-    for (const auto& [name, task] : alloc.allocated_resources.tasks)
-      for (const model::AllocatedDevice& device : task.devices)
-        if (device.vendor == kind.vendor && device.type == kind.type && device.name == kind.name &&
-            std::ranges::count(device.device_ids, id) > 0)
-          return true;
-    return false;
   }
 
   static Wrong judge_ports(const model::Allocation& alloc, const model::Node& node, const Allocs& others) {

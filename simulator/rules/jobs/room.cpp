@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "simulator/rules/jobs/device_fit.hpp"
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
@@ -27,9 +28,7 @@ std::int64_t peak_of(const model::TaskGroup& group, const Need& need) {
 }
 
 bool has_plain_needs(const model::TaskGroup& group) {
-  const auto is_plain = [](const model::Task& task) {
-    return task.resources && task.resources->devices.empty() && task.resources->networks.empty();
-  };
+  const auto is_plain = [](const model::Task& task) { return task.resources && task.resources->networks.empty(); };
   const auto is_of_host = [](const model::NetworkResource& network) {
     return network.mode.empty() || network.mode == "host";
   };
@@ -196,6 +195,7 @@ bool has_room(const Outlook& outlook, const model::Job& job, const model::TaskGr
     needed += needs_of(spec_of(*other), node);
   }
   if (!needed.is_within(capacity_of(node)) || !has_free_cores(group, node, others)) return false;
+  if (!has_free_devices(group, node, others)) return false;
   if (!group.networks.empty() && !has_free_ports(group.networks.front(), node, others)) return false;
   return !wants_distinct(job, group) || !breaks_distinct(outlook.state, job, group, node, outlook.of_job(job));
 }

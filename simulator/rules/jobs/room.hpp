@@ -1,5 +1,5 @@
 // Computes a group's resource needs and whether they fit on a node. A fit is reported only if it is certain. Groups
-// that request devices, claimed volumes or task networks are therefore never reported to fit.
+// that request claimed volumes or task networks are therefore never reported to fit.
 #pragma once
 
 #include <cstdint>

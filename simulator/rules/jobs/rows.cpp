@@ -197,6 +197,14 @@ WallTime end_of(const model::Allocation& alloc) {
   return last.is_set() ? std::min(last, written) : written;
 }
 
+std::vector<std::string> plugins_of(const model::Allocation& alloc) {
+  std::vector<std::string> out;
+  for (const model::Task& task : spec_of(alloc).tasks) out.push_back(task.driver);
+  for (const auto& [name, task] : alloc.allocated_resources.tasks)
+    for (const model::AllocatedDevice& device : task.devices) out.push_back(device.vendor);
+  return out;
+}
+
 std::string title_of(const model::Allocation& alloc) {
   constexpr std::size_t short_id = 8;
   return fmt::format("{} ({})", alloc.name, alloc.id.substr(0, short_id));

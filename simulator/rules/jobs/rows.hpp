@@ -76,6 +76,8 @@ bool ended_by_itself(const model::Allocation& alloc);
 bool is_settled(const State& state, const model::Allocation& alloc);
 /// Returns when the allocation's last task ended, but no later than its modify time.
 WallTime end_of(const model::Allocation& alloc);
+/// Returns the drivers of the allocation's tasks, and the vendors of their devices.
+std::vector<std::string> plugins_of(const model::Allocation& alloc);
 /// Returns a label such as "web.a[0] (5f9bfa94)".
 std::string title_of(const model::Allocation& alloc);
 

@@ -4,6 +4,8 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "io-sim/plugins/plugin_host.hpp"
+
 namespace simulator::checkers {
 namespace {
 
@@ -169,6 +171,18 @@ std::optional<promises::Hosts::Leader> PromiseWatch::leader() const {
 std::optional<bool> PromiseWatch::serves(const core::model::Allocation& alloc) const {
   constexpr core::Duration decision_time{5'000'000'000};  // from reading the state until the plan is committed
   return known_serving_.serves(alloc, decision_time);
+}
+
+promises::Hosts::PluginFaults PromiseWatch::plugin_faults(const core::model::Allocation& alloc) const {
+  const auto node = cluster_.find(alloc.node_name);
+  const io_sim::plugins::PluginHost* const plugins = node ? cluster_.world().host(*node).plugins() : nullptr;
+  PluginFaults worst = PluginFaults::none;
+  if (plugins == nullptr) return worst;
+  for (const std::string& name : promises::plugins_of(alloc))
+    if (const io_sim::plugins::PluginRecord* const record = plugins->record(name);
+        record != nullptr && record->faults > 0)
+      worst = std::max(worst, record->lies > 0 ? PluginFaults::lied : PluginFaults::failed);
+  return worst;
 }
 
 // Whether there was no fault and no leader change since the last call.

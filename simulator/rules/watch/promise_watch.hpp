@@ -49,6 +49,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   std::vector<promises::Process> processes_of(const std::string& alloc_id) const override;
   std::optional<Leader> leader() const override;
   std::optional<bool> serves(const core::model::Allocation& alloc) const override;
+  PluginFaults plugin_faults(const core::model::Allocation& alloc) const override;
   void asked(const std::string& target);
   bool has_stayed_calm();
   promises::Process process_of(NodeId node, const core::world::TaskKey& key) const;

@@ -6,6 +6,7 @@
 
 #include "agent/config/core_config.hpp"
 #include "agent/config/merge.hpp"
+#include "io-sim/plugins/plugin_host.hpp"
 #include "simulator/worlds/cluster/links.hpp"
 #include "simulator/worlds/cluster/remembered_results.hpp"
 
@@ -109,6 +110,10 @@ core::agent::Config Cluster::config_of(NodeId node) const {
     config.server.bootstrap_expect = 0;
   else if (plan.server && config.server.bootstrap_expect == 0)
     config.server.bootstrap_expect = static_cast<std::int32_t>(founders_[region_of_[node]].size());
+  for (const std::string& file : io_sim::plugins::plugin_files(plan.machinery)) {
+    config.plugin_dir = "/var/lib/nomad/plugins";
+    config.plugin.try_emplace(file);
+  }
   agent::config::Addresses addresses;
   addresses.advertise_http = *core::Address::parse(plan.ip, io_sim::World::http_port);
   addresses.advertise_rpc = *core::Address::parse(plan.ip, io_sim::World::rpc_port);

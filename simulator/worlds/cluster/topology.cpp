@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "simulator/scenario/plugins.hpp"
+
 namespace simulator {
 namespace {
 
@@ -27,6 +29,11 @@ io_sim::Machinery machinery_of(const MachinePlan& plan, io_sim::Stream& chance) 
   out.qemu = plan.qemu;
   out.networks = plan.networks;
   out.plugins_fail = draw(chance, plan.plugins_fail);
+  out.drivers = plan.drivers;
+  for (const auto& [name, devices] : plan.devices) {
+    core::model::NodeDeviceGroup group = device_group(name, devices, draw(chance, devices.count));
+    if (!group.instances.empty()) out.devices.push_back(std::move(group));
+  }
   return out;
 }
 

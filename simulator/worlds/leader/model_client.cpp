@@ -46,6 +46,7 @@ void ModelClient::register_node() {
   call(core::wire::rpc::NodeRegister{node_, life_}, [this](const Body& answer) {
     const auto* const heard = core::base::get_if<core::wire::rpc::NodeHeard>(&answer);
     if (heard == nullptr) return after(retry_after, [this] { register_node(); });
+    is_edited_ = false;
     if (heard->stamp != 0) stamp_ = heard->stamp;
     after(10ms, [this] { heartbeat(); });
   });
@@ -158,7 +159,7 @@ void ModelClient::leave() {
 void ModelClient::come_back() {
   if (is_leaving_) lose_power();
   is_cut_off_ = false;
-  if (std::exchange(is_up_, true)) return heartbeat();
+  if (std::exchange(is_up_, true)) return is_edited_ ? register_node() : heartbeat();
   ++life_;
   for (auto& [id, alloc] : allocs_)
     if (!alloc.is_waiting()) alloc.start(agenda_.now());
@@ -188,6 +189,21 @@ void ModelClient::offer_volume(const core::model::DynamicHostVolume& volume) {
   core::model::Node node = *node_;
   node.host_volumes[volume.name] = {volume.name, "/srv/" + volume.id, false, volume.id};
   change_node(std::move(node));
+}
+
+void ModelClient::edit_node(core::base::FunctionRef<void(core::model::Node&)> edit) {
+  core::model::Node node = *node_;
+  edit(node);
+  is_edited_ = true;
+  if (works()) return change_node(std::move(node));
+  node.computed_class = class_of(node);
+  node_ = std::make_shared<const core::model::Node>(std::move(node));
+}
+
+void ModelClient::restart_agent() {
+  if (!works()) return;
+  ++life_;
+  change_node(*node_);
 }
 
 void ModelClient::change_node(core::model::Node node) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/function_ref.hpp"
 #include "simulator/worlds/leader/lone_leader.hpp"
 #include "simulator/worlds/leader/model_alloc.hpp"
 
@@ -33,6 +34,10 @@ class ModelClient {
   void relabel(const std::string& key, const std::optional<std::string>& value);
   /// Adds a dynamic host volume to the node, if the client is up and connected.
   void offer_volume(const core::model::DynamicHostVolume& volume);
+  /// Changes the node, also while the client is away. It registers the change as soon as it can.
+  void edit_node(core::base::FunctionRef<void(core::model::Node&)> edit);
+  /// Restarts the agent of a client that is up and connected. Its tasks keep running.
+  void restart_agent();
 
   const core::model::Node& node() const { return *node_; }
   bool works() const { return is_up_ && !is_cut_off_ && !is_leaving_; }
@@ -61,6 +66,7 @@ class ModelClient {
   bool is_up_ = true;
   bool is_cut_off_ = false;
   bool is_leaving_ = false;
+  bool is_edited_ = false;        // the node has changed since its last registration
   std::uint64_t life_ = 1;        // incremented for each agent restart
   std::uint64_t connection_ = 0;  // changes whenever the agent stops or is partitioned
   bool is_heard_ = false;         // true once the leader has answered a heartbeat on this connection

@@ -75,6 +75,8 @@ std::string vary(core::model::Node& node, core::Rng& rng) {
 std::string class_of(const core::model::Node& node) {
   std::string text = fmt::format("{} {} {}", node.datacenter, node.node_class, node.node_pool);
   for (const auto& [key, value] : node.meta) text += fmt::format(" {}={}", key, value);
+  if (node.drivers.size() > 1) text += " plugin";
+  for (const core::model::NodeDeviceGroup& group : node.node_resources.devices) text += ' ' + group.name;
   return node.attributes.contains("consul.version") ? text + " mesh" : text;
 }
 

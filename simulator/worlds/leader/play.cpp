@@ -12,6 +12,7 @@
 #include "simulator/worlds/leader/history.hpp"
 #include "simulator/worlds/leader/model_client.hpp"
 #include "simulator/worlds/leader/model_node.hpp"
+#include "simulator/worlds/leader/model_plugins.hpp"
 #include "simulator/worlds/leader/model_volumes.hpp"
 
 namespace simulator::quick {
@@ -88,6 +89,17 @@ void draw_health(io_sim::Stream stream, generated::Mix& mix) {
     mix.without.emplace_back(step);
 }
 
+// In some histories the nodes have devices, and in half of those an external driver is used and plugins fail.
+void draw_plugins(io_sim::Stream stream, generated::Mix& mix) {
+  const std::uint64_t kind = stream.below(12);
+  if (kind < 10) return;
+  mix.with.emplace_back("devices");
+  mix.jobs = std::max<std::size_t>(mix.jobs, 2);
+  if (kind < 11) return;
+  mix.with.emplace_back("plugin_faults");
+  mix.drivers = {"raw_exec", external_driver};
+}
+
 class Play final : private promises::Hosts {
  public:
   Play(io_sim::Choices& choices, std::size_t max_steps, generated::Mix mix, Telling telling)
@@ -102,11 +114,13 @@ class Play final : private promises::Hosts {
     if (choices.stream("handovers").below(4) == 3) mix_.with.emplace_back("handovers");
     if (choices.stream("rebalance").below(6) == 5) mix_.with.emplace_back("rebalance");
     mix_.jobs = setup_.jobs;
+    draw_plugins(choices.stream("focus", "plugins"), mix_);
     draw_health(choices.stream("focus", "health"), mix_);
     draw_focus(choices.stream("focus"), mix_);
     for (std::size_t i = 0; i < setup_.nodes; ++i) {
       core::model::Node node = plain_node(i);
       if (setup_.nodes_differ) tell(fmt::format("{}: {}", node.name, vary(node, rng_)));
+      if (mix_.has("devices")) tell(fmt::format("{}: {}", node.name, add_plugins(node, rng_)));
       clients_.emplace_back(agenda_, leader_, std::move(node), rng_.fork());
     }
   }
@@ -233,6 +247,14 @@ class Play final : private promises::Hosts {
   void carry_out(const generated::Relabel& relabel) {
     client_named(relabel.node_name).relabel(relabel.key, relabel.value);
   }
+
+  void carry_out(const generated::DeviceOutage& outage) {
+    play_outage(outage, client_named(outage.node_name), agenda_);
+  }
+  void carry_out(const generated::PluginOutage& outage) {
+    play_outage(outage, client_named(outage.node_name), agenda_);
+  }
+  void carry_out(const generated::RestartAgent& restart) { client_named(restart.node_name).restart_agent(); }
 
   void carry_out(generated::NewLeader) {
     has_new_leader_ = true;
