@@ -215,6 +215,8 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.dns = dns_settings(config.client.dns, config.acl.enabled);
   out.vaults = vaults_of_client(config);
   out.artifacts = fetch_limits(config.client.artifact);
+  if (config.telemetry.collection_interval > core::Duration{})
+    out.device_stats_interval = std::max<core::Duration>(config.telemetry.collection_interval, std::chrono::seconds(1));
   out.artifact_git_timeout = config.client.artifact.git_timeout;
   out.templates = template_settings(config.client.template_);
   out.templates.secret_provider_dir = secret_provider_dir(config);

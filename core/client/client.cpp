@@ -8,6 +8,7 @@
 
 #include "core/client/alloc/allocations.hpp"
 #include "core/client/calls.hpp"
+#include "core/client/devices/devices.hpp"
 #include "core/client/dns/server.hpp"
 #include "core/client/network/cni_host.hpp"
 #include "core/client/network/stray_networks.hpp"
@@ -47,6 +48,7 @@
 #include "core/client/task/steps/identities.hpp"
 #include "core/client/task/steps/name_files.hpp"
 #include "core/client/task/steps/payload.hpp"
+#include "core/client/task/steps/reserve_devices.hpp"
 #include "core/client/task/steps/secrets.hpp"
 #include "core/client/task/steps/step.hpp"
 #include "core/client/task/steps/template_addresses.hpp"
@@ -86,8 +88,9 @@ using ClientParts = parts::Parts<
     Wired<CniHost, Config, Calls, LocalNode>,
     Wired<ConsulLink, Config, Calls, LocalNode>,
     Wired<Volumes, Config, Calls, Store, LocalNode, ServerLink>,
+    Wired<Devices, Config, Calls, Store, LocalNode>,
     // what runs here
-    Wired<Allocations, Config, Calls, Store, LocalNode, Queries, Drivers, CniHost, ConsulLink, Volumes>,
+    Wired<Allocations, Config, Calls, Store, LocalNode, Queries, Drivers, CniHost, ConsulLink, Volumes, Devices>,
     Wired<StrayNetworks, Calls, CniHost>,
     Wired<TaskSessions, Drivers, Allocations>,
     // services
@@ -98,7 +101,7 @@ using ClientParts = parts::Parts<
     Wired<VaultPresence, Config, Calls, LocalNode>,
     // the servers
     Wired<Registration, Config, Calls, LocalNode, NodeIdentity, ServerLink, Drivers, ConsulLink, VaultPresence,
-          Allocations>,
+          Allocations, Devices>,
     Wired<Heartbeat, Config, Calls, NodeIdentity, ServerLink, Registration>,
     Wired<Disconnect, Calls, Store, Allocations, Heartbeat>,
     Wired<AllocWatch, Calls, ServerLink, Registration, Allocations>,
@@ -162,6 +165,8 @@ std::span<const StepRow> step_rows() {
                 return wants_volumes(group, task) && wants_secrets(group, task);
               },
               &make_volumes_step},
+      // Before the templates, which may read its variables, also after an agent restart.
+      StepRow{"devices", StepSpan::whole_run, &wants_devices, &make_devices_step},
       StepRow{"payload", StepSpan::before_start, &wants_payload, &make_payload_step},
       StepRow{"artifacts", StepSpan::before_start,
               [](const model::TaskGroup&, const model::Task& task) { return !task.artifacts.empty(); },
@@ -318,6 +323,7 @@ const std::string& Client::credential() const { return machine_->get<NodeIdentit
 const Metadata& Client::metadata() const { return machine_->get<NodeMetadata>().get(); }
 const StepCounts& Client::step_counts() const { return machine_->get<Allocations>().step_counts(); }
 DnsCounts Client::dns_counts() const { return machine_->get<DnsServer>().counts(); }
+std::vector<model::DeviceGroupStats> Client::device_stats() const { return machine_->get<Devices>().stats(); }
 
 AllocCounts Client::counts(const std::string& alloc_id) const {
   return machine_->get<Allocations>().all().at(alloc_id)->counts();

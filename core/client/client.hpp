@@ -150,6 +150,7 @@ struct Config {
   Duration artifact_gcs_timeout = 30min;
   Duration artifact_hg_timeout = 30min;
   core::plugins::Settings external{};  // plugins that are programs
+  Duration device_stats_interval = 1s;
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -163,7 +164,8 @@ BOOST_DESCRIBE_STRUCT(Config, (),
 /// Boost.Describe supports at most 52 members, so this type describes the remaining members of Config.
 struct MoreOfConfig : Config {};
 BOOST_DESCRIBE_STRUCT(MoreOfConfig, (),
-                      (dns, instance, artifact_s3_timeout, artifact_gcs_timeout, artifact_hg_timeout, external))
+                      (dns, instance, artifact_s3_timeout, artifact_gcs_timeout, artifact_hg_timeout, external,
+                       device_stats_interval))
 
 struct CheckResult;
 

@@ -11,6 +11,7 @@
 
 #include "core/base/variant.hpp"
 #include "core/drivers/driver.hpp"
+#include "core/parts/call_table.hpp"
 #include "core/plugins/plugins.hpp"
 
 namespace core::client {
@@ -43,6 +44,15 @@ struct PluginReady {
 };
 /// Every external plugin has become ready or has failed at least once, or startup has stopped waiting for them.
 struct PluginsLoaded {};
+/// A device plugin has reported its devices, or has gone down.
+struct DevicesDetected {};
+/// A device plugin's answer to ReserveDevices.
+struct DevicesReserved {
+  parts::Ticket token;
+  std::string response{};  // an encoded wire::plugin::ReserveResponse
+  std::string error{};
+  bool may_retry = false;  // the plugin has not refused, but has exited or timed out
+};
 /// CNI plugin detection has finished.
 struct CniPluginsDetected {};
 /// The first request to Consul or a Vault cluster since startup has succeeded or failed.
@@ -99,7 +109,7 @@ struct NoticeKinds
                          AllocRemoved, TaskDataChanged, VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said,
                          drivers::NotStarted, drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted,
                          world::TaskExited, world::TaskLost, world::ProgramRan, world::SessionOutput,
-                         world::SessionEnded, world::TaskMeasured> {};
+                         world::SessionEnded, world::TaskMeasured, DevicesDetected, DevicesReserved> {};
 using Notice = base::Variant<NoticeKinds>;
 
 }  // namespace core::client

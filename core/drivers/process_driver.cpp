@@ -38,6 +38,7 @@ void ProcessDriver::start(Now, TaskOrder order, Out& out) {
     out.news.emplace_back(NotStarted{order.key, std::move(prepared.error())});
     return;
   }
+  if (start.isolation) start.devices = std::move(order.devices);
   start.env.merge(order.env);  // the driver's variables take precedence
   hide_variables(order.config, start.env);
   out.world.emplace_back(std::move(start));

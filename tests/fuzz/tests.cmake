@@ -77,6 +77,9 @@ nomad_fuzzer(cron input/cron_fuzz.cpp LIBRARIES core_cron
 nomad_fuzzer(secret input/secret_fuzz.cpp LIBRARIES core_client
   INSTRUMENT core/client/task/secret_program.cpp
   BELOW Boost::json)
+nomad_fuzzer(device input/device_fuzz.cpp LIBRARIES core_client
+  INSTRUMENT core/client/devices/device_list.cpp core/client/devices/device_stats.cpp core/client/devices/reservation.cpp
+  BELOW core_model core_wire_plugin Boost::json)
 nomad_fuzzer(connect input/connect_fuzz.cpp LIBRARIES core_consul core_jobspec
   INSTRUMENT core/consul/self.cpp core/jobspec/connect_tasks.cpp core/jobspec/consul.cpp core/jobspec/validate_connect.cpp
   BELOW core_consul core_crypto core_jobspec OPTIONS -O0)

@@ -1,6 +1,7 @@
 #include "tests/support/wire_types.hpp"
 
 #include "core/base/address.hpp"
+#include "core/client/devices/known_devices.hpp"
 #include "core/client/stored.hpp"
 #include "core/drivers/external/run_record.hpp"
 #include "core/model/acl.hpp"
@@ -66,7 +67,7 @@ void add_model_allocation(std::vector<ValueType>& out) {
 }
 void add_client(std::vector<ValueType>& out) {
   using namespace core::client;
-  add<StoredTask, StoredNetwork, StoredTasks, StoredAlloc, StoredMetadata>(out);
+  add<StoredTask, StoredNetwork, StoredTasks, StoredAlloc, StoredMetadata, StoredPluginDevices, StoredDevices>(out);
 }
 void add_model_node_pool(std::vector<ValueType>& out) {
   add<core::model::NodePoolSchedulerConfig, core::model::NodePool>(out);

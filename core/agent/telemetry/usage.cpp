@@ -31,7 +31,9 @@ void Usage::on(Turn& turn, const Routed<api::Measure>& routed) {
   auto reply = std::move(what.answer);
   if (!api::asks_for_metrics(routed.request.request))
     return measure(turn, caller, what, [this, caller, reply](Turn& later, const api::Usage& usage) {
-      replies_.answer(later, caller, reply(usage));
+      api::Usage with_devices = usage;
+      if (client_) with_devices.devices = client_->device_stats();
+      replies_.answer(later, caller, reply(with_devices));
     });
   measure(turn, caller, what,
           [request = std::move(routed.request), reply](Turn& later, const api::Usage& usage) mutable {

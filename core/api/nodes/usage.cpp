@@ -88,6 +88,7 @@ struct Use {
   std::uint64_t throttled_periods = 0;
   std::uint64_t throttled_ns = 0;
   std::map<std::string, std::uint64_t> memory;
+  json::array devices{};
 
   void add(const Use& other) {
     user += other.user;
@@ -95,6 +96,7 @@ struct Use {
     throttled_periods += other.throttled_periods;
     throttled_ns += other.throttled_ns;
     for (const auto& [name, bytes] : other.memory) memory[name] += bytes;
+    for (const json::value& group : other.devices) devices.push_back(group);
   }
 };
 
@@ -126,8 +128,35 @@ json::object usage_json(const Use& usage, double ticks_a_cpu, bool measured) {
                                     {"ThrottledTime", usage.throttled_ns},
                                     {"TotalTicks", all / 100.0 * ticks_a_cpu},
                                     {"UserMode", usage.user}}},
-          {"DeviceStats", json::array()},
+          {"DeviceStats", usage.devices},
           {"MemoryStats", std::move(memory)}};
+}
+
+json::object device_stats_json(const model::DeviceGroupStats& group, json::object instances) {
+  return {
+      {"InstanceStats", std::move(instances)}, {"Name", group.name}, {"Type", group.type}, {"Vendor", group.vendor}};
+}
+
+json::value devices_of_host(const Usage& usage) {
+  json::array out;
+  for (const model::DeviceGroupStats& group : usage.devices) out.push_back(device_stats_json(group, group.instances));
+  return out.empty() ? json::value() : json::value(std::move(out));
+}
+
+json::array devices_of_task(const Usage& usage, const TaskUsage& task) {
+  json::array out;
+  const auto given = task.alloc->allocated_resources.tasks.find(task.task);
+  if (given == task.alloc->allocated_resources.tasks.end()) return out;
+  for (const model::DeviceGroupStats& group : usage.devices) {
+    json::object own;
+    for (const model::AllocatedDevice& held : given->second.devices) {
+      if (held.vendor != group.vendor || held.type != group.type) continue;
+      for (const std::string& id : held.device_ids)
+        if (const json::value* const stats = group.instances.if_contains(id)) own[id] = *stats;
+    }
+    if (!own.empty()) out.push_back(device_stats_json(group, std::move(own)));
+  }
+  return out;
 }
 
 /// A node's total CPU capacity in MHz, and its CPU count.
@@ -159,7 +188,9 @@ Outcome client_stats(Call& call) {
       .host = true,
       .answer = [pretty, ticks = processors_of(call.view.node()).ticks, at = call.now.wall](const Usage& usage) {
         if (!usage.host->now.error.empty()) return failure(500, usage.host->now.error);
-        return json_answer(host_json(*usage.host, ticks, at), pretty);
+        json::object host = host_json(*usage.host, ticks, at);
+        host["DeviceStats"] = devices_of_host(usage);
+        return json_answer(std::move(host), pretty);
       }};
 }
 
@@ -171,7 +202,8 @@ Outcome client_alloc_stats(Call& call) {
     Use all;
     json::object tasks;
     for (const TaskUsage& task : usage.tasks) {
-      const Use use = use_of(task.readings);
+      Use use = use_of(task.readings);
+      use.devices = devices_of_task(usage, task);
       all.add(use);
       tasks[task.task] = json::object{
           {"Pids", nullptr}, {"ResourceUsage", usage_json(use, ticks_a_cpu, true)}, {"Timestamp", at.unix_ns}};

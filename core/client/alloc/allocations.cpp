@@ -47,7 +47,8 @@ bool lacks_a_report(const model::Allocation& stored, const model::Allocation& ow
 }  // namespace
 
 Allocations::Allocations(const Config& config, Calls& calls, const Store& store, const LocalNode& node,
-                         Queries& queries, Drivers& drivers, CniHost& cni, const ConsulLink& consul, Volumes& volumes)
+                         Queries& queries, Drivers& drivers, CniHost& cni, const ConsulLink& consul, Volumes& volumes,
+                         Devices& devices)
     : dynamic_users_(config.external.dynamic_user_min, config.external.dynamic_user_max),
       facilities_{
           config,
@@ -59,6 +60,7 @@ Allocations::Allocations(const Config& config, Calls& calls, const Store& store,
           cni,
           consul,
           volumes,
+          devices,
           step_counts_,
           host_env_,
           boot_id_,

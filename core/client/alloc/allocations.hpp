@@ -5,7 +5,7 @@
 // - until all changes in the servers' allocation list are applied;
 // - while that list marks it as waiting for a previous allocation on another node;
 // - while its previous allocation, or an allocation that it preempted, still runs here;
-// - while another allocation holds one of its ports or cores, or has a conflicting claim on a host volume;
+// - while another allocation holds one of its ports, cores or devices, or has a conflicting claim on a host volume;
 // - while the node lacks the resources for it and some other allocation is stopping.
 // Meanwhile it fetches its images and artifacts. In a model::Handover with overlap, it does not wait for the old
 // allocation.
@@ -31,7 +31,7 @@ namespace core::client {
 class Allocations {
  public:
   Allocations(const Config& config, Calls& calls, const Store& store, const LocalNode& node, Queries& queries,
-              Drivers& drivers, CniHost& cni, const ConsulLink& consul, Volumes& volumes);
+              Drivers& drivers, CniHost& cni, const ConsulLink& consul, Volumes& volumes, Devices& devices);
 
   /// Adds or updates an allocation received from the servers.
   void put(Turn& turn, const model::Allocation& alloc);

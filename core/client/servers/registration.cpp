@@ -80,9 +80,11 @@ Instant Registration::held_until() const {
         return entry.second->waits_for_drivers() || (lacks_attributes && runs_per_node(*entry.second));
       }))
     return started_at_ + longest_wait_for_drivers;
+  // Otherwise the devices would be registered as unhealthy, and as healthy a moment later.
+  if (devices_.awaits_known_devices()) return started_at_ + longest_wait_for_drivers;
   // Wait briefly for the remaining fingerprints, because each one that arrives after registration causes another Raft
   // write of the whole node. A dev agent does not wait.
-  const bool is_complete = has_cni_answered_ && drivers_.are_all_detected();
+  const bool is_complete = has_cni_answered_ && drivers_.are_all_detected() && !devices_.is_any_starting();
   return is_complete || config_.dev ? started_at_ : started_at_ + longest_wait_for_attributes;
 }
 

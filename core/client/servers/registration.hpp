@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "core/client/alloc/allocations.hpp"
+#include "core/client/devices/devices.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/servers/server_link.hpp"
 #include "core/client/services/consul_link.hpp"
@@ -15,7 +16,8 @@ namespace core::client {
 class Registration {
  public:
   Registration(const Config& config, Calls& calls, LocalNode& node, NodeIdentity& identity, ServerLink& link,
-               const Drivers& drivers, const ConsulLink& consul, const VaultPresence& vault, const Allocations& allocs)
+               const Drivers& drivers, const ConsulLink& consul, const VaultPresence& vault, const Allocations& allocs,
+               const Devices& devices)
       : config_(config),
         node_(node),
         identity_(identity),
@@ -24,19 +26,21 @@ class Registration {
         consul_(consul),
         vault_(vault),
         allocs_(allocs),
+        devices_(devices),
         call_(calls, link) {}
 
   /// The backoff after a failed registration.
   static constexpr Duration retry = 15s;
 
   using Hooks = parts::Hooks<parts::Timer, ClientStarted, ServersKnown, NodeChanged, DriverDetected, CniPluginsDetected,
-                             ServiceProbed, NodeIdsInUse, NodeIdsReplaced, HeartbeatAnswered>;
+                             ServiceProbed, DevicesDetected, NodeIdsInUse, NodeIdsReplaced, HeartbeatAnswered>;
   void on(Turn& turn, const ClientStarted&);
   void on(Turn& turn, const ServersKnown&);
   void on(Turn& turn, const NodeChanged&);
   void on(Turn& turn, const DriverDetected&);
   void on(Turn& turn, const CniPluginsDetected&);
   void on(Turn& turn, const ServiceProbed&);
+  void on(Turn& turn, const DevicesDetected&) { on(turn, DriverDetected{}); }
   void on(Turn& turn, const NodeIdsInUse&);
   void on(Turn& turn, const NodeIdsReplaced&);
   void on(Turn& turn, const HeartbeatAnswered& answered);
@@ -67,6 +71,7 @@ class Registration {
   const ConsulLink& consul_;
   const VaultPresence& vault_;
   const Allocations& allocs_;
+  const Devices& devices_;
   ServerCall call_;
   State state_ = State::without_stored_ids;
   bool has_ever_registered_ = false;

@@ -14,6 +14,7 @@ namespace core::client {
 class Catalogue;
 class CniHost;
 class ConsulLink;
+class Devices;
 class Drivers;
 class DynamicUsers;
 class LocalNode;
@@ -32,6 +33,7 @@ struct Facilities {
   CniHost& cni;
   const ConsulLink& consul;
   Volumes& volumes;
+  Devices& devices;
   StepCounts& step_counts;
   const std::map<std::string, std::string>& host_env;  // the agent's own environment
   const std::string& boot_id;

@@ -322,6 +322,7 @@ void Task::with_steps(Turn& turn, Work work) {
                  .consul = consul_agent == nullptr ? nullptr : &consul_agent->questions(),
                  .consul_tokens = facilities_.consul.tokens(),
                  .volumes = facilities_.volumes,
+                 .devices = facilities_.devices,
                  .counts = facilities_.step_counts,
                  .secrets = secrets_,
                  .is_running = is_running(),

@@ -80,6 +80,8 @@ std::expected<drivers::TaskOrder, drivers::Refused> Task::order() const {
                             .dns = dns,
                             .stop = stop(),
                             .name_server = name_server,
+                            .devices = prepared_->devices,
+                            .device_env = prepared_->device_env,
                             .user = user_of(place()),
                             .planned = runner_.stored().handle,
                             .node_cpu_mhz = model::capacity_of(facilities_.node.get()).cpu};

@@ -79,7 +79,10 @@ std::string set_labels(Parts& parts) {
 std::string set_runtime(Parts& parts) {
   const Words usual{"runc", "nvidia"};
   const Words& allowed = parts.plugin.allow_runtimes ? *parts.plugin.allow_runtimes : usual;
-  const std::string& runtime = parts.config.runtime;
+  const std::string& runtime = needs_gpu_runtime(parts.order) ? parts.plugin.nvidia_runtime : parts.config.runtime;
+  if (!parts.config.runtime.empty() && parts.config.runtime != runtime)
+    return fmt::format(R"(conflicting runtime requests: gpu runtime "{}" conflicts with task runtime "{}")", runtime,
+                       parts.config.runtime);
   if (!runtime.empty() && std::ranges::find(allowed, runtime) == allowed.end())
     return fmt::format("requested runtime \"{}\" is not allowed", runtime);
   if (!parts.config.isolation.empty())
@@ -147,6 +150,9 @@ std::string set_devices(Parts& parts) {
                        {"PathInContainer", device.container_path.empty() ? device.host_path : device.container_path},
                        {"CgroupPermissions", rights.empty() ? "rwm" : rights}});
   }
+  for (const world::TaskDevice& device : parts.order.devices)
+    devices.push_back(
+        {{"PathOnHost", device.source}, {"PathInContainer", device.target}, {"CgroupPermissions", device.permissions}});
   parts.host_config["Devices"] = std::move(devices);
   return "";
 }

@@ -18,6 +18,10 @@ using engine::as_object;
 using engine::Creation;
 using engine::HostFacts;
 
+/// NVIDIA's device plugin reserves GPUs only through this variable. NVIDIA's container runtime reads it, and adds the
+/// device nodes and libraries.
+inline bool needs_gpu_runtime(const TaskOrder& order) { return order.device_env.contains("NVIDIA_VISIBLE_DEVICES"); }
+
 /// Returns the configuration of the container that holds a network namespace.
 boost::json::object network_holder(const NetworkOrder& order);
 

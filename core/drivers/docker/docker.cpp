@@ -91,6 +91,12 @@ bool is_rootless(const boost::json::value& info) {
          std::ranges::count(options->get_array(), boost::json::value("name=rootless")) > 0;
 }
 
+// An engine that has not listed its runtimes is left to decide for itself.
+bool lacks_runtime(const std::vector<boost::json::value>& facts, const std::string& name) {
+  const boost::json::value* const runtimes = facts.size() > 1 ? engine::value_at(facts[1], "/Runtimes") : nullptr;
+  return runtimes != nullptr && runtimes->is_object() && !runtimes->get_object().contains(name);
+}
+
 class Docker final : public engine::EngineDriver {
  public:
   Docker(const Setup& setup, PluginConfig config, std::string config_error)
@@ -227,6 +233,8 @@ std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) co
   if (!config) return std::unexpected(config.error());
   auto image = task_image(order, *config);
   if (!image) return refuse(image.error());
+  if (needs_gpu_runtime(order) && lacks_runtime(watch().facts(), config_.nvidia_runtime))
+    return refuse(fmt::format("requested docker runtime \"{}\" was not found", config_.nvidia_runtime));
   auto creation = make_creation(order, *config, config_, host_facts());
   if (!creation)
     return refuse(

@@ -108,6 +108,14 @@ std::string add_mounts(Spec& spec) {
   spec.body["mounts"] = std::move(mounts);
   json::array devices;
   for (const std::string& device : config.devices) devices.push_back(json::object{{"path", device}});
+  // The operator has installed the device plugin, so `allow_privileged` does not restrict its devices.
+  for (const world::TaskDevice& device : spec.order.devices) {
+    if (device.source.contains(':') || device.target.contains(':'))
+      return fmt::format(R"(Podman cannot use a device with a colon in its path: "{}" at "{}")", device.source,
+                         device.target);
+    devices.push_back(
+        json::object{{"path", fmt::format("{}:{}:{}", device.source, device.target, device.permissions)}});
+  }
   spec.body["devices"] = std::move(devices);
   spec.body["read_only_filesystem"] = config.readonly_rootfs;
   return "";

@@ -155,6 +155,12 @@ std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::st
   return groups.take();
 }
 
+void allow_device(std::vector<ControlGroup>& groups, const std::string& rule) {
+  for (ControlGroup& group : groups)
+    if (!group.settings.empty() && group.settings.front().file == "devices.deny")
+      group.settings.push_back({"devices.allow", rule, "access to its device"});
+}
+
 std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& groups, pid_t pid) {
   return apply_limit_groups(groups, [pid](const std::string& folder) { return join_cgroup(folder, pid); });
 }

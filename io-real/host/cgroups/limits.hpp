@@ -33,6 +33,9 @@ std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::st
                                        const core::world::TaskKey& key, const core::world::TaskLimits& limits,
                                        bool isolated);
 
+/// Lets the task use one more device, if `groups` restrict its devices. `rule` is as in "c 195:0 rw".
+void allow_device(std::vector<ControlGroup>& groups, const std::string& rule);
+
 /// Creates the cgroups, writes their settings and adds the process. Returns warnings for limits that could not be
 /// applied.
 std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& groups, pid_t pid);

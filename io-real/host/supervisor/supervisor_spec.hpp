@@ -46,6 +46,7 @@ struct IsolationSpec {
   std::vector<std::uint64_t> capabilities;  // numbers of the allowed capabilities
   bool host_pid = false;
   bool host_ipc = false;
+  std::vector<HostPath> devices{};  // device nodes beyond the standard ones
 };
 
 struct SupervisorSpec {
@@ -97,7 +98,8 @@ std::optional<StartReport> parse_report(std::string_view text);
 BOOST_DESCRIBE_STRUCT(ProcessName, (), (pid, start_ticks))
 BOOST_DESCRIBE_STRUCT(TaskUser, (), (uid, gid, groups))
 BOOST_DESCRIBE_STRUCT(HostPath, (), (source, target))
-BOOST_DESCRIBE_STRUCT(IsolationSpec, (), (task_dir, shared_dir, host_paths, mounts, capabilities, host_pid, host_ipc))
+BOOST_DESCRIBE_STRUCT(IsolationSpec, (),
+                      (task_dir, shared_dir, host_paths, mounts, capabilities, host_pid, host_ipc, devices))
 BOOST_DESCRIBE_STRUCT(SupervisorSpec, (),
                       (command, args, env, directory, record_path, boot_id, cgroups, limits, may_lack_limits,
                        own_cgroup, stop, guards, oom_score_adj, open_files, user, isolation, network_namespace,

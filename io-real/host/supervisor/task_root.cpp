@@ -55,7 +55,7 @@ class TaskRoot {
 
   bool enter() {
     return take_volumes() && leave_host() && make_root() && add_host_paths() && add_own_folders() && add_devices() &&
-           add_kernel_files() && add_volumes() && change_root();
+           add_kernel_files() && add_volumes() && add_reserved_devices() && change_root();
   }
   const std::string& step() const { return step_; }
 
@@ -90,6 +90,7 @@ class TaskRoot {
   bool add_devices();
   bool add_kernel_files();
   bool add_volumes();
+  bool add_reserved_devices();
   bool change_root();
 
   Fd point(const fs::path& target, bool folder) const;
@@ -427,6 +428,18 @@ bool TaskRoot::add_volumes() {
     if (resolver ? !put_mount(volume.mount, resolver) : !put(volume.mount, target, volume.is_folder)) return false;
   }
   return true;
+}
+
+// These come after the volumes, in which no device can be opened. A read-only mount does not restrict the use of a
+// device, but keeps the task from changing the owner and mode of the host's node.
+bool TaskRoot::add_reserved_devices() {
+  return std::ranges::all_of(spec_.devices, [&](const HostPath& device) {
+    begin("mount device " + device.source + " at " + device.target);
+    const Fd source = open_path(device.source);
+    const Fd bound = source ? clone_mount(source, false) : Fd();
+    return bound && change_mount(bound, MOUNT_ATTR_RDONLY, MS_PRIVATE, false) &&
+           put(bound, within_root(device.target), false);
+  });
 }
 
 bool TaskRoot::change_root() {

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -143,6 +144,19 @@ std::expected<IsolationSpec, LaunchError> isolate(const StartTask& start, const 
   return spec;
 }
 
+// A device node may be missing only for a moment, as while its kernel driver is reloaded.
+std::expected<void, LaunchError> add_device(const core::world::TaskDevice& device, IsolationSpec& isolation,
+                                            std::vector<ControlGroup>& limits) {
+  struct stat status{};
+  if (::stat(device.source.c_str(), &status) != 0)
+    return refuse(errno_text("device " + device.source, errno), errno == ENOENT || may_pass(errno));
+  if (!S_ISCHR(status.st_mode) && !S_ISBLK(status.st_mode)) return refuse(device.source + " is not a device node");
+  isolation.devices.push_back({device.source, device.target});
+  allow_device(limits, fmt::format("{} {}:{} {}", S_ISBLK(status.st_mode) ? 'b' : 'c', major(status.st_rdev),
+                                   minor(status.st_rdev), device.permissions));
+  return {};
+}
+
 std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const TaskScope::Place& place,
                                                      const StartTask& start) {
   const auto alloc_dir = pad.alloc_dir / start.key.alloc_id;
@@ -177,6 +191,8 @@ std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const
   if (start.isolation) {
     auto isolation = isolate(start, alloc_dir);
     if (!isolation) return std::unexpected(isolation.error());
+    for (const core::world::TaskDevice& device : start.devices)
+      if (auto added = add_device(device, *isolation, spec.limits); !added) return std::unexpected(added.error());
     spec.isolation = std::move(*isolation);
     spec.command = start.command;
   } else {

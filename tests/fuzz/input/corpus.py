@@ -28,6 +28,10 @@ CRON_SPECS = [b"30 2 * * *", b"*/15 0-6/2 1,15 jan-jun MON-FRI", b"0 0 L * ?", b
 # forward in Santiago.
 CRON_STARTS = [(1774745000, 0), (1792889000, 0), (1775314000, 2), (1788666000, 3)]
 SECRETS = [b'{"result": {"a": "b", "c": null}}', b'{"Error": "\\u00e4"}', b'{"type": "secrets", "version": "v1.2.3-rc.1"}']
+# A device plugin's answers to Fingerprint, Reserve and Stats.
+DEVICES = [bytes.fromhex("0a2d0a01761201741a016e220a0a0161100122030a013022080a01621a03686f742a0c0a016d120710102a03476942"),
+           bytes.fromhex("0a220a060a0141120161120a0a022f7412022f6818011a0c12062f6465762f611a027277"),
+           bytes.fromhex("0a2c0a017622270a016112220a071a0208013a015712130a110a016e120c120a0a017812052a030a01791a020809")]
 RECORD = b"nomad task 1\nboot b\nsupervisor 10 20\ntask 11 21\ncgroup /a\n"
 RECORDS = [RECORD + b"whole\n",
            RECORD + b"limits /b\ndirectory\\ /c\\nuser 0 0\\\\\nuser 1 2 3\ncapabilities 0 5\nend 137 9 1 5\nwhole\n",
@@ -137,7 +141,7 @@ def nomad_clients() -> list[bytes]:
 def main() -> None:
     corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
               "migration": nomad_records(), "secret": SECRETS, "connect": connect_inputs(), "hcl": hcl_files(),
-              "adoption": nomad_clients(),
+              "adoption": nomad_clients(), "device": DEVICES,
               "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
     for kind, texts in corpus.items():
         folder = pathlib.Path(sys.argv[1]) / kind

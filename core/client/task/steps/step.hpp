@@ -87,6 +87,8 @@ struct Prepared {
   TaskEnv env;
   std::vector<world::TaskMount> mounts;
   std::map<std::string, Credential> credentials{};  // keyed by service name, such as "vault"
+  std::vector<world::TaskDevice> devices{};
+  Variables device_env{};  // the variables that device plugins have set
 };
 
 struct StepTurn;
@@ -115,6 +117,7 @@ struct StepTurn {
   consul::Questions* consul;  // null if Consul is not configured
   const ConsulTokens& consul_tokens;
   Volumes& volumes;
+  Devices& devices;
   StepCounts& counts;
   /// A step adds each secret as soon as it is fetched. Task events are filtered automatically; a step must filter its
   /// own log lines.
