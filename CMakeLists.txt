@@ -110,7 +110,7 @@ endif()
 add_compile_options(-pthread)
 add_compile_definitions(BOOST_CONTAINER_DYN_LINK BOOST_CONTAINER_NO_LIB BOOST_JSON_DYN_LINK BOOST_JSON_NO_LIB FMT_SHARED)
 
-set(folders core/base core/crypto core/artifact core/describe core/world core/parts core/consul core/vault core/telemetry core/cron core/model core/hcl core/acl core/template core/jobspec core/wire core/storage core/raft core/gossip
+set(folders core/base core/crypto core/artifact core/describe core/world core/parts core/consul core/vault core/telemetry core/cron core/model core/hcl core/acl core/template core/cloud core/jobspec core/wire core/storage core/raft core/gossip
   core/state core/keyring core/scheduler core/server core/migration core/plugins core/drivers core/client core/adoption core/api core/agent io-real io-sim agent simulator)
 foreach(folder IN LISTS folders)
   add_subdirectory(${folder})
@@ -126,7 +126,7 @@ nomad_targets_of(all_targets ${PROJECT_SOURCE_DIR})
 # What runs once a command, a start or a request is optimised less: it compiles a sixth faster. What the simulator and a busy
 # server spend their time in is not.
 if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
-  nomad_targets_of(targets agent core/acl core/adoption core/api core/artifact core/consul core/cron core/drivers core/hcl
+  nomad_targets_of(targets agent core/acl core/adoption core/api core/artifact core/cloud core/consul core/cron core/drivers core/hcl
     core/jobspec core/migration core/plugins core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
     io-real/net/http io-real/outgoing)
   list(APPEND targets simulator_api simulator_generated simulator_page simulator_scenario simulator_shards simulator_try)
@@ -152,7 +152,7 @@ endif()
 # The Clang builds with the known bugs and for coverage are for the tests alone. What a simulated run hardly calls is not
 # optimised there, which more than halves Clang's time for it.
 if(NOMAD_PROGRAMS AND (NOMAD_MUTANTS OR NOMAD_COVERAGE) AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  nomad_targets_of(targets agent core/acl core/api core/artifact core/consul core/cron core/drivers core/hcl core/jobspec
+  nomad_targets_of(targets agent core/acl core/api core/artifact core/cloud core/consul core/cron core/drivers core/hcl core/jobspec
     core/adoption core/migration core/plugins core/telemetry core/template core/vault core/wire/csi io-real)
   list(APPEND targets simulator_scenario)
   foreach(target IN LISTS targets)

@@ -17,6 +17,7 @@
 #include "agent/config/vault.hpp"
 #include "agent/config/version.hpp"
 #include "core/base/discovery_query.hpp"
+#include "core/cloud/metadata.hpp"
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
 
@@ -218,6 +219,12 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   if (config.telemetry.collection_interval > core::Duration{})
     out.device_stats_interval = std::max<core::Duration>(config.telemetry.collection_interval, std::chrono::seconds(1));
   out.artifact_git_timeout = config.client.artifact.git_timeout;
+  out.artifact_hg_timeout = config.client.artifact.hg_timeout;
+  out.artifact_s3_timeout = config.client.artifact.s3_timeout;
+  out.artifact_gcs_timeout = config.client.artifact.gcs_timeout;
+  out.instance.cloud = config.client.cloud;
+  if (core::cloud::find_cloud(config.client.cloud) != nullptr && !config.client.cloud_metadata_url.empty())
+    out.instance.url = core::cloud::metadata_url(config.client.cloud, config.client.cloud_metadata_url);
   out.templates = template_settings(config.client.template_);
   out.templates.secret_provider_dir = secret_provider_dir(config);
   out.placement.reservable_cores = parse_cores(config.client.reservable_cores).value_or(out.placement.reservable_cores);

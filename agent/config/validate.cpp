@@ -14,7 +14,9 @@
 #include "agent/config/tls.hpp"
 #include "agent/config/value_forms.hpp"
 #include "agent/config/vault.hpp"
+#include "core/artifact/url.hpp"
 #include "core/base/discovery_query.hpp"
+#include "core/cloud/metadata.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
 
@@ -225,9 +227,22 @@ void check_artifact(const ArtifactConfig& artifact, Texts& out) {
   }
 }
 
+void check_cloud(const ClientConfig& client, Texts& out) {
+  if (!client.cloud.empty() && core::cloud::find_cloud(client.cloud) == nullptr)
+    out.push_back(
+        fmt::format("client.cloud must be \"aws\", \"azure\", \"digitalocean\" or \"gce\"; got \"{}\"", client.cloud));
+  if (client.cloud_metadata_url.empty()) return;
+  if (client.cloud.empty()) out.emplace_back("client.cloud_metadata_url requires client.cloud");
+  const core::artifact::Url url = core::artifact::parse_url(client.cloud_metadata_url);
+  if ((url.scheme != "http" && url.scheme != "https") || url.host.empty() || url.path.size() > 1 || !url.query.empty())
+    out.push_back(fmt::format("client.cloud_metadata_url must have the form http://HOST[:PORT]; got \"{}\"",
+                              client.cloud_metadata_url));
+}
+
 void check_client(const ClientConfig& client, Texts& out) {
   if (!client.enabled) return;
   check_artifact(client.artifact, out);
+  check_cloud(client, out);
   check_dns(client.dns, out);
   if (client.node_max_allocs < 0)
     out.push_back(fmt::format("client.node_max_allocs must not be negative; got {}", client.node_max_allocs));

@@ -46,6 +46,7 @@
 #include "core/base/check.hpp"
 #include "core/base/discovery_query.hpp"
 #include "core/client/options.hpp"
+#include "core/cloud/metadata.hpp"
 #include "io-real/host/alloc/alloc_dir.hpp"
 #include "io-real/host/system/mounts.hpp"
 #include "io-real/host/tasks/task_record.hpp"
@@ -296,6 +297,13 @@ core::agent::clouds::Environment discovery_environment(const std::vector<std::st
   return out;
 }
 
+// If the configuration names a cloud but no address, Nomad's variable for that cloud may give one.
+void add_metadata_url(core::world::MetadataService& service) {
+  const core::cloud::CloudRow* const cloud = core::cloud::find_cloud(service.cloud);
+  const char* const value = cloud != nullptr && service.url.empty() ? std::getenv(cloud->variable) : nullptr;
+  if (value != nullptr) service.url = core::cloud::metadata_url_from_variable(service.cloud, value);
+}
+
 std::shared_ptr<const core::cron::TimeZones> machine_time_zones() {
   const char* const named = std::getenv("ZONEINFO");
   const char* const folder = named != nullptr && *named != '\0' ? named : config::usual_tzdata_folder;
@@ -316,6 +324,7 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
   if (core_config.server) core_config.server->jobs.time_zones = machine_time_zones();
   if (core_config.client && core_config.client->introduction.empty())
     core_config.client->introduction = introduction_of(host_config.state_dir);
+  if (core_config.client) add_metadata_url(core_config.client->instance);
   core_config.discovery_environment = discovery_environment(core_config.retry_join);
   core_config.telemetry.process = true;
   if (!config.telemetry.use_node_name) core_config.telemetry.host = host_name();

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <optional>
 #include <utility>
 
 namespace core::artifact {
@@ -87,12 +86,11 @@ std::expected<void, std::string> detect(RawSource& written) {
   for (const std::string_view forge : {"github.com/", "gitlab.com/", "bitbucket.org/"})
     if (written.place.starts_with(forge)) return detect_forge(written, forge);
   if (detect_scp(written)) return {};
-  if (written.place.find(".amazonaws.com/") != std::string::npos) {
-    written.forced = "s3";
-    return {};
-  }
-  if (written.place.find(".googleapis.com/") != std::string::npos) {
-    written.forced = "gcs";
+  const std::string host = written.place.substr(0, written.place.find('/'));
+  const bool is_s3 = host.ends_with(".amazonaws.com") || host.ends_with(".amazonaws.com.cn");
+  if (is_s3 || host.ends_with(".googleapis.com")) {
+    written.place.insert(0, "https://");
+    if (written.forced.empty()) written.forced = is_s3 ? "s3" : "gcs";
     return {};
   }
   if (written.place.starts_with('/')) return Error("download not supported for scheme 'file'");
@@ -118,27 +116,29 @@ std::string archive_of(std::string_view path, std::string_view option) {
   return option.empty() ? std::string(best) : "";  // an unknown format disables unpacking
 }
 
-std::optional<std::string> refuse_scheme(std::string_view forced, const Url& url) {
-  const std::string_view kind = forced.empty() ? std::string_view(url.scheme) : forced;
+std::expected<Source::Kind, std::string> kind_of(std::string_view forced, const Url& url) {
+  const std::string kind(forced.empty() ? std::string_view(url.scheme) : forced);
   if (kind == "http" || kind == "https") {
-    if (url.scheme != "http" && url.scheme != "https") return "download not supported for scheme '" + url.scheme + "'";
-    return url.host.empty() ? std::optional<std::string>("the URL has no host") : std::nullopt;
+    if (url.scheme != "http" && url.scheme != "https")
+      return Error("download not supported for scheme '" + url.scheme + "'");
+    if (url.host.empty()) return Error("the URL has no host");
+    return Source::Kind::http;
   }
-  if (kind == "git") {
-    constexpr std::array schemes{"http", "https", "ssh", "git", "file"};
-    if (std::ranges::find(schemes, url.scheme) == schemes.end())
-      return "download not supported for scheme '" + url.scheme + "' of a git repository";
+  if (kind == "git" || kind == "hg") {
+    constexpr std::array schemes{"http", "https", "ssh", "file"};
+    if (std::ranges::find(schemes, url.scheme) == schemes.end() && (kind != "git" || url.scheme != "git"))
+      return Error("download not supported for scheme '" + url.scheme + "' of a " +
+                   (kind == "git" ? "git" : "Mercurial") + " repository");
     const std::string port = url.port();
     if (!std::ranges::all_of(port, [](char c) { return c >= '0' && c <= '9'; }))
-      return "invalid port number " + in_quotes(port) +
-             "; for an scp-style path, omit ssh:// and use git::git@host:path";
-    return std::nullopt;
+      return Error("invalid port number " + in_quotes(port) +
+                   "; for an scp-style path, omit ssh:// and use git::git@host:path");
+    return kind == "git" ? Source::Kind::git : Source::Kind::hg;
   }
-  if (kind == "s3" || kind == "gcs" || kind == "hg")
-    return "download not supported for scheme '" + std::string(kind) +
-           "': only http, https and git are supported (use a signed https URL for the object)";
-  if (kind == "ssh") return "download not supported for scheme 'ssh': use git::ssh://...";
-  return "download not supported for scheme '" + std::string(kind) + "'";
+  if (kind == "s3") return Source::Kind::s3;
+  if (kind == "gcs" || kind == "gs") return Source::Kind::gcs;
+  if (kind == "ssh") return Error("download not supported for scheme 'ssh': use git::ssh://...");
+  return Error("download not supported for scheme '" + kind + "'");
 }
 
 std::expected<void, std::string> set_folder(Source& source, std::string subdir) {
@@ -149,8 +149,8 @@ std::expected<void, std::string> set_folder(Source& source, std::string subdir) 
   return {};
 }
 
-std::expected<void, std::string> set_git(Source& source) {
-  source.ref = take(source.url, "ref");
+std::expected<void, std::string> set_repository(Source& source) {
+  source.ref = take(source.url, source.kind == Source::Kind::hg ? "rev" : "ref");
   source.ssh_key = take(source.url, "sshkey");
   constexpr std::uint32_t deepest = 1'000'000'000;
   std::uint64_t depth = 0;
@@ -185,6 +185,25 @@ std::expected<void, std::string> check_file(Source& source, std::string_view mod
   return {};
 }
 
+// Finds the bucket and key, and decides whether they name an object, a prefix, or whichever of the two exists.
+std::expected<void, std::string> set_object(Source& source, std::string_view mode, std::string_view text) {
+  const std::string_view fragment = text.contains('#') ? text.substr(text.find('#') + 1) : "";
+  auto location =
+      source.kind == Source::Kind::s3 ? parse_s3_location(source.url) : parse_gcs_location(source.url, fragment);
+  if (!location) return Error(location.error());
+  source.object = std::move(*location);
+  source.url.query.clear();  // it contains the keys
+  const bool is_prefix = source.object.key.empty() || source.object.key.ends_with('/');
+  if (source.is_file) {
+    if (is_prefix) return Error("the URL names a prefix, but mode \"file\" and archives need the key of an object");
+    return {};
+  }
+  if (mode == "dir" || is_prefix || !source.subdir.empty()) return {};
+  source.is_file = true;
+  source.may_be_prefix = source.checksum.empty() && source.object.version.empty();
+  return check_file(source, mode, source.object.key);
+}
+
 }  // namespace
 
 std::expected<Source, std::string> parse_source(std::string_view text,
@@ -204,9 +223,9 @@ std::expected<Source, std::string> parse_source(std::string_view text,
     take(source.url, name);
     source.url.query.emplace_back(name, value);
   }
-  if (auto refused = refuse_scheme(written.forced, source.url)) return Error(*refused);
-  const std::string_view kind = written.forced.empty() ? std::string_view(source.url.scheme) : written.forced;
-  source.kind = kind == "git" ? Source::Kind::git : Source::Kind::http;
+  const auto kind = kind_of(written.forced, source.url);
+  if (!kind) return Error(kind.error());
+  source.kind = *kind;
   if (auto set = set_folder(source, written.subdir); !set) return Error(set.error());
 
   const std::string path = unescaped(source.url.path);
@@ -214,14 +233,13 @@ std::expected<Source, std::string> parse_source(std::string_view text,
   source.checksum = take(source.url, "checksum");
   if (mode == "any" && source.archive.empty()) source.filename = take(source.url, "filename");
   source.result = mode == "file" ? Source::Result::file : Source::Result::directory;
-  // A git source is a directory, unless the mode is "file" or the source is an archive in the repository.
+  // A repository is a directory, unless the mode is "file" or the source is an archive in the repository.
   source.is_file = source.kind == Source::Kind::http || mode == "file" || !source.archive.empty();
+  const auto checked = source.is_repository()  ? set_repository(source)
+                       : source.is_in_bucket() ? set_object(source, mode, text)
+                                               : check_file(source, mode, path);
+  if (!checked) return Error(checked.error());
   if (!source.is_file && !source.checksum.empty()) return Error("checksum cannot be specified for directory download");
-  if (source.kind == Source::Kind::git) {
-    if (auto set = set_git(source); !set) return Error(set.error());
-  } else if (auto checked = check_file(source, mode, path); !checked) {
-    return Error(checked.error());
-  }
   if (source.result == Source::Result::file && !source.subdir.empty())
     return Error("mode \"file\" cannot be used with a \"//\" subdirectory");
   return source;

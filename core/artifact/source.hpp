@@ -8,12 +8,13 @@
 #include <string>
 #include <string_view>
 
+#include "core/artifact/object_location.hpp"
 #include "core/artifact/url.hpp"
 
 namespace core::artifact {
 
 struct Source {
-  enum class Kind { http, git };
+  enum class Kind { http, git, s3, gcs, hg };
   /// Whether the destination is a file or a directory.
   enum class Result {
     file,       // the destination is the downloaded file
@@ -26,12 +27,19 @@ struct Source {
   std::string archive;   // archive format ("tar.gz"); empty to skip unpacking
   std::string checksum;  // unparsed; "file:URL" refers to a checksum file
   std::string filename;  // path of a single downloaded file, relative to the destination
-  bool is_file = true;   // true for a single file or archive, false for a repository
+  bool is_file = true;   // true for a single file or archive, false for a repository or a prefix
 
-  // Options for git sources.
+  // Options for git and Mercurial sources.
   std::string ref;
   std::uint32_t depth = 0;  // 0 clones the full history
   std::string ssh_key;      // in base64
+
+  // For S3 and GCS sources.
+  ObjectLocation object{};
+  bool may_be_prefix = false;  // if there is no such object, download the objects below "KEY/" instead
+
+  bool is_repository() const { return kind == Kind::git || kind == Kind::hg; }
+  bool is_in_bucket() const { return kind == Kind::s3 || kind == Kind::gcs; }
 };
 
 /// Parses an artifact source and its options. `mode` must be "any", "file" or "dir".

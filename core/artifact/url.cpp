@@ -143,7 +143,9 @@ std::string redacted(std::string_view url) {
     parts.user_info = parts.user_info.substr(0, colon + 1).append(hidden);
   bool changed = false;
   for (auto& [name, value] : parts.query) {
-    if (std::ranges::find(secret_names, lowered(name)) == secret_names.end()) continue;
+    // The URL of a checksum file may have credentials of its own.
+    const bool has_secret_url = name == "checksum" && value.find_first_of("?@") != std::string::npos;
+    if (!has_secret_url && std::ranges::find(secret_names, lowered(name)) == secret_names.end()) continue;
     value = hidden;
     changed = true;
   }

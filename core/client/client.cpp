@@ -12,6 +12,7 @@
 #include "core/client/dns/server.hpp"
 #include "core/client/network/cni_host.hpp"
 #include "core/client/network/stray_networks.hpp"
+#include "core/client/node/cloud_attributes.hpp"
 #include "core/client/node/copied_node.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/node/folder_gc.hpp"
@@ -120,6 +121,7 @@ using ClientParts = parts::Parts<
     Wired<Startup, Config, Calls, Store, LocalNode, CniHost>,
     Wired<UnrecordedTasks, Calls, Startup>,
     Wired<SecretProviders, Config, Calls, LocalNode, Startup>,
+    Wired<CloudAttributes, Config, Calls, Store, LocalNode, Startup>,
     Wired<Shutdown, Config, Calls, ServerLink, Registration, Heartbeat, Allocations, AllocReports, ConsulLink>>;
 // clang-format on
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstdlib>
 #include <memory>
 #include <string_view>
@@ -25,6 +26,7 @@ using host::Fd;
 
 constexpr long max_redirects = 10;  // same as Go's HTTP client
 constexpr long connect_timeout_s = 30;
+constexpr std::size_t max_error_body = 64 * 1024;
 
 std::string larger_than(std::uint64_t limit) {
   return "the file is larger than the limit of " + std::to_string(limit) + " bytes";
@@ -49,11 +51,17 @@ bool is_interruption(CURLcode code) {
   }
 }
 
-// One request for the file, or for the rest of it.
+// One request for the file, or for the rest of it. Without a file, the body goes to `response`.
 class Transfer {
  public:
-  Transfer(const Curl& curl, const Download& what, Fd file, Progress& progress)
-      : curl_(curl), what_(what), file_(std::move(file)), written_(progress.bytes), validator_(progress.validator) {}
+  Transfer(const Curl& curl, CURL* easy, const Download& what, Fd file, Progress& progress, Response& response)
+      : curl_(curl),
+        what_(what),
+        file_(std::move(file)),
+        easy_(easy),
+        written_(progress.bytes),
+        validator_(progress.validator),
+        response_(response) {}
   Report run();
   /// Returns true if the response had `Content-Encoding: gzip`.
   bool is_gzip_encoded() const { return is_gzip_encoded_; }
@@ -61,6 +69,7 @@ class Transfer {
  private:
   Report report_of(CURLcode code, long status);
   void set_up(CURL* easy, curl_slist*& headers);
+  void set_up_api(const core::world::CallHttp& request);
   std::size_t take_header(std::string_view line);
   std::size_t take_body(const char* bytes, std::size_t count);
   bool begin_body();
@@ -68,14 +77,17 @@ class Transfer {
   const Curl& curl_;
   const Download& what_;
   Fd file_;
-  CURL* easy_ = nullptr;
+  CURL* easy_;
   std::uint64_t& written_;
   std::string& validator_;
+  Response& response_;
   std::string error_;  // an error raised by our callbacks, not by libcurl
   std::string next_validator_;
   bool body_began_ = false;
   bool is_gzip_encoded_ = false;
-  bool is_part_ = false;  // the response starts at the requested offset
+  bool is_error_ = false;     // the body describes an error
+  bool has_changed_ = false;  // the response continues another version of the file
+  bool is_part_ = false;      // the response starts at the requested offset
 };
 
 void Transfer::set_up(CURL* easy, curl_slist*& headers) {
@@ -89,6 +101,7 @@ void Transfer::set_up(CURL* easy, curl_slist*& headers) {
   set(CURLOPT_NOSIGNAL, 1L);
   set(CURLOPT_TCP_KEEPALIVE, 1L);
   set(CURLOPT_USERAGENT, "nomad/" NOMAD_VERSION);
+  if (what_.api != nullptr) set_up_api(*what_.api);
   if (what_.url.user_info.empty() && ::access(what_.netrc.c_str(), R_OK) == 0) {
     set(CURLOPT_NETRC, static_cast<long>(CURL_NETRC_OPTIONAL));
     set(CURLOPT_NETRC_FILE, what_.netrc.c_str());
@@ -124,17 +137,31 @@ void Transfer::set_up(CURL* easy, curl_slist*& headers) {
   set(CURLOPT_WRITEDATA, static_cast<void*>(this));
 }
 
+void Transfer::set_up_api(const core::world::CallHttp& request) {
+  const auto set = [&](CURLoption option, auto value) { curl_.easy_setopt(easy_, option, value); };
+  set(CURLOPT_FOLLOWLOCATION, 0L);
+  set(CURLOPT_PATH_AS_IS, 1L);  // "." and ".." are ordinary parts of a key
+  set(CURLOPT_TIMEOUT_MS, static_cast<long>(request.timeout / std::chrono::milliseconds(1)));
+  if (!request.to_service) set(CURLOPT_PROXY, "");
+  if (request.method == "GET") return;
+  set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  set(CURLOPT_POSTFIELDS, request.body.c_str());
+}
+
 Report Transfer::run() {
   if (validator_.empty()) written_ = 0;  // resuming is unsafe without a validator
-  easy_ = curl_.easy_init();
+  response_ = {};
+  curl_.easy_reset(easy_);
   curl_slist* headers = nullptr;
   set_up(easy_, headers);
   const CURLcode code = curl_.easy_perform(easy_);
   long status = 0;
   curl_.easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
   if (code == CURLE_OK && !body_began_) begin_body();  // an empty body does not trigger the write callback
+  const char* redirect = nullptr;
+  curl_.easy_getinfo(easy_, CURLINFO_REDIRECT_URL, &redirect);
+  if (redirect != nullptr) response_.redirect = redirect;
   curl_.slist_free_all(headers);
-  curl_.easy_cleanup(easy_);
   return report_of(code, status);
 }
 
@@ -146,6 +173,10 @@ Report Transfer::report_of(CURLcode code, long status) {
     // The requested range no longer exists. The next attempt downloads the whole file.
     validator_.clear();
     return {.error = std::move(error), .interrupted = true};
+  }
+  if (has_changed_) {
+    validator_.clear();
+    return {.error = "the file changed during the download", .interrupted = true};
   }
   if (!error_.empty() || code == CURLE_OK) return {error_};
   if (code == CURLE_TOO_MANY_REDIRECTS) return {"stopped after " + std::to_string(max_redirects) + " redirects"};
@@ -174,6 +205,7 @@ std::size_t Transfer::take_header(std::string_view line) {
   if (name == "etag" && !value.starts_with("W/")) next_validator_ = value;
   if (name == "last-modified" && next_validator_.empty()) next_validator_ = value;
   if (name == "content-encoding") is_gzip_encoded_ = ::strcasecmp(std::string(value).c_str(), "gzip") == 0;
+  if (name == "x-amz-bucket-region") response_.bucket_region = value;
   if (name == "content-range") is_part_ = value.starts_with("bytes " + std::to_string(written_) + '-');
   return size;
 }
@@ -184,7 +216,12 @@ bool Transfer::begin_body() {
   body_began_ = true;
   long status = 0;
   curl_.easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
-  if (status != 200 && status != 206) return false;
+  is_error_ = status != 200 && status != 206;
+  if (is_error_) return what_.api != nullptr;
+  if (!file_) return true;
+  // S3 and GCS ignore If-Range.
+  has_changed_ = status == 206 && written_ > 0 && !next_validator_.empty() && next_validator_ != validator_;
+  if (has_changed_) return false;
   if (status == 206 && written_ > 0 && !is_part_)
     return error_ = "the server sent a different byte range than requested", false;
   if (status == 200) written_ = 0;
@@ -198,9 +235,16 @@ bool Transfer::begin_body() {
 std::size_t Transfer::take_body(const char* bytes, std::size_t count) {
   constexpr std::size_t refuse = 0;  // any result other than `count` makes libcurl abort
   if (!body_began_ && !begin_body()) return refuse;
+  if (is_error_) {
+    response_.body.append(bytes, count);
+    return response_.body.size() <= max_error_body ? count : refuse;
+  }
   if (what_.max_bytes != 0 && count > what_.max_bytes - std::min(what_.max_bytes, written_))
     return error_ = larger_than(what_.max_bytes), refuse;
-  if (!host::write_all(file_.get(), {bytes, count})) return error_ = errno_text("write", errno), refuse;
+  if (!file_)
+    response_.body.append(bytes, count);
+  else if (!host::write_all(file_.get(), {bytes, count}))
+    return error_ = errno_text("write", errno), refuse;
   written_ += count;
   return count;
 }
@@ -235,16 +279,38 @@ std::string decode_gzip(const std::string& path, std::uint64_t max_bytes) {
   return code == Z_OK ? "" : "the response has a corrupt gzip encoding";
 }
 
-}  // namespace
-
-Report download(const Curl& curl, const Download& what, const std::string& path, Progress& progress) {
-  if (progress.complete) return {};
+std::string check_headers(const Download& what) {
   for (const auto& [name, value] : what.headers)
     if (name.empty() || (name + value).find_first_of(std::string_view("\r\n\0", 3)) != std::string::npos)
-      return {"invalid header field \"" + name + '"'};
+      return "invalid header field \"" + name + '"';
+  return "";
+}
+
+}  // namespace
+
+Download download_of(const core::world::CallHttp& request, std::uint64_t max_bytes, bool insecure) {
+  Download what{core::artifact::parse_url(request.url), {}, insecure, "", max_bytes, &request};
+  for (const auto& [name, values] : request.headers) what.headers[name] = values.front();
+  return what;
+}
+
+Report download(const Curl& curl, const Download& what, const std::string& path, Progress& progress) {
+  return HttpSession(curl).download(what, path, progress);
+}
+
+Report HttpSession::call(const core::world::CallHttp& request, std::uint64_t max_bytes, bool insecure) {
+  const Download what = download_of(request, max_bytes, insecure);
+  if (std::string error = check_headers(what); !error.empty()) return {error};
+  Progress progress;
+  return Transfer(curl_, easy_.get(), what, Fd(), progress, response_).run();
+}
+
+Report HttpSession::download(const Download& what, const std::string& path, Progress& progress) {
+  if (progress.complete) return {};
+  if (std::string error = check_headers(what); !error.empty()) return {error};
   Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
   if (!file) return {errno_text("open " + path, errno)};
-  Transfer transfer(curl, what, std::move(file), progress);
+  Transfer transfer(curl_, easy_.get(), what, std::move(file), progress, response_);
   Report report = transfer.run();
   if (report.error.empty() && transfer.is_gzip_encoded() && !wants_it_encoded(what)) {
     report.error = decode_gzip(path, what.max_bytes);

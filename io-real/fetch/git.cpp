@@ -39,6 +39,8 @@ std::string explain(const Ran& ran) {
   return "git exited with " + std::to_string(ran.exit_code) + ": " + error_line(ran.output);
 }
 
+}  // namespace
+
 bool write_secret(const std::string& path, std::string_view text) {
   const host::Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   return file && host::write_all(file.get(), text);
@@ -68,6 +70,8 @@ std::string prepare_ssh(const Clone& what) {
   ::setenv("GIT_SSH_COMMAND", command.c_str(), 1);
   return "";
 }
+
+namespace {
 
 std::string prepare(const Clone& what) {
   std::string config = host::read_small_file(what.home + "/.gitconfig").value_or("");

@@ -35,7 +35,7 @@ constexpr std::uint64_t device_rights = LANDLOCK_ACCESS_FS_MAKE_CHAR | LANDLOCK_
 constexpr std::uint64_t file_rights = LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_EXECUTE | write_rights;
 
 constexpr const char* programs[] = {"/bin", "/sbin", "/usr", "/lib", "/lib32", "/lib64", "/libx32"};
-// Files needed for name resolution, TLS, user lookup, ssh and git.
+// Files needed for name resolution, TLS, user lookup, ssh, git and Mercurial.
 constexpr const char* settings[] = {"/etc/alternatives",
                                     "/etc/ca-certificates",
                                     "/etc/crypto-policies",
@@ -48,6 +48,7 @@ constexpr const char* settings[] = {"/etc/alternatives",
                                     "/etc/ld.so.conf",
                                     "/etc/ld.so.conf.d",
                                     "/etc/localtime",
+                                    "/etc/mercurial",
                                     "/etc/nsswitch.conf",
                                     "/etc/passwd",
                                     "/etc/pki",

@@ -10,6 +10,7 @@ std::expected<Curl, std::string> load_curl() {
   library.find(curl.global_init, "curl_global_init");
   library.find(curl.easy_init, "curl_easy_init");
   library.find(curl.easy_cleanup, "curl_easy_cleanup");
+  library.find(curl.easy_reset, "curl_easy_reset");
   library.find(curl.easy_setopt, "curl_easy_setopt");
   library.find(curl.easy_getinfo, "curl_easy_getinfo");
   library.find(curl.easy_perform, "curl_easy_perform");

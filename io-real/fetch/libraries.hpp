@@ -30,6 +30,7 @@ struct Curl {
   decltype(&::curl_multi_info_read) multi_info_read;
   decltype(&::curl_slist_append) slist_append;
   decltype(&::curl_slist_free_all) slist_free_all;
+  decltype(&::curl_easy_reset) easy_reset;
 };
 
 /// Pointers to the libarchive functions that we use, under shortened names.

@@ -15,10 +15,12 @@
 
 #include "core/artifact/checksum.hpp"
 #include "io-real/fetch/beneath.hpp"
+#include "io-real/fetch/bucket.hpp"
 #include "io-real/fetch/confine.hpp"
 #include "io-real/fetch/digest.hpp"
 #include "io-real/fetch/download.hpp"
 #include "io-real/fetch/git.hpp"
+#include "io-real/fetch/mercurial.hpp"
 #include "io-real/fetch/unpack.hpp"
 #include "io-real/host/system/files.hpp"
 
@@ -48,12 +50,20 @@ void set_environment(const Order& order, const std::string& folder) {
 class Worker {
  public:
   Worker(const Order& order, const Source& source, std::string folder, Curl curl, Archive archive)
-      : order_(order), source_(source), folder_(std::move(folder)), curl_(curl), archive_(archive) {}
+      : order_(order),
+        source_(source),
+        folder_(std::move(folder)),
+        curl_(curl),
+        archive_(archive),
+        checksum_object_(checksum_object(source)) {
+    if (source.is_in_bucket()) bucket_.emplace(curl_, order, source, path(home_name));
+  }
   /// Makes one fetch attempt, skipping the downloads that an earlier attempt completed.
   Report attempt();
 
  private:
   std::string path(const char* name) const { return folder_ + '/' + name; }
+  Report fetch_directory();
   Report fetch_file(const std::string& to);
   Report fetch_checksum_list();
   Report fetch_url(const Url& url, const std::string& to, std::uint64_t limit, Progress& progress) const;
@@ -72,19 +82,33 @@ class Worker {
   std::string folder_;
   Curl curl_;
   Archive archive_;
+  std::optional<Source> checksum_object_;
+  std::optional<Bucket> bucket_;
+  bool is_directory_ = !source_.is_file;
   Progress of_file_;
   Progress of_checksums_;
 };
 
 Report Worker::attempt() {
-  if (!source_.is_file) {
-    if (auto error = clone_to(source_, whole_folder()); !error.empty()) return {error};
-    return {source_.subdir.empty() ? "" : take_subdir()};
-  }
+  if (is_directory_) return fetch_directory();
   const std::string file = path("download");
-  if (Report report = fetch_file(file); !report.error.empty()) return report;
+  if (Report report = fetch_file(file); !report.error.empty()) {
+    // A store answers 403 for a missing object if the caller may not list its key.
+    if (!bucket_ || !source_.may_be_prefix || (report.status != 404 && report.status != 403)) return report;
+    Report listed = bucket_->list_prefix();
+    if (listed.interrupted || listed.status >= 429) return listed;
+    is_directory_ = bucket_->has_objects();
+    return is_directory_ ? fetch_directory() : report;
+  }
   if (Report report = fetch_checksum_list(); !report.error.empty()) return report;
   return {make_result(file)};
+}
+
+Report Worker::fetch_directory() {
+  Report report = bucket_ ? bucket_->fetch_prefix(whole_folder(), order_.unpacked_bytes)
+                          : Report{clone_to(source_, whole_folder())};
+  if (report.error.empty() && !source_.subdir.empty()) report.error = take_subdir();
+  return report;
 }
 
 std::string Worker::make_result(const std::string& file) const {
@@ -107,7 +131,8 @@ std::string Worker::make_result(const std::string& file) const {
 }
 
 Report Worker::fetch_file(const std::string& to) {
-  if (source_.kind != Source::Kind::git) return fetch_url(source_.url, to, order_.artifact.limits.bytes, of_file_);
+  if (bucket_) return bucket_->fetch_object(to, order_.unpacked_bytes, of_file_);
+  if (!source_.is_repository()) return fetch_url(source_.url, to, order_.artifact.limits.bytes, of_file_);
   Report report{of_file_.complete ? "" : fetch_of_repository(to)};
   of_file_.complete = report.error.empty();
   return report;
@@ -116,15 +141,18 @@ Report Worker::fetch_file(const std::string& to) {
 std::optional<Url> Worker::checksum_list() const {
   constexpr std::string_view list = "file:";
   if (!source_.checksum.starts_with(list)) return std::nullopt;
+  if (checksum_object_) return checksum_object_->url;
   return core::artifact::parse_url(std::string_view(source_.checksum).substr(list.size()));
 }
 
 Report Worker::fetch_checksum_list() {
   const auto url = checksum_list();
   if (!url) return {};
-  if (url->scheme != "http" && url->scheme != "https")
-    return {"invalid checksum: the checksum file URL must use http or https"};
-  Report report = fetch_url(*url, path("checksums"), max_checksum_list, of_checksums_);
+  if (!checksum_object_ && url->scheme != "http" && url->scheme != "https")
+    return {"invalid checksum: the checksum file URL must use http, https, s3 or gcs"};
+  Report report = checksum_object_ ? Bucket(curl_, order_, *checksum_object_, path(home_name))
+                                         .fetch_object(path("checksums"), max_checksum_list, of_checksums_)
+                                   : fetch_url(*url, path("checksums"), max_checksum_list, of_checksums_);
   if (!report.error.empty()) report.error.insert(0, "invalid checksum: Error downloading checksum file: ");
   return report;
 }
@@ -143,11 +171,9 @@ Report Worker::fetch_url(const Url& url, const std::string& to, std::uint64_t li
 std::string Worker::clone_to(const Source& source, const std::string& to) const {
   Url url = source.url;
   if (url.scheme != "ssh") url.user_info.clear();
-  return clone({.source = source,
-                .url = url.text(),
-                .home = path(home_name),
-                .folder = to,
-                .insecure = order_.artifact.insecure});
+  const Clone what{
+      .source = source, .url = url.text(), .home = path(home_name), .folder = to, .insecure = order_.artifact.insecure};
+  return source.kind == Source::Kind::hg ? clone_mercurial(what) : clone(what);
 }
 
 // As in go-getter, the last component of ".../repository.git/file" names the file.

@@ -5,11 +5,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
-#include <string_view>
+#include <iterator>
 #include <vector>
 
+#include "io-real/fetch/bucket.hpp"
+#include "io-real/fetch/bucket_credentials.hpp"
 #include "io-real/fetch/confine.hpp"
 #include "io-real/fetch/worker.hpp"
 #include "io-real/host/system/files.hpp"
@@ -43,13 +46,11 @@ bool make_folder(const fs::path& path) {
   return (::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST) && give_away(path);
 }
 
-struct HomeFile {
-  std::string from;
-  std::string_view to;
-};
 std::vector<HomeFile> files_for(const Order& order, const Source& source) {
-  std::vector<HomeFile> files;
-  const auto add = [&](std::string_view name) { files.push_back({order.home + '/' + std::string(name), name}); };
+  std::vector<HomeFile> files = credential_files(order, source);
+  if (const auto list = checksum_object(source); list && list->kind != source.kind)
+    std::ranges::move(credential_files(order, *list), std::back_inserter(files));
+  const auto add = [&](const std::string& name) { files.push_back({order.home + '/' + name, name}); };
   const auto netrc = order.env.find("NETRC");
   if (order.home.empty()) return files;
   if (source.url.scheme != "ssh") add(".netrc");

@@ -14,8 +14,8 @@ namespace io_real::fetch {
 
 class Workplace {
  public:
-  /// Creates the directory and copies in the agent user's files that this source needs: netrc, git configuration and
-  /// ssh keys.
+  /// Creates the directory and copies in the agent user's files that this source needs: netrc, git configuration, ssh
+  /// keys and cloud credentials.
   static std::expected<Workplace, std::string> make(const Order& order, const core::artifact::Source& source);
   Workplace(Workplace&&) = default;
   Workplace& operator=(Workplace&&) = delete;

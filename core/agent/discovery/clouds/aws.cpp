@@ -6,6 +6,8 @@
 #include "core/agent/discovery/clouds/provider.hpp"
 #include "core/agent/discovery/clouds/requests.hpp"
 #include "core/agent/discovery/clouds/xml.hpp"
+#include "core/cloud/aws_credentials.hpp"
+#include "core/cloud/metadata.hpp"
 #include "core/template/text.hpp"
 
 namespace core::agent::clouds {
@@ -17,13 +19,10 @@ std::string without_last_slash(const std::string& url) {
 
 std::optional<AwsCredentials> given_credentials(const Settings& settings) {
   const base::DiscoveryQuery& query = settings.query;
-  const AwsCredentials given[] = {
-      {query.get("access_key_id"), query.get("secret_access_key"), query.get("session_token")},
-      {settings.variable("AWS_ACCESS_KEY_ID"), settings.variable("AWS_SECRET_ACCESS_KEY"),
-       settings.variable("AWS_SESSION_TOKEN")}};
-  for (const AwsCredentials& one : given)
-    if (!one.key_id.empty() && !one.secret.empty()) return one;
-  return std::nullopt;
+  return cloud::configured_aws_credentials(
+             {.given = {query.get("access_key_id"), query.get("secret_access_key"), query.get("session_token")},
+              .environment = settings.environment})
+      .value_or(std::nullopt);
 }
 
 class Aws final : public Provider {
@@ -38,9 +37,7 @@ class Aws final : public Provider {
     if (settings_.query.get("tag_key").empty()) return Failed{"tag_key and tag_value are required"};
     if (!region_.empty() && credentials_) return ask_for_page(now, "");
     asked_ = Asked::metadata_token;
-    world::CallHttp call = metadata_get(metadata_url("api/token"), {{"X-aws-ec2-metadata-token-ttl-seconds", {"300"}}});
-    call.method = "PUT";
-    return call;
+    return cloud::aws_token_request(metadata_service());
   }
 
   Next on(WallTime now, const Text& answer) override {
@@ -58,35 +55,32 @@ class Aws final : public Provider {
       case Asked::role:
         if (!answer)
           return Failed{"no credentials are configured, and the instance has no IAM role: " + answer.error()};
-        return ask_metadata(Asked::credentials, roles + answer->substr(0, answer->find('\n')));
+        return ask_metadata(Asked::credentials, cloud::aws_role_path(*answer));
       case Asked::credentials: {
-        const auto found = json_of(answer);
+        const auto found = cloud::aws_role_credentials(answer);
         if (!found) return Failed{found.error()};
-        credentials_ = AwsCredentials{text_at(*found, "/AccessKeyId"), text_at(*found, "/SecretAccessKey"),
-                                      text_at(*found, "/Token")};
+        credentials_ = *found;
         break;
       }
       case Asked::page:
         return answer ? on_page(now, *answer) : Failed{answer.error()};
     }
     if (region_.empty()) return ask_metadata(Asked::region, "placement/region");
-    return credentials_ ? ask_for_page(now, "") : ask_metadata(Asked::role, roles);
+    return credentials_ ? ask_for_page(now, "") : ask_metadata(Asked::role, cloud::aws_roles_path);
   }
 
  private:
   enum class Asked { metadata_token, region, role, credentials, page };
-  static constexpr const char* roles = "iam/security-credentials/";
 
-  std::string metadata_url(const std::string& path) const {
-    return without_last_slash(settings_.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT", link_local_metadata)) +
-           "/latest/" + path;
+  // The query names the provider, which permits the use of its metadata service.
+  world::MetadataService metadata_service() const {
+    const std::string address = settings_.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT");
+    return {"aws", cloud::metadata_url("aws", address)};
   }
 
   Next ask_metadata(Asked what, const std::string& path) {
     asked_ = what;
-    world::CallHttp call = metadata_get(metadata_url("meta-data/" + path), {});
-    if (!metadata_token_.empty()) call.headers["X-aws-ec2-metadata-token"] = {metadata_token_};
-    return call;
+    return cloud::aws_metadata_request(metadata_service(), metadata_token_, path);
   }
 
   Next ask_for_page(WallTime now, const std::string& page_token) {

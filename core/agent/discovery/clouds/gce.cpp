@@ -4,37 +4,20 @@
 
 #include "core/agent/discovery/clouds/provider.hpp"
 #include "core/agent/discovery/clouds/requests.hpp"
-#include "core/base/base64.hpp"
 #include "core/base/url.hpp"
-#include "core/crypto/token.hpp"
+#include "core/cloud/google_credentials.hpp"
 #include "core/template/regex.hpp"
-#include "core/template/text.hpp"
 
 namespace core::agent::clouds {
 namespace {
 
 constexpr std::uint64_t max_key_file_bytes = 1 << 20;
 
-// Signs a JWT with the service account's key, and returns a request that exchanges the JWT for an access token (RFC
-// 7523).
 Next exchange_of_key(WallTime now, const std::string& path, const Text& file) {
   if (!file) return Failed{file.error()};
-  const boost::json::value account = json_of(file).value_or(nullptr);
-  std::string key;
-  for (const std::string& line : templates::split(text_at(account, "/private_key"), "\n"))
-    if (!line.starts_with("-----")) key += line;
-  const std::string url = text_at(account, "/token_uri");
-  constexpr std::int64_t valid_seconds = 600;
-  const std::int64_t seconds = Duration{now.unix_ns} / 1s;
-  const std::string assertion =
-      crypto::sign_token(base::from_base64(key).value_or(""), text_at(account, "/private_key_id"),
-                         {{"iss", text_at(account, "/client_email")},
-                          {"scope", "https://www.googleapis.com/auth/compute.readonly"},
-                          {"aud", url},
-                          {"iat", seconds},
-                          {"exp", seconds + valid_seconds}});
-  if (assertion.empty()) return Failed{path + " is not a service account key"};
-  return form_post(url, {{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", assertion}});
+  auto request = cloud::google_token_request(*file, "https://www.googleapis.com/auth/compute.readonly", now);
+  if (!request) return Failed{path + " is not a service account key"};
+  return std::move(*request);
 }
 
 bool is_wanted_instance(const base::DiscoveryQuery& query, const boost::json::value& instance) {

@@ -1,34 +1,20 @@
-// Helpers for cloud providers: building requests, and reading JSON responses in which any field may be missing.
+// The helpers of core/cloud that providers use to build requests and read responses.
 #pragma once
 
-#include <expected>
-#include <map>
-#include <span>
-#include <string>
-#include <string_view>
-
-#include <boost/json/value.hpp>
-
 #include "core/agent/discovery/clouds/provider.hpp"
+#include "core/cloud/requests.hpp"
 
 namespace core::agent::clouds {
 
-inline constexpr const char* link_local_metadata = "http://169.254.169.254";
-
-using Headers = std::map<std::string, std::vector<std::string>>;
-
-world::CallHttp api_get(std::string url, const std::string& bearer_token);
-world::CallHttp form_post(std::string url, const std::map<std::string, std::string>& fields);
-/// Uses a short timeout, because the metadata service is unreachable outside a cloud.
-world::CallHttp metadata_get(std::string url, Headers headers);
-
-std::expected<boost::json::value, std::string> json_of(const Text& answer);
-/// Returns the `access_token` field of an OAuth 2 response.
-Text access_token_of(const Text& answer);
-
-/// Looks up a JSON pointer such as "/properties/name". The result is empty if the value is missing or has another type.
-std::string text_at(const boost::json::value& value, std::string_view pointer);
-std::span<const boost::json::value> list_at(const boost::json::value& value, std::string_view pointer);
-const boost::json::object& object_at(const boost::json::value& value, std::string_view pointer);
+using cloud::access_token_of;
+using cloud::api_get;
+using cloud::form_post;
+using cloud::Headers;
+using cloud::json_of;
+using cloud::link_local_metadata;
+using cloud::list_at;
+using cloud::metadata_get;
+using cloud::object_at;
+using cloud::text_at;
 
 }  // namespace core::agent::clouds

@@ -1,14 +1,10 @@
-// A minimal XML parser for EC2 responses. It reads elements and their text, and skips attributes and comments.
+// The XML reader of core/cloud, for EC2 responses.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <string_view>
-#include <vector>
+#include "core/cloud/xml.hpp"
 
 namespace core::agent::clouds {
 
-/// Returns the text of each element at `path` ("list/item/name") in document order, or nullopt if the XML is malformed.
-std::optional<std::vector<std::string>> xml_texts(std::string_view document, std::string_view path);
+using cloud::xml_texts;
 
 }  // namespace core::agent::clouds

@@ -33,6 +33,23 @@ bool is_worth_a_retry(const world::ArtifactFetched& failed) {
   return failed.interrupted || std::ranges::count(transient_statuses, failed.status) > 0;
 }
 
+Duration download_timeout(const Config& config, artifact::Source::Kind kind) {
+  using Kind = artifact::Source::Kind;
+  switch (kind) {
+    case Kind::git:
+      return config.artifact_git_timeout;
+    case Kind::hg:
+      return config.artifact_hg_timeout;
+    case Kind::s3:
+      return config.artifact_s3_timeout;
+    case Kind::gcs:
+      return config.artifact_gcs_timeout;
+    case Kind::http:
+      break;
+  }
+  return config.artifacts.time;
+}
+
 world::FetchArtifact first_attempt(const StepTurn& turn, const model::Artifact& artifact,
                                    const std::string& destination) {
   const TaskEnv& env = turn.prepared.env;
@@ -47,7 +64,8 @@ world::FetchArtifact first_attempt(const StepTurn& turn, const model::Artifact& 
   if (artifact.chown) fetch.owner = turn.place.task.user;
   fetch.limits = turn.config.artifacts;
   const auto source = artifact::parse_source(fetch.source, fetch.options, fetch.mode);
-  if (source && source->kind == artifact::Source::Kind::git) fetch.limits.time = turn.config.artifact_git_timeout;
+  if (source) fetch.limits.time = download_timeout(turn.config, source->kind);
+  fetch.instance = turn.config.instance;
   return fetch;
 }
 

@@ -1,16 +1,38 @@
-#include "core/agent/discovery/clouds/xml.hpp"
+#include "core/cloud/xml.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <cstdint>
 #include <utility>
 
-namespace core::agent::clouds {
+#include "core/hcl/utf8.hpp"
+
+namespace core::cloud {
 namespace {
+
+// Decodes a character reference, such as "&#34;" or "&#xE9;", at the start of `text` and removes it.
+std::optional<std::string> take_reference(std::string_view& text) {
+  if (!text.starts_with("&#")) return std::nullopt;
+  const bool is_hex = text.starts_with("&#x");
+  std::uint32_t code = 0;
+  const char* const last = text.data() + text.size();
+  const auto [end, error] = std::from_chars(text.data() + (is_hex ? 3 : 2), last, code, is_hex ? 16 : 10);
+  if (error != std::errc{} || end == last || *end != ';' || code > 0x10FFFF) return std::nullopt;
+  text = {end + 1, last};
+  std::string out;
+  hcl::append_utf8(out, code);
+  return out;
+}
 
 std::string without_entities(std::string_view text) {
   static constexpr std::pair<std::string_view, char> entities[] = {
       {"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'}, {"&apos;", '\''}};
   std::string out;
   while (!text.empty()) {
+    if (const auto character = take_reference(text)) {
+      out += *character;
+      continue;
+    }
     const auto* entity = std::ranges::find_if(entities, [&](const auto& one) { return text.starts_with(one.first); });
     const bool is_entity = entity != std::end(entities);
     out += is_entity ? entity->second : text.front();
@@ -50,4 +72,4 @@ std::optional<std::vector<std::string>> xml_texts(std::string_view document, std
   return texts;
 }
 
-}  // namespace core::agent::clouds
+}  // namespace core::cloud

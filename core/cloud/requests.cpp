@@ -1,4 +1,4 @@
-#include "core/agent/discovery/clouds/requests.hpp"
+#include "core/cloud/requests.hpp"
 
 #include <utility>
 
@@ -6,7 +6,7 @@
 
 #include "core/base/url.hpp"
 
-namespace core::agent::clouds {
+namespace core::cloud {
 namespace {
 
 constexpr Duration api_timeout = 30s;
@@ -18,6 +18,11 @@ const boost::json::value* value_at(const boost::json::value& value, std::string_
 }
 
 }  // namespace
+
+std::string variable(const Environment& environment, const std::string& name) {
+  const auto found = environment.find(name);
+  return found == environment.end() ? "" : found->second;
+}
 
 world::CallHttp api_get(std::string url, const std::string& bearer_token) {
   return {.url = std::move(url), .headers = {{"Authorization", {"Bearer " + bearer_token}}}, .timeout = api_timeout};
@@ -68,4 +73,4 @@ const boost::json::object& object_at(const boost::json::value& value, std::strin
   return found != nullptr && found->is_object() ? found->get_object() : empty;
 }
 
-}  // namespace core::agent::clouds
+}  // namespace core::cloud
