@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "agent/cli/operator/nomad_archive.hpp"
+#include "core/migration/cloud_needs.hpp"
 #include "core/migration/read.hpp"
 
 namespace agent::adopt {
@@ -49,6 +51,7 @@ std::expected<ClusterView, std::string> view_in_snapshot(cli::Call& call, const 
   if (node == nullptr) return out;
   out.knows_node = true;
   out.secret_id = node->secret_id;
+  out.cloud = core::migration::cloud_of_node(node->attributes);
   out.may_schedule = !read->state.scheduler_config().pause_eval_broker;
   if (const auto version = node->attributes.find("nomad.version"); version != node->attributes.end())
     out.nomad_version = version->second;
@@ -83,6 +86,9 @@ std::expected<ClusterView, std::string> view_of_cluster(cli::Api& api, const std
   if (!allocs) return failed(allocs.error().text);
   out.knows_node = true;
   out.nomad_version = cli::text(cli::at(*node, {"Attributes", "nomad.version"}));
+  std::map<std::string, std::string> attributes;
+  for (const auto& [name, value] : cli::members(*node, "Attributes")) attributes.emplace(name, cli::text(*value));
+  out.cloud = core::migration::cloud_of_node(attributes);
   for (const cli::Json& alloc : cli::items(*allocs)) {
     const std::string status = cli::text(alloc, "ClientStatus");
     ClusterView::Alloc& known = out.allocs[cli::text(alloc, "ID")];

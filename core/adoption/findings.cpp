@@ -9,6 +9,7 @@
 #include "core/client/network/names.hpp"
 #include "core/client/task/restart_policy.hpp"
 #include "core/client/volumes/host_plugin.hpp"
+#include "core/migration/cloud_needs.hpp"
 
 namespace core::adoption {
 namespace {
@@ -62,6 +63,18 @@ void check_alloc(const Machine& machine, const NomadAlloc& alloc, Findings& out)
   for (const model::Task& task : alloc.group().tasks) check_task(machine, alloc, task, out);
 }
 
+// Without its attributes, the node would lose its system jobs, and templates would be rendered with empty values.
+void check_cloud_setting(const Machine& machine, const std::string& cloud, Findings& out) {
+  if (cloud.empty() || machine.client->instance.cloud == cloud) return;
+  const std::string remedy = fmt::format("Set cloud = \"{}\" in the client block", cloud);
+  for (const auto& [id, alloc] : machine.nomad.allocs)
+    if (!alloc.has_ended() && migration::clouds_read_by(*alloc.alloc.job).contains(cloud))
+      return out.blockers.push_back(fmt::format("Allocation {} uses the node's platform.{}.* attributes. {}",
+                                                label_of(id, alloc.alloc.name), cloud, remedy));
+  out.warnings.push_back(fmt::format(
+      "The node will lose its platform.{}.* attributes and instance credentials. {} to keep them", cloud, remedy));
+}
+
 }  // namespace
 
 std::string label_of(const std::string& alloc_id, const std::string& name) {
@@ -109,6 +122,7 @@ void check_cluster(const Machine& machine, const ClusterView& cluster, Findings&
       (!client::is_version_from(cluster.nomad_version, "1.9") || client::is_version_from(cluster.nomad_version, "2.1")))
     out.blockers.push_back(
         fmt::format("This client runs Nomad {}, and only 1.9 to 2.0 can be adopted", cluster.nomad_version));
+  check_cloud_setting(machine, cluster.cloud, out);
   if (cluster.may_schedule)
     out.warnings.emplace_back(
         "The old cluster was not paused, so it will replace this node's allocations while they run here. Take the "

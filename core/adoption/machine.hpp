@@ -76,6 +76,7 @@ struct ClusterView {
   std::string nomad_version;
   std::map<std::string, Alloc> allocs;
   bool may_schedule = false;  // the snapshot shows that the old cluster was not paused
+  std::string cloud{};        // that the node's attributes come from
 };
 
 }  // namespace core::adoption

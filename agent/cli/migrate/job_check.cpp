@@ -17,6 +17,7 @@
 #include "core/jobspec/nomad_form.hpp"
 #include "core/jobspec/support.hpp"
 #include "core/jobspec/validate.hpp"
+#include "core/migration/cloud_needs.hpp"
 
 namespace agent::cli::migrate {
 namespace {
@@ -114,6 +115,14 @@ std::vector<Finding> check_job(const core::model::Job& job, const core::cron::Ti
     if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
       add(Severity::note, "data",
           fmt::format("The ephemeral disk of group \"{}\" will be empty after the migration", group.name));
+  for (const std::string& cloud : core::migration::clouds_read_by(job))
+    add(Severity::note, "cloud",
+        fmt::format("The job uses platform.{0}.* attributes, which clients have only with client.cloud = \"{0}\"",
+                    cloud));
+  for (const std::string& cloud : core::migration::clouds_signing_for(job))
+    add(Severity::note, "cloud",
+        fmt::format("If the job's artifacts rely on the instance's credentials, clients need client.cloud = \"{}\"",
+                    cloud));
   for (const std::string& warning : core::jobspec::ignored_warnings(job)) add(Severity::differs, "ignored", warning);
   for (const std::string& warning : validation.warnings) add(Severity::note, "warning", warning);
   return out;

@@ -11,6 +11,7 @@
 #include "agent/cli/files.hpp"
 #include "agent/cli/output/columns.hpp"
 #include "core/api/operator/archive_route.hpp"
+#include "core/migration/cloud_needs.hpp"
 #include "core/migration/hand_over.hpp"
 #include "core/migration/losses.hpp"
 #include "core/migration/read.hpp"
@@ -35,6 +36,19 @@ std::string format_paused(const std::vector<migration::PausedDeployment>& deploy
   for (const migration::PausedDeployment& one : deployments)
     rows.push_back({one.namespace_, one.job_id, limit(one.id, short_id_length)});
   return "\nDeployments paused until \"nomad deployment resume\"\n" + format_table(rows);
+}
+
+std::string format_clouds(const core::state::State& state) {
+  std::map<std::string, std::size_t> counts;
+  state.nodes("", [&](const core::state::Ref<core::model::Node>& node) {
+    if (const std::string cloud = migration::cloud_of_node(node->attributes); !cloud.empty()) ++counts[cloud];
+    return true;
+  });
+  if (counts.empty()) return "";
+  std::vector<Row> rows{{"Nodes", "Setting"}};
+  for (const auto& [cloud, count] : counts) rows.push_back({std::to_string(count), "client.cloud = " + quoted(cloud)});
+  return "\nNodes that keep their cloud attributes and instance credentials only with a new setting\n" +
+         format_table(rows);
 }
 
 std::set<std::string, std::less<>> kinds_in(std::string_view list) {
@@ -120,7 +134,8 @@ std::expected<ImportedState, std::string> convert_nomad_archive(Call& call, cons
   std::set<std::string_view> kinds;
   for (const std::string& entry : left) kinds.insert(migration::kind_of_loss(entry));
   std::vector<std::string> notes{format_waiting("Held until \"nomad job release\"", moved.waiting),
-                                 format_paused(moved.paused_deployments), format_left_behind(left)};
+                                 format_paused(moved.paused_deployments), format_clouds(moved.state),
+                                 format_left_behind(left)};
   if (!moved.was_paused)
     notes.emplace_back(
         "\nThe old cluster was not paused when it was saved, so it would replace the allocations of moved machines.\n"
