@@ -34,6 +34,8 @@ void Artifacts::on(const world::FetchArtifact& fetch) {
   FetchLife life = script ? script(link_.node(), fetch) : FetchLife{};
   if (const auto source = core::artifact::parse_source(fetch.source, fetch.options, fetch.mode); !source)
     life.error = source.error();
+  else if (source->is_in_bucket() && !fetch.instance.cloud.empty())
+    ++link_.world().metadata_requests[link_.node()];  // the download may ask for the instance's credentials
   staged_.erase(fetch.resumes);
   staged_[fetch.token];
   const auto serve = [this, fetch, life] {

@@ -5,6 +5,7 @@
 #include <cctype>
 #include <utility>
 
+#include "io-sim/outside/metadata.hpp"
 #include "io-sim/world.hpp"
 
 namespace io_sim {
@@ -89,7 +90,7 @@ bool call_task(AgentLink& link, const world::CallHttp& call) {
 }
 
 // The first service that handles the URL responds.
-constexpr std::array http_services{call_consul, call_vault, call_site, call_agent, call_task};
+constexpr std::array http_services{call_consul, call_vault, call_site, call_metadata, call_agent, call_task};
 
 }  // namespace
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/cloud/metadata.hpp"
 #include "io-sim/host/task_life.hpp"
 #include "simulator/scenario/groups.hpp"
 
@@ -30,6 +31,8 @@ void check_machine(MachinePlan& machine, const yaml::Value& value, Reading& read
   limit("cores", machine.cores, 65'535);
   limit("memory_mb", machine.memory_mb, 1'000'000'000);
   check_plugins(machine, value, reading);
+  if (!machine.cloud.empty() && core::cloud::find_cloud(machine.cloud) == nullptr)
+    reading.fail(place_of(value, "cloud"), fmt::format("\"{}\"", machine.cloud), "aws, azure, digitalocean or gce");
   const yaml::Value* const attributes = value_of(value, "attributes");
   if (attributes == nullptr) return;
   for (const yaml::Entry& entry : *attributes->map()) {
@@ -91,6 +94,9 @@ void describe(Keys<MachinePlan>& keys) {
            "delay between the agent's start and the container engine's start at each boot")
       .key("java", &MachinePlan::java, "whether Java is installed")
       .key("qemu", &MachinePlan::qemu, "whether QEMU is installed")
+      .key("cloud", &MachinePlan::cloud,
+           "the cloud whose metadata service answers: `aws`, `azure`, `digitalocean` or `gce`; an agent reads it only "
+           "with `client.cloud`")
       .key("networks", &MachinePlan::networks, "whether the CNI plugins for group networks are installed")
       .key("plugins_fail", &MachinePlan::plugins_fail, "fraction of CNI plugin calls that fail partway through")
       .key("drivers", &MachinePlan::drivers,

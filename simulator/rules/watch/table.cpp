@@ -6,6 +6,7 @@
 
 #include "simulator/rules/cluster/diagnosis.hpp"
 #include "simulator/rules/cluster/ending.hpp"
+#include "simulator/rules/cluster/metadata_use.hpp"
 #include "simulator/rules/cluster/node_facts.hpp"
 #include "simulator/rules/cluster/node_identities.hpp"
 #include "simulator/rules/cluster/node_state.hpp"
@@ -141,6 +142,8 @@ constexpr RuleRow cluster_rows[] = {
      rule_from<NodeIdentities, &RuleSetup::cluster, &RuleSetup::region, &RuleSetup::coverage>},
     {"FACTS", "A client registers its true fingerprint, and keeps its ID as long as it has its data directory.",
      Scope::region, rule_from<NodeFacts, &RuleSetup::cluster, &RuleSetup::scenario>},
+    {"METADATA", "An agent contacts a cloud's metadata service only if its configuration names the cloud.",
+     Scope::cluster, rule_from<MetadataUse>},
     {"KEYS", "One root key is active.", Scope::region, rule_from<RootKeys, &RuleSetup::region, &RuleSetup::scenario>},
     {"NODESTATE", "The leader detects down nodes in time.", Scope::region, make_node_state},
     {"DIAGNOSIS",

@@ -27,6 +27,7 @@ io_sim::Machinery machinery_of(const MachinePlan& plan, io_sim::Stream& chance) 
   out.files = plan.files;
   out.java = plan.java;
   out.qemu = plan.qemu;
+  out.cloud = plan.cloud;
   out.networks = plan.networks;
   out.plugins_fail = draw(chance, plan.plugins_fail);
   out.drivers = plan.drivers;
