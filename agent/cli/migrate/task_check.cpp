@@ -30,8 +30,10 @@ std::string refusal_of_artifact(const core::model::Artifact& artifact) {
   }
   const std::size_t slash = source.find('/');
   if (slash == std::string::npos || slash > source.find("${")) return "";
-  const std::size_t known = slash + (std::string_view(source).substr(slash).starts_with("//") ? 2 : 1);
-  const auto read = core::artifact::parse_source(source.substr(0, known) + "some/path/file.zip", {}, "any");
+  // The stand-in for the rest is valid for every kind of source.
+  const bool has_scheme = std::string_view(source).substr(slash).starts_with("//");
+  const std::string start = source.substr(0, slash) + (has_scheme ? "//www.googleapis.com" : "");
+  const auto read = core::artifact::parse_source(start + "/storage/v1/bucket/file.zip", {}, "any");
   return read ? "" : read.error();
 }
 
