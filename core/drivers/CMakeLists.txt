@@ -7,6 +7,8 @@ target_sources(core_drivers
     engine/engine_driver.cpp engine/engine_watch.cpp engine/execs.cpp engine/group_networks.cpp engine/image_name.cpp engine/images.cpp
     engine/pull_progress.cpp engine/removals.cpp engine/sessions.cpp
     exec/exec.cpp exec/id_ranges.cpp exec/isolation.cpp
+    external/execs.cpp external/external.cpp external/held_networks.cpp external/plugin_watch.cpp external/run_end.cpp external/run_start.cpp
+    external/runs.cpp external/task_config.cpp external/task_usage.cpp
     java/java.cpp
     podman/image.cpp podman/network.cpp podman/podman.cpp podman/security.cpp podman/socket.cpp podman/spec.cpp
     qemu/qemu.cpp
@@ -17,9 +19,10 @@ target_sources(core_drivers
     engine/core_pins.hpp engine/epoch.hpp engine/engine_driver.hpp engine/engine_watch.hpp engine/execs.hpp engine/image_name.hpp engine/images.hpp engine/programs.hpp
     engine/pull_progress.hpp engine/removals.hpp engine/sessions.hpp engine/settings.hpp
     exec/exec.hpp exec/id_ranges.hpp exec/isolation.hpp
-    external/run_record.hpp
+    external/allowance.hpp external/execs.hpp external/external.hpp external/held_networks.hpp external/link.hpp external/plugin_watch.hpp
+    external/run_record.hpp external/runs.hpp external/task_config.hpp external/task_usage.hpp
     java/java.hpp
     podman/config.hpp podman/image.hpp podman/podman.hpp podman/socket.hpp podman/spec.hpp
     qemu/qemu.hpp
     raw_exec/raw_exec.hpp)
-target_link_libraries(core_drivers PUBLIC core_plugins core_model core_world core_describe PRIVATE fmt::fmt Boost::json)
+target_link_libraries(core_drivers PUBLIC core_plugins core_model core_world core_describe core_plugins PRIVATE fmt::fmt Boost::json)

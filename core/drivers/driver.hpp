@@ -123,7 +123,6 @@ struct TaskOrder {
 struct RunPlan {
   world::TaskKey key;
   std::string user;
-  std::string cores;  // as in world::TaskLimits
 };
 
 /// Asks the driver to create an allocation's network namespace and keep it alive.
@@ -145,6 +144,7 @@ struct Refused {
   std::string error;
   bool recoverable = false;  // a retry may succeed
   bool invalid = false;      // the task's configuration is invalid
+  bool postponed = false;    // not a failure: the task is prepared and started again when the driver is back
 };
 struct NotStarted {
   world::TaskKey key;

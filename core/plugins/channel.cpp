@@ -128,7 +128,8 @@ void ChannelBase::time_out(void* context, Instant now, world::Effects& out) {
     call->then(context, {.done = true,
                          .status = status::deadline_exceeded,
                          .error = fmt::format("the plugin did not respond to {} within {}", call->method,
-                                              describe::duration_text(call->timeout))});
+                                              describe::duration_text(call->timeout)),
+                         .timed_out = true});
   }
 }
 

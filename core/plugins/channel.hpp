@@ -43,6 +43,7 @@ struct Answer {
   std::string error{};        // not empty exactly if `status` is not zero
   std::string details{};      // an encoded google.rpc.Status
   bool plugin_ended = false;  // the process has ended or was not running, so the outcome is unknown
+  bool timed_out = false;     // the plugin did not answer, as opposed to reporting a timeout of its own
 
   template <class Message>
   std::expected<Message, std::string> read() const {
@@ -57,6 +58,7 @@ class ChannelBase {
   /// Calls go to this process from now on. The previous one must have ended.
   void open(world::PluginId plugin);
   bool is_open() const { return plugin_.has_value(); }
+  bool is_of(world::PluginId plugin) const { return plugin_ == plugin; }
 
   /// Sends a further request on a stream that was opened with `both_ways`. Does nothing if the call has ended.
   void send(world::Effects& out, world::PluginCallId call, std::string request) const;

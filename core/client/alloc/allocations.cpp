@@ -318,6 +318,7 @@ void Allocations::on(Turn& turn, const drivers::Said& said) {
 }
 
 void Allocations::on(Turn& turn, const drivers::NotStarted& refused) {
+  if (refused.why.postponed) return tell_task(turn, refused.key, TaskRunner::Postponed{});
   tell_task(turn, refused.key,
             TaskRunner::StartFailed{refused.why.error, refused.why.recoverable, refused.why.invalid});
 }

@@ -170,7 +170,7 @@ void Task::follow_shared_cores(Turn& turn) {
   world::AdjustTask wanted{key(), limits()};
   const std::optional<std::string> had = std::exchange(shared_cores_, wanted.limits.shared_cores);
   if (had == shared_cores_) return;
-  if (!had && handle_.pid != 0 && !handle_.reports_shutdown) wanted.stop = stop();
+  if (!had && (abilities().is_external || (handle_.pid != 0 && !handle_.reports_shutdown))) wanted.stop = stop();
   facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
     driver.adjust(turn.now, std::move(wanted), out);
   });

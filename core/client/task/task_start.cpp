@@ -44,7 +44,7 @@ world::TaskHandle Task::plan_run(Turn& turn) {
   world::TaskHandle planned;
   if (!abilities().is_external) return planned;
   facilities_.drivers.use(turn, spec_->driver, [&](const drivers::Driver& driver, drivers::Out&) {
-    planned = driver.plan({key(), user_of(place()), limits().cores}, turn.rng);
+    planned = driver.plan({key(), user_of(place())}, turn.rng);
   });
   return planned;
 }
