@@ -8,6 +8,8 @@ namespace core::describe {
 namespace {
 
 std::strong_ordering compare_lists(const Type& type, const void* a, const void* b) {
+  const auto unpacked_a = unpack_for_reading(type, a);
+  const auto unpacked_b = unpack_for_reading(type, b);
   const std::size_t size_a = type.list_size(a);
   const std::size_t size_b = type.list_size(b);
   for (std::size_t i = 0; i < size_a && i < size_b; ++i)
@@ -43,6 +45,8 @@ std::strong_ordering compare_maps(const Type& type, const void* a, const void* b
 }
 
 std::strong_ordering compare_held(const Type& type, const void* a, const void* b) {
+  const auto unpacked_a = unpack_for_reading(type, a);
+  const auto unpacked_b = unpack_for_reading(type, b);
   const void* held_a = type.get(a);
   const void* held_b = type.get(b);
   if (held_a == held_b) return std::strong_ordering::equal;

@@ -32,6 +32,7 @@ inline void hash_member(Hasher& into, const Type& type, const void* at) {
 }  // namespace
 
 void hash(Hasher& into, const Type& type, const void* at) {
+  if (type.packing != nullptr) return into.add(type.packing->hash(at));
   switch (type.kind) {
     case Kind::boolean:
       return into.add(static_cast<std::uint64_t>(*static_cast<const bool*>(at)));

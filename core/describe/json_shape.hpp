@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,7 @@ struct JsonScratch {
   const void* context = nullptr;  // caller-supplied data that getters can read
   boost::json::value tree{};
   std::vector<const void*> items{};
+  std::shared_ptr<const void> unpacked{};  // a copy of a member that is stored packed
 
   /// Stores the result of a tree_shape() getter and returns its address.
   const void* hold(boost::json::value value) {

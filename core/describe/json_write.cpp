@@ -12,6 +12,7 @@ namespace {
 namespace json = boost::json;
 
 json::value write_list(const Type& type, const void* at) {
+  const auto unpacked = unpack_for_reading(type, at);
   json::array out;
   const std::size_t size = type.list_size(at);
   out.reserve(size);
@@ -82,9 +83,11 @@ json::value to_json(const Type& type, const void* at) {
       return json::string(name);
     }
     case Kind::optional:
-    case Kind::shared:
+    case Kind::shared: {
+      const auto unpacked = unpack_for_reading(type, at);
       if (const void* held = type.get(at)) return to_json(type.element(), held);
       return nullptr;
+    }
     case Kind::list:
       return write_list(type, at);
     case Kind::map:

@@ -81,6 +81,7 @@ bool write_natural(const Type& type, void* at, std::uint64_t value) {
 }
 
 bool is_zero(const Type& type, const void* at) {
+  if (type.packing != nullptr && type.packing->is_packed(at)) return false;
   switch (type.kind) {
     case Kind::boolean:
       return !*static_cast<const bool*>(at);

@@ -7,7 +7,7 @@
 // Understood: bool, integers, double, std::string, Bytes, Duration, WallTime, base::Strong, described enums
 // and structs, std::optional, std::vector and what is like one, std::map with text or integer keys, base::TextMap,
 // std::variant and base::Variant of structs, std::shared_ptr<const T> (an immutable value that may be absent),
-// boost::json::value.
+// boost::json::value, and classes with a static make_table().
 #pragma once
 
 #include <array>
@@ -99,6 +99,15 @@ struct Enumerator {
   std::int64_t value;
 };
 
+/// The hooks of a list or shared value that may be stored as packed bytes. Its other functions work, but leave it
+/// unpacked, so whatever walks many rows uses these.
+struct Packing {
+  bool (*is_packed)(const void*);  // a packed value is never empty
+  /// Returns a temporary of the same type to read in its place, or null if reading it unpacks nothing.
+  std::shared_ptr<const void> (*unpacked)(const void*);
+  std::uint64_t (*hash)(const void*);
+};
+
 struct Type {
   Kind kind;
   std::string name;                          // of a structure or enumeration, without its namespace
@@ -133,8 +142,18 @@ struct Type {
   std::string (*own_text)(const void*) = nullptr;
   bool (*own_parse)(std::string_view, void*) = nullptr;
 
+  const Packing* packing = nullptr;
+
   const Field* field(std::string_view cpp_name) const;
 };
+
+/// If the value is packed, points `at` to an unpacked copy that lasts as long as the result.
+inline std::shared_ptr<const void> unpack_for_reading(const Type& type, const void*& at) {
+  if (type.packing == nullptr) return nullptr;
+  std::shared_ptr<const void> copy = type.packing->unpacked(at);
+  if (copy != nullptr) at = copy.get();
+  return copy;
+}
 
 /// The JSON spelling of a C++ field name by the rule.
 std::string json_name(std::string_view cpp_name);
@@ -266,7 +285,10 @@ Type& make_type(T*) {
     type.list_at = &ListOperations<T>::item;
     type.list_append = &ListOperations<T>::append;
     type.reset = &ListOperations<T>::reset;
+    if constexpr (requires { T::packing(); }) type.packing = T::packing();
     return type;
+  } else if constexpr (requires { T::make_table(); }) {
+    return T::make_table();
   } else {
     return make_structure<T>(static_cast<boost::describe::describe_members<T, boost::describe::mod_public>*>(nullptr));
   }

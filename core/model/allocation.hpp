@@ -11,6 +11,7 @@
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 
+#include "core/model/compact_containers.hpp"
 #include "core/model/job.hpp"
 #include "core/model/scores.hpp"
 
@@ -65,7 +66,7 @@ struct TaskState {
   WallTime last_restart;
   WallTime started_at;
   WallTime finished_at;
-  std::vector<TaskEvent> events;
+  CompactList<TaskEvent> events;
   /// Nonzero while the task waits for a RestartTurn: the lowest `max_parallel` of its changed templates. Level 4.
   std::int32_t restart_max_parallel = 0;
   bool prefetched = false;  // it fetched its image and artifacts for a Handover without overlap; level 4
@@ -199,7 +200,7 @@ struct Allocation {
   std::shared_ptr<const Job> job;  // as it was when placed
   std::string task_group;
   AllocatedResources allocated_resources;
-  std::shared_ptr<const AllocMetric> metrics;
+  CompactPointer<AllocMetric> metrics;
   DesiredStatus desired_status = DesiredStatus::run;
   std::string desired_description;
   DesiredTransition desired_transition;
@@ -221,12 +222,12 @@ struct Allocation {
   std::int64_t create_time = 0;  // Unix nanoseconds
   std::int64_t modify_time = 0;
   std::vector<ServiceInstance> services;  // that it offers, by its client's last word
-  std::optional<AllocNetworkStatus> network_status;
+  CompactOptional<AllocNetworkStatus> network_status;
   std::vector<UnhealthyCheck> unhealthy_checks{};  // as last reported by its client; level 4
   /// Why it starts without its instance's data, or with another's. Its client turns these into task events. Level 4.
   std::vector<std::string> data_warnings{};
   bool tasks_stopping = false;  // its client is about to stop or restart a main task; level 4
-  std::optional<Handover> handover{};
+  CompactOptional<Handover> handover{};
 
   /// It is running and should run. This ignores its checks and its node: see is_serving() in serving.hpp.
   bool serves() const { return desired_status == DesiredStatus::run && client_status == ClientStatus::running; }
@@ -318,5 +319,6 @@ namespace core::describe {
 extern template const Type& type_of<model::Allocation>();
 extern template const Type& type_of<model::AllocMetric>();
 extern template const Type& type_of<model::TaskState>();
+extern template const Type& type_of<std::vector<model::TaskEvent>>();
 extern template const Type& type_of<model::DesiredTransition>();
 }  // namespace core::describe

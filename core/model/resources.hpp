@@ -10,6 +10,7 @@
 #include <boost/describe/class.hpp>
 
 #include "core/describe/type.hpp"
+#include "core/model/compact_containers.hpp"
 
 namespace core::model {
 
@@ -159,8 +160,8 @@ BOOST_DESCRIBE_STRUCT(TaskLifecycle, (), (hook, sidecar))
 
 /// What an allocation holds of its node.
 struct AllocatedResources {
-  std::map<std::string, AllocatedTaskResources> tasks;
-  std::map<std::string, std::optional<TaskLifecycle>> task_lifecycles;
+  CompactMap<AllocatedTaskResources> tasks;
+  CompactMap<std::optional<TaskLifecycle>> task_lifecycles;
   AllocatedSharedResources shared;
 };
 BOOST_DESCRIBE_STRUCT(AllocatedResources, (), (tasks, task_lifecycles, shared))

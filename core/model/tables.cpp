@@ -15,6 +15,7 @@ template const Type& type_of<model::Allocation>();
 template const Type& type_of<model::AutopilotConfig>();
 template const Type& type_of<model::AllocMetric>();
 template const Type& type_of<model::TaskState>();
+template const Type& type_of<std::vector<model::TaskEvent>>();
 template const Type& type_of<model::DesiredTransition>();
 template const Type& type_of<model::Evaluation>();
 template const Type& type_of<model::Deployment>();

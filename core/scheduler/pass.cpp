@@ -117,7 +117,7 @@ void Pass::place(Selector& selector, const Choice& choice, const Missing& missin
   alloc.allocated_resources = choice.resources;
   if (!memory_oversubscription_)
     for (auto& [name, task] : alloc.allocated_resources.tasks) task.memory.memory_max_mb = 0;
-  alloc.metrics = std::make_shared<const model::AllocMetric>(selector.metrics());
+  alloc.metrics = model::CompactPointer(selector.metrics());
   alloc.job = missing.older;
   if (missing.older == nullptr) alloc.deployment_id = deployment_id_of(*missing.group);
   if (missing.canary && !alloc.deployment_id.empty())

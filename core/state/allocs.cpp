@@ -142,7 +142,7 @@ void Apply::put_alloc(model::Allocation alloc) {
   touch_alloc(alloc);
   count_alloc(alloc, 1);
   count_in_deployment(row == nullptr ? nullptr : row->value.get(), alloc);
-  auto stored = std::make_shared<const model::Allocation>(std::move(alloc));
+  auto stored = tables_.compacted(std::move(alloc));
   if (row != nullptr) {
     const auto* const node_row = tables_.rows<Nodes>().find(stored->node_id);
     const model::Node* const node = node_row != nullptr ? node_row->value.get() : nullptr;

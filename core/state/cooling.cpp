@@ -170,7 +170,7 @@ void Tables::unpack_job(const std::string& key) {
   put<Jobs>(all.job);
   for (const auto& version : all.versions) put<JobVersions>(version);
   for (const auto& eval : all.evals) put<Evals>(eval);
-  for (const auto& alloc : all.allocs) put(alloc);
+  for (const auto& alloc : all.allocs) put(compacted(*alloc));
   sum_ = sum;
 }
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/state/packing.hpp"
+#include "core/model/packing.hpp"
 
 namespace core::state {
 namespace {
@@ -11,7 +11,7 @@ namespace {
 template <class T>
 std::shared_ptr<T> unpack_row(std::string_view bytes) {
   auto row = std::make_shared<T>();
-  unpack(bytes, describe::type_of<T>(), row.get());
+  model::unpack(bytes, describe::type_of<T>(), row.get());
   return row;
 }
 
@@ -45,13 +45,13 @@ PackedJob::PackedJob(const JobRows& rows) : job_modify_index_(rows.job->modify_i
   }
   first_eval_ = static_cast<std::uint32_t>(ends_.size());
   for (const auto& eval : rows.evals) {
-    pack(bytes_, describe::type_of<model::Evaluation>(), eval.get());
+    model::pack(bytes_, describe::type_of<model::Evaluation>(), eval.get());
     ends_.push_back(bytes_.size());
   }
   first_alloc_ = static_cast<std::uint32_t>(ends_.size());
   for (std::size_t i = 0; i < rows.allocs.size(); ++i) {
-    pack_number(bytes_, job_numbers[i]);
-    pack(bytes_, describe::type_of<model::Allocation>(), rows.allocs[i].get(), &rows.allocs[i]->job);
+    model::pack_number(bytes_, job_numbers[i]);
+    model::pack(bytes_, describe::type_of<model::Allocation>(), rows.allocs[i].get(), &rows.allocs[i]->job);
     ends_.push_back(bytes_.size());
   }
   bytes_.shrink_to_fit();
@@ -61,7 +61,7 @@ PackedJob::PackedJob(const JobRows& rows) : job_modify_index_(rows.job->modify_i
 // Returns the job's row, reusing an equal row if there is one.
 std::size_t PackedJob::add_job(const model::Job& job) {
   const std::size_t begin = bytes_.size();
-  pack(bytes_, describe::type_of<model::Job>(), &job);
+  model::pack(bytes_, describe::type_of<model::Job>(), &job);
   for (std::size_t row = 0; row < ends_.size(); ++row) {
     if (bytes_of(row) != std::string_view(bytes_).substr(begin)) continue;
     bytes_.resize(begin);
@@ -92,13 +92,13 @@ Ref<model::Evaluation> PackedJob::eval_at(std::size_t row) const {
 
 std::shared_ptr<model::Allocation> PackedJob::alloc_at(std::size_t row) const {
   std::string_view bytes = bytes_of(row);
-  unpack_number(bytes);
+  model::unpack_number(bytes);
   return unpack_row<model::Allocation>(bytes);
 }
 
 std::optional<std::size_t> PackedJob::job_of_alloc(std::size_t row) const {
   std::string_view bytes = bytes_of(row);
-  const std::uint64_t number = unpack_number(bytes);
+  const std::uint64_t number = model::unpack_number(bytes);
   return number == 0 ? std::nullopt : std::optional<std::size_t>(number - 1);
 }
 

@@ -180,7 +180,7 @@ std::string Restore::on(const AllocRecord& record) {
   if (record.job > jobs_.size()) return "an allocation references a job that is not in the snapshot";
   model::Allocation alloc = *record.alloc;
   alloc.job = record.job == 0 ? nullptr : jobs_[record.job - 1];
-  state_.tables_.put(std::make_shared<const model::Allocation>(std::move(alloc)));
+  state_.tables_.put(state_.tables_.compacted(std::move(alloc)));
   return {};
 }
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/serving.hpp"
 
@@ -30,6 +31,11 @@ std::uint64_t part_hash(std::uint64_t before, const RestorePart& part) {
   hasher.add(part.restore_id);
   for (const SnapshotEntry& entry : part.entries) hasher.add(describe::hash_of(entry));
   return hasher.value();
+}
+
+template <class Map>
+void share_if_equal(Map& map, const Map& other) {
+  if (!map.is_shared_with(other) && describe::equal(map, other)) map = other;
 }
 
 }  // namespace
@@ -71,6 +77,28 @@ Tables::~Tables() = default;
 JobUse Tables::job_use(std::string_view job_key) const {
   const JobUse* use = job_use_.find(job_key);
   return use != nullptr ? *use : JobUse{};
+}
+
+Ref<model::Allocation> Tables::compacted(model::Allocation alloc) const {
+  // Any allocation of the job with the same resources will do. In a job with many groups, the first few may have none.
+  constexpr int max_neighbours = 8;
+  static_assert(sizeof(model::Allocation) <= 1008, "with its reference counts, it fits the allocator's 1 KiB blocks");
+
+  alloc.metrics.pack();
+  for (auto& [name, task] : alloc.task_states) task.events.pack();
+  model::AllocatedResources& resources = alloc.allocated_resources;
+  int seen = 0;
+  const auto share_with = [&](const Ref<model::Allocation>& other) {
+    share_if_equal(resources.tasks, other->allocated_resources.tasks);
+    share_if_equal(resources.task_lifecycles, other->allocated_resources.task_lifecycles);
+    return !resources.tasks.is_shared_with(other->allocated_resources.tasks) && ++seen < max_neighbours;
+  };
+  const auto* const old = allocs_.find(alloc.id);
+  if (old == nullptr || share_with(old->value))
+    for_each_prefixed(allocs_by_job_, pair_key(job_key(alloc.namespace_, alloc.job_id), ""), share_with);
+  resources.tasks.share();
+  resources.task_lifecycles.share();
+  return std::make_shared<const model::Allocation>(std::move(alloc));
 }
 
 void Tables::put(Ref<model::Allocation> alloc) {

@@ -109,6 +109,8 @@ class Tables {
   void put(Ref<typename Of::Value> value);
   template <class Of>
   void erase(std::string_view key);
+  /// Returns the allocation in the form to store: its events and scores packed, its resources shared with its group.
+  Ref<model::Allocation> compacted(model::Allocation alloc) const;
   void put(Ref<model::Allocation> alloc);
   void erase_alloc(std::string_view id);
   void put_cluster_id(std::string cluster_id) { cluster_id_ = std::move(cluster_id); }

@@ -174,9 +174,11 @@ class Encoder {
       case Shape::plain:
         return item(f, at);
       case Shape::optional:
-      case Shape::shared:
+      case Shape::shared: {
+        const auto unpacked = describe::unpack_for_reading(*f.type, at);
         if (const void* held = f.type->get(at)) item(f, held);
         return;
+      }
       case Shape::list:
         return list(f, at);
       case Shape::map:
@@ -253,6 +255,7 @@ class Encoder {
   void list(const FieldPlan& f, const void* at) {
     const std::size_t size = f.type->list_size(at);
     if (size == 0) return;
+    const auto unpacked = describe::unpack_for_reading(*f.type, at);
     const char* first = static_cast<const char*>(f.type->list_at(at, 0));
     const std::size_t stride = f.item->size;
     if (f.code == Code::message) {  // each is likely to be about as long as the one before

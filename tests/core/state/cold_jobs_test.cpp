@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "core/describe/hash.hpp"
-#include "core/state/packing.hpp"
+#include "core/model/packing.hpp"
 #include "core/state/restore.hpp"
 #include "tests/core/state/builders.hpp"
 #include "tests/support/arbitrary.hpp"
@@ -21,10 +21,10 @@ template <class T>
 void check_round_trip() {
   const T value = *::tests::arbitrary<T>();
   std::string bytes;
-  pack(bytes, describe::type_of<T>(), &value);
+  model::pack(bytes, describe::type_of<T>(), &value);
   std::string_view left = bytes;
   T again;
-  unpack(left, describe::type_of<T>(), &again);
+  model::unpack(left, describe::type_of<T>(), &again);
   RC_ASSERT(left.empty());
   RC_ASSERT(describe::hash_of(again) == describe::hash_of(value));
 }

@@ -1,13 +1,15 @@
 // A struct is encoded as a bitmap of its non-empty fields, followed by those fields. Numbers are varints. Strings,
-// lists and maps start with their length.
-#include "core/state/packing.hpp"
+// lists and maps start with their length. UUIDs and common phrases have shorter forms.
+#include "core/model/packing.hpp"
 
+#include <algorithm>
+#include <array>
 #include <bit>
 
 #include "core/base/check.hpp"
 #include "core/describe/scalar.hpp"
 
-namespace core::state {
+namespace core::model {
 namespace {
 
 using describe::Kind;
@@ -23,6 +25,83 @@ std::string_view unpack_text(std::string_view& in) {
   const std::string_view text = in.substr(0, size);
   in.remove_prefix(size);
   return text;
+}
+
+// What nearly every allocation repeats in its task events and scores.
+constexpr auto common_phrases = std::to_array<std::string_view>({"Received",
+                                                                 "Task received by client",
+                                                                 "Task Setup",
+                                                                 "Building Task Directory",
+                                                                 "message",
+                                                                 "Started",
+                                                                 "Task started by client",
+                                                                 "Driver",
+                                                                 "driver_message",
+                                                                 "Downloading image",
+                                                                 "Terminated",
+                                                                 "Exit Code: 0",
+                                                                 "exit_code",
+                                                                 "oom_killed",
+                                                                 "signal",
+                                                                 "Killing",
+                                                                 "kill_timeout",
+                                                                 "Killed",
+                                                                 "Task successfully killed",
+                                                                 "allocation-spread",
+                                                                 "binpack",
+                                                                 "job-anti-affinity",
+                                                                 "node-affinity",
+                                                                 "node-reschedule-penalty"});
+// A string begins with a number: a phrase's index, the mark of a UUID, or its length above that mark.
+constexpr std::size_t uuid_mark = common_phrases.size();
+constexpr std::size_t uuid_length = 36;
+constexpr std::array<std::uint8_t, 16> uuid_pairs{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
+constexpr std::string_view hex_digits = "0123456789abcdef";
+
+int hex_value(char digit) {
+  if (digit >= '0' && digit <= '9') return digit - '0';
+  return digit >= 'a' && digit <= 'f' ? digit - 'a' + 10 : -1;
+}
+
+bool pack_uuid(std::string& out, std::string_view text) {
+  if (text.size() != uuid_length || text[8] != '-' || text[13] != '-' || text[18] != '-' || text[23] != '-')
+    return false;
+  std::array<char, uuid_pairs.size()> bytes{};
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
+    const int high = hex_value(text[uuid_pairs[i]]);
+    const int low = hex_value(text[uuid_pairs[i] + 1U]);
+    if (high < 0 || low < 0) return false;
+    bytes[i] = static_cast<char>(high << 4 | low);
+  }
+  pack_number(out, uuid_mark);
+  out.append(bytes.data(), bytes.size());
+  return true;
+}
+
+void pack_string(std::string& out, std::string_view text) {
+  if (pack_uuid(out, text)) return;
+  if (const auto* const found = std::ranges::find(common_phrases, text); found != common_phrases.end())
+    return pack_number(out, static_cast<std::uint64_t>(found - common_phrases.begin()));
+  pack_number(out, uuid_mark + 1 + text.size());
+  out += text;
+}
+
+void unpack_string(std::string_view& in, std::string& text) {
+  const std::size_t head = unpack_number(in);
+  if (head < uuid_mark) {
+    text = common_phrases[head];
+  } else if (head > uuid_mark) {
+    text = in.substr(0, head - uuid_mark - 1);
+    in.remove_prefix(text.size());
+  } else {
+    text.assign(uuid_length, '-');
+    for (std::size_t i = 0; i < uuid_pairs.size(); ++i) {
+      const auto byte = static_cast<unsigned char>(in[i]);
+      text[uuid_pairs[i]] = hex_digits[byte >> 4U];
+      text[uuid_pairs[i] + 1U] = hex_digits[byte & 15U];
+    }
+    in.remove_prefix(uuid_pairs.size());
+  }
 }
 
 // Packs a JSON value in binary form, because converting to JSON text and back can change a double.
@@ -144,7 +223,7 @@ void pack_map(std::string& out, const describe::Type& type, const void* at) {
   } context{out, type.element()};
   type.map_each(at, &context, [](void* raw, const void* key, const void* value) {
     const Context& into = *static_cast<Context*>(raw);
-    pack_text(into.out, *static_cast<const std::string*>(key));
+    pack_string(into.out, *static_cast<const std::string*>(key));
     pack(into.out, into.element, value);
   });
 }
@@ -167,9 +246,10 @@ std::uint64_t unpack_number(std::string_view& in) {
 }
 
 void pack(std::string& out, const describe::Type& type, const void* at, const void* left_out) {
+  const auto unpacked = describe::unpack_for_reading(type, at);
   switch (type.kind) {
     case Kind::text:
-      return pack_text(out, *static_cast<const std::string*>(at));
+      return pack_string(out, *static_cast<const std::string*>(at));
     case Kind::bytes:
       return pack_text(out, static_cast<const Bytes*>(at)->data);
     case Kind::json:
@@ -198,8 +278,7 @@ void pack(std::string& out, const describe::Type& type, const void* at, const vo
 void unpack(std::string_view& in, const describe::Type& type, void* at) {
   switch (type.kind) {
     case Kind::text:
-      *static_cast<std::string*>(at) = unpack_text(in);
-      return;
+      return unpack_string(in, *static_cast<std::string*>(at));
     case Kind::bytes:
       static_cast<Bytes*>(at)->data = unpack_text(in);
       return;
@@ -217,7 +296,8 @@ void unpack(std::string_view& in, const describe::Type& type, void* at) {
     case Kind::map:
       type.reset(at);
       for (std::uint64_t left = unpack_number(in); left > 0; --left) {
-        const std::string key(unpack_text(in));
+        std::string key;
+        unpack_string(in, key);
         unpack(in, type.element(), type.map_at(at, &key));
       }
       return;
@@ -226,4 +306,4 @@ void unpack(std::string_view& in, const describe::Type& type, void* at) {
   }
 }
 
-}  // namespace core::state
+}  // namespace core::model

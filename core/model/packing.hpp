@@ -8,7 +8,7 @@
 
 #include "core/describe/type.hpp"
 
-namespace core::state {
+namespace core::model {
 
 void pack_number(std::string& out, std::uint64_t number);
 std::uint64_t unpack_number(std::string_view& in);
@@ -18,4 +18,4 @@ void pack(std::string& out, const describe::Type& type, const void* at, const vo
 /// Decodes from the front of `in` into the default-constructed value at `at`.
 void unpack(std::string_view& in, const describe::Type& type, void* at);
 
-}  // namespace core::state
+}  // namespace core::model

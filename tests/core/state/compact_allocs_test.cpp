@@ -1,0 +1,109 @@
+// Stored allocations are small, and nothing that reads them can tell.
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "core/describe/compare.hpp"
+#include "core/describe/hash.hpp"
+#include "core/describe/json.hpp"
+#include "core/describe/json_shape.hpp"
+#include "core/state/restore.hpp"
+#include "core/wire/protobuf/protobuf.hpp"
+#include "tests/core/state/builders.hpp"
+#include "tests/support/arbitrary.hpp"
+
+namespace core::state::compact_allocs {
+namespace {
+
+using namespace tests;
+
+template <class T>
+bool is_unread(const T& value) {
+  return describe::type_of<T>().packing->unpacked(&value) != nullptr;
+}
+
+RC_GTEST_PROP(CompactAllocs, ReadLikeTheOriginal, ()) {
+  const model::Allocation plain = *::tests::arbitrary<model::Allocation>();
+  const Ref<model::Allocation> stored = Tables().compacted(plain);
+  const describe::JsonShape shape = describe::shape_of(describe::type_of<model::Allocation>());
+  RC_ASSERT(describe::equal(*stored, plain));
+  RC_ASSERT(describe::hash_of(*stored) == describe::hash_of(plain));
+  RC_ASSERT(wire::protobuf::encode(*stored) == wire::protobuf::encode(plain));
+  RC_ASSERT(describe::to_json(*stored) == describe::to_json(plain));
+  RC_ASSERT(describe::to_tree({&shape, stored.get()}) == describe::to_tree({&shape, &plain}));
+
+  // None of these has left anything unpacked.
+  RC_ASSERT(is_unread(stored->metrics) == (plain.metrics != nullptr));
+  for (const auto& [name, task] : stored->task_states) {
+    RC_ASSERT(task.events.size() == plain.task_states.at(name).events.size());
+    RC_ASSERT(is_unread(task.events) == !task.events.empty());
+    RC_ASSERT(describe::equal(task.events.read(), plain.task_states.at(name).events.read()));
+  }
+}
+
+TEST(CompactAllocs, StringsThatResembleShortFormsComeBackUnchanged) {
+  const std::vector<std::string> texts{"",
+                                       "Started",
+                                       "Started ",
+                                       "01234567-89ab-cdef-0123-456789abcdef",
+                                       "01234567-89AB-cdef-0123-456789abcdef",
+                                       "01234567-89ab-cdef-0123-456789abcde-",
+                                       "01234567_89ab-cdef-0123-456789abcdef",
+                                       std::string(200, '\0')};
+  model::CompactList<std::string> list = texts;
+  list.pack();
+  EXPECT_EQ(list.read(), texts);
+}
+
+TEST(CompactAllocs, AWriteToACopyLeavesTheStoredRowAlone) {
+  model::Allocation plain = alloc("a", "n1", "e");
+  plain.task_states["t"].events = {{.type = "Received"}, {.type = "Started"}};
+  plain.allocated_resources.tasks["t"].memory.memory_mb = 10;
+  plain.network_status = model::AllocNetworkStatus{.address = "10.0.0.1"};
+  const Ref<model::Allocation> stored = Tables().compacted(plain);
+
+  model::Allocation copy = *stored;
+  auto& events = copy.task_states["t"].events;
+  events.erase(events.cbegin());
+  events.push_back({.type = "Killed"});
+  copy.allocated_resources.tasks["t"].memory.memory_mb = 20;
+  copy.network_status->address = "10.0.0.2";
+
+  EXPECT_TRUE(describe::equal(*stored, plain));
+  ASSERT_EQ(events.size(), 2U);
+  EXPECT_EQ(events.front().type, "Started");
+  EXPECT_EQ(events.back().type, "Killed");
+}
+
+TEST(CompactAllocs, AGroupSharesItsResourcesAlsoAfterASnapshot) {
+  Store store;
+  store.ok(RegisterJob{job("j"), std::nullopt, eval("e", "j"), at(10)});
+  ApplyPlanResult plan{.eval_id = "e", .job = store.state.job("default", "j"), .time = at(11)};
+  for (int i = 0; i < 20; ++i) {
+    plan.placements.push_back(alloc(fmt::format("a{}", i), "n1", "e"));
+    plan.placements.back().allocated_resources.tasks["t"].memory.memory_mb = i == 7 ? 20 : 10;
+  }
+  store.ok(plan);
+  store.ok(UpdateAllocsFromClient{.allocs = {report("a3", model::ClientStatus::running)}});
+  Restore restore;
+  store.state.dump([&](const Record& record) { return restore.add(record).has_value(); });
+  const State restored = std::move(restore).finish().value();
+
+  for (const State* state : {&std::as_const(store.state), &restored}) {
+    const auto first = state->alloc("a0");
+    state->allocs("", [&](const Ref<model::Allocation>& one) {
+      const auto& tasks = one->allocated_resources.tasks;
+      EXPECT_EQ(tasks.is_shared_with(first->allocated_resources.tasks), one->id != "a7") << one->id;
+      EXPECT_EQ(tasks.at("t").memory.memory_mb, one->id == "a7" ? 20 : 10);
+      return true;
+    });
+  }
+}
+
+}  // namespace
+}  // namespace core::state::compact_allocs
