@@ -15,6 +15,7 @@
 #include "core/client/node/cloud_attributes.hpp"
 #include "core/client/node/copied_node.hpp"
 #include "core/client/node/drivers.hpp"
+#include "core/client/node/external_plugins.hpp"
 #include "core/client/node/folder_gc.hpp"
 #include "core/client/node/hardware_reload.hpp"
 #include "core/client/node/local_node.hpp"
@@ -120,6 +121,7 @@ using ClientParts = parts::Parts<
     Wired<CopiedNode, Calls, Store, LocalNode>,
     Wired<Startup, Config, Calls, Store, LocalNode, CniHost>,
     Wired<UnrecordedTasks, Calls, Startup>,
+    Wired<ExternalPlugins, Config, LocalNode, Drivers, Startup>,
     Wired<SecretProviders, Config, Calls, LocalNode, Startup>,
     Wired<CloudAttributes, Config, Calls, Store, LocalNode, Startup>,
     Wired<Shutdown, Config, Calls, ServerLink, Registration, Heartbeat, Allocations, AllocReports, ConsulLink>>;
@@ -210,6 +212,7 @@ class Client::Machine {
   void handle(Now now, const Event& event, Effects& effects) {
     if (has_stopped_) return;
     Turn turn{now, rng_, effects};
+    if (is_ending_) return end_plugins(turn, event);
     if (!std::exchange(has_begun_, true)) get<Startup>().begin(turn);
     base::visit([&](const auto& what) { dispatch(turn, what); }, event);
     // DNS queries are frequent and change only these deadlines, so they must not cost a visit to every allocation.
@@ -278,6 +281,23 @@ class Client::Machine {
                {{"for", overdue.what}, {"waited", describe::duration_text(now - overdue.since)}});
     calls_.flush(turn);
     has_stopped_ = stops();
+    if (!turn.effects.left || config.external.programs.empty()) return;
+    is_ending_ = true;
+    get<ExternalPlugins>().stop(turn);
+    end_plugins(turn, world::Woken{});
+  }
+
+  // No other part learns that the plugins end, because it would report their drivers and devices as failed.
+  void end_plugins(Turn& turn, const Event& event) {
+    ExternalPlugins& external = get<ExternalPlugins>();
+    base::visit(
+        [&]<class T>(const T& what) {
+          if constexpr (parts::Lists<ExternalPlugins, T>) external.on(turn, what);
+        },
+        event);
+    external.wake(turn);
+    deadline_ = external.deadline();
+    has_stopped_ = turn.effects.left = external.have_stopped(turn.now.instant);
   }
 
   Rng rng_;
@@ -285,6 +305,7 @@ class Client::Machine {
   ClientParts parts_;
   Instant deadline_ = Instant::never();
   bool has_begun_ = false;
+  bool is_ending_ = false;  // only the plugins are left to stop
   bool has_stopped_ = false;
 };
 

@@ -42,8 +42,6 @@ struct DriverDetected {};
 struct PluginReady {
   plugins::Plugin plugin;
 };
-/// Every external plugin has become ready or has failed at least once, or startup has stopped waiting for them.
-struct PluginsLoaded {};
 /// A device plugin has reported its devices, or has gone down.
 struct DevicesDetected {};
 /// A device plugin's answer to ReserveDevices.
@@ -104,9 +102,9 @@ struct ConsulChecksRead {};
 /// All notice types, including those from drivers (drivers::News).
 struct NoticeKinds
     : base::Alternatives<HostKnown, ClientStarted, NodeChanged, NodeIdsInUse, NodeIdsReplaced, DriverDetected,
-                         PluginReady, PluginsLoaded, CniPluginsDetected, ServiceProbed, ServersKnown, Registered,
-                         HeartbeatAnswered, AllocsPulled, AllocsListed, AllocProgressed, AllocChanged, AllocReportLost,
-                         AllocRemoved, TaskDataChanged, VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said,
+                         PluginReady, CniPluginsDetected, ServiceProbed, ServersKnown, Registered, HeartbeatAnswered,
+                         AllocsPulled, AllocsListed, AllocProgressed, AllocChanged, AllocReportLost, AllocRemoved,
+                         TaskDataChanged, VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said,
                          drivers::NotStarted, drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted,
                          world::TaskExited, world::TaskLost, world::ProgramRan, world::SessionOutput,
                          world::SessionEnded, world::TaskMeasured, DevicesDetected, DevicesReserved> {};

@@ -66,6 +66,10 @@ class Supervisor {
   void handle(Step& step, const world::PluginEnded& event);
   void wake(Step& step);
   Instant deadline() const;
+  /// If the plugin is waiting for its next start, makes that due now.
+  void skip_delay(Instant now) {
+    if (state_ == State::waiting) timer_ = now;
+  }
   /// Ends the plugin and does not start it again. Its tasks keep running.
   void stop(Step& step);
 

@@ -80,6 +80,9 @@ nomad_fuzzer(secret input/secret_fuzz.cpp LIBRARIES core_client
 nomad_fuzzer(device input/device_fuzz.cpp LIBRARIES core_client
   INSTRUMENT core/client/devices/device_list.cpp core/client/devices/device_stats.cpp core/client/devices/reservation.cpp
   BELOW core_model core_wire_plugin Boost::json)
+nomad_fuzzer(plugin input/plugin_fuzz.cpp LIBRARIES core_plugins core_wire_serf Boost::json
+  INSTRUMENT core/plugins/*.cpp core/wire/plugin/*.cpp core/wire/protobuf/decode.cpp
+  BELOW core_hcl core_scheduler core_wire_protobuf core_wire_serf Boost::json OPTIONS -O0)
 nomad_fuzzer(connect input/connect_fuzz.cpp LIBRARIES core_consul core_jobspec
   INSTRUMENT core/consul/self.cpp core/jobspec/connect_tasks.cpp core/jobspec/consul.cpp core/jobspec/validate_connect.cpp
   BELOW core_consul core_crypto core_jobspec OPTIONS -O0)

@@ -138,10 +138,32 @@ def nomad_clients() -> list[bytes]:
     return [whole, *small, b"done 7\n", b"\x0a\x0b\x10\x89\x01\x18\x09\x22\x02\x08\x01\x28\x01"]
 
 
+def field(number: int, *parts: bytes) -> bytes:
+    """Returns a protobuf field of fewer than 16384 bytes."""
+    body = b"".join(parts)
+    size = bytes([len(body)]) if len(body) < 128 else bytes([len(body) & 127 | 128, len(body) >> 7])
+    return bytes([number << 3 | 2]) + size + body
+
+
+def plugin_inputs() -> list[bytes]:
+    """Returns a schema with every kind of entry, a log line with a plugin's information, and a list of devices."""
+    def members(**specs: bytes) -> bytes:
+        return field(1, *(field(1, field(1, name.encode()), field(2, spec)) for name, spec in specs.items()))
+    inner = members(v=field(3, field(2, b"list(map(number))")))
+    default = field(9, field(1, field(4, field(3, inner))), field(2, field(10, field(1, b'{ v = [int(1.5), upper("a")] }'))))
+    schema = members(a=default, b=field(5, field(2, b"object({x = set(bool)})")), c=field(6, field(4, inner)),
+                     d=field(7, field(4, inner)), e=field(8, field(2, b"name"), field(3, inner)), f=field(2, field(1, inner)))
+    config = b'{"b": {"k": {"x": [true]}}, "c": [{"v": {"n": "0.1"}}], "d": [{}, {}], "e": {"l": {}}, "v": [{"n": 0.5}]}'
+    info = b"\x08\x02" + field(2, b"v0.1.0") + field(3, b"1.2.3-rc.1") + field(4, b"box")
+    devices = field(1, field(1, b"acme"), field(2, b"gpu"), field(3, b"g1"), field(4, field(1, b"a"), b"\x10\x01"),
+                    field(5, field(1, b"memory"), field(2, b"\x10\x10", field(5, b"GiB"))))
+    return [config + b"\n" + schema, b'{"@level": "warn", "@message": "a\\nb", "k": 1}\n' + info, b"[INFO] up\n" + devices]
+
+
 def main() -> None:
     corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
               "migration": nomad_records(), "secret": SECRETS, "connect": connect_inputs(), "hcl": hcl_files(),
-              "adoption": nomad_clients(), "device": DEVICES,
+              "adoption": nomad_clients(), "device": DEVICES, "plugin": plugin_inputs(),
               "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
     for kind, texts in corpus.items():
         folder = pathlib.Path(sys.argv[1]) / kind
