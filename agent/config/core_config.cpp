@@ -4,6 +4,7 @@
 #include <cctype>
 #include <limits>
 #include <map>
+#include <utility>
 
 #include <boost/json/object.hpp>
 #include <boost/url/grammar/ci_string.hpp>
@@ -11,6 +12,7 @@
 #include "agent/config/byte_size.hpp"
 #include "agent/config/dns.hpp"
 #include "agent/config/nomads_names.hpp"
+#include "agent/config/plugins.hpp"
 #include "agent/config/telemetry.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/config/value_forms.hpp"
@@ -27,10 +29,10 @@ namespace {
 // Whoever may look at an agent is not thereby let into what it talks to. By name, so that a setting that is yet to come
 // is not forgotten: Server.Encrypt, Consul.Token, and a plugin's own.
 bool is_secret(std::string name) {
-  std::erase(name, '_');
+  std::erase_if(name, [](char c) { return c == '_' || c == '-'; });
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  constexpr std::string_view ends[] = {"token",    "secret",  "secretid", "secretkey",
-                                       "password", "encrypt", "auth",     "submissionurl"};
+  constexpr std::string_view ends[] = {"token", "secret",        "secretid", "secretkey", "password",   "encrypt",
+                                       "auth",  "submissionurl", "apikey",   "accesskey", "privatekey", "passphrase"};
   return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
 }
 
@@ -49,6 +51,19 @@ void hide_secrets(boost::json::value& value) {
       hide_secrets(one);
     else if (!text->empty() && is_secret(std::string(key)))
       one = "<redacted>";
+  }
+}
+
+// A plugin's arguments may hold a secret as "-token=VALUE", or as "-token" and "VALUE".
+void hide_secret_arguments(boost::json::array& args) {
+  bool is_value = false;
+  for (boost::json::value& arg : args) {
+    const std::string text(arg.as_string());
+    const std::string flag = text.substr(0, text.find('='));
+    if (std::exchange(is_value, flag == text && is_secret(flag)))
+      arg = "<redacted>";
+    else if (flag != text && is_secret(flag))
+      arg = flag + "=<redacted>";
   }
 }
 
@@ -208,6 +223,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.remote_exec = !config.client.disable_remote_exec;
   out.options = config.client.options;
   for (const auto& [name, plugin] : config.plugin) out.plugins[name] = plugin.config;
+  out.external = plugin_settings(config, alloc_dir);
   out.chroot_env = config.client.chroot_env;
   if (!config.client.cgroup_parent.empty()) out.cgroup_parent = config.client.cgroup_parent;
   for (const auto& [name, volume] : config.client.host_volume)
@@ -322,6 +338,9 @@ core::world::Reloaded reloaded(const AgentConfig& config, core::world::LogLevel 
 boost::json::value shown_config(const AgentConfig& config, const Addresses& addresses) {
   boost::json::value shown = core::describe::to_json(config);
   hide_secrets(shown);
+  if (auto* const blocks = shown.at("Plugin").if_object())
+    for (auto& [label, block] : *blocks)
+      if (auto* const args = block.at("Args").if_array()) hide_secret_arguments(*args);
   add_nomads_names(shown);
   shown.as_object()["AdvertiseAddrs"] = {{"HTTP", addresses.advertise_http.text()},
                                          {"RPC", addresses.advertise_rpc.text()},

@@ -18,7 +18,6 @@ constexpr IdleSettings idle_rows[] = {
      "vault.allow_unauthenticated consul.allow_unauthenticated"},
     {"the agent never checks for updates", "disable_update_check=true disable_anonymous_signature=true"},
     {"log lines include the module name instead of the source location", "log_include_location=false"},
-    {"no external drivers or device plugins are loaded", "plugin_dir plugin.args client.alloc_mounts_dir client.users"},
     {"key management services are not supported: the keys that encrypt variables are stored on the servers' disks",
      "keyring"},
     {"this agent uses its own Raft log format", "server.raft_boltdb server.raft_logstore"},

@@ -25,22 +25,17 @@ constexpr KeyRule key_rules[] = {
     {"AgentConfig", "dev_mode", "", {}},
 };
 
-// What `plugin "NAME" { config { } }` may hold is its driver's to say. A block for somebody else's plugin does no harm,
-// and one for a driver whose name is misspelt does nothing.
+// A built-in driver's `config` is checked here. An external plugin's schema is known only when the plugin runs.
 void check_plugins(const core::hcl::Body& file, core::jobspec::BodyReader& reader,
                    const core::jobspec::Context& context, FileNotes& notes) {
   core::hcl::Diagnostics told;  // blocks in a wrong form are reported where they are read
   for (const core::hcl::Block& plugin : core::hcl::find_blocks(file, "plugin", 1, told)) {
+    notes.places[fmt::format("plugin {}", plugin.label())] =
+        fmt::format("{}:{}:{}", plugin.header.source->name(), plugin.header.start.line, plugin.header.start.column);
     const core::drivers::Row* const driver = core::drivers::find_row_of_plugin(plugin.label());
-    if (driver == nullptr) {
-      std::vector<std::string> drivers;
-      for (const auto& row : core::drivers::rows())
-        drivers.emplace_back(row.plugin_name.empty() ? row.name : row.plugin_name);
-      notes.warnings.push_back(
-          warning_at(plugin.header, fmt::format("plugin \"{}\" has no effect: there is no such driver{}",
-                                                plugin.label(), did_you_mean(plugin.label(), drivers))));
-      continue;
-    }
+    const core::hcl::Attribute* const external = plugin.body->find("external");
+    const auto is_external = external != nullptr ? core::hcl::evaluate(*external->value, *context, told) : std::nullopt;
+    if (driver == nullptr || (is_external && core::hcl::to_bool(*is_external).value_or(true))) continue;
     const core::describe::Type* const types[] = {&driver->plugin_config()};
     for (const core::hcl::Block& config : core::hcl::find_blocks(*plugin.body, "config", 0, told))
       reader.read(*config.body, types, context);

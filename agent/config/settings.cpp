@@ -8,6 +8,8 @@ constexpr Setting rows[] = {
     {"datacenter", "Datacenter of the agent. Each job lists the datacenters in which it can run."},
     {"name", "Name of the agent. Must be unique in its region. Default: the host name."},
     {"data_dir", "Absolute path of the directory for the agent's state. Required except with `-dev`."},
+    {"plugin_dir",
+     "Absolute path of the directory of external task drivers and device plugins. Default: `plugins` in `data_dir`."},
     {"bind_addr", "The address that the agent listens on."},
     {"log_level", "Log level: `TRACE`, `DEBUG`, `INFO`, `WARN`, `ERROR` or `OFF`."},
     {"log_json", "Writes each log line as a JSON object."},
@@ -157,6 +159,12 @@ constexpr Setting rows[] = {
      "file `intro_token.jwt` in `client.state_dir`."},
     {"client.state_dir", "Directory for client state. Default: `client` in `data_dir`."},
     {"client.alloc_dir", "Directory for allocation data. Default: `alloc` in `data_dir`."},
+    {"client.alloc_mounts_dir",
+     "Directory in which external drivers such as exec2 find their tasks' directories. Default: `alloc_mounts` beside "
+     "`data_dir`."},
+    {"client.users.dynamic_user_min",
+     "Lowest user ID for external drivers that run each task as a user of its own. -1 disables such users."},
+    {"client.users.dynamic_user_max", "Highest such user ID."},
     {"client.node_class", "Node class, a label for grouping nodes in constraints."},
     {"client.node_pool", "The node pool that the machine belongs to."},
     {"client.meta", "Node metadata, available to constraints and tasks as `${meta.NAME}`."},
@@ -273,7 +281,9 @@ constexpr Setting rows[] = {
     {"client.artifact.set_environment_variables",
      "Comma-separated environment variables to pass to the download process, such as `HTTPS_PROXY,SSL_CERT_FILE`."},
 
-    {"plugin.config", "Driver-specific settings."},
+    {"plugin.args", "Arguments of an external plugin's program."},
+    {"plugin.config", "Settings of the driver or device plugin."},
+    {"plugin.external", "Runs the program in `plugin_dir` although the label names a built-in driver (not in Nomad)."},
 
     {"autopilot.cleanup_dead_servers", "Lets the leader remove dead servers from the Raft configuration."},
     {"autopilot.last_contact_threshold",

@@ -59,6 +59,7 @@ void check_directories(const AgentConfig& config, Texts& out) {
       {"data-dir", config.data_dir},
       {"plugin-dir", config.plugin_dir},
       {"alloc-dir", config.client.alloc_dir},
+      {"alloc-mounts-dir", config.client.alloc_mounts_dir},
       {"state-dir", config.client.state_dir},
       {"host-volumes-dir", config.client.host_volumes_dir},
       {"host-volume-plugin-dir", config.client.host_volume_plugin_dir},
@@ -73,6 +74,14 @@ void check_directories(const AgentConfig& config, Texts& out) {
     out.emplace_back("Must specify \"data_dir\" config option or \"data-dir\" CLI flag");
   else if (config.client.alloc_dir.empty() || config.client.state_dir.empty() || config.plugin_dir.empty())
     out.emplace_back("Must specify the state, alloc dir, and plugin dir if data-dir is omitted.");
+}
+
+void check_users(const ClientUsers& users, Texts& out) {
+  if (users.dynamic_user_min == -1 || users.dynamic_user_max == -1) return;
+  if (users.dynamic_user_min < 1)
+    out.emplace_back("client.users.dynamic_user_min must be positive, or -1 to disable dynamic users");
+  else if (users.dynamic_user_max < users.dynamic_user_min)
+    out.emplace_back("client.users.dynamic_user_max must not be less than dynamic_user_min");
 }
 
 void check_port(const char* key, std::int32_t port, Texts& out) {
@@ -300,6 +309,7 @@ Problems validate(const AgentConfig& config) {
   for (std::string& error : telemetry_errors(config.telemetry)) out.errors.push_back(std::move(error));
   check_server(config, out);
   check_client(config.client, out.errors);
+  check_users(config.client.users, out.errors);
   check_discovery("server.server_join.retry_join", config.server.server_join.retry_join, true, out.warnings);
   check_discovery("server.retry_join", config.server.retry_join, true, out.warnings);
   check_discovery("server.server_join.start_join", server_join(config.server).start_join, false, out.warnings);

@@ -28,6 +28,7 @@
 #include "agent/config/byte_size.hpp"
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
+#include "agent/config/plugins.hpp"
 #include "agent/config/text_files.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/config/tzdata.hpp"
@@ -321,6 +322,7 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
   if (core_config.client)
     core_config.client->templates.secret = {
         std::string(plan.chance.for_templates.data(), plan.chance.for_templates.size())};
+  if (core_config.client) config::add_places(core_config.client->external, plan.setup.places);
   if (core_config.server) core_config.server->jobs.time_zones = machine_time_zones();
   if (core_config.client && core_config.client->introduction.empty())
     core_config.client->introduction = introduction_of(host_config.state_dir);

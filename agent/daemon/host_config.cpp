@@ -17,6 +17,7 @@
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
 #include "agent/config/host_values.hpp"
+#include "agent/config/plugins.hpp"
 #include "agent/config/tls.hpp"
 #include "io-real/host/fingerprint/fingerprint.hpp"
 
@@ -89,6 +90,8 @@ HostConfig read_host_config(const config::AgentFlags& flags) {
   if (settings.enable_syslog && access("/dev/log", W_OK) != 0)
     more.warnings.emplace_back("WARNING: enable_syslog has no effect until a syslog daemon listens at /dev/log");
   more = config::with_places(std::move(more), out.setup.places);
+  for (std::string& warning : config::plugin_warnings(settings, out.setup.places))
+    more.warnings.push_back(std::move(warning));
   out.problems.errors = std::move(more.errors);
   out.problems.warnings.insert(out.problems.warnings.end(), more.warnings.begin(), more.warnings.end());
   return out;

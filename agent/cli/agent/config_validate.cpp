@@ -5,6 +5,7 @@
 
 #include "agent/cli/call.hpp"
 #include "agent/config/agent_flags.hpp"
+#include "agent/config/plugins.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/config/validate.hpp"
 
@@ -38,6 +39,7 @@ int config_validate(Call& call) {
   for (const std::string& error : problems.errors) call.error(error);
   if (!problems.ok()) return call.fail("Configuration is invalid");
   warn_of_missing_files(call, setup->config);
+  for (const std::string& warning : config::plugin_warnings(setup->config, setup->places)) call.warn(warning);
   call.output("Configuration is valid!");
   return 0;
 }

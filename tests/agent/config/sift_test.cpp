@@ -34,9 +34,6 @@ TEST(IdleKeys, MisspeltOnesGetASuggestion) {
   EXPECT_EQ(
       warnings_of("consul { adress = \"x\" }"),
       Warnings{"WARNING: a.hcl:1:10: consul.adress has no effect: there is no such key; did you mean \"address\"?"});
-  EXPECT_EQ(warnings_of("plugin \"raw_exce\" { config { enabled = true } }"),
-            Warnings{"WARNING: a.hcl:1:1: plugin \"raw_exce\" has no effect: there is no such driver; did you mean "
-                     "\"raw_exec\"?"});
 }
 
 TEST(IdleKeys, FlagsAreWarnedOfToo) {

@@ -1,4 +1,4 @@
-# warns plugin_dir plugin
+# warns plugin
 # shows Plugin/nomad-driver-podman/Config/socket/1/name = "b"
 data_dir = "/srv/nomad"
 plugin_dir = "/srv/nomad/plugins"

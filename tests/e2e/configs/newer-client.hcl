@@ -1,5 +1,6 @@
 # shows Client/Reserved/Cores = "0"
-# warns client.users client.fingerprint
+# shows Client/Users/DynamicUserMax = 89999
+# warns client.fingerprint
 data_dir = "/srv/nomad"
 
 client {
