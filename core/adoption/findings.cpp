@@ -9,6 +9,7 @@
 #include "core/client/network/names.hpp"
 #include "core/client/task/restart_policy.hpp"
 #include "core/client/volumes/host_plugin.hpp"
+#include "core/drivers/driver.hpp"
 #include "core/migration/cloud_needs.hpp"
 
 namespace core::adoption {
@@ -19,6 +20,22 @@ constexpr std::uint64_t disk_bytes_per_alloc = std::uint64_t{256} << 10;
 
 bool runs_to_completion(const model::Job& job, const model::Task& task) {
   return !client::restarts_on_success(job.type, task);
+}
+
+// A task of an external driver is restarted. That is safe only if the adoption can find its processes to stop them.
+void check_external_task(const Machine& machine, const NomadAlloc& alloc, const model::Task& task,
+                         const std::string& who, Findings& out) {
+  if (machine.client->external.programs.empty())
+    out.blockers.push_back(fmt::format(
+        "{} uses the external driver {}, but the configuration has no plugin block for it", who, task.driver));
+  if (fate_of(machine, alloc, task) != Fate::restarts || machine.has_rebooted) return;
+  const Selection processes =
+      selection_of(machine.processes, machine.folders.alloc, {alloc.alloc.id, task.name}, alloc.tasks.at(task.name));
+  if (processes.parents.empty() && selected(machine.processes, processes).empty())
+    out.blockers.push_back(
+        fmt::format("{} has no process under an executor or in its cgroup, so only the driver {} can stop it. Start "
+                    "Nomad again, and stop the allocation or drain the node",
+                    who, task.driver));
 }
 
 void check_task(const Machine& machine, const NomadAlloc& alloc, const model::Task& task, Findings& out) {
@@ -33,6 +50,7 @@ void check_task(const Machine& machine, const NomadAlloc& alloc, const model::Ta
         fmt::format("{} runs in {}, but {} does not exist. Use Nomad's alloc_dir", who, nomad.alloc_dir, folder));
   if (task.driver == "podman" && !machine.client->plugins.contains("nomad-driver-podman"))
     out.blockers.push_back(who + " needs the block plugin \"nomad-driver-podman\" in the configuration");
+  if (drivers::find_row(task.driver) == nullptr) check_external_task(machine, alloc, task, who, out);
   if (fate == Fate::keeps_running && task.vault && !machine.has_rebooted &&
       !machine.vault_tokens.contains({alloc.alloc.id, task.name}))
     out.warnings.push_back(who + " has no Vault token in its directory, so none is renewed until it restarts");

@@ -12,6 +12,7 @@
 #include "core/base/base64.hpp"
 #include "core/base/utf8.hpp"
 #include "core/client/store.hpp"
+#include "core/drivers/driver.hpp"
 #include "core/jobspec/nomad_form.hpp"
 #include "core/migration/go_struct.hpp"
 #include "core/migration/msgpack_tree.hpp"
@@ -93,12 +94,12 @@ class ClientReader {
     if (error_.empty()) error_ = base::valid_utf8(fmt::format("{}: {}", place_, why));
   }
 
-  Tree tree_of(std::string_view bytes) {
+  Tree tree_of(std::string_view bytes, bool may_be_invalid = false) {
     if (bytes.empty() || !error_.empty()) return nullptr;
     wire::serf::Reader in(bytes);
     Tree tree = migration::read_tree(in);
     if (in.ok()) return tree;
-    refuse(wire::serf::describe(*in.error()));
+    if (!may_be_invalid) refuse(wire::serf::describe(*in.error()));
     return nullptr;
   }
 
@@ -172,8 +173,10 @@ class ClientReader {
     out.network_namespace = string_of(member_of(config, "NetworkIsolation"), "Path");
     decode(member_of(config, "Env"), out.env);
 
-    const Tree driver = tree_of(string_of(member_of(local, "TaskHandle"), "DriverState"));
-    out.handle.container = string_of(driver, "ContainerID");
+    // An external driver's state may have any form. It is of use only if it names an executor as the built-in ones do.
+    const bool is_external = drivers::find_row(spec.driver) == nullptr;
+    const Tree driver = tree_of(string_of(member_of(local, "TaskHandle"), "DriverState"), is_external);
+    if (!is_external) out.handle.container = string_of(driver, "ContainerID");
     if (!out.handle.container.empty() && !client::is_file_safe(out.handle.container))
       refuse("its container ID is invalid");
     out.handle.pid = pid_in(driver);

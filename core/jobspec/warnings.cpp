@@ -81,17 +81,17 @@ void warn_of_deprecated(const model::TaskGroup& group, Errors& out) {
           "via group network block.");
 }
 
-// Warns about unknown drivers. A task with such a driver is never placed, and the scheduler reports only "missing
-// drivers".
+// Any name may be that of an external driver, so only what looks like a misspelt built-in one is warned about. Such a
+// task is never placed, and the scheduler reports only "missing drivers". A name like "exec2" is deliberate.
 void warn_of_driver(const model::TaskGroup& group, Errors& out) {
   const std::vector<std::string> known(std::begin(known_drivers), std::end(known_drivers));
   for (const model::Task& task : group.tasks) {
-    if (task.driver.empty() || std::ranges::find(known, task.driver) != known.end()) continue;
-    const std::string near = hcl::suggest(task.driver, known);
-    out.push_back(fmt::format("Task \"{}\" of group \"{}\" uses the driver \"{}\", which is not supported{}", task.name,
-                              group.name, task.driver,
-                              near.empty() ? fmt::format(". Supported drivers: {}", fmt::join(known, ", "))
-                                           : fmt::format(". Did you mean \"{}\"?", near)));
+    const std::string stem = task.driver.substr(0, task.driver.find_last_not_of("0123456789") + 1);
+    if (stem.empty() || std::ranges::find(known, stem) != known.end()) continue;
+    if (const std::string near = hcl::suggest(task.driver, known); !near.empty())
+      out.push_back(
+          fmt::format(R"(Task "{}" of group "{}" uses the driver "{}", which is not built in. Did you mean "{}"?)",
+                      task.name, group.name, task.driver, near));
   }
 }
 

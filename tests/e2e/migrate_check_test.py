@@ -122,9 +122,15 @@ class AddressTest(support.TestCase):
         self.assertEqual((report["Verdict"], report["Cluster"], report["EndedLaunches"]), ("runs", [], 1))
         self.assertIn("Jobs checked: 3 (runs: 3, differs: 0, blocked: 0)", check(self.nomad.address)[1])
 
+    def test_a_job_with_an_external_driver_runs(self):
+        self.nomad.jobs = [stored("box", task={"Driver": "lxc", "Config": {"template": "busybox"}})]
+        self.serve()
+        job, = self.report(0)["Jobs"]
+        self.assertEqual((job["Verdict"], findings(job["Findings"])), ("runs", [("note", "driver")]))
+        self.assertIn('the driver "lxc" in plugin_dir', job["Findings"][0]["Message"])
+
     def test_each_job_has_its_reasons(self):
         cases = {
-            "driver": ({"Driver": "lxc"}, "blocked", '"lxc"'),
             "config": ({"Config": {"image": "a", "mount": [{"colour": "red"}]}}, "blocked", "mount[0].colour"),
             "template": ({"Templates": [{"DestPath": "a", "EmbeddedTmpl": "{{ nothing }}"}]}, "blocked", "nothing"),
             "invalid": ({"KillTimeout": -1}, "blocked", "KillTimeout"),
@@ -137,7 +143,7 @@ class AddressTest(support.TestCase):
         for job, (kind, (_, verdict, words)) in zip(self.report(2)["Jobs"], cases.items(), strict=True):
             self.assertEqual((job["Verdict"], findings(job["Findings"])), (verdict, [(verdict, kind)]), job)
             self.assertIn(words, job["Findings"][0]["Message"])
-        self.assertIn('Job "driver" in namespace "default"\n  blocked: ', check(self.nomad.address)[1])
+        self.assertIn('Job "config" in namespace "default"\n  blocked: ', check(self.nomad.address)[1])
         self.nomad.jobs = self.nomad.jobs[-2:]
         self.assertEqual(self.report(3)["Verdict"], "differs")
 
@@ -190,8 +196,8 @@ class AddressTest(support.TestCase):
         self.serve()
         cluster = self.report(2)["Cluster"]
         self.assertEqual(findings(cluster), [
-            ("blocked", "keyring"), ("blocked", "os"), ("blocked", "version"), ("differs", "driver"),
-            ("differs", "dropped"), *[("differs", "enterprise")] * 3, ("note", "device"), ("note", "region")])
+            ("blocked", "keyring"), ("blocked", "os"), ("blocked", "version"), ("differs", "dropped"),
+            *[("differs", "enterprise")] * 3, ("note", "device"), ("note", "driver"), ("note", "region")])
         for words in ("awskms", "(elm)", "(two.global)", "nvidia/gpu/T4", "(ash)", "VaultConfiguration", "(no-root)", "(west)"):
             self.assertIn(words, json.dumps(cluster))
 

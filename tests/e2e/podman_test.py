@@ -403,13 +403,6 @@ class PodmanTest(support.TestCase):
         self.assertEqual((ends, state["Restarts"]), (["137"], 0))
         wait_until(lambda: not self.rootless.containers(alloc), "the container is removed")
 
-    def test_external_drivers_are_warned_of(self) -> None:
-        self.begin()
-        text = support.job("gpu").replace("raw_exec", "containerd-driver")
-        for command in (["validate"], ["plan"], ["run", "-detach"]):
-            said = "".join(self.node.nomad("job", *command, self.write("gpu.nomad", text))[1:])
-            self.assertIn('the driver "containerd-driver", which is not supported', said, command)
-
     def test_old_style_port_map(self) -> None:
         self.begin()
         self.expect_page(self.started("old-style"), "inside 5678\n")

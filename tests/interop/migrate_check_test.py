@@ -76,7 +76,7 @@ class MigrateCheckTest(support.TestCase):
         self.assertEqual(verdicts(live), {
             "secrets": ("runs", ["secret", "deployment"]), "mesh": ("runs", ["connect", "deployment"]),
             "podman": ("runs", ["podman", "held"]),
-            "download": ("blocked", ["config", "podman", "held"]), "lxc": ("blocked", ["driver", "held"]),
+            "download": ("blocked", ["config", "podman", "held"]), "lxc": ("runs", ["driver", "held"]),
             "bucket": ("blocked", ["artifact", "held"])})
         self.assertEqual(live["Jobs"], saved["Jobs"])
         self.assertEqual(live["Cluster"], [one for one in saved["Cluster"] if one["Kind"] != "archive"])

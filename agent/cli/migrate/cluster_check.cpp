@@ -58,8 +58,10 @@ void ClusterCheck::add_node(const Json& node) {
   const std::string name = text(node, "Name");
   for (const auto& [driver, info] : members(node, "Drivers"))
     if (truth(*info, "Detected") && core::drivers::find_row(driver) == nullptr)
-      add(Severity::differs, "driver",
-          fmt::format("Nodes have the driver \"{}\", which this agent does not support", driver), name);
+      add(Severity::note, "driver",
+          fmt::format("Nodes have the external driver \"{}\". Keep its plugin in plugin_dir, and its plugin block",
+                      driver),
+          name);
   for (const Json& device : items(at(node, {"NodeResources", "Devices"})))
     add(Severity::note, "device",
         fmt::format("Nodes have the device \"{}/{}/{}\". Keep its plugin in plugin_dir, and its plugin block",

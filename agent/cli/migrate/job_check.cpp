@@ -12,7 +12,6 @@
 
 #include "agent/cli/migrate/task_check.hpp"
 #include "core/describe/json.hpp"
-#include "core/drivers/driver.hpp"
 #include "core/jobspec/api_json.hpp"
 #include "core/jobspec/nomad_form.hpp"
 #include "core/jobspec/support.hpp"
@@ -62,12 +61,6 @@ struct Obstacle {
   bool (*remove)(core::model::Task& task);
 };
 constexpr Obstacle obstacles[] = {
-    {"driver",
-     [](core::model::Task& task) {
-       if (core::drivers::find_row(task.driver) != nullptr) return false;
-       task.driver = "exec";
-       return true;
-     }},
     {"template",
      [](core::model::Task& task) {
        for (core::model::Template& one : task.templates)

@@ -91,6 +91,11 @@ void add_task_notes(const core::model::Task& task, std::vector<Finding>& out) {
     out.push_back({Severity::note, "podman",
                    "Clients need a plugin \"nomad-driver-podman\" block. The built-in driver checks a registry's "
                    "certificate, sends kill_signal, and writes logs without a prefix; the plugin does not"});
+  if (core::drivers::find_row(task.driver) == nullptr)
+    out.push_back({Severity::note, "driver",
+                   fmt::format("Clients need the plugin of the driver \"{}\" in plugin_dir, and a plugin block for it. "
+                               "Its tasks restart when their machine is adopted, and their config is checked only then",
+                               task.driver)});
   if (task.kind.starts_with("connect-") && !task.kind.starts_with("connect-native:"))
     out.push_back(
         {Severity::note, "connect",

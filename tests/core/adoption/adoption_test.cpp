@@ -203,6 +203,21 @@ TEST_F(Adopting, ObstaclesBlockIt) {
     EXPECT_TRUE(any_has(found.blockers, text)) << text;
 }
 
+TEST_F(Adopting, ATaskOfAnExternalDriverRestartsIfItsProcessesAreFound) {
+  model::Job job = *alloc_of("clock").alloc.job;
+  for (model::TaskGroup& group : job.task_groups)
+    for (model::Task& task : group.tasks)
+      if (task.name == "clock") task.driver = "exec2";
+  alloc_of("clock").alloc.job = std::make_shared<const model::Job>(std::move(job));
+  EXPECT_TRUE(any_has(findings().blockers, "the configuration has no plugin block for it"));
+  machine.client->external.programs = {{"nomad-driver-exec2", "/data/plugins/nomad-driver-exec2"}};
+  EXPECT_TRUE(any_has(findings().blockers, "only the driver exec2 can stop it"));
+  machine.processes = {{{900'002, 1}, 1, {}, "0::/nomad.slice/share.slice/" + id_of("clock") + ".clock.scope\n"}};
+  EXPECT_EQ(findings().blockers, std::vector<std::string>{});
+  EXPECT_EQ(steps_of_kind<StopTasks>(plan_adoption(machine, cluster, false)).at(0).tasks.size(), 1U);
+  EXPECT_EQ(stored("clock").state.restarts, 1U);
+}
+
 TEST_F(Adopting, AStoredPidThatAnotherProcessHasNowIsLeftAlone) {
   const NomadTask& clock = task_of("clock");
   machine.processes = {{{clock.handle.pid, 1}, 1, {"postgres"}},

@@ -92,8 +92,10 @@ TEST(Support, WarnsOfWhatHasNoEffectAndSaysWhere) {
             "1 warning:\n\n* numa blocks have no effect (group \"g\" task \"t\")");
   const std::string misspelt = "job \"j\" {\ngroup \"g\" {\ntask \"t\" { driver = \"dokcer\" }\n}\n}";
   EXPECT_EQ(warnings_of(misspelt),
-            "1 warning:\n\n* Task \"t\" of group \"g\" uses the driver \"dokcer\", which is not supported. Did you "
+            "1 warning:\n\n* Task \"t\" of group \"g\" uses the driver \"dokcer\", which is not built in. Did you "
             "mean \"docker\"?");
+  for (const std::string external : {"exec2", "containerd-driver"})
+    EXPECT_EQ(warnings_of("job \"j\" {\ngroup \"g\" {\ntask \"t\" { driver = \"" + external + "\" }\n}\n}"), "");
   EXPECT_EQ(warnings_of(tests::small_job("update { canary = 1 }")), "");
 }
 
