@@ -21,6 +21,11 @@ const NomadTask* nomad_task_of(const Machine& machine, const world::TaskKey& key
   return task == alloc->second.tasks.end() ? nullptr : &task->second;
 }
 
+// An external driver's task is no child of our supervisor, but it is usually in the cgroup that the agent has made.
+Selection processes_of_plugin_task(const std::string& alloc_id, const std::string& task) {
+  return {.cgroup = alloc_id + '.' + task};
+}
+
 StopTasks stops_of_own_tasks(const Machine& machine, const OwnState& own) {
   StopTasks out;
   for (const auto& [id, stored] : own.stored.tasks) {
@@ -31,7 +36,9 @@ StopTasks stops_of_own_tasks(const Machine& machine, const OwnState& own) {
       const NomadTask* const nomad = nomad_task_of(machine, {id, name});
       if (spec == nullptr) continue;
       Selection processes;
-      if (const auto supervised = own.supervised.find({id, name}); supervised != own.supervised.end())
+      if (!task.handle.plugin_state.empty())
+        processes = processes_of_plugin_task(id, name);
+      else if (const auto supervised = own.supervised.find({id, name}); supervised != own.supervised.end())
         processes = supervised->second;
       else if (nomad == nullptr || nomad->handle.container != task.handle.container)
         processes.cgroup = task.handle.container;
@@ -75,6 +82,15 @@ std::vector<std::string> warnings_of_undo(const Machine& machine, const OwnState
     if (!machine.nomad.allocs.contains(id) && machine.present.contains(machine.folders.alloc + '/' + id))
       out.push_back(fmt::format("Allocation {} is unknown to Nomad and ends here. Its data stays in {}/{}",
                                 label_of(id, stored.alloc.name), machine.folders.alloc, id));
+  for (const auto& [id, stored] : own.stored.tasks)
+    for (const auto& [name, task] : stored.tasks)
+      if (task.run != client::StoredRun::none && !task.handle.plugin_state.empty() &&
+          selected(machine.processes, processes_of_plugin_task(id, name)).empty())
+        out.push_back(
+            fmt::format("Task {} of {} has an external driver and no process in its cgroup, so it is not stopped. If "
+                        "it still runs, "
+                        "stop it before you start Nomad",
+                        name, label_of(id, own.stored.allocs.at(id).alloc.name)));
   return out;
 }
 
