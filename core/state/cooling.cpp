@@ -3,6 +3,8 @@
 #include <concepts>
 #include <variant>
 
+#include "core/state/shortlists.hpp"
+
 namespace core::state {
 namespace {
 
@@ -157,6 +159,7 @@ std::size_t Tables::pack_job(const std::string& key) {
   cold_.add(all);
   const auto sum = sum_;
   erase<Jobs>(key);
+  writable_shortlists().keep_cold(*all.job);
   for (const auto& version : all.versions) erase<JobVersions>(JobVersions::key(*version));
   for (const auto& eval : all.evals) erase<Evals>(eval->id);
   for (const auto& alloc : all.allocs) erase_alloc(alloc->id);

@@ -202,6 +202,8 @@ class State {
   /// How a job was scaled; null when it never was.
   Ref<model::JobScalingEvents> scaling_events(std::string_view namespace_, std::string_view job_id) const;
 
+  /// Indexes and totals that save a walk over all rows (shortlists.hpp).
+  const Shortlists& shortlists() const { return tables_.shortlists(); }
   /// For those who keep a copy, to find what has changed since (PersistentMap::diff).
   const Tables::Rows<model::Node>& node_table() const { return tables_.rows<Nodes>(); }
 

@@ -7,6 +7,7 @@
 #include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/serving.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::state {
 namespace {
@@ -79,6 +80,27 @@ JobUse Tables::job_use(std::string_view job_key) const {
   return use != nullptr ? *use : JobUse{};
 }
 
+const Shortlists& Tables::shortlists() const {
+  static const Shortlists none;
+  return shortlists_.has_value() ? *static_cast<const Shortlists*>(shortlists_.read()) : none;
+}
+
+Shortlists& Tables::writable_shortlists() {
+  return *static_cast<Shortlists*>(shortlists_.write(model::detail::OperationsOf<Shortlists>::plain));
+}
+
+void Tables::shortlist(Jobs /*table*/, const Ref<model::Job>& before, const Ref<model::Job>& after) {
+  writable_shortlists().change(before, after);
+}
+
+void Tables::shortlist(Evals /*table*/, const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after) {
+  writable_shortlists().change(before, after);
+}
+
+void Tables::shortlist(Nodes /*table*/, const Ref<model::Node>& before, const Ref<model::Node>& after) {
+  writable_shortlists().change(before, after);
+}
+
 Ref<model::Allocation> Tables::compacted(model::Allocation alloc) const {
   // Any allocation of the job with the same resources will do. In a job with many groups, the first few may have none.
   constexpr int max_neighbours = 8;
@@ -124,6 +146,7 @@ void Tables::put(Ref<model::Allocation> alloc) {
   index_services(alloc);
   count_serving(*alloc, Direction::add);
   if (old != nullptr) count_serving(*old->value, Direction::remove);
+  writable_shortlists().change(old != nullptr ? old->value : nullptr, alloc);
   replace(allocs_, alloc->id, std::move(row));
 }
 
@@ -132,6 +155,7 @@ void Tables::erase_alloc(std::string_view id) {
     unindex(*old->value);
     unindex_services(*old->value);
     count_serving(*old->value, Direction::remove);
+    writable_shortlists().change(old->value, nullptr);
   }
   remove(allocs_, id);
 }
@@ -258,6 +282,7 @@ void Tables::keep_only_the_hash() {
   deployments_by_job_ = {};
   job_use_ = {};
   serving_by_group_ = {};
+  shortlists_ = {};
 }
 
 std::uint64_t Tables::hash_with(std::uint64_t sum, std::uint64_t autopilot, std::uint64_t restore) const {

@@ -15,12 +15,15 @@
 
 #include "core/describe/hash.hpp"
 #include "core/model/autopilot.hpp"
+#include "core/model/compact.hpp"
 #include "core/state/cold_tables.hpp"
 #include "core/state/persistent_map.hpp"
 #include "core/state/record.hpp"
 #include "core/state/schema.hpp"
 
 namespace core::state {
+
+class Shortlists;
 
 /// A row that a command changed: what watchers of that key, or of a prefix of it, wake on (watch.hpp).
 struct Touched {
@@ -102,6 +105,7 @@ class Tables {
   /// Keys: pair_key(node ID, name).
   const Index<model::DynamicHostVolume>& host_volumes_by_node() const { return host_volumes_by_node_; }
   JobUse job_use(std::string_view job_key) const;
+  const Shortlists& shortlists() const;
   /// Counts by model::serving_if_reachable(). Keys: pair_key(job_key, group).
   const PersistentMap<std::uint64_t>& serving_by_group() const { return serving_by_group_; }
 
@@ -161,6 +165,10 @@ class Tables {
   void count(const model::Allocation& alloc, Direction direction);
   void count_serving(const model::Allocation& alloc, Direction direction);
   void put_use(std::string key, const JobUse& use);
+  Shortlists& writable_shortlists();
+  void shortlist(Jobs /*table*/, const Ref<model::Job>& before, const Ref<model::Job>& after);
+  void shortlist(Evals /*table*/, const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after);
+  void shortlist(Nodes /*table*/, const Ref<model::Node>& before, const Ref<model::Node>& after);
   std::uint64_t hash_with(std::uint64_t sum, std::uint64_t autopilot, std::uint64_t restore) const;
   std::uint64_t job_hash(const Ref<model::Job>& job);
   template <class Map, class RowType>
@@ -187,6 +195,7 @@ class Tables {
   Index<model::DynamicHostVolume> host_volumes_by_node_;
   PersistentMap<JobUse> job_use_;
   PersistentMap<std::uint64_t> serving_by_group_;
+  model::detail::Compact shortlists_;  // held by pointer, so that only its readers depend on its header
   ColdTables cold_;
 
   std::array<std::uint64_t, table_count> indexes_{};
@@ -226,6 +235,10 @@ void Tables::put(Ref<typename Of::Value> value) {
     if (const auto* old = rows.find(key)) unindex(*old->value);
     index(value);
   }
+  if constexpr (requires { shortlist(Of{}, value, value); }) {
+    const auto* old = rows.find(key);
+    shortlist(Of{}, old != nullptr ? old->value : nullptr, value);
+  }
   const std::uint64_t hash = row_hash(Of::id, key, describe::hash_of(*value));
   replace(rows, std::move(key), Row<typename Of::Value>{std::move(value), hash});
 }
@@ -235,6 +248,8 @@ void Tables::erase(std::string_view key) {
   auto& rows = static_cast<Kept<Of>&>(plain_).rows;
   if constexpr (requires(const typename Of::Value& value) { unindex(value); })
     if (const auto* old = rows.find(key)) unindex(*old->value);
+  if constexpr (requires(const Ref<typename Of::Value>& value) { shortlist(Of{}, value, value); })
+    if (const auto* old = rows.find(key)) shortlist(Of{}, old->value, nullptr);
   remove(rows, key);
 }
 

@@ -109,6 +109,7 @@ struct NodeAllocsWanted {
   Duration max_wait{};
   /// How many allocations the last list had. A shorter list is news, too: a deletion raises no index.
   std::uint64_t listed = 0;
+  bool takes_changes = false;  // the answer may leave out allocations that have not changed since `min_index`
 };
 /// All allocations that the node should know of, with the index of each one's last change by the servers, and of the
 /// state that says so.
@@ -117,6 +118,7 @@ struct NodeAllocs {
   std::map<std::string, std::uint64_t> alloc_modify_indexes;
   std::uint64_t state_index = 0;
   std::vector<std::string> waiting{};  // those that must not start yet: what they replace still runs on another node
+  std::uint64_t unchanged = 0;         // how many allocations were left out of `alloc_modify_indexes`
 };
 /// Answered by Allocs. `min_index`: answer from a state at least this new.
 struct AllocsWanted {
@@ -239,8 +241,8 @@ BOOST_DESCRIBE_STRUCT(NodeHeard, (),
                       (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible, stores_health,
                        wants_devices))
 BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore_system_jobs))
-BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed))
-BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index, waiting))
+BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed, takes_changes))
+BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index, waiting, unchanged))
 BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index))
 BOOST_DESCRIBE_STRUCT(Allocs, (), (allocs))
 BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number))

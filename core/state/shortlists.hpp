@@ -1,0 +1,92 @@
+// Small indexes and running totals, so that an event or a request need not visit all rows to find a few. They follow
+// from the rows, and are neither hashed nor written to snapshots. Unless stated otherwise, they cover hot rows only.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/model/allocation.hpp"
+#include "core/model/capacity.hpp"
+#include "core/model/evaluation.hpp"
+#include "core/model/job.hpp"
+#include "core/model/node.hpp"
+#include "core/state/packed_job.hpp"
+#include "core/state/persistent_map.hpp"
+
+namespace core::state {
+
+/// The totals of a node's allocations that have not ended on their client.
+struct NodeUse {
+  model::Capacity used;
+  model::Capacity stopping;     // the part of `used` that stopped allocations hold
+  std::int64_t exclusive = 0;   // how many hold a port, a core or a device
+  std::int64_t successors = 0;  // how many are in a handover, or are pending and replace another
+  friend bool operator==(const NodeUse&, const NodeUse&) = default;
+};
+
+class Shortlists {
+ public:
+  template <class T>
+  using List = PersistentMap<Ref<T>>;
+  using Keys = PersistentMap<bool>;
+
+  /// By node ID, also for nodes that no longer exist.
+  const PersistentMap<NodeUse>& node_uses() const { return node_uses_; }
+  NodeUse use_of(std::string_view node_id) const;
+  /// Those that are not stopped and have a handover, a restart turn, or a task that waits for one.
+  const List<model::Allocation>& allocs_in_transition() const { return allocs_in_transition_; }
+  /// Those that have ended on their client, by ID.
+  const List<model::Allocation>& ended_allocs() const { return ended_allocs_; }
+  bool has_ended_allocs(std::string_view eval_id) const { return ended_by_eval_.contains(eval_id); }
+  const List<model::Evaluation>& live_evals() const { return live_evals_; }
+  /// System and sysbatch jobs.
+  const List<model::Job>& per_node_jobs() const { return per_node_jobs_; }
+  const List<model::Job>& periodic_jobs() const { return periodic_jobs_; }
+  const List<model::Job>& csi_plugin_jobs() const { return csi_plugin_jobs_; }
+  const List<model::Node>& csi_plugin_nodes() const { return csi_plugin_nodes_; }
+  /// The keys of jobs with a scaling policy, including cold ones.
+  const Keys& scaled_jobs() const { return scaled_jobs_; }
+  /// All jobs, including cold ones, from the latest change back. A key is change_key() followed by the job's key.
+  const Keys& jobs_by_change() const { return jobs_by_change_; }
+
+  /// Either row may be null.
+  void change(const Ref<model::Allocation>& before, const Ref<model::Allocation>& after);
+  void change(const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after);
+  void change(const Ref<model::Job>& before, const Ref<model::Job>& after);
+  void change(const Ref<model::Node>& before, const Ref<model::Node>& after);
+  /// Adds a job that has left the hot tables to the lists that include cold jobs.
+  void keep_cold(const model::Job& job);
+
+  friend bool operator==(const Shortlists&, const Shortlists&) = default;
+
+ private:
+  void add_use(const std::string& node_id, const NodeUse& more, const NodeUse& less);
+  void count_ended(const std::string& eval_id, std::int64_t more);
+
+  PersistentMap<NodeUse> node_uses_;
+  List<model::Allocation> allocs_in_transition_;
+  List<model::Allocation> ended_allocs_;
+  PersistentMap<std::int64_t> ended_by_eval_;
+  List<model::Evaluation> live_evals_;
+  List<model::Job> per_node_jobs_;
+  List<model::Job> periodic_jobs_;
+  List<model::Job> csi_plugin_jobs_;
+  List<model::Node> csi_plugin_nodes_;
+  Keys scaled_jobs_;
+  Keys jobs_by_change_;
+};
+
+inline constexpr std::size_t change_key_size = 8;
+/// Returns a key of `change_key_size` bytes by which higher indexes sort first.
+std::string change_key(std::uint64_t modify_index);
+std::uint64_t index_of_change_key(std::string_view key);
+
+/// Calls visit(row) for each row of a list, in the order of its keys.
+template <class T, class Visit>
+void for_each_listed(const Shortlists::List<T>& list, const Visit& visit) {
+  for (auto it = list.begin(); !it.at_end(); ++it) visit(it->value);
+}
+
+}  // namespace core::state
