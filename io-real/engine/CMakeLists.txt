@@ -6,4 +6,4 @@ target_sources(io_real_engine
     FILES call.hpp collect.hpp collector.hpp endpoint.hpp engine.hpp given_paths.hpp handover.hpp journal.hpp output.hpp socket_watch.hpp)
 target_link_libraries(io_real_engine
   PUBLIC core_world io_real_host
-  PRIVATE io_real_asio io_real_http Boost::json)
+  PRIVATE io_real_asio io_real_http io_real_net Boost::json)

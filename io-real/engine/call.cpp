@@ -7,6 +7,7 @@
 #include <chrono>
 #include <deque>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include <boost/asio/generic/stream_protocol.hpp>
@@ -22,6 +23,7 @@
 #include "io-real/host/system/fd.hpp"
 #include "io-real/net/go_error.hpp"
 #include "io-real/net/http/response_reader.hpp"
+#include "io-real/net/tls_channel.hpp"
 
 namespace io_real::engine {
 namespace {
@@ -81,11 +83,18 @@ class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
   void on_connect_failed(const std::string& why);
   void watch();
   void try_again_in(std::chrono::nanoseconds pause);
+  void begin_tls();
+  void shake_hands();
+  /// Returns the bytes as they go over the connection.
+  std::string sealed(std::string plain) { return tls_ ? tls_->seal(plain) : std::move(plain); }
+  /// Passes the next bytes of the response to `got`. A TLS error ends the call.
+  void receive(void (Impl::*got)(const Error&, std::string_view));
   void send();
   void send_file_piece();
   void read();
-  void take_in(std::size_t count);
+  void take_in(const Error& error, std::string_view bytes);
   void read_stream();
+  void take_from_stream(const Error& error, std::string_view bytes);
   void write_stream();
   void heard();
   void finish(std::string error, world::ErrorCode code = {});
@@ -100,6 +109,7 @@ class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
   asio::steady_timer silence_;
   asio::steady_timer again_;
   std::optional<SocketWatch> watch_;
+  std::optional<net::TlsChannel> tls_;
   int tries_left_ = 0;
   host::Fd file_;
   std::string out_;
@@ -113,6 +123,7 @@ class Call::Impl : public std::enable_shared_from_this<Call::Impl> {
   int ahead_ = pieces_ahead;
   bool reading_ = false;
   std::deque<world::SendToEngine> words_;
+  std::string sent_word_;  // the first of `words_`, as it goes over the connection
   bool writing_ = false;
 };
 
@@ -159,8 +170,45 @@ void Call::Impl::connect_to(const asio::generic::stream_protocol::endpoint& addr
       address, then([name](Impl& self, const Error& error) {
         if (error) return self.on_connect_failed("dial " + name + ": connect: " + net::go_error(error.value()));
         self.watch_.reset();
+        if (self.what_.tls && self.endpoint_.path.empty()) return self.begin_tls();
         self.send();
       }));
+}
+
+// The files are read for each call, so renewed certificates are used without a restart.
+void Call::Impl::begin_tls() {
+  const auto context = net::client_context(*what_.tls);
+  if (!context) return finish(context.error(), world::ErrorCode::not_connected);
+  tls_.emplace(*context, net::TlsChannel::Side::connects, net::verified_name(*what_.tls, endpoint_.host));
+  shake_hands();
+}
+
+void Call::Impl::shake_hands() {
+  heard();
+  const auto answered = [](Impl& self, const Error& error, std::size_t count) {
+    if (error) return self.finish("tls: handshake: " + error.message(), world::ErrorCode::not_connected);
+    if (const auto taken = self.tls_->take({self.in_.data(), count}, self.unread_); !taken)
+      return self.finish(taken.error(), world::ErrorCode::not_connected);
+    self.shake_hands();
+  };
+  out_ = tls_->outgoing();
+  // A write error shows in the next read.
+  asio::async_write(socket_, asio::buffer(out_), then([answered](Impl& self, const Error&, std::size_t) {
+                      if (self.tls_->is_open()) return self.send();
+                      self.socket_.async_read_some(asio::buffer(self.in_), self.then(answered));
+                    }));
+}
+
+void Call::Impl::receive(void (Impl::*got)(const Error&, std::string_view)) {
+  if (tls_ && tls_->has_ended()) return (this->*got)(asio::error::eof, {});
+  socket_.async_read_some(asio::buffer(in_), then([got](Impl& self, const Error& error, std::size_t count) {
+                            const std::string_view bytes(self.in_.data(), count);
+                            if (error || !self.tls_) return (self.*got)(error, bytes);
+                            std::string plain;
+                            if (const auto taken = self.tls_->take(bytes, plain); !taken)
+                              return self.finish(taken.error());
+                            return plain.empty() ? self.receive(got) : (self.*got)(error, plain);
+                          }));
 }
 
 void Call::Impl::on_connect_failed(const std::string& why) {
@@ -210,7 +258,7 @@ void Call::Impl::send() {
     if (!S_ISREG(status.st_mode)) return finish("open " + what_.body_file + ": not a regular file");
     body_bytes = static_cast<std::uint64_t>(status.st_size);
   }
-  out_ = request_head(what_, body_bytes) + what_.body;
+  out_ = sealed(request_head(what_, body_bytes) + what_.body);
   what_.body.clear();
   // Ignore write errors: the engine may reject a request before reading all of it, and its response has the reason.
   asio::async_write(socket_, asio::buffer(out_), then([](Impl& self, const Error& error, std::size_t) {
@@ -226,25 +274,23 @@ void Call::Impl::send_file_piece() {
   if (count < 0) return finish("read " + what_.body_file + ": " + net::go_error(errno));
   if (count == 0) return file_.reset();
   out_.resize(static_cast<std::size_t>(count));
+  out_ = sealed(std::move(out_));
   asio::async_write(socket_, asio::buffer(out_), then([](Impl& self, const Error& error, std::size_t) {
                       self.heard();
                       if (!error) self.send_file_piece();
                     }));
 }
 
-void Call::Impl::read() {
-  socket_.async_read_some(asio::buffer(in_), then([](Impl& self, const Error& error, std::size_t count) {
-                            if (!error) return self.take_in(count);
-                            if (self.reader_.end()) return self.finish("");
-                            if (error == asio::error::eof)
-                              return self.finish(self.reader_.header_complete() ? "unexpected EOF" : "EOF");
-                            self.finish("read: " + net::go_error(error.value()));
-                          }));
-}
+void Call::Impl::read() { receive(&Impl::take_in); }
 
-void Call::Impl::take_in(std::size_t count) {
+void Call::Impl::take_in(const Error& error, std::string_view bytes) {
+  if (error) {
+    if (reader_.end()) return finish("");
+    if (error == asio::error::eof) return finish(reader_.header_complete() ? "unexpected EOF" : "EOF");
+    return finish("read: " + net::go_error(error.value()));
+  }
   heard();
-  unread_.append(in_.data(), count);
+  unread_.append(bytes);
   unread_.erase(0, reader_.take(unread_));
   if (!reader_.error().empty()) return finish(reader_.error());
   if (what_.both_ways && reader_.complete() && reader_.status() == switching_protocols) {
@@ -266,13 +312,15 @@ void Call::Impl::take_in(std::size_t count) {
 void Call::Impl::read_stream() {
   if (reading_ || ahead_ == 0) return;
   reading_ = true;
-  socket_.async_read_some(asio::buffer(in_), then([](Impl& self, const Error& error, std::size_t count) {
-                            self.reading_ = false;
-                            if (error) return self.finish("");
-                            --self.ahead_;
-                            self.tell_({self.what_.call, switching_protocols, {self.in_.data(), count}, true, ""});
-                            if (!self.ended_) self.read_stream();
-                          }));
+  receive(&Impl::take_from_stream);
+}
+
+void Call::Impl::take_from_stream(const Error& error, std::string_view bytes) {
+  reading_ = false;
+  if (error) return finish("");
+  --ahead_;
+  tell_({what_.call, switching_protocols, std::string(bytes), true, ""});
+  if (!ended_) read_stream();
 }
 
 void Call::Impl::give(const world::SendToEngine& word) {
@@ -288,7 +336,10 @@ void Call::Impl::give(const world::SendToEngine& word) {
 void Call::Impl::write_stream() {
   if (writing_ || words_.empty()) return;
   writing_ = true;
-  asio::async_write(socket_, asio::buffer(words_.front().bytes), then([](Impl& self, const Error& error, std::size_t) {
+  const world::SendToEngine& word = words_.front();
+  sent_word_ = word.bytes.empty() ? "" : sealed(word.bytes);
+  if (word.ends && tls_) sent_word_ += tls_->farewell();
+  asio::async_write(socket_, asio::buffer(sent_word_), then([](Impl& self, const Error& error, std::size_t) {
                       self.writing_ = false;
                       const bool said = !self.words_.front().bytes.empty();
                       Error ignored;

@@ -31,6 +31,7 @@ namespace http = net::http;
 using namespace std::chrono_literals;
 
 constexpr std::size_t argument_count = 9;
+constexpr std::size_t tls_argument_count = 4;  // these follow, unless the transport is plain
 constexpr auto first_pause = 200ms;
 constexpr auto longest_pause = 10s;
 // How long to wait for an unreachable engine. If the engine returns later, the agent starts a new collector.
@@ -163,7 +164,12 @@ class Collecting {
                                                    std::function<bool(std::string_view)> on_chunk) const {
     http::HttpCall call;
     const std::string host = endpoint_.path.empty() ? endpoint_.text().substr(4) : "docker";
-    call.url = "http://" + host + "/containers/" + spec_.container + target;
+    const bool is_tls = spec_.transport != "plain" && endpoint_.path.empty();
+    call.tls = {.ca_file = spec_.ca_file,
+                .cert_file = spec_.cert_file,
+                .key_file = spec_.key_file,
+                .skip_verify = spec_.transport == "tls-unverified"};
+    call.url = (is_tls ? "https://" : "http://") + host + "/containers/" + spec_.container + target;
     call.unix_socket = endpoint_.path;
     call.timeout = timeout;
     call.on_chunk = std::move(on_chunk);
@@ -270,19 +276,22 @@ host::Fd lock_journal(const CollectSpec& spec) {
 }  // namespace
 
 std::vector<std::string> to_arguments(const CollectSpec& spec) {
-  return {spec.alloc_id,
-          spec.task,
-          spec.endpoint,
-          spec.container,
-          spec.tty ? "tty" : "frames",
-          spec.log_folder,
-          std::to_string(spec.max_files),
-          std::to_string(spec.max_file_bytes),
-          spec.journal};
+  std::vector<std::string> out{spec.alloc_id,
+                               spec.task,
+                               spec.endpoint,
+                               spec.container,
+                               spec.tty ? "tty" : "frames",
+                               spec.log_folder,
+                               std::to_string(spec.max_files),
+                               std::to_string(spec.max_file_bytes),
+                               spec.journal};
+  if (spec.transport != "plain") out.insert(out.end(), {spec.transport, spec.ca_file, spec.cert_file, spec.key_file});
+  return out;
 }
 
 std::expected<CollectSpec, std::string> from_arguments(const std::vector<std::string>& arguments) {
-  if (arguments.size() != argument_count) return std::unexpected("wrong number of arguments");
+  const bool has_tls = arguments.size() == argument_count + tls_argument_count;
+  if (arguments.size() != argument_count && !has_tls) return std::unexpected("wrong number of arguments");
   CollectSpec spec{.alloc_id = arguments[0],
                    .task = arguments[1],
                    .endpoint = arguments[2],
@@ -290,6 +299,12 @@ std::expected<CollectSpec, std::string> from_arguments(const std::vector<std::st
                    .tty = arguments[4] == "tty",
                    .log_folder = arguments[5],
                    .journal = arguments[8]};
+  if (has_tls) {
+    spec.transport = arguments[argument_count];
+    spec.ca_file = arguments[argument_count + 1];
+    spec.cert_file = arguments[argument_count + 2];
+    spec.key_file = arguments[argument_count + 3];
+  }
   if (!read_number(arguments[6], spec.max_files) || !read_number(arguments[7], spec.max_file_bytes))
     return std::unexpected("the log limits must be numbers");
   if (const auto endpoint = parse_endpoint(spec.endpoint); !endpoint) return std::unexpected(endpoint.error());

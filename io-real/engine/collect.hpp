@@ -24,6 +24,11 @@ struct CollectSpec {
   std::uint32_t max_files = 10;
   std::uint64_t max_file_bytes = 10 * 1024 * 1024;
   std::string journal;  // path of the journal file
+  /// How to connect to a TCP endpoint: "plain", "tls" or "tls-unverified".
+  std::string transport = "plain";
+  std::string ca_file{};
+  std::string cert_file{};
+  std::string key_file{};
 
   friend bool operator==(const CollectSpec&, const CollectSpec&) = default;
 };

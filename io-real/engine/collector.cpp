@@ -33,6 +33,8 @@ constexpr int max_starts = 5;
 constexpr std::chrono::seconds idle_timeout{3};
 
 CollectSpec spec_of(const CollectorPlace& place, const core::world::CollectContainerLogs& what) {
+  const core::world::ClientTls tls = what.tls.value_or(core::world::ClientTls{});
+  const char* const secure = tls.skip_verify ? "tls-unverified" : "tls";
   return {.alloc_id = what.key.alloc_id,
           .task = what.key.task,
           .endpoint = what.endpoint,
@@ -41,7 +43,11 @@ CollectSpec spec_of(const CollectorPlace& place, const core::world::CollectConta
           .log_folder = (place.alloc_dir / what.key.alloc_id / "alloc" / "logs").string(),
           .max_files = what.log_max_files,
           .max_file_bytes = what.log_max_file_bytes,
-          .journal = journal_path(place.state_dir, what.key).string()};
+          .journal = journal_path(place.state_dir, what.key).string(),
+          .transport = what.tls ? secure : "plain",
+          .ca_file = tls.ca_file,
+          .cert_file = tls.cert_file,
+          .key_file = tls.key_file};
 }
 
 // Starts the collector with all signals blocked, so that stopping the agent's service does not terminate it.

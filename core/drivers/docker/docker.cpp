@@ -31,9 +31,25 @@ std::expected<PluginConfig, std::string> read_plugin(const Setup& setup) {
   if (config->gc.dangling_containers.creation_grace < 1min)
     return std::unexpected("creation_grace is less than minimum, 1m0s");
   if (config->pull_activity_timeout < 1min) return std::unexpected("pull_activity_timeout is less than minimum, 1m0s");
-  if (!config->tls.cert.empty() || !config->tls.key.empty() || !config->tls.ca.empty())
-    return std::unexpected("TLS to the docker daemon is not supported: use its Unix socket");
+  if (config->tls.cert.empty() != config->tls.key.empty())
+    return std::unexpected("tls.cert and tls.key must be set together");
   return config;
+}
+
+// Without the plugin's `tls` and `endpoint`, the agent's environment counts as it does for Docker's own client.
+std::optional<world::ClientTls> daemon_tls(const PluginConfig& config, const world::HostFingerprinted& host) {
+  if (!config.tls.ca.empty() || !config.tls.cert.empty())
+    return world::ClientTls{.ca_file = config.tls.ca, .cert_file = config.tls.cert, .key_file = config.tls.key};
+  const auto variable = [&](const char* name) {
+    const auto found = host.environment.find(name);
+    return found != host.environment.end() ? found->second : "";
+  };
+  const std::string folder = variable("DOCKER_CERT_PATH");
+  if (!config.endpoint.empty() || folder.empty()) return std::nullopt;
+  return world::ClientTls{.ca_file = folder + "/ca.pem",
+                          .cert_file = folder + "/cert.pem",
+                          .key_file = folder + "/key.pem",
+                          .skip_verify = variable("DOCKER_TLS_VERIFY").empty()};
 }
 
 class DockerDialect final : public engine::Dialect {
@@ -176,6 +192,7 @@ void Docker::begin(Now now, const world::HostFingerprinted& host, Out& out) {
   if (infra_image_.starts_with("https://")) infra_image_.erase(0, 8);
   if (infra_image_.empty())
     infra_image_ = fmt::format("registry.k8s.io/pause-{}:3.3", arch == host.attributes.end() ? "amd64" : arch->second);
+  use_tls(daemon_tls(config_, host));
   const auto environment = host.environment.find("DOCKER_HOST");
   connect(now, host,
           !config_.endpoint.empty()               ? config_.endpoint

@@ -47,6 +47,8 @@ class EngineDriver : public Driver {
   /// `number` distinguishes the engines of one driver. See engine_of.
   EngineDriver(std::unique_ptr<Dialect> dialect, Settings settings, std::size_t number);
 
+  /// Call it before connect(). It has no effect on a Unix socket.
+  void use_tls(std::optional<world::ClientTls> tls) { api_.set_tls(std::move(tls)); }
   /// `is_podman` is an initial guess, used until the engine identifies itself.
   void connect(Now now, const world::HostFingerprinted& host, std::string endpoint, bool is_podman, Out& out);
   /// Creates and starts the container in `plan`. If the plan's key has no task name, this is the group's network
