@@ -3,7 +3,7 @@ add_library(core_api STATIC)
 target_sources(core_api
   PRIVATE
     call.cpp computation.cpp costs.cpp cross_site.cpp needs.cpp page.cpp query.cpp router.cpp shapes.cpp table.cpp
-    acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/identity.cpp acl/login.cpp
+    acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/client_assertion.cpp acl/identity.cpp acl/login.cpp
     agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
     allocs/alloc_health.cpp allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp
     jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
@@ -11,7 +11,7 @@ target_sources(core_api
     jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/parsed_job.cpp jobs/scaling.cpp jobs/services.cpp jobs/spec.cpp
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
-    operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/rebalance.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
+    operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/rebalance.cpp operator/root_key_steps.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp
     overview/activity.cpp overview/caller.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
     overview/alloc_problems.cpp overview/cluster_facts.cpp overview/deployment_problems.cpp overview/placement_causes.cpp overview/problem.cpp
     overview/root_causes.cpp overview/task_causes.cpp overview/unplaced.cpp
@@ -21,13 +21,13 @@ target_sources(core_api
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp read_ahead.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
-    acl/acl_settings.hpp acl/acl_shapes.hpp acl/identity.hpp acl/login.hpp
+    acl/acl_settings.hpp acl/acl_shapes.hpp acl/client_assertion.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
     allocs/alloc_health.hpp allocs/content_type.hpp allocs/purged.hpp
     jobs/equivalent_job.hpp jobs/gateway_entries.hpp jobs/job_holds.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/job_text.hpp jobs/parsed_job.hpp jobs/payload.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/node_address.hpp nodes/usage.hpp
-    operator/archive_route.hpp
+    operator/archive_route.hpp operator/root_key_steps.hpp
     overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
     overview/alloc_problems.hpp overview/cluster_facts.hpp overview/deployment_problems.hpp overview/problem.hpp overview/root_causes.hpp overview/unplaced.hpp
     plans/drain_effects.hpp plans/drain_forecast.hpp plans/forecast.hpp plans/job_change.hpp plans/jobs_plan.hpp plans/routes.hpp

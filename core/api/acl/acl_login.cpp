@@ -14,6 +14,7 @@
 #include <boost/json/parse.hpp>
 
 #include "core/api/acl/acl_shapes.hpp"
+#include "core/api/acl/client_assertion.hpp"
 #include "core/api/acl/login.hpp"
 #include "core/api/call.hpp"
 #include "core/api/routes.hpp"
@@ -153,8 +154,20 @@ std::string parameter(std::string_view name, std::string_view value) {
   return fmt::format("{}={}", name, base::url_escaped(value));
 }
 
+// The assertion replaces the client secret, which is never sent with it.
+Known<json::object> exchange_with_assertion(Call& call, const model::AuthMethodConfig& config, world::CallHttp post) {
+  if (!call.request.fetched.contains(post.url)) {
+    auto assertion = sign_assertion(call, config);
+    if (!assertion) return std::unexpected(std::move(assertion.error()));
+    post.body += "&" + parameter("client_id", config.oidc_client_id) + "&" +
+                 parameter("client_assertion_type", client_assertion_type) + "&" +
+                 parameter("client_assertion", *assertion);
+  }
+  return document(call, post);
+}
+
 // Providers accept the client secret in a header or in the form, and may not advertise which. Try the header first.
-Known<json::object> exchange_code(const Call& call, const model::AuthMethodConfig& config, const std::string& endpoint,
+Known<json::object> exchange_code(Call& call, const model::AuthMethodConfig& config, const std::string& endpoint,
                                   const json::object& body, const Secrets& secrets) {
   world::CallHttp in_form = get(endpoint, all_of(config.discovery_ca_pem));
   in_form.method = "POST";
@@ -162,6 +175,7 @@ Known<json::object> exchange_code(const Call& call, const model::AuthMethodConfi
   in_form.body = "grant_type=authorization_code&" + parameter("code", text_in(body, "Code")) + "&" +
                  parameter("redirect_uri", text_in(body, "RedirectURI"));
   if (config.oidc_enable_pkce) in_form.body += "&" + parameter("code_verifier", secrets.verifier);
+  if (config.oidc_client_assertion) return exchange_with_assertion(call, config, std::move(in_form));
   world::CallHttp in_header = in_form;
   in_header.headers["Authorization"] = {"Basic " + base::to_base64(base::url_escaped(config.oidc_client_id) + ":" +
                                                                    base::url_escaped(config.oidc_client_secret))};

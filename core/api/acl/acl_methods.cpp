@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/api/acl/acl_shapes.hpp"
+#include "core/api/acl/client_assertion.hpp"
 #include "core/api/call.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
@@ -43,6 +44,8 @@ std::vector<std::string> errors_of(const Call& call, const model::AuthMethod& me
           "invalid config: exactly one of OIDCDiscoveryURL, JWKSURL, or JWTValidationPubKeys must be set for JWT auth "
           "method");
   }
+  if (const std::string why = config.oidc_client_assertion ? assertion_mistake(config) : ""; !why.empty())
+    errors.push_back("invalid config: invalid client assertion config: " + why);
   if (method.max_token_ttl < settings.token_min_expiration_ttl ||
       method.max_token_ttl > settings.token_max_expiration_ttl)
     errors.push_back(fmt::format("invalid MaxTokenTTL value '{}' (should be between {} and {})",
@@ -88,6 +91,15 @@ void keep(Text& now, const Text& before) {
   if (now == Text{}) now = before;
 }
 
+// A client that reads an auth method and writes it back sends "redacted" for its secrets.
+void keep_secrets(model::AuthMethodConfig& now, const model::AuthMethodConfig& before) {
+  if (now.oidc_client_secret == hidden_secret) now.oidc_client_secret = before.oidc_client_secret;
+  if (!now.oidc_client_assertion || !before.oidc_client_assertion) return;
+  auto& key = now.oidc_client_assertion->private_key;
+  const auto& stored = before.oidc_client_assertion->private_key;
+  if (key && stored && key->pem_key == hidden_secret) key->pem_key = stored->pem_key;
+}
+
 }  // namespace
 
 Outcome acl_auth_methods_list(Call& call) {
@@ -117,9 +129,6 @@ Outcome acl_auth_method_write(Call& call) {
   if (!body) return body.error();
   auto method = auth_method_of_json(*body);
   if (!method) return failure(400, method.error());
-  if (const auto* config = member(*body, "Config"); config != nullptr && config->is_object())
-    if (member(config->get_object(), "OIDCClientAssertion") != nullptr)
-      return failure(400, "invalid config: OIDCClientAssertion is not supported: use OIDCClientSecret");
   if (!call.id.empty() && method->name != call.id)
     return failure(400, "ACL auth-method name does not match request path");
   const auto before = call.state().row<state::AuthMethods>(method->name);
@@ -129,15 +138,16 @@ Outcome acl_auth_method_write(Call& call) {
     keep(method->token_name_format, before->token_name_format);
     keep(method->max_token_ttl, before->max_token_ttl);
     if (member(*body, "Config") == nullptr) method->config = before->config;
-    // A client that reads an auth method and writes it back sends "redacted" as the secret. Keep the stored secret.
-    if (method->config.oidc_client_secret == hidden_secret)
-      method->config.oidc_client_secret = before->config.oidc_client_secret;
+    keep_secrets(method->config, before->config);
   }
+  add_assertion_defaults(method->config);
   if (const auto errors = errors_of(call, *method); !errors.empty())
     return failure(400, fmt::format("auth method 0 invalid: {}", errors_text(errors)));
   if (method->default_)
     if (const auto other = other_default(call.state(), *method))
       return failure(400, fmt::format("default method already exists: {}", other->name));
+  if (method->config.oidc_client_assertion)
+    if (auto first = check_assertion_key(call, method->config)) return std::move(*first);
   keep(method->token_name_format, std::string(default_token_name));
   method->create_time = before != nullptr ? before->create_time : call.now.wall;
   method->modify_time = call.now.wall;

@@ -103,6 +103,12 @@ json::value auth_method_json(const model::AuthMethod& method, Shown shown) {
   }
   json::object& config = object["Config"].get_object();
   if (!method.config.oidc_client_secret.empty()) config["OIDCClientSecret"] = hidden_secret;
+  if (const auto& assertion = method.config.oidc_client_assertion) {
+    json::object& fields = config.at("OIDCClientAssertion").get_object();
+    fields["ClientSecret"] = method.config.oidc_client_secret.empty() ? std::string_view() : hidden_secret;
+    if (assertion->private_key && !assertion->private_key->pem_key.empty())
+      fields.at("PrivateKey").at("PemKey") = hidden_secret;
+  }
   config["ExpirationLeeway"] = duration_json(method.config.expiration_leeway);
   config["NotBeforeLeeway"] = duration_json(method.config.not_before_leeway);
   config["ClockSkewLeeway"] = duration_json(method.config.clock_skew_leeway);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 
+#include "core/api/operator/root_key_steps.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/variables/variable_shape.hpp"
 #include "core/base/rng.hpp"
@@ -79,14 +80,6 @@ std::map<std::string, std::string> claims_for_vault(const View& view, const mode
 
 }  // namespace
 
-Outcome first_root_key(Call& call) {
-  state::PutRows first{{keyring::row_of(call.view.make_root_key(call.rng.uuid(), call.now.wall))}, call.now.wall};
-  return Write{.command = std::move(first),
-               .answer = [](std::uint64_t, const state::Applied&,
-                            const state::State&) { return failure(500, "keyring has not been initialized yet"); },
-               .then_again = true};
-}
-
 Outcome client_introduction(Call& call) {
   const auto body = body_object(call.request, true);
   if (!body) return body.error();
@@ -96,7 +89,7 @@ Outcome client_introduction(Call& call) {
   if (!name) return name.error();
   const auto pool = text_member(*body, "NodePool");
   if (!pool) return pool.error();
-  if (keyring::active_key(call.state()) == nullptr) return first_root_key(call);
+  if (auto first = await_active_key(call)) return std::move(*first);
   const auto [usual, longest] = call.view.introduction_ttls();
   const Duration valid = std::min(*ttl > 0 ? Duration{*ttl} : usual, longest);
   const json::object claims =
@@ -118,8 +111,8 @@ Outcome task_identities(Call& call) {
       service != nullptr ? owned.task : task_named(*alloc, header_or_empty(call.request, "x-nomad-task"));
   if (task == nullptr && service == nullptr) return failure(404, "task not found");
   const std::string name = task != nullptr ? task->name : "";
+  if (auto first = await_active_key(call)) return std::move(*first);
   const auto root = keyring::active_key(call.state());
-  if (root == nullptr) return first_root_key(call);
   const Instant timeout = call.first_asked + rsa_key_timeout;
   if (call.view.signs_with_rsa() && root->wrapped_rsa.data.empty() && !call.timed_out && call.now.instant < timeout)
     return Wait{{everything(state::Table::root_keys)}, timeout};

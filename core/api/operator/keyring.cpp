@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 
+#include "core/api/operator/root_key_steps.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
 #include "core/keyring/identities.hpp"
@@ -57,7 +58,9 @@ Outcome root_key_rotate(Call& call) {
     return failure(
         500, fmt::format("invalid publish_time: strconv.ParseInt: parsing \"{}\": invalid syntax", publish.error()));
   if (full && *publish != 0) return failure(500, "keyring cannot be prepublished and full rotated at the same time");
-  model::RootKey key = call.view.make_root_key(call.rng.uuid(), call.now.wall);
+  auto made = new_root_key(call);
+  if (!made) return std::move(made.error());
+  model::RootKey key = std::move(*made);
   state::PutRows rows;
   if (*publish != 0) {
     key.state = model::RootKeyState::prepublished;

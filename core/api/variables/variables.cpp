@@ -5,10 +5,12 @@
 
 #include <fmt/format.h>
 
+#include "core/api/operator/root_key_steps.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/variables/variable_access.hpp"
 #include "core/api/variables/variable_shape.hpp"
 #include "core/describe/text.hpp"
+#include "core/keyring/wrapping.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -51,10 +53,10 @@ json::object with_items(json::object stub, const keyring::Items& items) {
 
 std::expected<json::object, Answer> opened_variable(const state::State& state, const model::Variable& variable) {
   const auto items = keyring::open_items(state, variable);
-  if (!items)
-    return std::unexpected(
-        failure(500, fmt::format("failed to decrypt the variable with root key {}", variable.key_id)));
-  return with_items(variable_stub(variable), *items);
+  if (items) return with_items(variable_stub(variable), *items);
+  if (const auto key = state.row<state::RootKeys>(variable.key_id); key && !keyring::usable_key(state, key))
+    return std::unexpected(failure(500, unavailable_key_text(state, *key)));
+  return std::unexpected(failure(500, fmt::format("failed to decrypt the variable with root key {}", variable.key_id)));
 }
 
 json::object for_caller(const Call& call, json::object variable) {
@@ -116,6 +118,8 @@ Outcome variable_read(Call& call) {
   const std::string key = state::pair_key(namespace_, call.id);
   const auto variable = call.state().row<Variables>(key);
   const std::uint64_t index = variable != nullptr ? variable->modify_index : call.state().table_index(Table::variables);
+  const bool is_news = variable != nullptr && index > call.min_index;
+  if (auto first = is_news ? await_root_key(call, variable->key_id) : std::nullopt) return std::move(*first);
   return read(call, index, {state::watch::row<Variables>(key)}, [&] {
     if (variable == nullptr) return failure(404, "variable not found");
     auto body = opened_variable(call.state(), *variable);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/api/operator/root_key_steps.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/variables/variable_access.hpp"
 #include "core/api/variables/variable_shape.hpp"
@@ -137,9 +138,18 @@ Answer refused_change(const state::Applied& applied) {
   return failure(applied.code == state::ErrorCode::conflict ? 409 : 500, applied.error);
 }
 
+// A write with items needs the active key. Acquiring a lock without items shows the stored ones.
+std::optional<Outcome> await_key_of_write(Call& call, const WantedVariable& wanted, VariableChange change,
+                                          const model::Variable* before) {
+  if (!wanted.items.empty()) return await_active_key(call);
+  if (change != VariableChange::acquire_lock || before == nullptr) return std::nullopt;
+  return await_root_key(call, before->key_id);
+}
+
 // Builds the write command. The response contains the variable as written.
 Outcome write_variable(Call& call, const WantedVariable& wanted, VariableChange change) {
   const auto before = call.state().row<Variables>(state::pair_key(wanted.namespace_, wanted.path));
+  if (auto first = await_key_of_write(call, wanted, change, before.get())) return std::move(*first);
   model::Variable next = variable_of(wanted);
   keyring::Items items = wanted.items;
   const bool has_items = !items.empty();
