@@ -18,6 +18,7 @@
 #include "agent/cli/commands.hpp"
 #include "agent/cli/migrate/adopt_options.hpp"
 #include "agent/cli/migrate/job_check.hpp"
+#include "agent/cli/operator/key_service.hpp"
 #include "agent/daemon/data_folders.hpp"
 #include "core/adoption/findings.hpp"
 #include "core/adoption/plan.hpp"
@@ -164,8 +165,10 @@ class Adoption {
     if (const std::string other = find_own_server(call_.api(), config); !other.empty())
       return findings_.blockers.push_back(
           fmt::format("The new cluster already has a server at {}. Leave out -first-server", other));
-    auto seed = cli::migrate::make_seed(
-        call_, {options_.snapshot, config.region, host_.addresses.advertise_rpc.text(), options_.leave_behind});
+    auto keys = cli::key_service_of(call_, config);
+    if (!keys) return findings_.blockers.push_back(std::move(keys.error()));
+    auto seed = cli::migrate::make_seed(call_, {options_.snapshot, config.region, host_.addresses.advertise_rpc.text(),
+                                                options_.leave_behind, std::move(*keys)});
     if (!seed) return findings_.blockers.push_back(std::move(seed.error()));
     seed_ = std::move(*seed);
   }

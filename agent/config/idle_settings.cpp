@@ -14,12 +14,13 @@ constexpr IdleSettings idle_rows[] = {
      "autopilot.disable_upgrade_migration autopilot.enable_custom_upgrades=false"},
     {"it applies only to Windows", "eventlog client.client_min_port client.client_max_port"},
     {"Nomad 2.0 does not use it either",
-     "server.protocol_version server.log_file client.log_file client.stats vault.token vault.task_token_ttl "
+     "server.protocol_version server.log_file client.log_file client.stats vault.task_token_ttl "
      "vault.allow_unauthenticated consul.allow_unauthenticated"},
+    {"tasks log in with workload identities. Only a `keyring \"transit\"` block without a token uses it",
+     "vault.token"},
     {"the agent never checks for updates", "disable_update_check=true disable_anonymous_signature=true"},
     {"log lines include the module name instead of the source location", "log_include_location=false"},
-    {"key management services are not supported: the keys that encrypt variables are stored on the servers' disks",
-     "keyring"},
+    {"the servers never read the key ID that it would change", "keyring.key_id_prefix"},
     {"this agent uses its own Raft log format", "server.raft_boltdb server.raft_logstore"},
     {"this agent uses its own RPC protocol", "rpc"},
     {"a server always stores its data in the `server` subdirectory of the top-level `data_dir`", "server.data_dir"},

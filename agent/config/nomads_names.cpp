@@ -69,6 +69,13 @@ void add_nomads_names(boost::json::value& config) {
     boost::json::value setting = in_form(block.at(row.ours), row.form);
     block[row.nomads] = std::move(setting);
   }
+  boost::json::array providers;
+  if (const auto* const blocks = config.at("Keyring").if_object())
+    for (const auto& [id, block] : *blocks)
+      providers.push_back(boost::json::object{{"Provider", id.substr(0, id.find('.'))},
+                                              {"Name", block.at("Name")},
+                                              {"Active", block.at("Active") == true}});
+  config.as_object()["KEKProviders"] = std::move(providers);
 }
 
 }  // namespace agent::config

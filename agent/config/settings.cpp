@@ -412,6 +412,27 @@ constexpr Setting rows[] = {
     {"vault.default_identity.extra_claims",
      "Claims added to all identities for this Vault cluster, such as `workload = \"${job.namespace}:${job.id}\"`."},
 
+    {"keyring.name", "Tells several blocks of one provider apart. Stored keys refer to it, so it must not change."},
+    {"keyring.active",
+     "Wraps new root keys with this provider: `transit` or `aead`. At most one block is active; the others only "
+     "unwrap."},
+    {"keyring.address", "The URL of Vault. Default: `vault.address`, then `VAULT_ADDR`."},
+    {"keyring.token",
+     "Vault token, or `file://PATH` or `env://NAME` to read it at startup. Default: `vault.token`, then "
+     "`VAULT_TOKEN`."},
+    {"keyring.namespace", "Vault Enterprise namespace. `VAULT_NAMESPACE` overrides it."},
+    {"keyring.mount_path", "Mount path of the transit engine. Required. `VAULT_TRANSIT_SEAL_MOUNT_PATH` overrides it."},
+    {"keyring.key_name", "Name of the transit key. Required. `VAULT_TRANSIT_SEAL_KEY_NAME` overrides it."},
+    {"keyring.disable_renewal", "Does not renew the token. `VAULT_TRANSIT_SEAL_DISABLE_RENEWAL` overrides it."},
+    {"keyring.tls_ca_cert", "CA certificate file for verifying Vault. Default: `vault.ca_file`, then `VAULT_CACERT`."},
+    {"keyring.tls_ca_path", "Directory of CA certificates. Default: `vault.ca_path`, then `VAULT_CAPATH`."},
+    {"keyring.tls_client_cert", "Client certificate file. Default: `vault.cert_file`, then `VAULT_CLIENT_CERT`."},
+    {"keyring.tls_client_key", "Client key file. Default: `vault.key_file`, then `VAULT_CLIENT_KEY`."},
+    {"keyring.tls_server_name",
+     "Server name to verify in Vault's certificate. Default: `vault.tls_server_name`, then `VAULT_TLS_SERVER_NAME`."},
+    {"keyring.tls_skip_verify",
+     "Skips verification of Vault's certificate. Default: `vault.tls_skip_verify`, then `VAULT_SKIP_VERIFY`."},
+
     {"ui.enabled", "Enables the web UI at `/ui/`."},
     {"ui.show_cli_hints", "Makes CLI commands print web UI links on a terminal. `NOMAD_CLI_SHOW_HINTS` overrides it."},
     {"ui.label.text", "A label at the top of every page, such as the name of the cluster."},

@@ -21,6 +21,7 @@ using core::describe::Type;
 // In these blocks and their children, Nomad ignores unknown keys and accepts a string in place of a one-element list.
 constexpr std::string_view lenient_blocks[] = {"consul.",
                                                "vault.",
+                                               "keyring.",
                                                "limits.",
                                                "plugin.",
                                                "client.artifact.",
@@ -98,6 +99,7 @@ class Sifter {
     for (hcl::Attribute& attribute : attributes) out->add(std::move(attribute));
     for (hcl::Block& block : blocks) {
       if (path.empty() && is_further_consul(block)) continue;
+      if (path.empty() && block.type == "keyring") label_with_provider_id(block);
       const Field* const field = field_of(type, block.type);
       block.body =
           sift(*block.body, field != nullptr ? struct_of(*field) : nullptr, path + block.type + '.', holds_text(field));
@@ -199,6 +201,13 @@ class Sifter {
                                             attribute.name_range.start.line));
     }
     *earlier = std::move(attribute);
+  }
+
+  // Blocks of one provider differ by their `name`, and must not be merged.
+  static void label_with_provider_id(hcl::Block& block) {
+    const hcl::Attribute* const name = block.body->find("name");
+    if (block.labels.size() == 1 && name != nullptr && !unquoted(*name->value).empty())
+      block.labels.front().text += fmt::format(".{}", unquoted(*name->value));
   }
 
   bool is_further_consul(const hcl::Block& block) {

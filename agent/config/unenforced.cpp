@@ -21,10 +21,10 @@ void refuse_unenforced(const core::hcl::Body& file, core::hcl::Diagnostics& out)
       core::hcl::report_error(out, block.header, "Unsupported security setting",
                               "This agent does not support audit logging. Remove the audit block to start without it.");
   for (const core::hcl::Block& block : core::hcl::find_blocks(file, "keyring", 1, malformed))
-    if (block.labels.front().text != "aead" && !is_set_to(block, "active", "false"))
+    if (block.label() != "aead" && block.label() != "transit" && !is_set_to(block, "active", "false"))
       core::hcl::report_error(out, block.header, "Unsupported security setting",
-                              "This agent cannot keep its root keys in a key management service. Remove the keyring "
-                              "block to keep them on the servers' disks.");
+                              "This agent cannot keep its root keys in a key management service other than Vault. Use "
+                              "keyring \"transit\", or remove the block to keep them on the servers' disks.");
 }
 
 }  // namespace agent::config

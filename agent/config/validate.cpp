@@ -10,6 +10,7 @@
 #include "agent/config/byte_size.hpp"
 #include "agent/config/dns.hpp"
 #include "agent/config/host_values.hpp"
+#include "agent/config/keyring.hpp"
 #include "agent/config/telemetry.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/config/value_forms.hpp"
@@ -305,6 +306,7 @@ Problems validate(const AgentConfig& config) {
   check_directories(config, out.errors);
   check_network(config, out.errors);
   check_vaults(config, out.errors);
+  check_keyring(config, variable_of_process, out);
   check_ui(config.ui.content_security_policy, out.errors);
   for (std::string& error : telemetry_errors(config.telemetry)) out.errors.push_back(std::move(error));
   check_server(config, out);

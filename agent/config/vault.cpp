@@ -40,34 +40,39 @@ void check_vaults(const AgentConfig& config, std::vector<std::string>& out) {
     if (!vault.enabled.value_or(false)) continue;
     if (!is_name(vault.name))
       out.push_back(fmt::format("vault.name: \"{}\" may contain only letters, digits, '-' and '_'", vault.name));
-    if (!is_url(url_of(vault)))
+    if (!has_vault_url(vault))
       out.push_back(
           fmt::format("vault.address: \"{}\" is not a URL such as https://vault.example.com:8200", vault.address));
   }
 }
 
+bool has_vault_url(const VaultConfig& vault) { return is_url(url_of(vault)); }
+
+core::vault::Config vault_connection(const VaultConfig& vault) {
+  core::vault::Config to;
+  to.url = url_of(vault);
+  if (to.url.starts_with(socket_scheme)) {
+    to.unix_socket = to.url.substr(socket_scheme.size());
+    to.url = "http://localhost";
+  }
+  while (to.url.ends_with('/')) to.url.pop_back();
+  to.name_space = vault.namespace_;
+  to.auth_path = vault.jwt_auth_backend_path;
+  to.role = vault.create_from_role;
+  to.tls = {.ca_file = vault.ca_file,
+            .ca_path = vault.ca_path,
+            .cert_file = vault.cert_file,
+            .key_file = vault.key_file,
+            .server_name = vault.tls_server_name,
+            .skip_verify = vault.tls_skip_verify.value_or(false),
+            .ca_pem = {}};
+  return to;
+}
+
 std::map<std::string, core::vault::Config> vaults_of_client(const AgentConfig& config) {
   std::map<std::string, core::vault::Config> out;
-  for (const VaultConfig& vault : config.vault) {
-    if (!vault.enabled.value_or(false)) continue;
-    core::vault::Config& to = out[vault.name];
-    to.url = url_of(vault);
-    if (to.url.starts_with(socket_scheme)) {
-      to.unix_socket = to.url.substr(socket_scheme.size());
-      to.url = "http://localhost";
-    }
-    while (to.url.ends_with('/')) to.url.pop_back();
-    to.name_space = vault.namespace_;
-    to.auth_path = vault.jwt_auth_backend_path;
-    to.role = vault.create_from_role;
-    to.tls = {.ca_file = vault.ca_file,
-              .ca_path = vault.ca_path,
-              .cert_file = vault.cert_file,
-              .key_file = vault.key_file,
-              .server_name = vault.tls_server_name,
-              .skip_verify = vault.tls_skip_verify.value_or(false),
-              .ca_pem = {}};
-  }
+  for (const VaultConfig& vault : config.vault)
+    if (vault.enabled.value_or(false)) out[vault.name] = vault_connection(vault);
   return out;
 }
 

@@ -15,6 +15,9 @@ namespace agent::config {
 /// Appends the blocks' validation errors to `out`.
 void check_vaults(const AgentConfig& config, std::vector<std::string>& out);
 
+bool has_vault_url(const VaultConfig& vault);
+core::vault::Config vault_connection(const VaultConfig& vault);
+
 // These functions return the settings of the enabled `vault` blocks, keyed by cluster name.
 std::map<std::string, core::vault::Config> vaults_of_client(const AgentConfig& config);
 core::jobspec::VaultClusters vaults_of_server(const AgentConfig& config);

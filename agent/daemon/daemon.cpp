@@ -28,6 +28,7 @@
 #include "agent/config/byte_size.hpp"
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
+#include "agent/config/keyring.hpp"
 #include "agent/config/plugins.hpp"
 #include "agent/config/text_files.hpp"
 #include "agent/config/tls.hpp"
@@ -317,8 +318,12 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
   if (const std::string error = config::add_consul(config, plan.addresses, config::consul_environment(), core_config);
       !error.empty())
     return fail("Error loading configuration: " + error);
-  if (core_config.server)
+  if (core_config.server) {
+    auto providers = config::keyring_providers(config, config::variable_of_process);
+    if (!providers) return fail("Error loading configuration: " + providers.error());
+    core_config.server->keyring.providers = std::move(*providers);
     core_config.server->keyring.secret = {std::string(plan.chance.secret.data(), plan.chance.secret.size())};
+  }
   if (core_config.client)
     core_config.client->templates.secret = {
         std::string(plan.chance.for_templates.data(), plan.chance.for_templates.size())};

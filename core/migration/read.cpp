@@ -12,6 +12,7 @@
 #include "core/acl/policy.hpp"
 #include "core/base/utf8.hpp"
 #include "core/jobspec/nomad_form.hpp"
+#include "core/keyring/wrapping.hpp"
 #include "core/migration/go_struct.hpp"
 #include "core/migration/msgpack_tree.hpp"
 #include "core/migration/record_kinds.hpp"
@@ -33,7 +34,8 @@ constexpr std::size_t first_bytes = std::size_t{8} << 20;
 constexpr std::size_t min_memory = std::size_t{1} << 20;
 constexpr std::uint64_t highest_index = std::uint64_t{1} << 52;
 // These fields are not reported as lost, because Nomad derives them from other fields or no longer uses them.
-constexpr std::array<std::string_view, 4> derived_fields{".Hash", ".RulesJSON", "Service.Namespace", ".Allocations"};
+constexpr std::array<std::string_view, 5> derived_fields{"ClientAssertion.ClientSecret", ".Hash", ".RulesJSON",
+                                                         "Service.Namespace", ".Allocations"};
 
 state::Ref<model::Job> imported(const model::Job& stored) {
   model::Job job = jobspec::in_own_form(stored);
@@ -49,7 +51,8 @@ std::size_t memory_for(std::size_t state_bytes) {
 
 class StateReader {
  public:
-  explicit StateReader(const server::ArchiveFiles& files) : in_(files.state), reading_{memory_for(files.state.size())} {
+  StateReader(const server::ArchiveFiles& files, const KeyService& service)
+      : service_(service), in_(files.state), reading_{memory_for(files.state.size())} {
     head_.index = std::max<std::uint64_t>(files.meta.index, 1);
   }
 
@@ -132,6 +135,7 @@ class StateReader {
     if (auto* const alloc = base::get_if<state::AllocRecord>(&entry.record)) alloc->job = *job;
     const std::size_t notes_before = out_.left_behind.size();
     if (!kind.is_history) note_unknown_fields(title);
+    if (Read read = rewrap_key(entry.record, tree); !read) return read;
     std::string why_not = complete(entry.record, tree);
     if (why_not.empty()) why_not = server::refusal_of_rows(state::PutRows{{entry}, {}});
     if (why_not.empty())
@@ -171,6 +175,19 @@ class StateReader {
         out_.left_behind.push_back(fmt::format("{}: its field {} does not exist here", title, base::valid_utf8(field)));
   }
 
+  // Converts a root key that a configured provider wraps.
+  Read rewrap_key(state::Record& record, const json::value& tree) {
+    auto* const root = base::get_if<state::RootKeyRecord>(&record);
+    const auto* const provider = root != nullptr ? provider_of(member_of(tree, "WrappedKeys"), service_) : nullptr;
+    if (provider == nullptr) return {};
+    auto key = std::make_shared<model::RootKey>(*root->key);
+    auto wrapping_key = rewrap_into(*key, member_of(tree, "WrappedKeys"), *provider, service_);
+    if (!wrapping_key) return std::unexpected(std::move(wrapping_key.error()));
+    unwrapped_[key->key_id].wrapping_key = std::move(*wrapping_key);
+    root->key = std::move(key);
+    return {};
+  }
+
   /// Finishes converting a decoded record, for example by unwrapping a root key. Returns why the row cannot be
   /// imported, or an empty string on success.
   std::string complete(state::Record& record, const json::value& tree) {
@@ -182,7 +199,8 @@ class StateReader {
       if (const auto rules = acl::parse(policy->policy->rules); !rules) return rules.error();
     if (auto* const root = base::get_if<state::RootKeyRecord>(&record)) {
       auto key = std::make_shared<model::RootKey>(*root->key);
-      if (const Read read = unwrap_into(*key, member_of(tree, "WrappedKeys")); !read) return read.error();
+      if (!unwrapped_.contains(key->key_id))
+        if (const Read read = unwrap_into(*key, member_of(tree, "WrappedKeys")); !read) return read.error();
       // Nomad treats a deprecated key as inactive, whereas our leader would delete it.
       if (key->state == model::RootKeyState::deprecated) key->state = model::RootKeyState::inactive;
       root->key = std::move(key);
@@ -203,7 +221,7 @@ class StateReader {
   // Re-encrypts a variable, binding it to its namespace and path. Returns false if it cannot be imported.
   bool reseal(const state::State& keys, state::VariableRecord& record) {
     auto variable = std::make_shared<model::Variable>(*record.variable);
-    const auto key = keys.row<state::RootKeys>(variable->key_id);
+    const auto key = keyring::usable_key(keys, keys.row<state::RootKeys>(variable->key_id));
     const auto items = key != nullptr ? open_as_nomad(*key, variable->data) : std::nullopt;
     if (items && keyring::seal_items(keys, *items, rng_, *variable)) {
       record.variable = std::move(variable);
@@ -229,9 +247,10 @@ class StateReader {
   std::expected<NomadState, std::string> finish() {
     head_.table_indexes.assign(state::common_table_count, head_.index);
     head_.table_indexes[static_cast<std::size_t>(state::Table::acl_bootstrap)] = bootstrap_index_;
-    const auto keys =
+    auto keys =
         state_of([](const state::Record& record) { return base::holds_alternative<state::RootKeyRecord>(record); });
     if (!keys) return std::unexpected(keys.error());
+    keys->attach(std::make_shared<const model::UnwrappedKeys>(std::move(unwrapped_)));
     for (state::Record& record : records_)
       if (auto* const alloc = base::get_if<state::AllocRecord>(&record)) attach_services(*alloc);
     std::vector<state::Record> kept;
@@ -246,6 +265,8 @@ class StateReader {
     return std::move(out_);
   }
 
+  const KeyService& service_;
+  model::UnwrappedKeys unwrapped_;
   wire::serf::Reader in_;
   GoReading reading_;
   Rng rng_{1};  // a fixed seed is safe: nonces also depend on the key, path and plaintext
@@ -262,7 +283,11 @@ class StateReader {
 }  // namespace
 
 std::expected<NomadState, std::string> read_nomad_state(const server::ArchiveFiles& files) {
-  return StateReader(files).run();
+  return read_nomad_state(files, {});
+}
+
+std::expected<NomadState, std::string> read_nomad_state(const server::ArchiveFiles& files, const KeyService& service) {
+  return StateReader(files, service).run();
 }
 
 }  // namespace core::migration

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/migration/key_service.hpp"
 #include "core/server/archive/archive_files.hpp"
 #include "core/state/state.hpp"
 
@@ -33,5 +34,8 @@ struct NomadState {
 /// Decodes the archive's state. An error names the record that failed. Memory use is limited to a multiple of the size
 /// of state.bin.
 std::expected<NomadState, std::string> read_nomad_state(const server::ArchiveFiles& files);
+/// Also imports the root keys that the service's providers wrap, which go on wrapping them. If a provider fails, so
+/// does the import.
+std::expected<NomadState, std::string> read_nomad_state(const server::ArchiveFiles& files, const KeyService& service);
 
 }  // namespace core::migration

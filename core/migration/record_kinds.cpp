@@ -91,6 +91,13 @@ void variable_to_nomad(json::object& row) {
   if (string_of(row["Lock"], "ID").empty()) row["Lock"] = nullptr;
 }
 
+// Nomad signs a client assertion with its own copy of the client secret.
+void auth_method_to_nomad(json::object& row) {
+  json::value& config = row.at("Config");
+  if (json::object* const assertion = config.at("OIDCClientAssertion").if_object())
+    (*assertion)["ClientSecret"] = string_of(config, "OIDCClientSecret");
+}
+
 // An import recreates CSI claims from the allocations. The other fields removed below are derived from plugins and
 // claims.
 constexpr std::array claim_maps{"ReadAllocs", "WriteAllocs", "ReadClaims", "WriteClaims", "PastClaims"};
@@ -140,7 +147,7 @@ constexpr RecordKind all_record_kinds[] = {
     {23, "VariablesQuota"},
     {root_key_meta_record, "RootKeyMeta"},
     {25, "ACLRole", "acl_roles", "AclRoleRecord", false, role_to_ours, role_to_nomad},
-    {26, "ACLAuthMethod", "acl_auth_methods", "AuthMethodRecord"},
+    {26, "ACLAuthMethod", "acl_auth_methods", "AuthMethodRecord", false, nullptr, auth_method_to_nomad},
     {27, "ACLBindingRule", "acl_binding_rules", "BindingRuleRecord"},
     {28, "NodePool", "node_pools", "NodePoolRecord", false, pool_to_ours},
     {29, "JobSubmission", "job_submission", "JobSourceRecord"},

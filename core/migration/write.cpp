@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <memory>
 #include <utility>
 
@@ -14,6 +15,7 @@
 #include "core/jobspec/nomad_form.hpp"
 #include "core/jobspec/support.hpp"
 #include "core/keyring/root_keys.hpp"
+#include "core/keyring/wrapping.hpp"
 #include "core/migration/go_struct.hpp"
 #include "core/migration/msgpack_tree.hpp"
 #include "core/migration/record_kinds.hpp"
@@ -64,9 +66,41 @@ json::value parameterized_block_of(const model::Job& job, const model::JobSource
   return out;
 }
 
+/// The `WrappedKeys` members of the root keys that providers wrap, by key ID.
+using ProviderKeys = std::map<std::string, json::value>;
+
+// Also attaches the wrapping keys to the state, so that its variables can be decrypted.
+std::expected<ProviderKeys, std::string> export_provider_keys(state::State& state, const KeyService& service) {
+  std::vector<model::RootKey> keys;
+  state.rows<state::RootKeys>("", [&](const auto& key) {
+    if (keyring::is_wrapped_by_provider(*key)) keys.push_back(*key);
+    return true;
+  });
+  model::UnwrappedKeys unwrapped;
+  ProviderKeys out;
+  for (model::RootKey& key : keys) {
+    const auto failed = [&](const std::string& why) {
+      return std::unexpected(fmt::format("root key {}: {}", key.key_id, why));
+    };
+    const keyring::Provider* const provider = keyring::find_provider(service.providers, key.provider_id);
+    if (provider == nullptr)
+      return failed(
+          fmt::format("only its keyring provider \"{}\" can unwrap it: pass -keyring-config", key.provider_id));
+    const auto wrapping_key = service.decrypt(*provider, key.encrypted_wrapping_key);
+    if (!wrapping_key) return failed(wrapping_key.error());
+    key.wrapping_key.data = unwrapped[key.key_id].wrapping_key = *wrapping_key;
+    auto wrapped = rewrapped_for_nomad(key, *provider, service);
+    if (!wrapped) return failed(wrapped.error());
+    out[key.key_id] = std::move(*wrapped);
+  }
+  state.attach(std::make_shared<const model::UnwrappedKeys>(std::move(unwrapped)));
+  return out;
+}
+
 class StateWriter {
  public:
-  StateWriter(const state::State& state, WallTime now) : state_(state), now_(now) {}
+  StateWriter(const state::State& state, WallTime now, ProviderKeys provider_keys)
+      : state_(state), now_(now), provider_keys_(std::move(provider_keys)) {}
 
   std::string run(std::vector<std::string>& left_behind) && {
     out_.map(0);
@@ -150,12 +184,12 @@ class StateWriter {
   }
 
   void write_key(const state::RootKeyRecord& record) {
-    const auto wrapped = wrapped_for_nomad(*record.key);
+    const auto made = provider_keys_.find(record.key->key_id);
+    const auto wrapped = made != provider_keys_.end() ? std::optional(made->second) : wrapped_for_nomad(*record.key);
     if (!wrapped)
       return left_behind_.push_back(
           fmt::format("Root key {}: the key material is redacted or corrupt", record.key->key_id));
-    auto key = std::make_shared<model::RootKey>(*record.key);
-    key->wrapping_key = key->wrapped_key = key->wrapped_signer = key->wrapped_rsa = {};
+    auto key = std::make_shared<const model::RootKey>(keyring::without_material(*record.key));
     write_row(state::RootKeyRecord{std::move(key)}, {{"WrappedKeys", *wrapped}});
   }
 
@@ -165,7 +199,7 @@ class StateWriter {
     auto variable = std::make_shared<model::Variable>(*record.variable);
     const auto items = keyring::open_items(state_, *variable);
     auto key = state_.row<state::RootKeys>(variable->key_id);
-    if (key == nullptr) key = keyring::active_key(state_);
+    key = keyring::usable_key(state_, key != nullptr ? key : keyring::active_key(state_));
     auto sealed = items && key != nullptr ? seal_as_nomad(*key, *items) : std::nullopt;
     if (!sealed)
       return left_behind_.push_back(
@@ -177,6 +211,7 @@ class StateWriter {
 
   const state::State& state_;
   WallTime now_;
+  ProviderKeys provider_keys_;
   wire::serf::Writer out_;
   std::vector<state::Ref<model::Job>> jobs_;  // the allocations' jobs; job number 1 is at index 0
   std::vector<std::string> left_behind_;
@@ -186,9 +221,18 @@ class StateWriter {
 
 std::expected<NomadArchive, std::string> write_nomad_archive(const state::State& state, std::uint64_t term,
                                                              WallTime now) {
+  return write_nomad_archive(state, term, now, {});
+}
+
+std::expected<NomadArchive, std::string> write_nomad_archive(const state::State& state, std::uint64_t term,
+                                                             WallTime now, const KeyService& service) {
+  state::State readable = state;
+  auto keys = export_provider_keys(readable, service);
+  if (!keys) return std::unexpected(std::move(keys.error()));
   NomadArchive out;
   // No Raft configuration is written, because the servers that restore the archive keep their own.
-  auto bytes = server::pack_files(state.index(), term, StateWriter(state, now).run(out.left_behind), {}, now);
+  auto bytes = server::pack_files(state.index(), term,
+                                  StateWriter(readable, now, std::move(*keys)).run(out.left_behind), {}, now);
   if (!bytes) return std::unexpected(std::move(bytes.error()));
   out.bytes = std::move(*bytes);
   return out;

@@ -93,15 +93,20 @@ void ClusterCheck::add_node_pool(const Json& pool) {
 }
 
 // Nomad encrypts each new root key with every active key provider. The "aead" provider stores its encryption key in the
-// cluster state, so the root keys that it encrypted can be imported.
+// cluster state, so the root keys that it encrypted can be imported, as can those of "transit".
 void ClusterCheck::add_key_providers(const Json& providers) {
   const auto is_local = [](const Json& provider) { return text(provider, "Provider") == "aead"; };
-  const bool has_local = std::ranges::any_of(
-      items(providers), [&](const Json& provider) { return is_local(provider) && truth(provider, "Active"); });
+  const bool has_importable = std::ranges::any_of(items(providers), [&](const Json& provider) {
+    return (is_local(provider) || text(provider, "Provider") == "transit") && truth(provider, "Active");
+  });
   for (const Json& provider : items(providers)) {
     if (is_local(provider)) continue;
     const std::string name = text(provider, "Provider");
-    if (has_local)
+    if (name == "transit")
+      add(Severity::note, "keyring",
+          "Root keys are wrapped by Vault's transit engine. Keep the keyring blocks, and pass them with "
+          "-keyring-config to the commands that convert a snapshot");
+    else if (has_importable)
       add(Severity::differs, "keyring",
           fmt::format("This agent cannot use the key management service \"{}\". Root keys wrapped only by that service "
                       "cannot be imported: run this check on a snapshot archive",

@@ -9,14 +9,15 @@
 namespace agent::cli::migrate {
 
 std::expected<Findings, std::string> check_archive(const core::server::PackedBytes& bytes,
-                                                   const core::cron::TimeZones& zones) {
+                                                   const core::cron::TimeZones& zones,
+                                                   const core::migration::KeyService& keys) {
   const auto archive = core::server::VerifiedArchive::verify(bytes);
   if (!archive) return std::unexpected(archive.error());
   if (!archive->is_of_nomad())
     return std::unexpected("the archive was saved by this program, not by HashiCorp's Nomad");
   const auto files = archive->files();
   if (!files) return std::unexpected(files.error());
-  const auto read = core::migration::read_nomad_state(*files);
+  const auto read = core::migration::read_nomad_state(*files, keys);
   if (!read) return std::unexpected(read.error());
   Findings found;
   read->state.jobs("*", "", [&](const core::state::Ref<core::model::Job>& job) {

@@ -6,12 +6,14 @@
 
 #include "agent/cli/migrate/findings.hpp"
 #include "core/cron/time_zones.hpp"
+#include "core/migration/key_service.hpp"
 #include "core/server/archive/gzip_reader.hpp"
 
 namespace agent::cli::migrate {
 
 /// Fails if the bytes are not a complete Nomad archive.
 std::expected<Findings, std::string> check_archive(const core::server::PackedBytes& bytes,
-                                                   const core::cron::TimeZones& zones);
+                                                   const core::cron::TimeZones& zones,
+                                                   const core::migration::KeyService& keys = {});
 
 }  // namespace agent::cli::migrate

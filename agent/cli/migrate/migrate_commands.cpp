@@ -1,19 +1,21 @@
 // Implements `nomad operator migrate prepare`, `resume` and `abandon`.
 #include <set>
 #include <string>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "agent/cli/files.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/migrate/old_cluster.hpp"
+#include "agent/cli/operator/key_service.hpp"
 #include "agent/cli/operator/nomad_archive.hpp"
 #include "core/state/holds.hpp"
 
 namespace agent::cli {
 namespace {
 
-int save_paused_cluster(Call& call, Api& old, const std::string& path) {
+int save_paused_cluster(Call& call, Api& old, const std::string& path, const core::migration::KeyService& keys) {
   const auto fail = [&](const std::string& why) {
     return call.fail(
         fmt::format("Error saving the old cluster: {}\n\nIt stays paused. Run this command again, or \"nomad operator "
@@ -24,7 +26,7 @@ int save_paused_cluster(Call& call, Api& old, const std::string& path) {
   if (!bytes) return fail(bytes.error().text);
   const auto files = core::server::unpack_files(*bytes);
   if (!files) return fail(files.error());
-  const auto imported = convert_nomad_archive(call, *files, leave_all_behind);
+  const auto imported = convert_nomad_archive(call, *files, leave_all_behind, keys);
   if (!imported) return fail(imported.error());
   if (const auto written = write_new_file(call.io(), path, *bytes); !written)
     return fail(fmt::format("write {}: {}", path, written.error()));
@@ -102,12 +104,16 @@ std::expected<std::size_t, ApiError> purge_unplaced_launches(Api& old) {
 }  // namespace
 
 int operator_migrate_prepare(Call& call) {
+  std::vector<std::string> keyring_paths;
+  add_keyring_flag(call, keyring_paths);
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
     return call.usage("This command takes one or two arguments: <old address> [<file>]");
   const bool saves = call.args.size() == 2;
   if (saves && file_exists(call.io(), call.args[1]))
     return call.usage("Destination file already exists: " + quoted(call.args[1]));
+  const auto keys = key_service_of(call, keyring_paths);
+  if (!keys) return call.fail(keys.error());
   auto old = migrate::connect_to_old_cluster(call, call.args[0]);
   const auto paused = old ? migrate::pause_old_cluster(*old) : std::unexpected(old.error());
   if (!paused)
@@ -115,7 +121,7 @@ int operator_migrate_prepare(Call& call) {
         "Error pausing the old cluster: {}\n\nMove no machine yet: the old cluster would replace its allocations.",
         paused.error()));
   call.output("The old cluster is paused: its tasks keep running, but it places and replaces nothing");
-  return saves ? save_paused_cluster(call, *old, call.args[1]) : 0;
+  return saves ? save_paused_cluster(call, *old, call.args[1], *keys) : 0;
 }
 
 int operator_migrate_resume(Call& call) {

@@ -64,7 +64,7 @@ std::expected<Seed, std::string> make_seed(Call& call, const SeedOptions& option
         fmt::format("the server's RPC address: found {}, expected IP:PORT", quoted(options.rpc_address)));
   const auto files = open_nomad_archive(call, options.archive_path);
   if (!files) return std::unexpected(files.error());
-  auto imported = convert_nomad_archive(call, *files, options.leave_behind);
+  auto imported = convert_nomad_archive(call, *files, options.leave_behind, options.keys);
   if (!imported) return std::unexpected(imported.error());
   if (std::string why = refusal_of_region(imported->state, options.region); !why.empty())
     return std::unexpected(std::move(why));

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "agent/cli/call.hpp"
+#include "core/migration/key_service.hpp"
 
 namespace agent::cli::migrate {
 
@@ -17,6 +18,7 @@ struct SeedOptions {
   std::string region;        // of the new server
   std::string rpc_address;   // that the new server advertises, as IP:PORT
   std::string leave_behind;  // the value of add_leave_behind_flag() in operator/nomad_archive.hpp
+  core::migration::KeyService keys{};
 };
 
 struct Seed {

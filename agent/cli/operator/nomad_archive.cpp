@@ -124,8 +124,9 @@ std::expected<core::server::ArchiveFiles, std::string> open_nomad_archive(Call& 
 }
 
 std::expected<ImportedState, std::string> convert_nomad_archive(Call& call, const core::server::ArchiveFiles& files,
-                                                                std::string_view leave_behind) {
-  auto read = migration::read_nomad_state(files);
+                                                                std::string_view leave_behind,
+                                                                const migration::KeyService& keys) {
+  auto read = migration::read_nomad_state(files, keys);
   if (!read) return std::unexpected(read.error());
   migration::HandedOver moved = migration::hand_over(read->state, migration::Destination::here, {call.io().now()});
   std::vector<std::string>& left = read->left_behind;
@@ -159,7 +160,7 @@ std::string refusal_of_region(const core::state::State& state, const std::string
 int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, ImportOptions options) {
   const auto fail = [&](const std::string& why) { return call.fail("Error importing the snapshot: " + why); };
   if (options.leave_behind) options.leave_behind_kinds = leave_all_behind;
-  auto moved = convert_nomad_archive(call, files, options.leave_behind_kinds);
+  auto moved = convert_nomad_archive(call, files, options.leave_behind_kinds, options.keys);
   if (!moved) return fail(moved.error());
   const auto members = call.api().get("/v1/agent/members");
   if (!members) return fail(members.error().text);
@@ -184,12 +185,13 @@ int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, Im
   return 0;
 }
 
-std::expected<ExportedArchive, std::string> export_nomad_archive(Call& call, const core::server::Archive& archive) {
+std::expected<ExportedArchive, std::string> export_nomad_archive(Call& call, const core::server::Archive& archive,
+                                                                 const migration::KeyService& keys) {
   const auto state = core::server::open_snapshot(archive.snapshot);
   if (!state) return std::unexpected(state.error());
   const core::WallTime now{call.io().now()};
   migration::HandedOver moved = migration::hand_over(*state, migration::Destination::nomad, now);
-  auto written = migration::write_nomad_archive(moved.state, archive.meta.term, now);
+  auto written = migration::write_nomad_archive(moved.state, archive.meta.term, now, keys);
   if (!written) return std::unexpected(written.error());
   std::vector<std::string>& left = written->left_behind;
   left.insert(left.end(), moved.left_behind.begin(), moved.left_behind.end());

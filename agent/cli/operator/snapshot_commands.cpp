@@ -8,10 +8,12 @@
 
 #include "agent/cli/commands.hpp"
 #include "agent/cli/files.hpp"
+#include "agent/cli/operator/key_service.hpp"
 #include "agent/cli/operator/nomad_archive.hpp"
 #include "agent/cli/operator/state_json.hpp"
 #include "agent/cli/output/times.hpp"
 #include "core/api/search/filter.hpp"
+#include "core/keyring/wrapping.hpp"
 #include "core/migration/hand_over.hpp"
 #include "core/migration/read.hpp"
 #include "core/server/archive/archive_files.hpp"
@@ -92,8 +94,7 @@ std::expected<std::string, std::string> redacted_archive(const core::server::Arc
   const auto read = core::server::for_each_record(archive.snapshot, [&](core::state::SnapshotEntry entry, std::size_t) {
     if (auto* const record = core::base::get_if<core::state::RootKeyRecord>(&entry.record);
         record != nullptr && record->key != nullptr) {
-      auto key = std::make_shared<core::model::RootKey>(*record->key);
-      key->wrapping_key = key->wrapped_key = key->wrapped_signer = key->wrapped_rsa = {};
+      auto key = std::make_shared<core::model::RootKey>(core::keyring::without_material(*record->key));
       key->state = core::model::RootKeyState::inactive;
       record->key = std::move(key);
     }
@@ -158,7 +159,7 @@ void keep_matching_rows(Json& tables, const core::api::Filter& filter) {
 /// Verifies a snapshot now, so that corruption is found before a restore is needed, and converts it as the flags ask.
 /// A snapshot from HashiCorp's servers stays as it is.
 std::expected<void, std::string> convert_download(Call& call, std::string& bytes, bool redact, bool for_nomad,
-                                                  std::string& notes) {
+                                                  const core::migration::KeyService& keys, std::string& notes) {
   const auto verified = core::server::VerifiedArchive::verify(bytes);
   if (verified && verified->is_of_nomad()) {
     if (redact) return std::unexpected(cannot_redact_nomad);
@@ -172,7 +173,7 @@ std::expected<void, std::string> convert_download(Call& call, std::string& bytes
     bytes = std::move(*redacted);
   }
   if (!for_nomad) return {};
-  auto exported = export_nomad_archive(call, *archive);
+  auto exported = export_nomad_archive(call, *archive, keys);
   if (!exported) return std::unexpected("Error converting the snapshot: " + exported.error());
   bytes = std::move(exported->bytes);
   notes = std::move(exported->notes);
@@ -186,6 +187,8 @@ int snapshot_save(Call& call) {
   std::string format = "own";
   call.flags.add("format", format,
                  "Snapshot format: `own`, or `nomad` for a file that HashiCorp's Nomad 2.0 can restore.", "format");
+  std::vector<std::string> keyring_paths;
+  add_keyring_flag(call, keyring_paths);
   call.flags.add("redact", redact, "Omit the root keys, as `operator snapshot redact` does.");
   call.flags.add("stale", stale, "Allow a stale snapshot from a follower.");
   if (!call.parse()) return call.exit();
@@ -196,10 +199,12 @@ int snapshot_save(Call& call) {
   const std::string path =
       call.args.empty() ? fmt::format("nomad-state-{}.snap", stamp(call.io().now())) : call.args[0];
   if (file_exists(call.io(), path)) return call.usage("Destination file already exists: " + agent::cli::quoted(path));
+  const auto keys = key_service_of(call, keyring_paths);
+  if (!keys) return call.fail(keys.error());
   auto bytes = call.api().bytes(snapshot_path, stale ? Query{{"stale", "true"}} : Query{});
   if (!bytes) return call.fail("Error requesting a snapshot: " + bytes.error().text);
   std::string notes;
-  if (const auto converted = convert_download(call, *bytes, redact, format == "nomad", notes); !converted)
+  if (const auto converted = convert_download(call, *bytes, redact, format == "nomad", *keys, notes); !converted)
     return call.fail(converted.error());
   if (auto written = write_new_file(call.io(), path, *bytes); !written)
     return call.fail(fmt::format("Error writing snapshot file {}: {}", agent::cli::quoted(path), written.error()));
@@ -210,6 +215,8 @@ int snapshot_save(Call& call) {
 
 int snapshot_restore(Call& call) {
   ImportOptions options;
+  std::vector<std::string> keyring_paths;
+  add_keyring_flag(call, keyring_paths);
   add_leave_behind_flag(call, options.leave_behind_kinds);
   call.flags.add("replace", options.replace,
                  "Import a snapshot from HashiCorp's Nomad even if this cluster has jobs or variables. The existing "
@@ -218,6 +225,9 @@ int snapshot_restore(Call& call) {
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
   auto opened = open_file(call, call.args[0]);
   if (!opened) return call.fail(opened.error());
+  auto keys = key_service_of(call, keyring_paths);
+  if (!keys) return call.fail(keys.error());
+  options.keys = std::move(*keys);
   if (opened->files.is_of_nomad) return import_nomad_archive(call, opened->files, options);
   opened->archive = {};
   auto bytes = opened->packed.read(0, opened->packed.size);
