@@ -7,7 +7,7 @@ target_sources(io_sim
     host/agent_link.cpp host/artifacts.cpp host/command.cpp host/dns_sockets.cpp host/engine_socket.cpp host/files.cpp host/host.cpp host/instruments.cpp
     host/machinery.cpp host/networks.cpp host/plugin_effects.cpp host/programs.cpp host/secret_providers.cpp host/sessions.cpp host/task_life.cpp host/tasks.cpp host/volumes.cpp
     outside/consul.cpp outside/consul_acl.cpp outside/consul_catalog.cpp outside/metadata.cpp outside/troubles.cpp outside/vault.cpp
-    outside/vault_secrets.cpp outside/web.cpp
+    outside/vault_secrets.cpp outside/vault_transit.cpp outside/web.cpp
     plugins/cgroups.cpp plugins/device_plugin.cpp plugins/driver_inside.cpp plugins/driver_plugin.cpp plugins/message.cpp plugins/plugin_faults.cpp
     plugins/plugin_host.cpp plugins/task_config.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
@@ -18,5 +18,5 @@ target_sources(io_sim
     host/networks.hpp host/plugin_effects.hpp host/programs.hpp host/secret_providers.hpp host/sessions.hpp host/task_life.hpp host/tasks.hpp host/volumes.hpp
     plugins/cgroups.hpp plugins/device_plugin.hpp plugins/driver_plugin.hpp plugins/faults.hpp plugins/message.hpp plugins/plugin_host.hpp
     plugins/program.hpp plugins/task_config.hpp
-    outside/consul_acl.hpp outside/consul_catalog.hpp outside/metadata.hpp outside/services.hpp outside/troubles.hpp outside/vault_secrets.hpp outside/web.hpp)
-target_link_libraries(io_sim PUBLIC core_artifact core_world core_describe Boost::json PRIVATE PkgConfig::zstd)
+    outside/consul_acl.hpp outside/consul_catalog.hpp outside/metadata.hpp outside/services.hpp outside/troubles.hpp outside/vault_secrets.hpp outside/vault_transit.hpp outside/web.hpp)
+target_link_libraries(io_sim PUBLIC core_artifact core_world core_describe Boost::json PRIVATE core_crypto PkgConfig::zstd)

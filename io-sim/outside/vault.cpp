@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
+#include "io-sim/outside/vault_transit.hpp"
 #include "io-sim/world.hpp"
 
 namespace io_sim {
@@ -55,7 +56,9 @@ world::HttpAnswered Vault::answer(const world::CallHttp& call, TrueTime now) {
   }
   const auto shown = call.headers.find("X-Vault-Token");
   const std::string name = shown == call.headers.end() || shown->second.empty() ? "" : shown->second.front();
-  if (!is_valid(name, now)) {
+  if (name == vault_transit::token) {
+    vault_transit::answer(path, call.body, out);
+  } else if (!is_valid(name, now)) {
     out.status = denied;
     out.body = R"({"errors":["permission denied"]})";
   } else if (path == "/v1/auth/token/renew-self") {

@@ -27,6 +27,7 @@ void check_services_exist(const Scenario& scenario, const yaml::Value& root, Rea
   if (!scenario.consul_keys.empty()) need(has_consul, place_of(root, "consul_keys"), "consul_keys", "Consul");
   if (!scenario.vault_secrets.empty())
     need(scenario.cluster.vault, place_of(root, "vault_secrets"), "vault_secrets", "Vault");
+  if (scenario.cluster.transit) need(scenario.cluster.vault, place_of(root, "cluster"), "transit", "Vault");
   each_action(scenario, [&](Place place, const Action& action) {
     if (core::base::holds_alternative<ConsulKey>(action) || core::base::holds_alternative<ConsulAway>(action))
       need(has_consul, place, action_word(action), "Consul");

@@ -99,6 +99,8 @@ void describe(Keys<ClusterPlan>& keys) {
            "they use addresses)")
       .key("rsa", &ClusterPlan::rsa,
            "root keys sign with RSA, as in real agents, which makes short runs much slower (default: Ed25519)")
+      .key("transit", &ClusterPlan::transit,
+           "the servers wrap their root keys with Vault's transit engine; needs vault")
       .check(check_cluster);
 }
 

@@ -7,6 +7,7 @@
 
 #include "core/crypto/token.hpp"
 #include "core/keyring/root_keys.hpp"
+#include "core/keyring/wrapping.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
@@ -62,7 +63,7 @@ std::optional<std::string> NodeIdentities::look_at(const Round& round, Client& c
   const core::client::Client* const part = agent == nullptr ? nullptr : agent->client();
   const core::state::State& state = round.cluster.server(leader)->state();
   const auto node = part == nullptr ? nullptr : state.node(part->node().id);
-  if (node == nullptr || core::keyring::active_key(state) == nullptr) {
+  if (node == nullptr || core::keyring::usable_key(state, core::keyring::active_key(state)) == nullptr) {
     client.is_due = false;
     return std::nullopt;
   }

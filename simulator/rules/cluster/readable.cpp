@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/keyring/items.hpp"
+#include "core/keyring/wrapping.hpp"
 
 namespace simulator::checkers {
 
@@ -20,6 +21,10 @@ std::optional<std::string> Readable::saw(const Sight& sight) {
   std::optional<std::string> wrong;
   std::map<std::string, state::Ref<core::model::Variable>> opened;
   sight.state.rows<state::Variables>("", [&](const auto& variable) {
+    // WRAPPED checks that the server gets such a key in the end.
+    if (const auto root = sight.state.row<state::RootKeys>(variable->key_id);
+        root != nullptr && core::keyring::usable_key(sight.state, root) == nullptr)
+      return true;
     const std::string key = state::Variables::key(*variable);
     const auto before = server.opened.find(key);
     const bool is_known = before != server.opened.end() && before->second == variable;

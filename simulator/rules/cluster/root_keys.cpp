@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "io-sim/vault.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
@@ -42,6 +43,7 @@ RootKeys::RootKeys(std::size_t region, const Scenario& scenario) : region_(regio
   };
   is_judged_ = rotation_ < scenario.until && scenario.clocks.offset == core::Duration{} &&
                scenario.clocks.drift.high == 0 && !any_entry(std::type_identity<ClockChange>{});
+  has_transit_ = scenario.cluster.transit;
   has_operators_ = any_entry(std::type_identity<OperatorCommand>{});
 }
 
@@ -60,7 +62,9 @@ std::optional<std::string> RootKeys::at_intervals(const Round& round) {
   if (auto wrong = judge_change(now, keys)) return wrong;
   keys_ = std::move(keys);
   index_ = server->state().index();
-  const auto what = overdue(now, server->state());
+  const io_sim::Vault* const vault = has_transit_ ? round.cluster.world().vault() : nullptr;
+  const bool lacks_vault = vault != nullptr && vault->trouble() != io_sim::Vault::Trouble::none;
+  const auto what = lacks_vault ? std::nullopt : overdue(now, server->state());
   if (!what || leader_ != before || !late_ || late_->first != *what)
     late_ = what ? std::optional(std::pair(*what, round.at)) : std::nullopt;
   return late_ && round.at - late_->second > 2 * interval_ + key_timeout ? what : std::nullopt;

@@ -27,6 +27,7 @@ class RootKeys final : public Checker {
   const std::size_t region_;
   bool is_judged_ = false;  // the run is long enough for rotation and its clocks are accurate
   bool has_operators_ = false;
+  bool has_transit_ = false;  // key operations wait for Vault
   core::Duration interval_{};
   core::Duration rotation_{};
   core::Duration collection_{};

@@ -14,6 +14,7 @@
 #include "simulator/rules/cluster/root_keys.hpp"
 #include "simulator/rules/cluster/shared.hpp"
 #include "simulator/rules/cluster/woken.hpp"
+#include "simulator/rules/cluster/wrapped_keys.hpp"
 #include "simulator/rules/gossip/no_false.hpp"
 #include "simulator/rules/gossip/rate.hpp"
 #include "simulator/rules/raft/checkers.hpp"
@@ -145,6 +146,8 @@ constexpr RuleRow cluster_rows[] = {
     {"METADATA", "An agent contacts a cloud's metadata service only if its configuration names the cloud.",
      Scope::cluster, rule_from<MetadataUse>},
     {"KEYS", "One root key is active.", Scope::region, rule_from<RootKeys, &RuleSetup::region, &RuleSetup::scenario>},
+    {"WRAPPED", "With Vault's transit engine, no root key is stored in clear.", Scope::region,
+     rule_from<WrappedKeys, &RuleSetup::region, &RuleSetup::scenario>},
     {"NODESTATE", "The leader detects down nodes in time.", Scope::region, make_node_state},
     {"DIAGNOSIS",
      "The diagnosis names each injected defect once, and calls no job healthy whose instances do not serve.",

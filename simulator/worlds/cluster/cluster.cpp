@@ -6,6 +6,8 @@
 
 #include "agent/config/core_config.hpp"
 #include "agent/config/merge.hpp"
+#include "core/keyring/wrapping.hpp"
+#include "io-sim/outside/vault_transit.hpp"
 #include "io-sim/plugins/plugin_host.hpp"
 #include "simulator/worlds/cluster/links.hpp"
 #include "simulator/worlds/cluster/remembered_results.hpp"
@@ -16,6 +18,17 @@ namespace {
 constexpr std::uint64_t snapshot_chunk_bytes = 1000;
 constexpr std::uint64_t large_segment_bytes = 4 << 20;
 constexpr core::Duration start_spread{1'000'000'000};
+
+core::keyring::Provider simulated_transit() {
+  core::keyring::Provider out;
+  out.kind = out.id = core::keyring::transit_provider;
+  out.active = true;
+  out.vault.url = io_sim::Vault::url;
+  out.token = io_sim::vault_transit::token;
+  out.mount_path = io_sim::vault_transit::mount_path;
+  out.key_name = io_sim::vault_transit::key_name;
+  return out;
+}
 
 }  // namespace
 
@@ -129,6 +142,7 @@ core::agent::Config Cluster::config_of(NodeId node) const {
     if (out.client) out.client->vaults["default"].url = io_sim::Vault::url;
     out.vaults["default"].default_identity.emplace().audience = {"vault.io"};
   }
+  if (scenario_.cluster.transit && out.server) out.server->keyring.providers = {simulated_transit()};
   // Small segments: the log goes from one to the next within a run, and a restart does not read 16 MiB of zeros.
   if (out.server) out.server->log_segment_bytes = scenario_.cluster.log_segment.bytes;
   if (out.server) out.server->append_entries = append_entries_;

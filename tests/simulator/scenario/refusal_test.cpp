@@ -184,7 +184,7 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"NoSuchDial", "cluster: {servers: 3, clients: 2}\nuntil: 1m\nswarm:\n  draw: {cluster.server: [1, 3]}\n",
               "a.yaml:4:10: found \"server\" in \"cluster.server\", expected a key of the cluster that can vary with "
               "the seed: servers, clients, spares, region, datacenter, racks, machine, config, nodes, log_segment, "
-              "append_entries, append_bytes, level, consul, mesh, vault, vault_token_ttl, dns or rsa "
+              "append_entries, append_bytes, level, consul, mesh, vault, vault_token_ttl, dns, rsa or transit "
               "(did you mean servers?)"},
         Wrong{"BadDialValue",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\nswarm:\n  draw: {network.loss: [1%, 200%]}\n",
