@@ -107,7 +107,8 @@ interface Alloc {
   FollowupEvalID?: string; RescheduleTracker?: { Events: { PrevAllocID: string }[] | null } | null;
   PreemptedAllocations?: string[] | null; PreemptedByAllocation?: string;
   AllocatedResources?: {
-    Tasks: Dict<{ Cpu: { CpuShares: number }; Memory: { MemoryMB: number; MemoryMaxMB?: number } }>;
+    Tasks: Dict<{ Cpu: { CpuShares: number }; Memory: { MemoryMB: number; MemoryMaxMB?: number };
+      Devices?: (DeviceKind & { DeviceIDs: string[] | null })[] | null }>;
     Shared: { DiskMB: number; Ports: { Label: string; Value: number; To: number; HostIP: string }[] | null };
   };
 }
@@ -121,8 +122,8 @@ interface NodeState { ID: string; Name: string; Status: string; Drain: boolean; 
 interface NodeUsage extends NodeState {
   Datacenter: string; NodePool: string; NodeClass: string; CPU: number; MemoryMB: number; AllocatedCPU: number;
   AllocatedMemoryMB: number; CPUShare: number; MemoryShare: number; Allocations: number; Version: string; Address: string;
-  StatusUpdatedAt: number; Meta?: Dict<string>; Highlighted?: number;
-  JobCount: number; Jobs: { ID: string; Namespace: string; Allocations: number; CPU: number; MemoryMB: number }[];
+  StatusUpdatedAt: number; Meta?: Dict<string>; Highlighted?: number; Devices?: number; FreeDevices?: number;
+  JobCount: number; Jobs: { ID: string; Namespace: string; Allocations: number; CPU: number; MemoryMB: number; Devices?: number }[];
 }
 interface ClientNode extends NodeState {
   Datacenter: string; NodePool: string; NodeClass: string; HTTPAddr: string; Attributes: Dict<string> | null;
@@ -130,7 +131,16 @@ interface ClientNode extends NodeState {
   Events: { Message: string; Subsystem: string; Timestamp: string }[] | null;
   Drivers: Dict<{ Detected: boolean; Healthy: boolean; HealthDescription: string }> | null;
   HostVolumes: Dict<{ Path: string; ReadOnly: boolean }> | null;
-  NodeResources: { Cpu: { CpuShares: number }; Memory: { MemoryMB: number } };
+  NodeResources: { Cpu: { CpuShares: number }; Memory: { MemoryMB: number }; Devices?: DeviceGroup[] | null };
+}
+interface DeviceKind { Vendor: string; Type: string; Name: string }
+interface DeviceGroup extends DeviceKind {
+  Instances: { ID: string; Healthy: boolean; HealthDescription: string; Locality: { PciBusID: string } | null }[] | null;
+  Attributes: Dict<{ Float: number | null; Int: number | null; String: string | null; Bool: boolean | null; Unit: string }> | null;
+}
+interface DeviceGroupStats extends DeviceKind {
+  InstanceStats: Dict<{ Summary: { FloatNumeratorVal?: number; FloatDenominatorVal?: number; IntNumeratorVal?: number;
+    IntDenominatorVal?: number; StringVal?: string; BoolVal?: boolean; Unit?: string; Desc?: string } | null }> | null;
 }
 interface Member { Name: string; Addr: string; Port: number; Status: string; Tags: Dict<string> }
 interface ServerHealth {

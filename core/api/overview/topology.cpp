@@ -11,6 +11,8 @@
 #include "core/api/nodes/node_address.hpp"
 #include "core/api/overview/routes.hpp"
 #include "core/describe/json.hpp"
+#include "core/model/device_use.hpp"
+#include "core/scheduler/holdings.hpp"
 
 namespace core::api {
 namespace {
@@ -24,9 +26,11 @@ struct NodeShare {
   std::int64_t allocs = 0;
   std::int64_t cpu = 0;
   std::int64_t memory_mb = 0;
+  std::size_t devices = 0;
 
   void add(const model::Allocation& alloc) {
     ++allocs;
+    devices += model::device_count(alloc.allocated_resources);
     for (const auto& [name, task] : alloc.allocated_resources.tasks) {
       cpu += task.cpu.cpu_shares;
       memory_mb += task.memory.memory_mb;
@@ -41,12 +45,14 @@ boost::json::array largest_shares_json(std::vector<NodeShare> shares, const std:
       shares, {}, [&](const NodeShare& one) { return std::pair(!one.job_id.contains(first), -one.memory_mb); });
   shares.resize(std::min(shares.size(), max_jobs_on_node));
   boost::json::array out;
-  for (const NodeShare& share : shares)
+  for (const NodeShare& share : shares) {
     out.push_back(boost::json::object{{"ID", share.job_id},
                                       {"Namespace", share.namespace_},
                                       {"Allocations", share.allocs},
                                       {"CPU", share.cpu},
                                       {"MemoryMB", share.memory_mb}});
+    if (share.devices > 0) out.back().get_object()["Devices"] = share.devices;
+  }
   return out;
 }
 
@@ -105,6 +111,24 @@ boost::json::object node_identity_json(const model::Node& node, const TopologyFi
   return out;
 }
 
+/// A device is free if it is healthy and no allocation holds it, not even one that is stopping.
+void add_device_counts(const Call& call, const model::Node& node, boost::json::object& out) {
+  scheduler::Holdings holdings(node);
+  call.state().live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (!alloc->client_terminal()) holdings.add(alloc->allocated_resources);
+    return call.budget.spend(200);
+  });
+  std::size_t all = 0;
+  std::size_t free = 0;
+  for (const model::NodeDeviceGroup& group : node.node_resources.devices) {
+    all += group.instances.size();
+    for (const model::NodeDevice& device : group.instances)
+      if (device.healthy && !holdings.holds(group, device.id)) ++free;
+  }
+  call.budget.spend(20 * all);
+  out.insert({{"Devices", all}, {"FreeDevices", free}});
+}
+
 boost::json::value node_topology_json(const Call& call, const model::Node& node, const TopologyFields& fields) {
   NodeShare total;
   std::int64_t highlighted = 0;
@@ -134,6 +158,7 @@ boost::json::value node_topology_json(const Call& call, const model::Node& node,
               {"Allocations", total.allocs},
               {"JobCount", by_job.size()},
               {"Jobs", largest_shares_json(std::move(shares), fields.first)}});
+  if (!node.node_resources.devices.empty()) add_device_counts(call, node, out);
   if (!fields.highlight.empty()) out["Highlighted"] = highlighted;
   return out;
 }

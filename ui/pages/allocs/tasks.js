@@ -5,6 +5,7 @@ import { bytes, mebibytes, megahertz, roundDurations } from '../../lib/format.js
 import { peek } from '../../lib/store.js';
 import { badge, card, tags, timeline, toneOf } from '../../parts/basics.js';
 import { chart, SAMPLE_MS } from '../../parts/chart.js';
+import { taskDevices } from '../../parts/devices.js';
 import { memoryInUse } from './usage.js';
 
 const PHASES = ['Prestart', 'Main', 'Poststart', 'Poststop'];
@@ -116,7 +117,8 @@ export function taskCards(alloc, buttons) {
     return h('div.task-card', { key: task.Name }, card(
       [`Task ${task.Name} `, roleOf(task) !== 'main' && tags([roleOf(task)]), task.Leader && tags(['leader']),
         badge(...statusOf(alloc, task)), Boolean(state?.Restarts) && badge(`restarts: ${state?.Restarts}`, 'warn')],
-      [definition(alloc, task), h('div.task', { class: runs && 'runs' }, runs && taskCharts(alloc, task.Name), timeline(events))],
+      [definition(alloc, task), taskDevices(alloc, task.Name, runs),
+        h('div.task', { class: runs && 'runs' }, runs && taskCharts(alloc, task.Name), timeline(events))],
       runs && buttons(task.Name)));
   });
 }

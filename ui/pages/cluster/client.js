@@ -7,6 +7,7 @@ import { canOn } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, badge, button, card, facts, link, notice, pageHeader, tabs, timeline } from '../../parts/basics.js';
 import { chart, SAMPLE_MS } from '../../parts/chart.js';
+import { deviceCards } from '../../parts/devices.js';
 import { act, toast } from '../../parts/dialog.js';
 import { filters, searchFilter } from '../../parts/filters.js';
 import { keyValueTable, table } from '../../parts/table.js';
@@ -56,6 +57,7 @@ function summaryTab(node) {
       ['Last drain', !node.Drain && node.LastDrain && [`${node.LastDrain.Status} `, ago(node.LastDrain.UpdatedAt)]],
     ])),
     node.Status === 'ready' && usage(node),
+    deviceCards(node),
     card('Allocations', allocList(path`/v1/node/${node.ID}/allocations`, {}, 'node')),
     h('div.columns',
       card('Events', timeline([...node.Events ?? []].reverse().map(event => ({

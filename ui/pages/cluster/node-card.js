@@ -18,18 +18,20 @@ function emphasis({ ID, Namespace }) {
 }
 
 /**
- * @param {NodeUsage} node @param {string} label @param {'CPU' | 'MemoryMB'} resource @param {number} used
+ * @param {NodeUsage} node @param {string} label @param {'CPU' | 'MemoryMB' | 'Devices'} resource @param {number} used
  * @param {(count: number) => string} format
  */
 function capacity(node, label, resource, used, format) {
-  const width = (/** @type {number} */ amount) => `${100 * amount / Math.max(1, node[resource])}%`;
+  const total = node[resource] ?? 0;
+  const shareOf = (/** @type {NodeUsage['Jobs'][number]} */ job) => job[resource] ?? 0;
+  const width = (/** @type {number} */ amount) => `${100 * amount / Math.max(1, total)}%`;
   return h('div.capacity',
-    h('p', h('span', label), h('span.muted', `${format(Math.max(0, node[resource] - used))} free of ${format(node[resource])}`)),
+    h('p', h('span', label), h('span.muted', `${format(Math.max(0, total - used))} free of ${format(total)}`)),
     h('div.shares', { 'aria-hidden': 'true' },
-      node.Jobs.map(job => h('span', { title: `${job.ID}: ${format(job[resource])}`, class: emphasis(job),
-        style: { width: width(job[resource]), background: colorOf(job.ID) } })),
-      h('span.others', { title: 'Other jobs',
-        style: { width: width(used - node.Jobs.reduce((sum, job) => sum + job[resource], 0)) } })));
+      node.Jobs.map(job => h('span', { title: `${job.ID}: ${format(shareOf(job))}`, class: emphasis(job),
+        style: { width: width(shareOf(job)), background: colorOf(job.ID) } })),
+      h('span.others', { title: resource === 'Devices' ? 'Other jobs, or unhealthy' : 'Other jobs',
+        style: { width: width(used - node.Jobs.reduce((sum, job) => sum + shareOf(job), 0)) } })));
 }
 
 /** @param {NodeUsage} node */
@@ -54,6 +56,7 @@ export function nodeCard(node) {
     isUnreachable(node) ? h('p.whereabouts', 'Its heartbeats stopped ', ago(node.StatusUpdatedAt * 1e9), '.') : [
       capacity(node, 'Memory', 'MemoryMB', node.AllocatedMemoryMB, mebibytes),
       capacity(node, 'CPU', 'CPU', node.AllocatedCPU, megahertz),
+      node.Devices !== undefined && capacity(node, 'Devices', 'Devices', node.Devices - (node.FreeDevices ?? 0), String),
     ],
     jobs(node));
 }
