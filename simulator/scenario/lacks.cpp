@@ -8,6 +8,7 @@
 
 #include "core/base/glob.hpp"
 #include "simulator/scenario/known_jobs.hpp"
+#include "simulator/scenario/plugins.hpp"
 
 namespace simulator {
 namespace {
@@ -29,6 +30,9 @@ constexpr Remedy remedies[] = {
     {"Dimension \"cpu\"", "a larger `cpu_mhz` in `machine`, or more `clients`"},
     {"Dimension \"cores\"", "more `cores` in `machine`, or more `clients`"},
     {"Dimension \"disk\"", "a larger `disk_mb` in `machine`, or more `clients`"},
+    {"missing devices",
+     "`devices: {VENDOR/TYPE/MODEL: {count: 1}}` in `machine`, with the attributes that the job asks for"},
+    {"Dimension \"devices", "a larger `count` of `devices` in `machine`, or more `clients`"},
     {"port collision", "more `clients`"},
     {"Constraint \"distinct_", "more `clients`"},
     {"missing CSI volume", "a job for the CSI plugin, and `operator: volume create FILE` in the timeline"},
@@ -229,6 +233,9 @@ class Lacks {
       need_client([&](const Client& client) { return std::ranges::any_of(client.config.plugin, has_podman); },
                   "`plugin: {nomad-driver-podman: {config: {}}}` in `config`");
     }
+    if (is_external_driver(task.driver))
+      need_client([&](const Client& client) { return std::ranges::count(machine_of(client).drivers, task.driver) > 0; },
+                  fmt::format("`drivers: [{}]` in `machine`", task.driver));
     if (task.driver != "docker") return;
     need_client([&](const Client& client) { return machine_of(client).docker; }, "`docker: true` in `machine`");
     const std::string config = boost::json::serialize(task.config);

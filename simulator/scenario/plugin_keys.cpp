@@ -16,8 +16,6 @@
 namespace simulator {
 namespace {
 
-constexpr std::uint64_t max_devices_of_a_model = 1000;
-
 class DeviceAttributeShape final : public Shape {
  public:
   void read(const yaml::Value& value, void* into, Reading& reading) const override {

@@ -6,6 +6,7 @@
 
 #include "core/drivers/driver.hpp"
 #include "core/model/device_use.hpp"
+#include "core/scheduler/device_requests.hpp"
 
 namespace simulator {
 
@@ -34,6 +35,29 @@ std::map<std::string, DevicePlan> device_plans(const std::vector<model::NodeDevi
       if (!device.healthy) plan.unhealthy.push_back(device.id);
     }
   return out;
+}
+
+// Serves one instance after the other, so that it makes the scheduler's choices.
+std::optional<std::int64_t> instances_served(const model::TaskGroup& group,
+                                             const std::vector<model::NodeDeviceGroup>& devices) {
+  const core::scheduler::DeviceRequests requests(group);
+  if (requests.empty()) return std::nullopt;
+  model::Node node;
+  node.node_resources.devices = devices;
+  const core::scheduler::Holdings none(node);
+  for (std::int64_t served = 0;; ++served) {
+    const auto offer = requests.offer(node, none);
+    if (!offer) return served;
+    for (const auto& [task, given] : offer->by_task) take_devices(node.node_resources.devices, given);
+  }
+}
+
+void take_devices(std::vector<model::NodeDeviceGroup>& devices, const model::AllocatedDevice& taken) {
+  for (model::NodeDeviceGroup& group : devices)
+    for (model::NodeDevice& device : group.instances)
+      if (group.vendor == taken.vendor && group.type == taken.type &&
+          std::ranges::count(taken.device_ids, device.id) > 0)
+        device.healthy = false;
 }
 
 bool is_meant(const DeviceFault& fault, const model::NodeDeviceGroup& group) {

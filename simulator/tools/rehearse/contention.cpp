@@ -7,8 +7,10 @@
 #include <optional>
 #include <string>
 
+#include "core/scheduler/device_requests.hpp"
 #include "core/scheduler/feasibility.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/scenario/plugins.hpp"
 #include "simulator/tools/rehearse/departures.hpp"
 
 namespace simulator::rehearse {
@@ -27,6 +29,7 @@ struct Claimant {
   std::int64_t instances = 0;
   Capacity size;  // of one instance
   std::set<std::int32_t> static_ports;
+  std::int64_t devices = 0;  // of one instance
 };
 
 // A node that is ready at the end, with what ran on it at the start.
@@ -84,9 +87,14 @@ class DistinctLimits {
   std::vector<Limit> limits_;
 };
 
+// A rival's `device` blocks may take devices from as many models as it has devices.
+std::int64_t places_spoiled_by_devices(const Claimant& rival, const Claimant& claimant) {
+  return claimant.devices > 0 ? rival.devices : 0;
+}
+
 // Returns how many places of `claimant` one instance of `rival` can spoil.
 std::int64_t places_spoiled_by(const Claimant& rival, const Claimant& claimant) {
-  std::int64_t out = 1;
+  std::int64_t out = std::max<std::int64_t>(places_spoiled_by_devices(rival, claimant), 1);
   for (const auto dimension : capacity_dimensions)
     if (const std::int64_t own = claimant.size.*dimension; own > 0)
       out = std::max(out, (rival.size.*dimension + own - 1) / own);
@@ -156,6 +164,7 @@ class Contention {
     one.size = {needs.cpu_mhz, needs.memory_mb, needs.disk_mb, 1};
     for (const model::NetworkResource& network : one.group->networks)
       for (const model::Port& port : network.reserved_ports) one.static_ports.insert(port.value);
+    one.devices = core::scheduler::devices_requested(*one.group);
     claimants_.push_back(std::move(one));
   }
 
@@ -163,6 +172,8 @@ class Contention {
   Places places_on(std::size_t number, const Claimant& claimant) const {
     Places out{number, claimant.static_ports.empty() && !claimant.job->type.starts_with("sys") ? 1'000'000 : 1,
                model::capacity_of(*nodes_[number].node)};
+    std::vector<model::NodeDeviceGroup> devices;
+    if (claimant.devices > 0) devices = nodes_[number].node->node_resources.devices;
     for (const AllocRef& resident : nodes_[number].residents) {
       const bool is_own = resident->job_id == claimant.job->id && group_key_of(*resident) == claimant.key;
       if (const AllocRef now = is_own ? after_.alloc(resident->id) : resident; now == nullptr || now->terminal())
@@ -170,7 +181,10 @@ class Contention {
       out.free -= model::used_by(resident->allocated_resources);
       for (const model::AllocatedPort& port : resident->allocated_resources.shared.ports)
         if (claimant.static_ports.contains(port.value)) out.count = 0;
+      for (const auto& [name, task] : resident->allocated_resources.tasks)
+        for (const model::AllocatedDevice& held : task.devices) take_devices(devices, held);
     }
+    if (claimant.devices > 0) out.count = std::min(out.count, instances_served(*claimant.group, devices).value_or(0));
     for (const auto dimension : capacity_dimensions)
       if (claimant.size.*dimension > 0) out.count = std::min(out.count, out.free.*dimension / claimant.size.*dimension);
     return out;
@@ -223,7 +237,7 @@ class Contention {
     std::vector<bool> is_usable(nodes_.size());
     for (const Places& one : places) is_usable[one.number] = true;
     std::int64_t by_number = 0;
-    std::int64_t by_ports = 0;
+    std::int64_t by_ports_and_devices = 0;
     Capacity demand;
     for (std::size_t other = 0; other < claimants_.size(); ++other) {
       const Claimant& rival = claimants_[other];
@@ -232,10 +246,12 @@ class Contention {
         continue;
       by_number += rival.instances * places_spoiled_by(rival, claimant);
       const auto is_shared = [&](std::int32_t port) { return claimant.static_ports.contains(port); };
-      if (std::ranges::any_of(rival.static_ports, is_shared)) by_ports += rival.instances;
+      if (std::ranges::any_of(rival.static_ports, is_shared)) by_ports_and_devices += rival.instances;
+      by_ports_and_devices += rival.instances * places_spoiled_by_devices(rival, claimant);
       for (const auto dimension : capacity_dimensions) demand.*dimension += rival.instances * rival.size.*dimension;
     }
-    const std::int64_t spoiled = std::min(by_number, by_ports + places_spoiled_with(demand, claimant, places));
+    const std::int64_t spoiled =
+        std::min(by_number, by_ports_and_devices + places_spoiled_with(demand, claimant, places));
     return spoiled > 0 && available - spoiled < claimant.instances;
   }
 

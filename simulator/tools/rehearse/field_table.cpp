@@ -54,8 +54,9 @@ constexpr FieldRow rows_of_fields[] = {
     {.type = "TaskLifecycle", .copied = "hook sidecar"},
     {.type = "LogConfig", .copied = "max_files max_file_size_mb disabled"},
     {.type = "Resources",
-     .copied = "cpu cores memory_mb memory_max_mb disk_mb iops networks secrets_mb",
+     .copied = "cpu cores memory_mb memory_max_mb disk_mb iops networks devices secrets_mb",
      .replaced = "numa"},
+    {.type = "RequestedDevice", .copied = "name count constraints affinities"},
     {.type = "NumaResource", .copied = "affinity", .harmless = "devices"},
     {.type = "Service",
      .copied = "only_serving",
@@ -83,7 +84,12 @@ constexpr FieldRow rows_of_fields[] = {
      .replaced = "secret_id computed_class drivers",
      // A group that uses CSI is a doubt.
      .harmless = "links events csi_controller_plugins csi_node_plugins"},
-    {.type = "NodeResources", .copied = "cpu memory disk networks node_networks min_dynamic_port max_dynamic_port"},
+    {.type = "NodeResources",
+     .copied = "cpu memory disk networks node_networks min_dynamic_port max_dynamic_port devices"},
+    {.type = "NodeDeviceGroup", .copied = "vendor type name instances attributes"},
+    {.type = "NodeDevice", .copied = "id healthy health_description locality"},
+    {.type = "DeviceLocality", .copied = "pci_bus_id"},
+    {.type = "DeviceAttribute", .copied = "float_value int_value string_value bool_value unit"},
     {.type = "NodeCpu", .copied = "cpu_shares total_cpu_cores reservable_cpu_cores"},
     {.type = "NodeMemory", .copied = "memory_mb"},
     {.type = "NodeDisk", .copied = "disk_mb"},
@@ -138,7 +144,6 @@ constexpr DoubtfulField rows_of_doubts[] = {
     {"Job", "multiregion", "several regions"},
     {"Task", "csi_plugin_config", "a CSI plugin"},
     {"Task", "schedule", "a schedule"},
-    {"Resources", "devices", "devices"},
     {"Namespace", "quota", "a quota"},
     {"ServerConfig", "enabled_schedulers", "enabled_schedulers"},
     {"ServerConfig", "redundancy_zone", "redundancy zones"},
@@ -146,9 +151,9 @@ constexpr DoubtfulField rows_of_doubts[] = {
 
 constexpr ExtraKeys rows_of_extra_keys[] = {
     {"Service", "Namespace"},
-    // The node's resources repeat what matters of its processors and host networks. A group with devices is a doubt.
+    // The node's resources repeat what matters of its processors and host networks.
     {"Node", "Drain CgroupParent IdentitySigningKeyID HostNetworks Resources Reserved"},
-    {"NodeResources", "Processors Devices"},
+    {"NodeResources", "Processors"},
     {"Namespace", "Hash VaultConfiguration ConsulConfiguration"},
     {"NodePool", "Hash"},
 };

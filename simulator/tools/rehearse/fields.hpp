@@ -27,7 +27,7 @@ std::vector<std::string> fields_in_table();
 
 /// Resets the harmless and the doubtful fields, at any depth.
 void drop_fields(const core::describe::Type& type, void* value);
-/// Returns the features that the value's doubtful fields stand for, such as "devices".
+/// Returns the features that the value's doubtful fields stand for, such as "a schedule".
 std::vector<std::string> doubtful_features(const core::describe::Type& type, const void* value);
 /// Returns the keys of an API response that have a value, and that this release does not know, as "Type.Key".
 std::vector<std::string> unknown_fields(const core::describe::Type& type, const boost::json::value& json);

@@ -70,6 +70,8 @@ std::uint64_t instance_state(const model::Allocation& alloc, const TaskTimes& ti
   const model::Capacity used = model::used_by(alloc.allocated_resources);
   for (const std::int64_t amount : {used.cpu, used.memory_mb, used.disk_mb})
     hasher.add(static_cast<std::uint64_t>(amount));
+  for (const auto& [name, task] : alloc.allocated_resources.tasks)
+    for (const model::AllocatedDevice& held : task.devices) hasher.add(held.name);
   hasher.add(static_cast<std::uint64_t>(alloc.client_status));
   hasher.add(core::describe::hash_of(alloc.desired_transition));
   hasher.add(std::uint64_t{alloc.unhealthy_checks.empty()});

@@ -9,6 +9,7 @@
 
 #include "core/hcl/utf8.hpp"
 #include "simulator/scenario/language.hpp"
+#include "simulator/scenario/plugins.hpp"
 #include "simulator/scenario/reading.hpp"
 
 namespace simulator::rehearse {
@@ -109,6 +110,22 @@ std::string selector_error(const Selector& selector, const Scenario& scenario, c
   return fmt::format("{}: the cluster has no node \"{}\"", scenario.line_of(selector.place), selector.name);
 }
 
+// Returns an error if the action is a fault of a plugin or a device that the copy does not have.
+std::string plugin_error(const Action& action, const Replica& replica) {
+  const auto has_devices = [&](const auto& matches) {
+    return std::ranges::any_of(replica.members, [&](const Member& member) {
+      return member.node != nullptr && std::ranges::any_of(member.node->node_resources.devices, matches);
+    });
+  };
+  if (const auto* const fault = core::base::get_if<DeviceFault>(&action))
+    if (!has_devices([&](const auto& group) { return is_meant(*fault, group); }))
+      return "the cluster has no such device";
+  if (const auto* const fault = core::base::get_if<PluginFault>(&action))
+    if (!has_devices([&](const auto& group) { return group.vendor == fault->plugin; }))
+      return "a rehearsal runs no external drivers, so \"plugin\" must name a vendor of the cluster's devices";
+  return "";
+}
+
 std::string refusal_of_story(const Scenario& scenario, const Replica& replica) {
   std::string out;
   const auto check_selector = [&](const Selector& selector) {
@@ -127,6 +144,8 @@ std::string refusal_of_story(const Scenario& scenario, const Replica& replica) {
       out =
           scenario.line_of(entry.place) +
           ": a rehearsal does not copy checks or DNS settings, so it supports neither \"fail_checks\" nor \"look_up\"";
+    if (const std::string why = plugin_error(entry.action, replica); !why.empty())
+      out = scenario.line_of(entry.place) + ": " + why;
   };
   std::ranges::for_each(scenario.timeline, check_entry);
   std::ranges::for_each(scenario.nemeses, check_entry);

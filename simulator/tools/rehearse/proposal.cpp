@@ -1,10 +1,12 @@
 #include "simulator/tools/rehearse/proposal.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 #include <utility>
 
 #include "core/scheduler/feasibility.hpp"
+#include "simulator/scenario/plugins.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -251,6 +253,9 @@ void Proposal::find_room(const Subject& subject, std::int32_t instances, std::ma
     demand.nodes = std::max<std::int64_t>(demand.nodes, instances);
   if (subject.job.type == "system") return;
   for (std::int32_t i = 0; i < instances; ++i) demand.resources += each;
+  if (const std::int64_t served = instances_served(subject.group, kind->like.node_resources.devices).value_or(0);
+      served > 0)
+    demand.nodes_of_devices += static_cast<double>(instances) / static_cast<double>(served);
 }
 
 // Adds the fewest nodes that could hold each demand.
@@ -263,8 +268,9 @@ void Proposal::add_spares(const std::map<std::size_t, Demand>& demands) {
         free -= model::used_by(alloc.allocated_resources);
     const model::Capacity& wanted = demand.resources;
     spares.count +=
-        std::max({std::int64_t{1}, demand.nodes, nodes_to_hold(wanted.cpu, free.cpu),
-                  nodes_to_hold(wanted.memory_mb, free.memory_mb), nodes_to_hold(wanted.disk_mb, free.disk_mb)});
+        std::max({std::int64_t{1}, demand.nodes, static_cast<std::int64_t>(std::ceil(demand.nodes_of_devices)),
+                  nodes_to_hold(wanted.cpu, free.cpu), nodes_to_hold(wanted.memory_mb, free.memory_mb),
+                  nodes_to_hold(wanted.disk_mb, free.disk_mb)});
     spares.count = std::min(spares.count, max_spares);
   }
 }

@@ -27,7 +27,8 @@ class Proposal {
   /// What the spare nodes of one kind must hold.
   struct Demand {
     model::Capacity resources;
-    std::int64_t nodes = 0;  // for instances that cannot share a node
+    std::int64_t nodes = 0;       // for instances that cannot share a node
+    double nodes_of_devices = 0;  // how many nodes' devices the instances need
   };
   struct Subject {
     GroupKey key;

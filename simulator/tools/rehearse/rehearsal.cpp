@@ -15,6 +15,7 @@
 #include "simulator/drive/faults/director.hpp"
 #include "simulator/report/page.hpp"
 #include "simulator/rules/watch/promise_watch.hpp"
+#include "simulator/scenario/plugins.hpp"
 #include "simulator/tools/commands/reporting.hpp"
 #include "simulator/tools/rehearse/chains.hpp"
 #include "simulator/tools/rehearse/chance_doubts.hpp"
@@ -98,6 +99,17 @@ std::string refusal_by_namespace(const Replica& replica, const JobRef& stand_in)
   if (real == replica.namespaces.end()) return "";
   return core::api::refusal_of(replica.stand_ins.real_of(stand_in),
                                {.name = real->first, .capabilities = real->second.capabilities});
+}
+
+// Only a plugin knows the schema of its `config`. One that the cluster already runs is known to be valid.
+void doubt_external_configs(const Replica& replica, const JobRef& stand_in, Outcome& outcome) {
+  const model::Job& job = replica.stand_ins.real_of(stand_in);
+  for (const model::TaskGroup& group : job.task_groups)
+    for (const model::Task& task : group.tasks)
+      if (is_external_driver(task.driver) && !replica.known_configs.contains(config_text_of(task)))
+        outcome.doubts.push_back(
+            fmt::format("Only the external driver {} can check the new config of task {} of {}.{}.", task.driver,
+                        task.name, job.id, group.name));
 }
 
 }  // namespace
@@ -330,6 +342,7 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   out.rollouts = std::move(rollouts);
   for (std::size_t i = 0; i < out.rollouts.size(); ++i) {
     describe_rollout(out.rollouts[i], *plot_.registrations[i].job, observer_->state(), first_index);
+    doubt_external_configs(replica_, plot_.registrations[i].job, out);
     judge_without_deployment(out.rollouts[i], *plot_.registrations[i].job, out.groups);
   }
   for (auto line = told.rbegin(); line != told.rend(); ++line) {

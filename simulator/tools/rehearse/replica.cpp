@@ -5,8 +5,11 @@
 
 #include <fmt/format.h>
 
+#include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
+#include "core/model/device_use.hpp"
 #include "core/state/schema.hpp"
+#include "simulator/scenario/plugins.hpp"
 #include "simulator/tools/rehearse/chance_doubts.hpp"
 #include "simulator/tools/rehearse/fields.hpp"
 #include "simulator/tools/rehearse/machines.hpp"
@@ -45,7 +48,8 @@ NodeGroup group_of_client(const model::Node& node, const std::string& name, cons
                             .docker = false,
                             .java = false,
                             .qemu = false,
-                            .networks = false};
+                            .networks = false,
+                            .devices = device_plans(has.devices)};
   out.machine->attributes.erase("unique.network.ip-address");
   object volumes;
   for (const auto& [volume_name, volume] : node.host_volumes)
@@ -61,6 +65,27 @@ NodeGroup group_of_client(const model::Node& node, const std::string& name, cons
                                      {"HostVolume", std::move(volumes)},
                                      {"Reserved", core::describe::to_json(reserved)}};
   return out;
+}
+
+// Returns the devices that running allocations hold, by node ID.
+std::multimap<std::string, const model::AllocatedDevice*> held_devices(const Capture& capture) {
+  std::multimap<std::string, const model::AllocatedDevice*> out;
+  for (const model::Allocation& alloc : capture.allocs)
+    for (const auto& [name, task] : alloc.allocated_resources.tasks)
+      for (const model::AllocatedDevice& held : task.devices)
+        if (!alloc.terminal()) out.emplace(alloc.node_id, &held);
+  return out;
+}
+
+// A real task keeps running when its device vanishes. Its stand-in has to start, so the device is there, but unhealthy.
+void add_vanished_devices(std::vector<model::NodeDeviceGroup>& groups, const model::AllocatedDevice& held) {
+  for (const std::string& id : held.device_ids) {
+    if (model::find_device(groups, held, id) != nullptr) continue;
+    auto group =
+        std::ranges::find(groups, model::device_name(held), [](const auto& one) { return model::device_name(one); });
+    if (group == groups.end()) group = groups.insert(group, {held.vendor, held.type, held.name});
+    group->instances.push_back({id, false});
+  }
 }
 
 void add_members(Replica& out, const Capture& capture, const std::string& rack_key) {
@@ -80,7 +105,10 @@ void add_members(Replica& out, const Capture& capture, const std::string& rack_k
     return node.status == model::NodeStatus::ready || node.status == model::NodeStatus::initializing;
   };
   std::vector<std::shared_ptr<const model::Node>> nodes;
-  for (const model::Node& real : capture.nodes) {
+  const auto held = held_devices(capture);
+  for (model::Node real : capture.nodes) {
+    for (auto [one, end] = held.equal_range(real.id); one != end; ++one)
+      add_vanished_devices(real.node_resources.devices, *one->second);
     nodes.push_back(std::make_shared<const model::Node>(stand_in_of(real)));
     out.rows.emplace_back(state::NodeRecord{nodes.back()});
     out.index = std::max(out.index, real.modify_index);
@@ -103,7 +131,6 @@ model::Allocation stand_in_alloc(model::Allocation alloc) {
   alloc.services.clear();
   alloc.unhealthy_checks.clear();
   alloc.network_status.reset();
-  for (auto& [name, task] : alloc.allocated_resources.tasks) task.devices.clear();
   for (model::NetworkResource& network : alloc.allocated_resources.shared.networks) network.mode = "host";
   const bool is_unknown = alloc.client_status == model::ClientStatus::unknown;
   if (alloc.server_terminal() && !alloc.client_terminal() && !is_unknown)
@@ -220,6 +247,9 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
       count_in(summary->second.summary[real.task_group], alloc->client_status);
     if (real.terminal()) continue;
     ++out.live_allocs;
+    if (const model::TaskGroup* const group = real.serves() ? real.job->find_group(real.task_group) : nullptr)
+      for (const model::Task& task : group->tasks)
+        if (is_external_driver(task.driver)) out.known_configs.insert(config_text_of(task));
     if (is_batch(real.job->type)) out.started[real.id] = core::WallTime{real.create_time};
     if (!is_batch(real.job->type) && real.serves() && !out.failing.contains(real.id) &&
         with_agent.contains(real.node_id))
@@ -268,6 +298,10 @@ Replica::Replica(const Capture& capture, const std::string& rack_key, bool reads
   unsettled = unsettled_groups(capture, *this);
   for (auto& [key, summary] : summaries)
     rows.emplace_back(state::JobSummaryRecord{std::make_shared<const model::JobSummary>(std::move(summary))});
+}
+
+std::string config_text_of(const model::Task& task) {
+  return fmt::format("{} {:x}", task.driver, core::describe::hash_of(task.config));
 }
 
 model::Node node_like(const model::Node& like, std::size_t number) {

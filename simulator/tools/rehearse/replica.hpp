@@ -56,11 +56,15 @@ struct Replica {
   std::vector<std::string> doubts;
   std::set<GroupKey> unsettled;  // see unsettled_groups()
   NomadRules nomad;
+  std::set<std::string> known_configs;  // config_text_of() the running tasks of external drivers
 };
 
 /// Returns a new node with the hardware, attributes and metadata of `like`. The node is ineligible until the warm-up
 /// ends.
 model::Node node_like(const model::Node& like, std::size_t number);
+
+/// Returns a task's driver and its `config`, as a text that is equal for equal tasks.
+std::string config_text_of(const model::Task& task);
 
 inline bool is_batch(std::string_view job_type) { return job_type == "batch" || job_type == "sysbatch"; }
 

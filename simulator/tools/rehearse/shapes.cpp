@@ -25,6 +25,15 @@ struct NodeQuestions {
   std::set<std::string> properties;
   double disk_for_cpu = 0;
   double disk_for_memory = 0;
+  bool are_device_ids_named = false;
+
+  void add_devices(const model::Task& task) {
+    const auto names_ids = [](const auto& rule) { return (rule.l_target + rule.r_target).contains("device.ids"); };
+    if (!task.resources) return;
+    for (const model::RequestedDevice& request : task.resources->devices)
+      are_device_ids_named |=
+          std::ranges::any_of(request.constraints, names_ids) || std::ranges::any_of(request.affinities, names_ids);
+  }
 
   template <class Owner>
   void add(const Owner& owner) {
@@ -55,7 +64,10 @@ struct NodeQuestions {
     for (const model::TaskGroup& group : job.task_groups) {
       add(group);
       add_disk(group);
-      for (const model::Task& task : group.tasks) add(task);
+      for (const model::Task& task : group.tasks) {
+        add(task);
+        add_devices(task);
+      }
       for (const model::NetworkResource& network : group.networks)
         for (const auto* const ports : {&network.reserved_ports, &network.dynamic_ports})
           for (const model::Port& port : *ports) properties.insert(port.host_network);
@@ -95,6 +107,7 @@ NodeShapes::NodeShapes(const Capture& capture) {
   for (const std::string& property : questions.properties) properties_.emplace_back(property);
   disk_for_cpu_ = questions.disk_for_cpu;
   disk_for_memory_ = questions.disk_for_memory;
+  are_device_ids_named_ = questions.are_device_ids_named;
 }
 
 // Returns an amount of disk space that allocations cannot use up, because they exhaust the CPU or memory first.
@@ -116,6 +129,8 @@ std::uint64_t NodeShapes::of(const model::Node& node) const {
     network.device = network.mac_address = "";
     for (model::NodeNetworkAddress& address : network.addresses) address.address = address.gateway = "";
   }
+  for (model::NodeDeviceGroup& group : shape.node_resources.devices)
+    for (model::NodeDevice& device : group.instances) device = {are_device_ids_named_ ? device.id : "", device.healthy};
   // Machines of one model report different amounts of free disk space.
   shape.node_resources.disk.disk_mb = std::min(shape.node_resources.disk.disk_mb, ample_disk_mb(node));
   shape.reserved_resources = node.reserved_resources;

@@ -26,6 +26,7 @@ class NodeShapes {
   // The most disk space that any group needs for each MHz, and for each MB of memory.
   double disk_for_cpu_ = 0;
   double disk_for_memory_ = 0;
+  bool are_device_ids_named_ = false;
 };
 
 /// Returns a hash that does not depend on the order of `hashes`.

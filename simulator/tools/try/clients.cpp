@@ -175,7 +175,8 @@ json::object client_group(const NodeProperties& node, const json::object& common
 
 }  // namespace
 
-std::expected<Clients, Refusal> fitting_clients(const model::Job& job, const model::Node& ordinary) {
+std::expected<Clients, Refusal> fitting_clients(const model::Job& job, const model::Node& ordinary,
+                                                std::int64_t at_least) {
   const auto refuse = [](std::string why) {
     return std::unexpected(Refusal{Refusal::Kind::unsupported, std::move(why)});
   };
@@ -185,7 +186,7 @@ std::expected<Clients, Refusal> fitting_clients(const model::Job& job, const mod
   Clients out{.fewest_for_a_group = max_clients};
   for (const model::TaskGroup& group : job.task_groups) {
     if (count_of(group) == 0) continue;
-    const std::int64_t wanted = clients_wanted(job, group);
+    const std::int64_t wanted = std::max(clients_wanted(job, group), at_least);
     if (wanted > max_clients)
       return refuse(
           fmt::format(R"(group "{}" needs {} clients, and the limit is {})", group.name, wanted, max_clients));

@@ -51,33 +51,6 @@ void guess_ordered(const std::string& bound, Values& out) {
   out.insert(out.end(), {bound + "1", "0"});
 }
 
-Values guesses_from(const std::vector<model::Constraint>& constraints, const std::string& target,
-                    const model::Node& node, std::size_t count) {
-  static const re2::RE2 list_item(R"(([^,\s](?:[^,]*[^,\s])?))");
-  Values out;
-  Values required;
-  for (const model::Constraint& one : constraints) {
-    const Target other_side(one.l_target == target ? one.r_target : one.l_target);
-    const std::string other(other_side.resolve(node).value_or(""));
-    if (one.operand == "regexp") {
-      for (std::size_t variant = 0; variant < count + 8; ++variant) out.push_back(pattern_example(other, variant));
-    } else if (one.operand == "version" || one.operand == "semver") {
-      guess_versions(other, out);
-    } else if (one.operand.starts_with('<') || one.operand.starts_with('>')) {
-      guess_ordered(other, out);
-    } else if (one.operand.starts_with("set_contains")) {
-      const Values items = all_matches(other, list_item);
-      out.insert(out.end(), items.begin(), items.end());
-      required.insert(required.end(), items.begin(), items.end());
-    } else {
-      out.push_back(other);
-    }
-  }
-  out.push_back(fmt::format("{}", fmt::join(required, ",")));
-  std::erase(out, "");
-  return out;
-}
-
 bool is_identity(const std::string& target) { return target == name_target || target == address_target; }
 
 bool can_be_set(const std::string& target) {
@@ -115,7 +88,7 @@ class TargetSolver {
     };
     if (!can_be_set(target_)) return out;
     const Values named = is_varied() ? demand_.varied.at(target_) : Values{};
-    const Values guesses = guesses_from(constraints_, target_, node, count);
+    const Values guesses = guessed_values(constraints_, target_, node, count);
     std::ranges::for_each(named, offer);
     if (!out.empty() && !is_identity(target_)) return out;
     if (target_ == datacenter_target) std::ranges::for_each(example_datacenters(count), offer);
@@ -215,6 +188,33 @@ std::expected<std::vector<NodeProperties>, std::string> fitting_nodes(const Node
       set_property(nodes[number], target, out[number][target]);
     }
   }
+  return out;
+}
+
+std::vector<std::string> guessed_values(const std::vector<model::Constraint>& constraints, const std::string& target,
+                                        const model::Node& node, std::size_t count) {
+  static const re2::RE2 list_item(R"(([^,\s](?:[^,]*[^,\s])?))");
+  Values out;
+  Values required;
+  for (const model::Constraint& one : constraints) {
+    const Target other_side(one.l_target == target ? one.r_target : one.l_target);
+    const std::string other(other_side.resolve(node).value_or(""));
+    if (one.operand == "regexp") {
+      for (std::size_t variant = 0; variant < count + 8; ++variant) out.push_back(pattern_example(other, variant));
+    } else if (one.operand == "version" || one.operand == "semver") {
+      guess_versions(other, out);
+    } else if (one.operand.starts_with('<') || one.operand.starts_with('>')) {
+      guess_ordered(other, out);
+    } else if (one.operand.starts_with("set_contains")) {
+      const Values items = all_matches(other, list_item);
+      out.insert(out.end(), items.begin(), items.end());
+      required.insert(required.end(), items.begin(), items.end());
+    } else {
+      out.push_back(other);
+    }
+  }
+  out.push_back(fmt::format("{}", fmt::join(required, ",")));
+  std::erase(out, "");
   return out;
 }
 

@@ -34,6 +34,11 @@ struct NodeDemand {
 std::expected<std::vector<NodeProperties>, std::string> fitting_nodes(const NodeDemand& demand, std::size_t count,
                                                                       const core::model::Node& ordinary);
 
+/// Returns values for `target` that may meet the constraints, more of them for a larger `count`. The caller checks
+/// them.
+std::vector<std::string> guessed_values(const std::vector<core::model::Constraint>& constraints,
+                                        const std::string& target, const core::model::Node& node, std::size_t count);
+
 /// Returns "rack" for ("${meta.rack}", "meta"), or "" if the target is of another kind.
 std::string key_in(const std::string& target, std::string_view kind);
 

@@ -12,6 +12,7 @@
 #include "simulator/report/story.hpp"
 #include "simulator/tools/try/client_settings.hpp"
 #include "simulator/tools/try/clients.hpp"
+#include "simulator/tools/try/devices.hpp"
 #include "simulator/tools/try/job_traits.hpp"
 #include "simulator/tools/try/task_inputs.hpp"
 
@@ -170,12 +171,13 @@ Draft one_ordinary_client(const Request& request) {
   out.keys["cluster"] = json::object{{"servers", 1}, {"clients", 1}};
   if (request.job.region != "global") block(out.keys, "cluster")["region"] = request.job.region;
   add_client_settings(request.job, out);
+  add_plugins(request.drivers, request.devices, out);
   return out;
 }
 
 std::expected<Preparation, Refusal> prepare(const Request& request, const model::Node& ordinary) {
   const model::Job& job = request.job;
-  const auto clients = fitting_clients(job, ordinary);
+  const auto clients = fitting_clients(job, ordinary, clients_for_devices(job, request.devices));
   if (!clients) return std::unexpected(clients.error());
   Preparation out{one_ordinary_client(request)};
   if (const auto added = add_task_behaviour(request, out.draft); !added) return std::unexpected(added.error());

@@ -13,8 +13,10 @@
 #include "core/jobspec/jobspec.hpp"
 #include "core/jobspec/support.hpp"
 #include "simulator/scenario/files.hpp"
+#include "simulator/tools/try/devices.hpp"
 #include "simulator/tools/try/draft.hpp"
 #include "simulator/tools/try/job_traits.hpp"
+#include "simulator/tools/try/substitutes.hpp"
 
 namespace simulator::trial {
 namespace {
@@ -52,40 +54,6 @@ std::expected<json::value, std::string> read_any_format(cli::Call& call, cli::Jo
   const auto document = cli::parse_json_file(cli::text(source, "Source"));
   flags.json = document && (cli::at(*document, "Job").is_object() || cli::has(*document, "TaskGroups"));
   return flags.json ? cli::read_job(call, call.args[0], flags, &source) : job;
-}
-
-// Describes what no simulated client has, and puts something playable in its place.
-void substitute_in_task(json::value& task, const std::string& subject, std::vector<std::string>& out) {
-  json::object* const fields = task.if_object();
-  if (fields == nullptr) return;
-  if (const std::string driver = cli::text(task, "Driver");
-      !driver.empty() && core::drivers::find_row(driver) == nullptr) {
-    out.push_back(fmt::format(R"({} uses the external driver "{}")", subject, driver));
-    (*fields)["Driver"] = "raw_exec";
-    (*fields)["Config"] = json::object{{"command", "/bin/" + driver}};
-  }
-  if (const auto devices = cli::items(cli::at(task, "Resources"), "Devices"); !devices.empty()) {
-    out.push_back(fmt::format(R"({} needs the device "{}")", subject, cli::text(devices.front(), "Name")));
-    block(*fields, "Resources").erase("Devices");
-    block(*fields, "Resources").erase("NUMA");
-  }
-}
-
-std::vector<std::string> substitute_unsupported(const model::Job& job, json::value& written) {
-  std::vector<std::string> out;
-  const auto substitute_at = [&](const std::string& pointer, const std::string& subject) {
-    boost::system::error_code missing;
-    if (json::value* const task = written.find_pointer(pointer, missing)) substitute_in_task(*task, subject, out);
-  };
-  for (std::size_t g = 0; g < job.task_groups.size(); ++g) {
-    const model::TaskGroup& group = job.task_groups[g];
-    for (std::size_t i = 0; i < group.tasks.size(); ++i)
-      substitute_at(fmt::format("/TaskGroups/{}/Tasks/{}", g, i), fmt::format(R"(task "{}")", group.tasks[i].name));
-    for (std::size_t i = 0; i < group.services.size(); ++i)
-      substitute_at(fmt::format("/TaskGroups/{}/Services/{}/Connect/SidecarTask", g, i),
-                    fmt::format(R"(the proxy of service "{}")", group.services[i].name));
-  }
-  return out;
 }
 
 // Returns an error if a task's driver is unknown and nearly that of a built-in driver. "exec2" is a real plugin.
@@ -185,15 +153,38 @@ void raise_zero_counts(Request& request) {
   request.assumptions.emplace_back("Every group has count = 0, and is played with count = 1");
 }
 
+std::expected<void, Refusal> choose_devices(const TryFlags& flags, Request& request) {
+  for (const std::string& option : flags.devices) {
+    auto group = parse_device_option(option);
+    if (!group) return invalid_input(group.error());
+    const auto is_same = [&](const model::NodeDeviceGroup& other) {
+      return other.vendor == group->vendor && other.name == group->name;
+    };
+    if (std::ranges::any_of(request.devices, is_same))
+      return invalid_input("--device names the model " + group->name + " twice");
+    request.devices.push_back(std::move(*group));
+  }
+  if (!request.devices.empty()) return {};
+  auto devices = fitting_devices(request.job);
+  if (!devices) return std::unexpected(std::move(devices.error()));
+  request.devices = std::move(*devices);
+  return {};
+}
+
 }  // namespace
 
 void TryFlags::add_own(agent::config::Flags& flags) {
-  flags.add("json", json, "Print the result as JSON. The format of the job file is detected.")
+  flags
+      .add("device", devices,
+           "Give each client these devices, in place of made-up ones: VENDOR/TYPE/MODEL, then optionally ,count=N and "
+           "attributes such as ,memory=16GiB. May be repeated.",
+           "devices")
+      .add("json", json, "Print the result as JSON. The format of the job file is detected.")
       .add("scenario", scenario_file, "Write the scenario to this file. With -, print it instead of the result.",
            "file")
       .add("seed", seed, "The seed of the run. Default 1.")
       .add("start-time", start_time, "Time from a task's start until it answers requests and checks. Default 3s.")
-      .add("substitute", substitute, "Accept that external drivers are played as raw_exec, and devices are left out.")
+      .add("substitute", substitute, "Play external drivers as raw_exec, and leave devices out.")
       .add("verbose", verbose, "Also print the assumptions and the events of the run.");
 }
 
@@ -217,24 +208,24 @@ std::expected<Request, Refusal> read_request(cli::Call& call, const TryFlags& fl
   auto job = valid_job(*written, call.api().options());
   if (!job) return invalid_input("the job is invalid: " + job.error());
   if (const std::string typo = misspelt_driver(*job); !typo.empty() && !flags.substitute) return invalid_input(typo);
-  const std::vector<std::string> unsupported = substitute_unsupported(*job, *written);
-  if (!unsupported.empty()) job = valid_job(*written, call.api().options());
-  if (!job) return invalid_input("the job is invalid without its external drivers and devices: " + job.error());
+  Substitutes changes = flags.substitute ? remove_plugins(*job, *written) : replace_external_configs(*job, *written);
+  const bool is_changed = !changes.assumptions.empty();
+  if (is_changed) job = valid_job(*written, call.api().options());
+  if (!job) return invalid_input("the job is invalid with its substitutes: " + job.error());
 
-  Request out{.job = std::move(*job), .seed = static_cast<std::uint64_t>(flags.seed), .start_time = flags.start_time};
+  Request out{.job = std::move(*job),
+              .assumptions = std::move(changes.assumptions),
+              .seed = static_cast<std::uint64_t>(flags.seed),
+              .start_time = flags.start_time,
+              .doubts = std::move(changes.doubts),
+              .drivers = std::move(changes.drivers)};
   out.scenario_file = flags.scenario_file.empty() || flags.scenario_file == "-" ? "try.yaml" : flags.scenario_file;
-  for (const std::string& what : unsupported) {
-    if (flags.substitute)
-      out.assumptions.push_back("Substituted: " + what);
-    else
-      out.doubts.push_back(what +
-                           ", which this agent does not support; --substitute accepts that it is played without");
-  }
-  if (!unsupported.empty() || !refer_to_files(call, job_file, out)) include_in_scenario(*written, out);
+  if (is_changed || !refer_to_files(call, job_file, out)) include_in_scenario(*written, out);
   if (out.job.namespace_ != "default" && cli::text(*written, "Namespace").empty())
     out.run["namespace"] = out.job.namespace_;
   if (out.job.region != "global") out.run["region"] = out.job.region;
   raise_zero_counts(out);
+  if (auto chosen = choose_devices(flags, out); !chosen) return std::unexpected(std::move(chosen.error()));
   return out;
 }
 

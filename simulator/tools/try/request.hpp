@@ -10,6 +10,7 @@
 
 #include "agent/cli/call.hpp"
 #include "agent/cli/jobs/job_file.hpp"
+#include "core/model/device.hpp"
 #include "core/model/job.hpp"
 #include "simulator/tools/try/refusal.hpp"
 
@@ -23,6 +24,7 @@ struct TryFlags {
   std::int64_t seed = 1;
   core::Duration start_time = std::chrono::seconds(3);
   agent::cli::JobFileFlags job_file;
+  std::vector<std::string> devices{};
 
   /// Adds the options that only `try` has.
   void add_own(agent::config::Flags& flags);
@@ -39,7 +41,9 @@ struct Request {
   std::string scenario_file{};
   std::uint64_t seed = 1;
   core::Duration start_time{};
-  std::vector<std::string> doubts{};  // each makes the trial unproven
+  std::vector<std::string> doubts{};                    // each makes the trial unproven
+  std::vector<std::string> drivers{};                   // the external ones
+  std::vector<core::model::NodeDeviceGroup> devices{};  // of each client
 };
 
 /// Reads the job that `call.args[0]` names, exactly as `job run` does.

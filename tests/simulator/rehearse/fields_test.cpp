@@ -106,7 +106,7 @@ TEST(RehearsalFields, DoubtfulFieldsAreReportedOnlyIfSet) {
   EXPECT_TRUE(doubtful_features(job).empty());
   job.task_groups[0].tasks[0].resources->devices.push_back({.name = "gpu"});
   job.task_groups[0].tasks[0].csi_plugin_config = {.id = "ebs"};
-  EXPECT_EQ(doubtful_features(job), (std::vector<std::string>{"devices", "a CSI plugin"}));
+  EXPECT_EQ(doubtful_features(job), (std::vector<std::string>{"a CSI plugin"}));
 }
 
 TEST(RehearsalFields, KeysOfALaterReleaseAreReportedOnlyIfSet) {
