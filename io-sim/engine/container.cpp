@@ -48,6 +48,10 @@ Launch launch_of(const std::string& name, const json::object& configuration) {
   if (const auto* const mounts = host.if_contains("Mounts"))
     for (const json::value& mount : mounts->as_array())
       launch.mounts.push_back({text_of(mount.as_object(), "Source"), text_of(mount.as_object(), "Target")});
+  if (const auto* const devices = host.if_contains("Devices"))
+    for (const json::value& device : devices->as_array())
+      launch.devices.push_back(
+          {text_of(device.as_object(), "PathOnHost"), text_of(device.as_object(), "PathInContainer")});
   return launch;
 }
 

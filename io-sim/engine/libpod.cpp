@@ -34,6 +34,11 @@ json::object host_config_of(const json::object& spec) {
   json::object out{
       {"NetworkMode", network_mode_of(spec)}, {"PortBindings", std::move(bindings)}, {"Mounts", std::move(mounts)}};
   if (spec.contains("dns_server")) out["Dns"] = spec.at("dns_server");
+  if (const auto* const devices = spec.if_contains("devices"))
+    for (json::array& own = out["Devices"].emplace_array(); const json::value& device : devices->as_array()) {
+      const std::string path = text_of(device.as_object(), "path");  // "HOST:CONTAINER:PERMISSIONS"
+      own.push_back(json::object{{"PathOnHost", path.substr(0, path.find(':'))}});
+    }
   out["CpusetCpus"] = spec.at("resource_limits").at("cpu").at("cpus");
   if (const auto* const limit = spec.at("resource_limits").at("memory").as_object().if_contains("limit"))
     out["Memory"] = *limit;

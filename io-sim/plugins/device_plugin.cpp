@@ -113,6 +113,7 @@ std::string DevicePlugin::untrue_message(const std::string& method, Stream& chan
 
 void DevicePlugin::break_device(const std::string& id, DeviceTrouble trouble) {
   troubles_[id] = trouble;
+  has_had_faults_ = true;
   flood(1);
 }
 

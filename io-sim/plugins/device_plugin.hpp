@@ -32,6 +32,7 @@ class DevicePlugin final : public Program {
   void break_device(const std::string& id, DeviceTrouble trouble);
   /// An empty ID stands for all devices.
   void mend_device(const std::string& id);
+  bool has_had_faults() const { return has_had_faults_; }
   /// The devices as a fingerprint would report them now.
   std::vector<core::model::NodeDeviceGroup> present() const;
 
@@ -43,6 +44,7 @@ class DevicePlugin final : public Program {
   std::vector<core::model::NodeDeviceGroup> installed_;
   std::map<std::string, DeviceTrouble> troubles_;  // by device ID
   std::vector<Call> streams_;                      // Fingerprint
+  bool has_had_faults_ = false;
 };
 
 /// The path of a device's node, on the host and in a task.

@@ -78,16 +78,15 @@ const PluginRecord* PluginHost::record(const std::string& name) const {
   return found == plugins_.end() ? nullptr : &found->second.record;
 }
 
-std::string PluginHost::name_of(world::PluginId id) const {
-  const auto found = started_.find(id);
-  return found == started_.end() ? "" : found->second;
+bool PluginHost::has_had_faults() const {
+  return std::ranges::any_of(plugins_, [](const auto& one) { return one.second.record.faults > 0; }) ||
+         std::ranges::any_of(vendors_, [](const auto& one) { return one.second->has_had_faults(); });
 }
 
 PluginHost::Plugin* PluginHost::running(world::PluginId id) {
-  const auto found = plugins_.find(name_of(id));
-  if (found == plugins_.end()) return nullptr;
-  const std::optional<Process>& process = found->second.process;
-  return process && process->has_agent && process->id == id ? &found->second : nullptr;
+  for (auto& [name, plugin] : plugins_)
+    if (plugin.process && plugin.process->has_agent && plugin.process->id == id) return &plugin;
+  return nullptr;
 }
 
 void PluginHost::in_process(Plugin& plugin, core::Duration delay, std::function<void()> what) {
@@ -106,7 +105,6 @@ void PluginHost::on(const world::StartPlugin& start) {
   Plugin& plugin = found->second;
   exit(plugin, "signal: killed");
   plugin.process = Process{start.plugin, ++last_number_};
-  started_[start.plugin] = plugin.name;
   if (has_fault(plugin, FaultKind::slow_start)) takes += chance().between({}, 90s);
   in_process(plugin, takes, [this, &plugin] {
     if (has_fault(plugin, FaultKind::no_start)) return exit(plugin, "exit status 1");
@@ -134,7 +132,6 @@ void PluginHost::exit(Plugin& plugin, std::string error) {
 }
 
 void PluginHost::agent_ended() {
-  started_.clear();
   for (auto& [name, plugin] : plugins_) {
     if (!plugin.process) continue;
     plugin.process->has_agent = false;
@@ -204,9 +201,11 @@ void PluginHost::serve_base(const Plugin& plugin, const Call& call) {
   call.respond(Response::of(out));
 }
 
+// The agent's acknowledgements are ignored, because no simulated command has much output.
 void PluginHost::on(const world::SendToPlugin& send) {
   Plugin* const plugin = running(send.plugin);
-  if (plugin == nullptr || send.ends || !plugin->process->calls.contains(send.call)) return;
+  if (plugin == nullptr || send.message.empty() || !plugin->process->calls.contains(send.call)) return;
+  link_.tell(world::PluginAnswered{send.plugin, send.call, {""}});  // the request has been written
   const OpenCall& open = plugin->process->calls.at(send.call);
   in_process(*plugin, open.fate.before,
              [plugin, id = open.id, message = send.message] { plugin->program->receive(id, Fields(message)); });

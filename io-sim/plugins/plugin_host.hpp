@@ -60,8 +60,9 @@ class PluginHost {
   DevicePlugin* devices_of(const std::string& vendor) const;
   /// Null if the machine has no such plugin.
   const PluginRecord* record(const std::string& name) const;
-  /// The plugin that the current agent has started under this ID, or "".
-  std::string name_of(core::world::PluginId id) const;
+  bool has_faults() const { return !faults_.empty(); }
+  /// Whether any of its plugins or devices has had a fault since the run began.
+  bool has_had_faults() const;
 
   /// The machine must have the plugin.
   FaultId begin_fault(Fault fault);
@@ -121,7 +122,6 @@ class PluginHost {
   std::map<std::string, Plugin> plugins_;  // by name
   std::vector<DriverPlugin*> drivers_;
   std::map<std::string, DevicePlugin*> vendors_;
-  std::map<core::world::PluginId, std::string> started_;  // by the current agent
   std::map<FaultId, LastingFault> faults_;
   std::uint64_t last_number_ = 0;  // of processes, calls and faults
   std::unique_ptr<Stream> chance_;

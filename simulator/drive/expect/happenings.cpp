@@ -45,7 +45,8 @@ bool is_any_of(const core::world::Event& event) {
 bool ends_a_step(const core::world::Event& event) {
   namespace world = core::world;
   return is_any_of<world::DiskBatchDone, world::AllocDirMade, world::TaskStarted, world::TaskStartFailed,
-                   world::TaskExited, world::TaskLost, world::ArtifactFetched, world::TaskFileWritten,
+                   world::TaskExited, world::TaskLost, world::PluginAnswered, world::PluginEnded,
+                   world::PluginTaskPrepared, world::PluginTaskReleased, world::ArtifactFetched, world::TaskFileWritten,
                    world::TaskFileRead, world::ProgramRan, world::EngineAnswered, world::HttpAnswered,
                    world::NetworkNamespaceMade, world::NetworkNamespaceRemoved, world::Computed>(event);
 }

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "io-sim/plugins/plugin_host.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
 
 namespace simulator::checkers {
@@ -41,6 +42,11 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
       if (has_ended(container.launch.key.alloc_id) &&
           (container.runs() || !keeps_ended_containers(*cluster.plan(node).config, container.launch.driver)))
         say(fmt::format("container {}, although its allocation has ended", container.name));
+
+  if (host.plugins() != nullptr)
+    for (const auto& [key, prepared] : host.plugins()->cgroups().all())
+      if (has_ended(key.alloc_id))
+        say(fmt::format("the cgroup of task {} of the ended allocation {:.8}", key.task, key.alloc_id));
 
   for (const std::string& what : mesh_leftovers(cluster, node, state)) say(what);
 

@@ -95,15 +95,16 @@ void TaskStarts::saw(NodeId id, const world::Event& event, const world::Effects&
   for (const world::Effect& effect : effects) note(node, life, effect);
 }
 
-// Container starts are recorded here, because agents receive start and exit events only for plain processes.
+// The starts of containers and external tasks are recorded here, because agents receive start and exit events only for
+// their own processes.
 std::optional<Violation> TaskStarts::launching(NodeId id, TrueTime at, const model::Allocation* alloc,
                                                const io_sim::Launch& launch) {
-  if (!launch.image.empty()) nodes_[id].started.insert(launch.key);
+  if (!launch.image.empty() || launch.is_external) nodes_[id].started.insert(launch.key);
   return alloc == nullptr ? std::nullopt : check(id, at, *alloc, launch.key);
 }
 
 void TaskStarts::ended(NodeId id, const io_sim::HostTask& task) {
-  if (task.is_container() && task.ended && task.ended->exit_code == 0 && !task.ended->interrupted)
+  if ((task.is_container() || task.is_external) && task.ended && task.ended->exit_code == 0 && !task.ended->interrupted)
     nodes_[id].ended_well.insert(task.ended->key);
 }
 

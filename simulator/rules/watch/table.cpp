@@ -27,9 +27,11 @@
 #include "simulator/rules/raft/steady.hpp"
 #include "simulator/rules/raft/trust.hpp"
 #include "simulator/rules/tasks/cut_off.hpp"
+#include "simulator/rules/tasks/device_users.hpp"
 #include "simulator/rules/tasks/dns_answers.hpp"
 #include "simulator/rules/tasks/early_fetches.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
+#include "simulator/rules/tasks/plugin_harm.hpp"
 #include "simulator/rules/tasks/serving_lists.hpp"
 #include "simulator/rules/tasks/serving_reports.hpp"
 #include "simulator/rules/tasks/single_writer.hpp"
@@ -192,13 +194,21 @@ constexpr RuleRow cluster_rows[] = {
      rule_from<Mesh, &RuleSetup::region, &RuleSetup::coverage>},
     {"ENV", "Tasks get the specified variables, arguments, user, network, ports and names.", Scope::region,
      rule_from<TaskEnvironment>},
+    {"EXCLUSIVE", "No device is used by two processes at once, and a process gets exactly its task's devices.",
+     Scope::region, [](RuleSetup& setup) { return make_device_users(*setup.cluster, *setup.coverage); }},
+    {"PLUGINS",
+     "A task of an external driver never runs twice. A plugin's fault harms no other driver's task, and heals.",
+     Scope::region,
+     [](RuleSetup& setup) {
+       return make_plugin_harm(*setup.cluster, *setup.scenario, setup.region, *setup.committed, *setup.coverage);
+     }},
     // The end of a run
     {"HEAL", "After the faults, there is a leader and writes succeed.", Scope::cluster,
      rule_from<Recovered, &RuleSetup::scenario>},
     {"VIEW", "At the end, all servers know which members are alive."},
     {"COUNT", "At the end, counts are met."},
     {"ORPHAN", "At the end, no task runs without its allocation."},
-    {"LEFTOVER", "Finished allocations leave no container, CSI mount, download, Consul token or socket."},
+    {"LEFTOVER", "Finished allocations leave no container, cgroup, CSI mount, download, Consul token or socket."},
     {"CATALOG", "At the end, both providers list exactly the running services."},
     {"NETWORK", "Isolated networks are complete, and removed with their allocation."},
     {"TOKEN", "At the end, running tasks have valid Vault tokens."},
