@@ -344,7 +344,8 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
   std::unique_ptr<io_real::loop::HostCarrier> host;
   const auto deliver = [&loop](core::world::Event event) { loop.post(std::move(event)); };
   if (config.client.enabled)
-    host = std::make_unique<HostThread>(host_config, fetcher_config(config.client.artifact, host_config), deliver);
+    host = std::make_unique<HostThread>(host_config, fetcher_config(config.client.artifact, host_config), deliver,
+                                        [&loop](std::function<void()> then) { loop.when_handled(std::move(then)); });
   else
     host = std::make_unique<CallsThread>(deliver);
   print_banner(config, plan.addresses);

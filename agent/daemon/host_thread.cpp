@@ -32,15 +32,17 @@ struct HostThread::Impl {
   io_real::engine::Engine engine;
   io_real::outgoing::Calls calls;
   io_real::host::Sessions sessions;
+  io_real::host::Plugins plugins;
   std::thread thread;
 
   Impl(const io_real::host::Host::Config& config, io_real::fetch::Fetcher::Config fetches,
-       const std::function<void(core::world::Event)>& deliver)
+       const std::function<void(core::world::Event)>& deliver, io_real::host::Plugins::WhenHandled when_handled)
       : fetcher(context, std::move(fetches), deliver),
         host(context, config, deliver),
         engine(context, {.alloc_dir = config.alloc_dir, .state_dir = config.state_dir}, deliver),
         calls(context, deliver),
         sessions(context, config.state_dir, deliver),
+        plugins(context, config.state_dir, deliver, std::move(when_handled)),
         thread([this] { context.run(); }) {}
   ~Impl() {
     context.stop();
@@ -60,14 +62,7 @@ struct HostThread::Impl {
   void on(const CarriedBy<io_real::engine::Engine> auto& effect) { engine.carry_out(effect); }
   void on(const CarriedBy<io_real::outgoing::Calls> auto& effect) { calls.carry_out(effect); }
   void on(const CarriedBy<io_real::host::Sessions> auto& effect) { sessions.carry_out(effect); }
-  // Plugins are not carried out yet.
-  void on(const core::world::StartPlugin&) {}
-  void on(const core::world::StopPlugin&) {}
-  void on(const core::world::CallPlugin&) {}
-  void on(const core::world::SendToPlugin&) {}
-  void on(const core::world::EndPluginCall&) {}
-  void on(const core::world::PreparePluginTask&) {}
-  void on(const core::world::ReleasePluginTask&) {}
+  void on(const CarriedBy<io_real::host::Plugins> auto& effect) { plugins.carry_out(effect); }
   void on(const core::world::EndWork& effect) {
     host.carry_out(effect);
     fetcher.carry_out(effect);
@@ -80,10 +75,11 @@ struct HostThread::Impl {
 };
 
 HostThread::HostThread(io_real::host::Host::Config config, io_real::fetch::Fetcher::Config fetches,
-                       std::function<void(core::world::Event)> deliver)
+                       std::function<void(core::world::Event)> deliver,
+                       io_real::host::Plugins::WhenHandled when_handled)
     : alloc_dir_(config.alloc_dir) {
   const io_real::thread::SignalsBlocked blocked;  // the host starts threads, too
-  impl_ = std::make_unique<Impl>(config, std::move(fetches), deliver);
+  impl_ = std::make_unique<Impl>(config, std::move(fetches), deliver, std::move(when_handled));
 }
 
 HostThread::~HostThread() = default;

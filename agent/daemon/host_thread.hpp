@@ -9,15 +9,16 @@
 
 #include "io-real/fetch/fetch.hpp"
 #include "io-real/host/host.hpp"
+#include "io-real/host/plugins/plugins.hpp"
 #include "io-real/loop/carrier.hpp"
 
 namespace agent::daemon {
 
 class HostThread final : public io_real::loop::HostCarrier {
  public:
-  /// `deliver` is called on the host's thread.
+  /// `deliver` and `when_handled` are called on the host's thread.
   HostThread(io_real::host::Host::Config config, io_real::fetch::Fetcher::Config fetches,
-             std::function<void(core::world::Event)> deliver);
+             std::function<void(core::world::Event)> deliver, io_real::host::Plugins::WhenHandled when_handled);
   ~HostThread() override;
   void carry_out(io_real::loop::WorkEffect effect) override;
   void carry_out(io_real::loop::ClientEffect effect) override;

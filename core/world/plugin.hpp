@@ -60,6 +60,10 @@ struct CallPlugin {
   bool both_ways = false;  // more requests follow by SendToPlugin
 };
 /// Effect: send a further request on a call with `both_ways`, or end the requests.
+///
+/// Empty messages are the flow control of such a call, and never reach the other side. One from core acknowledges one
+/// response; at most eight are unacknowledged, except in the call's last answer. One in PluginAnswered, which needs no
+/// acknowledgement, reports that one request of SendToPlugin has been written.
 struct SendToPlugin {
   PluginId plugin;
   PluginCallId call;
@@ -85,7 +89,7 @@ struct PluginAnswered {
 };
 
 /// Effect: provide what an external driver expects of the agent for one task. What exists already is kept, so this also
-/// recovers it after a restart of the agent, and moves it to other cores. Answered by PluginTaskPrepared.
+/// recovers it after a restart of the agent. AdjustTask moves it to other cores. Answered by PluginTaskPrepared.
 struct PreparePluginTask {
   TaskKey key;
   bool collects_logs = true;  // make FIFOs, and a reader that outlives the agent

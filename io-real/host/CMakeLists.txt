@@ -7,7 +7,7 @@ target_sources(io_real_supervisor
   PRIVATE cgroups/cgroup.cpp cgroups/limits.cpp
           supervisor/guardian.cpp supervisor/host_view.cpp supervisor/rotated_log.cpp supervisor/shutdown_watch.cpp
           supervisor/supervise_task.cpp supervisor/supervisor_spec.cpp supervisor/task_process.cpp
-          supervisor/own_resolver.cpp supervisor/task_root.cpp
+          supervisor/own_resolver.cpp supervisor/supervise_plugin_task.cpp supervisor/task_command.cpp supervisor/task_root.cpp
           system/files.cpp system/folder.cpp system/mounting.cpp system/mounts.cpp system/privileges.cpp
           system/process.cpp
           tasks/supervisors.cpp tasks/task_record.cpp
@@ -16,6 +16,8 @@ target_sources(io_real_supervisor
                supervisor/guardian.hpp supervisor/host_view.hpp supervisor/rotated_log.hpp supervisor/shutdown_watch.hpp
                supervisor/supervise_task.hpp supervisor/supervisor_spec.hpp supervisor/task_process.hpp
                supervisor/own_resolver.hpp supervisor/task_root.hpp
+               supervisor/record_watch.hpp supervisor/supervise_plugin_task.hpp supervisor/task_command.hpp
+               supervisor/task_output.hpp
                system/fd.hpp system/files.hpp system/folder.hpp system/mounting.hpp system/mounts.hpp system/packed.hpp
                system/privileges.hpp system/process.hpp system/retry.hpp
                tasks/supervisors.hpp tasks/task_record.hpp)
@@ -44,7 +46,8 @@ target_sources(io_real_host
           alloc/network_namespaces.cpp alloc/secrets_folder.cpp alloc/task_files.cpp alloc/task_socket.cpp
           cgroups/adjust.cpp cgroups/task_scope.cpp cgroups/usage.cpp
           fingerprint/cpu_fingerprint.cpp fingerprint/fingerprint.cpp fingerprint/network_fingerprint.cpp
-          host.cpp
+          host.cpp prepare_host.cpp
+          plugins/plugin_tasks.cpp plugins/task_mounts.cpp plugins/task_setup.cpp
           programs/program.cpp programs/programs.cpp programs/sessions.cpp
           supervisor/supervise.cpp supervisor/supervisor_program.cpp
           system/spawn.cpp system/users.cpp system/watched.cpp
@@ -55,9 +58,24 @@ target_sources(io_real_host
                cgroups/adjust.hpp cgroups/task_scope.hpp cgroups/usage.hpp
                fingerprint/fingerprint.hpp
                host.hpp
+               plugins/plugin_tasks.hpp plugins/task_mounts.hpp plugins/task_setup.hpp
                programs/program.hpp programs/programs.hpp programs/sessions.hpp
                supervisor/supervise.hpp supervisor/supervisor_program.hpp
                system/library.hpp system/spawn.hpp system/users.hpp system/watched.hpp
                tasks/launch.hpp tasks/recover.hpp)
 target_link_libraries(io_real_host PUBLIC core_world io_real_supervisor
   PRIVATE io_real_asio io_real_disk io_real_supervisor_bytes fmt::fmt Threads::Threads PkgConfig::cap)
+
+# Plugin processes and gRPC. nghttp2 is loaded on demand, so the build needs only its headers.
+pkg_check_modules(nghttp2 REQUIRED libnghttp2)
+add_library(io_real_plugins STATIC)
+target_sources(io_real_plugins
+  PRIVATE plugins/grpc_connection.cpp plugins/grpc_format.cpp plugins/nghttp2.cpp plugins/plugin_output.cpp
+          plugins/plugin_process.cpp plugins/plugin_socket.cpp plugins/plugins.cpp plugins/running_plugin.cpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}
+         FILES plugins/allowance.hpp plugins/grpc_connection.hpp plugins/grpc_format.hpp plugins/nghttp2.hpp
+               plugins/plugin_output.hpp plugins/plugin_process.hpp plugins/plugin_socket.hpp plugins/plugins.hpp
+               plugins/running_plugin.hpp)
+target_include_directories(io_real_plugins PUBLIC ${nghttp2_INCLUDE_DIRS})
+target_link_libraries(io_real_plugins PUBLIC core_world
+  PRIVATE io_real_asio io_real_host fmt::fmt Threads::Threads ${CMAKE_DL_LIBS})

@@ -1,6 +1,5 @@
 #include "io-real/host/host.hpp"
 
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -29,6 +28,7 @@
 #include "io-real/host/cgroups/adjust.hpp"
 #include "io-real/host/cgroups/usage.hpp"
 #include "io-real/host/fingerprint/fingerprint.hpp"
+#include "io-real/host/plugins/plugin_tasks.hpp"
 #include "io-real/host/programs/programs.hpp"
 #include "io-real/host/supervisor/supervisor_program.hpp"
 #include "io-real/host/system/files.hpp"
@@ -82,6 +82,12 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
                 .may_ask_systemd = config_.may_ask_systemd && config_.use_cgroups,
                 .stop_timeout = std::chrono::ceil<std::chrono::seconds>(config_.max_kill_timeout) + stop_margin}),
         programs_(loop),
+        plugin_tasks_(
+            loop, pad_, scope_,
+            [this](const std::string& lane, auto work) {
+              aside(lane, std::move(work), [](Impl&, PluginTasks::Then then) { then(); });
+            },
+            deliver_),
         workers_(worker_threads) {
     for (std::size_t i = 0; i < lanes; ++i) lanes_.emplace_back(workers_.get_executor());
   }
@@ -94,6 +100,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   void recover_task(const world::RecoverTask& effect);
   void order(const world::TaskKey& key, int signal);
   void adjust(const world::AdjustTask& effect) {
+    if (plugin_tasks_.adjust(effect)) return;
     aside_and_tell(effect.key.alloc_id, [this, effect] { return adjust_task(pad_, scope_, effect); });
   }
   void remove_folders(const std::string& alloc_id);
@@ -105,6 +112,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   void end_work(world::WorkToken token);
 
   const Config& config() const { return config_; }
+  PluginTasks& plugin_tasks() { return plugin_tasks_; }
 
   // Delivers later, so that whoever carries effects out is not called back in the middle of it.
   void tell(world::Event event) {
@@ -173,6 +181,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   std::map<std::string, Removal> removals_;  // by allocation
   std::uint64_t lives_ = 0;
   Programs programs_;
+  PluginTasks plugin_tasks_;
   std::map<world::WorkToken, std::uint64_t> work_;  // the program of each; 0 while it is being started
   asio::thread_pool workers_;
   std::vector<Strand> lanes_;
@@ -223,9 +232,7 @@ void Host::Impl::on_launched(const world::TaskKey& key, std::uint64_t life, Laun
 }
 
 void Host::Impl::on_report(const world::TaskKey& key, Task& task) {
-  char bytes[64 * 1024];
-  const auto count = ::read(task.report->get(), bytes, sizeof bytes);  // one write, no longer than a pipe
-  auto report = parse_report({bytes, count > 0 ? static_cast<std::size_t>(count) : 0});
+  auto report = read_start_report(task.report->get());
   task.report.reset();
   if (!report)
     task.failure =
@@ -399,26 +406,6 @@ void Host::Impl::look_further(const std::shared_ptr<Look>& look) {
   deliver_(std::move(look->host));
 }
 
-std::string Host::prepare(const Config& config) {
-  struct Folder {
-    const std::filesystem::path& path;
-    mode_t mode;
-  };
-  for (const auto& [path, mode] : {Folder{config.state_dir, 0700}, Folder{config.alloc_dir, 0711}}) {
-    std::error_code error;
-    const bool made = std::filesystem::create_directories(path, error);
-    if (error) return "mkdir " + path.string() + ": " + error.message();
-    if (made && ::chmod(path.c_str(), mode) != 0) {
-      std::string failed = errno_text("chmod " + path.string(), errno);
-      ::rmdir(path.c_str());  // or the next start would take its mode for the operator's choice
-      return failed;
-    }
-    if (::access(path.c_str(), W_OK | X_OK) != 0) return errno_text("access " + path.string(), errno);
-  }
-  // Without it, each task that runs would seem to be of an earlier boot.
-  return boot_id().empty() ? errno_text(std::string("read ") + boot_id_file, errno) : "";
-}
-
 Host::Host(asio::io_context& loop, Config config, Deliver deliver)
     : impl_(std::make_shared<Impl>(loop, std::move(config), std::move(deliver))) {}
 Host::~Host() = default;
@@ -445,6 +432,8 @@ void Host::carry_out(const world::SignalTask& effect) {
 }
 void Host::carry_out(const world::KillTask& effect) { impl_->order(effect.key, SIGKILL); }
 void Host::carry_out(const world::AdjustTask& effect) { impl_->adjust(effect); }
+void Host::carry_out(const world::PreparePluginTask& effect) { impl_->plugin_tasks().carry_out(effect); }
+void Host::carry_out(const world::ReleasePluginTask& effect) { impl_->plugin_tasks().carry_out(effect); }
 
 void Host::carry_out(const world::ReadAllocFile& effect) {
   impl_->aside_and_tell(effect.alloc_id,

@@ -77,6 +77,8 @@ class Host {
   void carry_out(const core::world::SignalTask& effect);
   void carry_out(const core::world::KillTask& effect);
   void carry_out(const core::world::AdjustTask& effect);
+  void carry_out(const core::world::PreparePluginTask& effect);
+  void carry_out(const core::world::ReleasePluginTask& effect);
   void carry_out(const core::world::ReadAllocFile& effect);
   void carry_out(const core::world::ListAllocDir& effect);
   void carry_out(const core::world::FindTasks& effect);

@@ -55,6 +55,8 @@ struct Loop::Impl {
   std::expected<void, std::string> open_ports();
   std::int32_t run(world::Machine& machine, HostCarrier* host, Observer* observer);
   std::size_t post(world::Event event);
+  void when_handled(std::function<void()> then);
+  void call_waiters();
   void take_in(world::Event event);
   void turn();
   void post_turn();
@@ -136,9 +138,11 @@ struct Loop::Impl {
   asio::steady_timer beat_timer{context};
 
   std::mutex mutex;
-  std::deque<world::Event> inbox;  // guarded by mutex
-  bool turn_posted = false;        // guarded by mutex
-  bool ended = false;              // guarded by mutex
+  std::deque<world::Event> inbox;                                       // guarded by mutex
+  bool turn_posted = false;                                             // guarded by mutex
+  bool ended = false;                                                   // guarded by mutex
+  std::uint64_t posted = 0;                                             // guarded by mutex
+  std::deque<std::pair<std::uint64_t, std::function<void()>>> waiters;  // for that many events; guarded by mutex
 
   std::deque<world::Event> taken;        // out of the inbox, and not told yet
   std::deque<net::AgentTls> read_again;  // for each Reloaded that is not told yet
@@ -250,11 +254,30 @@ std::size_t Loop::Impl::post(world::Event event) {
     const std::lock_guard lock(mutex);
     if (ended) return 0;
     inbox.push_back(std::move(event));
+    ++posted;
     waiting = inbox.size();
     wake = !std::exchange(turn_posted, true);
   }
   if (wake) asio::post(context, [this] { turn(); });
   return waiting;
+}
+
+void Loop::Impl::when_handled(std::function<void()> then) {
+  const std::lock_guard lock(mutex);
+  if (ended) return;
+  waiters.emplace_back(posted, std::move(then));
+  if (!std::exchange(turn_posted, true)) asio::post(context, [this] { turn(); });
+}
+
+void Loop::Impl::call_waiters() {
+  std::unique_lock lock(mutex);
+  while (!waiters.empty() && waiters.front().first <= posted - inbox.size() - taken.size()) {
+    const auto then = std::move(waiters.front().second);
+    waiters.pop_front();
+    lock.unlock();
+    then();
+    lock.lock();
+  }
 }
 
 // What peers send, on the loop's thread.
@@ -276,6 +299,7 @@ void Loop::Impl::turn() {
     tell(event);
   }
   if (exit_code) return;
+  call_waiters();
   if (taken.size() <= max_waiting_events / 2 && intake->is_shut()) intake->open();
   wake_if_due();
   if (exit_code) return;
@@ -426,6 +450,7 @@ std::optional<core::Address> Loop::serf_address() const { return impl_->streams-
 std::vector<core::Address> Loop::http_addresses() const { return impl_->http->addresses(); }
 
 void Loop::post(world::Event event) { impl_->post(std::move(event)); }
+void Loop::when_handled(std::function<void()> then) { impl_->when_handled(std::move(then)); }
 void Loop::log(world::Logged logged) { impl_->log->write(clock::wall_now(), logged); }
 
 void Loop::say(std::string_view line) { impl_->log->say(line); }

@@ -69,6 +69,9 @@ class Loop {
 
   /// Queues an event for the machine. From any thread; events posted after the end are dropped.
   void post(core::world::Event event);
+  /// Calls `then` on the loop's thread once the machine has handled all events posted so far, so that a carrier can
+  /// hold back a fast source. From any thread; nothing is called after the end.
+  void when_handled(std::function<void()> then);
   /// Writes a log line of the shell's own. From any thread.
   void log(core::world::Logged logged);
   /// Writes a line as it stands to the standard output, between those of the log. From any thread.

@@ -1,5 +1,4 @@
-// Makes a unary gRPC call over a Unix socket. libcurl provides HTTP/2, and this code handles gRPC's message framing and
-// status.
+// Makes one unary gRPC call over a Unix socket, and blocks until it ends.
 #pragma once
 
 #include <expected>

@@ -47,7 +47,7 @@ foreach(what packet stream tags snapshot)
   nomad_fuzzer(${what} gossip/${what}_fuzz.cpp LIBRARIES core_gossip core_wire_serf BELOW fuzzed_gossip)
 endforeach()
 
-# What comes to the other ports: HTTP heads, JSON web tokens and their keys, ACL policies, RPC frames, DNS, TLS.
+# What comes to the other ports: HTTP heads, JSON web tokens and their keys, ACL policies, RPC frames, DNS, gRPC, TLS.
 nomad_fuzzer(http network/http_fuzz.cpp LIBRARIES io_real_http
   INSTRUMENT io-real/net/http/request_reader.cpp io-real/net/http/response_reader.cpp
   OPTIONS -DBOOST_DISABLE_ASSERTS)  # as io_real_http is compiled
@@ -62,6 +62,9 @@ nomad_fuzzer(frame network/frame_fuzz.cpp LIBRARIES core_wire_rpc
   BELOW core_wire_protobuf core_model core_raft)
 nomad_fuzzer(dns network/dns_fuzz.cpp LIBRARIES core_client io_real_dns
   INSTRUMENT core/client/dns/zone.cpp io-real/dns/parser.cpp io-real/dns/response.cpp
+  BELOW ${CMAKE_DL_LIBS})
+nomad_fuzzer(grpc network/grpc_fuzz.cpp LIBRARIES io_real_plugins
+  INSTRUMENT io-real/host/plugins/grpc_connection.cpp io-real/host/plugins/grpc_format.cpp io-real/host/plugins/nghttp2.cpp
   BELOW ${CMAKE_DL_LIBS})
 nomad_fuzzer(tls network/tls_fuzz.cpp LIBRARIES io_real_net OpenSSL::SSL
   INSTRUMENT io-real/net/tls_channel.cpp
@@ -86,6 +89,8 @@ nomad_fuzzer(plugin input/plugin_fuzz.cpp LIBRARIES core_plugins core_wire_serf 
 nomad_fuzzer(connect input/connect_fuzz.cpp LIBRARIES core_consul core_jobspec
   INSTRUMENT core/consul/self.cpp core/jobspec/connect_tasks.cpp core/jobspec/consul.cpp core/jobspec/validate_connect.cpp
   BELOW core_consul core_crypto core_jobspec OPTIONS -O0)
+nomad_fuzzer(plugin_output input/plugin_output_fuzz.cpp LIBRARIES io_real_plugins
+  INSTRUMENT io-real/host/plugins/plugin_output.cpp)
 nomad_fuzzer(record input/record_fuzz.cpp LIBRARIES io_real_host
   INSTRUMENT io-real/host/tasks/task_record.cpp)
 nomad_fuzzer(archive input/archive_fuzz.cpp LIBRARIES core_server core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB

@@ -9,6 +9,7 @@
 
 #include "io-real/host/alloc/alloc_access.hpp"
 #include "io-real/host/alloc/secrets_folder.hpp"
+#include "io-real/host/plugins/task_mounts.hpp"
 #include "io-real/host/system/fd.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/folder.hpp"
@@ -176,7 +177,7 @@ bool remove_alloc_dir(const fs::path& alloc_dir, const fs::path& state_dir, cons
   // A killed supervisor may leave cgroups behind. Keep the record of a task that cannot be killed, because it is the
   // only way to find the task.
   for (const auto& task : paths_in(records))
-    if (end_leftover(task / "record")) fs::remove_all(task, ignored);
+    if (end_leftover(task / "record") && unmount_task(task)) fs::remove_all(task, ignored);
   const bool has_no_records = ::rmdir(records.c_str()) == 0 || errno == ENOENT;
   unmount_secrets(alloc_dir / alloc_id);
   return remove_top_folder(alloc_dir, alloc_id) && has_no_records;

@@ -18,8 +18,18 @@
 namespace io_real::host {
 namespace {
 
-// Returns the parent cgroup that the task was started in, possibly by another release or configuration.
-std::string parent_of(const LaunchPad& pad, const core::world::TaskKey& key, const TaskRecord& record) {
+// Returns 0 or an errno.
+int start_guardian(const LaunchPad& pad, const SupervisorSpec& spec) {
+  const Fd memory = memory_file(encode_spec(spec));
+  if (!memory) return errno;
+  pid_t pid = 0;
+  const int error = spawn_supervisor(pad.supervisor, {supervise_argument}, memory, Fd(), pid);
+  return error != 0 ? error : wait_for_program(pid);
+}
+
+}  // namespace
+
+std::string cgroup_parent_of(const LaunchPad& pad, const core::world::TaskKey& key, const TaskRecord& record) {
   const CgroupMounts& mounts = pad.cgroup_mounts;
   if (std::ranges::count(cgroup_candidates(mounts, pad.cgroup_parent, key), record.cgroup) != 0)
     return pad.cgroup_parent;
@@ -29,9 +39,6 @@ std::string parent_of(const LaunchPad& pad, const core::world::TaskKey& key, con
       .lexically_relative(is_unified ? mounts.unified : mounts.freezer);
 }
 
-// Returns the cores to assign to a task that is no longer pinned. An explicit list is needed, because the kernel
-// rejects an empty cpuset for a cgroup with processes. Returns "" if the task was never pinned, or nullopt with errno
-// set on failure.
 std::optional<std::string> cores_to_release_to(const CgroupMounts& mounts, const std::string& parent,
                                                const core::world::TaskKey& key) {
   const auto read_cores = [](const std::filesystem::path& file) -> std::optional<std::string> {
@@ -46,27 +53,17 @@ std::optional<std::string> cores_to_release_to(const CgroupMounts& mounts, const
                     (mounts.controllers.contains("cpuset") ? "cpuset.cpus" : "cpuset.cpus.effective"));
 }
 
-// Returns 0 or an errno.
-int start_guardian(const LaunchPad& pad, const SupervisorSpec& spec) {
-  const Fd memory = memory_file(encode_spec(spec));
-  if (!memory) return errno;
-  pid_t pid = 0;
-  const int error = spawn_supervisor(pad.supervisor, {supervise_argument}, memory, Fd(), pid);
-  return error != 0 ? error : wait_for_program(pid);
-}
-
-}  // namespace
-
 core::world::TaskAdjusted adjust_task(const LaunchPad& pad, TaskScope& scope, const core::world::AdjustTask& wanted) {
   const auto path = record_path(pad.state_dir, wanted.key);
   const auto read = read_record(path);
   if (!read)
     return {wanted.key, {errno_text("The task's limits were not updated: read " + path.string(), read.error())}};
-  if (!pad.use_cgroups || !*read || (*read)->end || (*read)->cgroup.empty()) return {wanted.key, {}};
+  if (!pad.use_cgroups || !*read || (*read)->end || (*read)->cgroup.empty() || (*read)->is_of_plugin())
+    return {wanted.key, {}};
   const TaskRecord& record = **read;
   const TaskScope::Place place = scope.place();
 
-  const std::string parent = parent_of(pad, wanted.key, record);
+  const std::string parent = cgroup_parent_of(pad, wanted.key, record);
   core::world::TaskLimits limits = wanted.limits;
   if (limits.cores.empty() && limits.shared_cores.empty()) {
     const auto all = cores_to_release_to(pad.cgroup_mounts, parent, wanted.key);

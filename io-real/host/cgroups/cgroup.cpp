@@ -144,6 +144,15 @@ bool join_cgroup_with_all(const std::string& folder, const std::string& others) 
   return true;
 }
 
+std::vector<pid_t> cgroup_members(const std::string& folder) {
+  std::vector<pid_t> all;
+  if (folder.empty()) return all;
+  std::error_code ignored;
+  for (const auto& group : tree_of(folder, ignored))
+    if (const auto members = members_of(group)) all.insert(all.end(), members->begin(), members->end());
+  return all;
+}
+
 void kill_cgroup(const std::string& folder) {
   if (folder.empty()) return;
   if (exists(folder + "/cgroup.kill"))

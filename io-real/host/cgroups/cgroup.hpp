@@ -39,6 +39,9 @@ bool join_cgroup(const std::string& folder, pid_t pid = 0);
 /// Moves all processes of `others`, a group of another hierarchy, into it.
 bool join_cgroup_with_all(const std::string& folder, const std::string& others);
 
+/// The processes in the group and below it, as far as they can be listed. Empty for "".
+std::vector<pid_t> cgroup_members(const std::string& folder);
+
 /// Sends SIGKILL to all of the group's processes, leaving none time to fork away. Nothing happens for "".
 void kill_cgroup(const std::string& folder);
 

@@ -60,9 +60,10 @@ class Groups {
     if (const auto mount = mounts_.controllers.find(controller); mount != mounts_.controllers.end())
       groups_.push_back({.folder = v1_parent(mount->second), .settings = std::move(settings), .shared = true});
   }
+  void enable_v2(const std::string& controller) { add_v2(controller, {}); }
   bool has_v1(const std::string& controller) const { return mounts_.controllers.contains(controller); }
   std::vector<ControlGroup> take() {
-    if (!unified_.settings.empty()) groups_.push_back(std::move(unified_));
+    if (!unified_.folder.empty()) groups_.push_back(std::move(unified_));
     return std::move(groups_);
   }
 
@@ -159,6 +160,33 @@ void allow_device(std::vector<ControlGroup>& groups, const std::string& rule) {
   for (ControlGroup& group : groups)
     if (!group.settings.empty() && group.settings.front().file == "devices.deny")
       group.settings.push_back({"devices.allow", rule, "access to its device"});
+}
+
+std::vector<ControlGroup> plugin_task_groups(const CgroupMounts& mounts, const std::string& parent,
+                                             const core::world::TaskKey& key, const TaskLimits& limits) {
+  const std::string& cores = limits.cores.empty() ? limits.shared_cores : limits.cores;
+  const GroupSetting pinning{"cpuset.cpus", cores, cores.empty() ? "" : "CPU core pinning"};
+  if (mounts.controllers.empty()) {
+    if (mounts.unified.empty()) return {};
+    Groups unified(mounts, parent, key);
+    for (const char* const controller : {"cpu", "cpuset", "io", "memory", "pids"}) unified.enable_v2(controller);
+    if (!cores.empty()) unified.add("cpuset", {}, {pinning});
+    return unified.take();
+  }
+  std::vector<ControlGroup> groups;
+  for (const std::string controller : {"freezer", "cpu", "memory", "cpuset"}) {
+    const auto mount = mounts.controllers.find(controller);
+    if (mount == mounts.controllers.end()) continue;
+    const std::string above = mount->second + "/nomad";
+    ControlGroup own{.folder = above + '/' + key.alloc_id + '.' + key.task, .settings = {}};
+    if (controller == "cpuset") {
+      groups.push_back(
+          {.folder = above, .settings = {{"cpuset.mems", "", ""}, {"cpuset.cpus", "", ""}}, .shared = true});
+      own.settings = {{"cpuset.mems", "", ""}, pinning};
+    }
+    groups.push_back(std::move(own));
+  }
+  return groups;
 }
 
 std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& groups, pid_t pid) {

@@ -36,6 +36,12 @@ std::vector<ControlGroup> limit_groups(const CgroupMounts& mounts, const std::st
 /// Lets the task use one more device, if `groups` restrict its devices. `rule` is as in "c 195:0 rw".
 void allow_device(std::vector<ControlGroup>& groups, const std::string& rule);
 
+/// Returns the cgroups that an external driver expects for a task, parents first. Only the cores are set. The first
+/// group that is not shared can kill the task, and the last is the one to tell the plugin. With cgroup v1, plugins
+/// derive the other paths themselves, so `parent` is not used.
+std::vector<ControlGroup> plugin_task_groups(const CgroupMounts& mounts, const std::string& parent,
+                                             const core::world::TaskKey& key, const core::world::TaskLimits& limits);
+
 /// Creates the cgroups, writes their settings and adds the process. Returns warnings for limits that could not be
 /// applied.
 std::vector<std::string> enter_limit_groups(const std::vector<ControlGroup>& groups, pid_t pid);

@@ -26,8 +26,8 @@
 
 #include "io-real/host/cgroups/cgroup.hpp"
 #include "io-real/host/supervisor/supervise.hpp"
+#include "io-real/host/supervisor/task_command.hpp"
 #include "io-real/host/supervisor/task_process.hpp"
-#include "io-real/host/supervisor/task_root.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/folder.hpp"
 #include "io-real/host/system/packed.hpp"

@@ -6,7 +6,6 @@
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -22,8 +21,10 @@
 
 #include "io-real/host/cgroups/cgroup.hpp"
 #include "io-real/host/supervisor/guardian.hpp"
-#include "io-real/host/supervisor/rotated_log.hpp"
+#include "io-real/host/supervisor/record_watch.hpp"
+#include "io-real/host/supervisor/supervise_plugin_task.hpp"
 #include "io-real/host/supervisor/supervisor_spec.hpp"
+#include "io-real/host/supervisor/task_output.hpp"
 #include "io-real/host/supervisor/task_process.hpp"
 #include "io-real/host/system/fd.hpp"
 #include "io-real/host/system/files.hpp"
@@ -36,10 +37,8 @@ namespace {
 
 constexpr int spec_fd = 0;
 constexpr int report_fd = 1;
-constexpr std::size_t read_bytes = 64 * 1024;  // a pipe's capacity
 constexpr std::int64_t sweep_limit_ns = 5'000'000'000;
 constexpr int sweep_pause_ms = 20;
-constexpr int record_look_ms = 5000;
 
 std::int64_t clock_ns(clockid_t clock) {
   timespec now{};
@@ -51,12 +50,6 @@ std::int64_t clock_ns(clockid_t clock) {
 struct StartFailure {
   std::string what;
   int error = errno;
-};
-
-// The task's stdout or stderr: the read end of its pipe and its log files.
-struct Output {
-  Fd pipe;
-  std::optional<RotatedLog> log;
 };
 
 class Supervisor {
@@ -72,10 +65,7 @@ class Supervisor {
   void report(const std::optional<StartFailure>& failure) const;
 
   void watch();
-  bool pump(Output& output);
-  void retry_logs();
   void take_signals();
-  void end_if_unknown();
   void obey(int signal) const;
   bool reap_children();
   void sweep();
@@ -85,13 +75,11 @@ class Supervisor {
   std::vector<std::string> warnings_;
   TaskRecord record_;
   Fd signals_;
-  Output stdout_;
-  Output stderr_;
+  TaskOutput stdout_;
+  TaskOutput stderr_;
   pid_t task_ = 0;
   bool task_reaped_ = false;
-  pid_t agent_ = ::getppid();
-  int looks_without_record_ = 0;
-  std::int64_t next_look_ns_ = 0;
+  RecordWatch record_watch_;
 };
 
 int Supervisor::run() {
@@ -138,7 +126,7 @@ int Supervisor::run() {
 std::optional<StartFailure> Supervisor::open_outputs(ChildPipes& pipes) {
   if (spec_.logs_disabled) return std::nullopt;
   const RotatedLog::Limits limits{static_cast<std::uint32_t>(spec_.log_max_files), spec_.log_max_file_bytes};
-  const auto open = [&](Output& output, const char* name, Fd& end) {
+  const auto open = [&](TaskOutput& output, const char* name, Fd& end) {
     Pipe pipe;
     if (!open_pipe(pipe)) return false;
     ::fcntl(pipe.read.get(), F_SETFL, O_NONBLOCK);
@@ -219,38 +207,21 @@ void Supervisor::report(const std::optional<StartFailure>& failure) const {
 void Supervisor::watch() {
   while (!task_reaped_) {
     pollfd waiting[3] = {{signals_.get(), POLLIN, 0}, {stdout_.pipe.get(), POLLIN, 0}, {stderr_.pipe.get(), POLLIN, 0}};
-    const int ready = ::poll(waiting, 3, shutdown_.sleep_ms(ShutdownWatch::now(), record_look_ms));
+    const int ready = ::poll(waiting, 3, shutdown_.sleep_ms(ShutdownWatch::now(), RecordWatch::interval_ms));
     if (shutdown_.take_kill(ShutdownWatch::now())) obey(SIGKILL);
-    if (clock_ns(CLOCK_MONOTONIC) >= next_look_ns_) {
-      end_if_unknown();
-      retry_logs();
+    if (record_watch_.is_due(ShutdownWatch::now())) {
+      obey(record_watch_.look(spec_.record_path, ShutdownWatch::now()));
+      stdout_.retry();
+      stderr_.retry();
     }
     if (ready <= 0) continue;
-    if (waiting[1].revents != 0) pump(stdout_);
-    if (waiting[2].revents != 0) pump(stderr_);
+    if (waiting[1].revents != 0) stdout_.pump();
+    if (waiting[2].revents != 0) stderr_.pump();
     if (waiting[0].revents != 0) take_signals();
   }
   sweep();
-  // Drain the pipes. The loop is bounded in case an unkillable process keeps writing.
-  constexpr int last_reads = 32;
-  for (Output* output : {&stdout_, &stderr_})
-    for (int i = 0; i < last_reads && pump(*output); ++i) continue;
-  retry_logs();
-}
-
-void Supervisor::retry_logs() {
-  for (Output* output : {&stdout_, &stderr_})
-    if (output->log) output->log->write("");
-}
-
-// Copies available output to the log files. Returns false if there is none.
-bool Supervisor::pump(Output& output) {
-  if (!output.pipe) return false;
-  char buffer[read_bytes];  // left uninitialized, so that unused pages take no memory
-  const auto count = ::read(output.pipe.get(), buffer, sizeof buffer);
-  if (count > 0) output.log->write({buffer, static_cast<std::size_t>(count)});
-  if (count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR)) output.pipe.reset();
-  return count > 0;
+  stdout_.drain();
+  stderr_.drain();
 }
 
 void Supervisor::take_signals() {
@@ -260,19 +231,6 @@ void Supervisor::take_signals() {
     if (const auto signal = shutdown_.hear(info, ShutdownWatch::now())) obey(*signal);
   }
   reap_children();
-}
-
-// Kills the task if the agent has exited and the task's record was removed or moved. No agent can find the task then,
-// and a replacement may already be running. Errors other than a missing record are ignored.
-void Supervisor::end_if_unknown() {
-  next_look_ns_ = clock_ns(CLOCK_MONOTONIC) + std::int64_t{record_look_ms} * 1'000'000;
-  struct stat record{};
-  const bool there = ::stat(spec_.record_path.c_str(), &record) == 0 || (errno != ENOENT && errno != ENOTDIR);
-  if (there || ::getppid() == agent_) {
-    looks_without_record_ = 0;
-  } else if (++looks_without_record_ > 1) {
-    obey(looks_without_record_ == 2 ? SIGTERM : SIGKILL);
-  }
 }
 
 void Supervisor::obey(int signal) const {
@@ -314,8 +272,8 @@ void Supervisor::sweep() {
     pollfd signal{signals_.get(), POLLIN, 0};
     ::poll(&signal, 1, sweep_pause_ms);
     take_signals();
-    pump(stdout_);
-    pump(stderr_);
+    stdout_.pump();
+    stderr_.pump();
   }
 }
 
@@ -332,6 +290,7 @@ void supervise_task() {
   if (!spec) ::_exit(2);
   if (spec->guards) guard_supervisor(*spec);
   bytes = {};
+  if (spec->is_for_plugin) supervise_plugin_task(std::move(*spec));
   const int code = Supervisor(std::move(*spec)).run();
   // Skip exit handlers, because the agent's state was never initialized in this process.
   ::_exit(code);

@@ -75,7 +75,8 @@ struct SupervisorSpec {
   std::string log_name;  // "<task>", to which ".stdout.N" and ".stderr.N" are added
   std::uint64_t log_max_files = 0;
   std::uint64_t log_max_file_bytes = 0;
-  std::string resolv_conf{};  // for a task without `isolation`: the file to use instead of the host's
+  std::string resolv_conf{};   // for a task without `isolation`: the file to use instead of the host's
+  bool is_for_plugin = false;  // start no task (supervise_plugin_task.hpp)
 };
 
 inline constexpr std::size_t max_spec_bytes = 8 * 1024 * 1024;  // four times execve's default size limit
@@ -94,6 +95,8 @@ struct StartReport {
 };
 std::string format_report(const StartReport& report);
 std::optional<StartReport> parse_report(std::string_view text);
+/// Reads the report from a pipe that is readable.
+std::optional<StartReport> read_start_report(int pipe);
 
 BOOST_DESCRIBE_STRUCT(ProcessName, (), (pid, start_ticks))
 BOOST_DESCRIBE_STRUCT(TaskUser, (), (uid, gid, groups))
@@ -103,7 +106,8 @@ BOOST_DESCRIBE_STRUCT(IsolationSpec, (),
 BOOST_DESCRIBE_STRUCT(SupervisorSpec, (),
                       (command, args, env, directory, record_path, boot_id, cgroups, limits, may_lack_limits,
                        own_cgroup, stop, guards, oom_score_adj, open_files, user, isolation, network_namespace,
-                       hostname, logs_disabled, log_folder, log_name, log_max_files, log_max_file_bytes, resolv_conf))
+                       hostname, logs_disabled, log_folder, log_name, log_max_files, log_max_file_bytes, resolv_conf,
+                       is_for_plugin))
 BOOST_DESCRIBE_STRUCT(StartReport, (), (pid, start_ticks, failed, error, warnings))
 
 }  // namespace io_real::host

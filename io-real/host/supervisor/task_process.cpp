@@ -17,6 +17,7 @@
 
 #include "io-real/host/cgroups/cgroup.hpp"
 #include "io-real/host/supervisor/own_resolver.hpp"
+#include "io-real/host/supervisor/task_command.hpp"
 #include "io-real/host/supervisor/task_root.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/privileges.hpp"

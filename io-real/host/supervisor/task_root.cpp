@@ -54,9 +54,11 @@ class TaskRoot {
       : spec_(spec), view_(user), warnings_(warnings) {}
 
   bool enter() {
-    return take_volumes() && leave_host() && make_root() && add_host_paths() && add_own_folders() && add_devices() &&
-           add_kernel_files() && add_volumes() && add_reserved_devices() && change_root();
+    return take_volumes() && leave_host() && make_root() && add_host_paths() && add_own_folders() &&
+           begin("mount /private") && cover(private_folder) && add_devices() && add_kernel_files() && add_volumes() &&
+           add_reserved_devices() && change_root();
   }
+  bool mount_on_host();
   const std::string& step() const { return step_; }
 
  private:
@@ -348,7 +350,7 @@ bool TaskRoot::add_own_folders() {
   if (!shared) return false;
   const Fd bound = clone_mount(shared, false);
   return bound && change_mount(bound, plain, MS_PRIVATE, false) && put(bound, "alloc") && begin("mount /secrets") &&
-         add_secrets() && begin("mount /private") && cover(private_folder);
+         add_secrets();
 }
 
 // The secrets tmpfs is not part of the cloned task directory, so mount it separately.
@@ -452,54 +454,41 @@ bool TaskRoot::change_root() {
          ::chdir("/") == 0;
 }
 
-// Opens a path from the job. Magic links such as /proc/self/fd/3 are not followed, because they could lead to host
-// files.
-Fd open_in_own_root(const std::string& path, int flags) { return Folder::at("/").open_as_root(path, flags); }
+// Builds the root in a private namespace and attaches a copy, so that the host sees all of its mounts or none. The
+// private directory is not covered, because the agent uses the same mounts.
+bool TaskRoot::mount_on_host() {
+  begin("unshare");
+  const Fd host(::open("/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC));
+  if (!host || ::unshare(CLONE_NEWNS) != 0 || !leave_host() || !make_root() || !add_host_paths() || !add_own_folders())
+    return false;
+  begin("mount " + spec_.task_dir);
+  const Fd tree = clone_mount(root_.fd(), true);
+  if (!tree || ::setns(host.get(), CLONE_NEWNS) != 0) return false;
+  const Fd task = open_path(spec_.task_dir, O_DIRECTORY | O_NOFOLLOW);
+  return task && put_mount(tree, task);
+}
+
+std::string with_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
+                           std::vector<std::string>& warnings, bool (TaskRoot::*action)()) {
+  const mode_t before = ::umask(0);
+  TaskRoot root(spec, user, warnings);
+  const bool is_done = (root.*action)();
+  const int error = errno;
+  ::umask(before);
+  errno = error;
+  return is_done ? "" : root.step();
+}
 
 }  // namespace
 
 std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
                             std::vector<std::string>& warnings) {
-  const mode_t before = ::umask(0);
-  TaskRoot root(spec, user, warnings);
-  const bool entered = root.enter();
-  const int error = errno;
-  ::umask(before);
-  errno = error;
-  return entered ? "" : root.step();
+  return with_task_root(spec, user, warnings, &TaskRoot::enter);
 }
 
-bool enter_folder_in_root(const std::string& path) {
-  const Fd folder = open_in_own_root(path, O_PATH | O_DIRECTORY);
-  return folder && ::fchdir(folder.get()) == 0;
-}
-
-std::vector<std::string> places_of_command(const std::string& command) {
-  const std::string relative = fs::path(command).relative_path().string();
-  return {"/local/" + relative, '/' + relative};
-}
-
-std::string find_command_in_root(const std::string& command) {
-  std::vector<std::string> places = places_of_command(command);
-  if (!command.contains('/'))
-    for (const char* const folder : {"/usr/local/bin/", "/usr/bin/", "/bin/"}) places.push_back(folder + command);
-  for (const std::string& place : places) {
-    std::string path = fs::path(place).lexically_normal().string();
-    const Fd file = open_in_own_root(path, O_RDONLY | O_NONBLOCK);
-    if (file && make_executable(file)) return path;
-    if (may_pass(errno)) return "";
-  }
-  return errno = 0, "";
-}
-
-bool make_executable(const Fd& file) {
-  struct stat status{};
-  if (::fstat(file.get(), &status) != 0) return false;
-  if (!S_ISREG(status.st_mode)) return errno = EACCES, false;
-  // Ignore a permanent chmod error, because a host file may be mounted read-only and its mode may already be
-  // sufficient.
-  return (status.st_mode & 0111) == 0111 || ::fchmod(file.get(), (status.st_mode & 0777) | 0111) == 0 ||
-         !may_pass(errno);
+std::string mount_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
+                            std::vector<std::string>& warnings) {
+  return with_task_root(spec, user, warnings, &TaskRoot::mount_on_host);
 }
 
 }  // namespace io_real::host

@@ -5,8 +5,8 @@
 // to /etc are in "etc") and survive restarts. Without overlayfs, the mounts are read-only. The task can read only the
 // files that its user can read on the host (host_view.hpp).
 //
-// All mounts are in a private mount namespace, invisible to the host. They disappear when the task's last process
-// exits, even if the task or its supervisor is killed.
+// The mounts of enter_task_root are in a private mount namespace, invisible to the host. They disappear when the task's
+// last process exits, even if the task or its supervisor is killed.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "io-real/host/supervisor/supervisor_spec.hpp"
-#include "io-real/host/system/fd.hpp"
 
 namespace io_real::host {
 
@@ -25,20 +24,10 @@ namespace io_real::host {
 std::string enter_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
                             std::vector<std::string>& warnings);
 
-/// Changes to the directory `path` inside the root. Returns false and sets errno on failure; ELOOP or EXDEV means that
-/// the path escapes.
-bool enter_folder_in_root(const std::string& path);
-
-/// Returns the paths at which to look for a command in the task directory. For "x" or "/x", they are "/local/x" and
-/// "/x".
-std::vector<std::string> places_of_command(const std::string& command);
-
-/// Looks for a command in /local, in / and, for a bare name, in the standard directories, and makes it executable.
-/// Returns "" if it is not found (errno 0) or the search failed.
-std::string find_command_in_root(const std::string& command);
-
-/// Sets the execute bits, as Nomad does, because artifacts often lack them. Returns false and sets errno if this is not
-/// a regular file or a transient error occurred.
-bool make_executable(const Fd& file);
+/// Mounts the host's paths and /alloc on the task directory in the host's namespace, for an external driver to use as a
+/// chroot. The calling process must have one thread. Detaching the task directory removes all of the mounts. The result
+/// is as above.
+std::string mount_task_root(const IsolationSpec& spec, const std::optional<TaskUser>& user,
+                            std::vector<std::string>& warnings);
 
 }  // namespace io_real::host

@@ -76,6 +76,8 @@ std::vector<pid_t> children_of(pid_t parent) {
   return children;
 }
 
+pid_t parent_process(pid_t pid) { return read_stat(pid).value_or(Stat{}).parent; }
+
 Fd open_child(pid_t pid) { return Fd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))); }
 
 Fd open_process(pid_t pid, std::uint64_t ticks) {
@@ -103,6 +105,8 @@ bool queue_order(int supervisor, int value) {
   info.si_value.sival_int = value;
   return ::syscall(SYS_pidfd_send_signal, supervisor, SIGRTMIN, &info, 0) == 0;
 }
+
+void kill_process(const Fd& process) { ::syscall(SYS_pidfd_send_signal, process.get(), SIGKILL, nullptr, 0); }
 
 void reap(const Fd& process) {
   siginfo_t info;

@@ -24,6 +24,9 @@ std::optional<std::uint64_t> start_ticks(pid_t pid);
 /// The processes whose parent is `parent`, zombies included.
 std::vector<pid_t> children_of(pid_t parent);
 
+/// Returns 0 if the process does not exist.
+pid_t parent_process(pid_t pid);
+
 /// A descriptor that means this very process for ever, and is readable once it has ended. Empty when there is no
 /// such process, or when it did not start at `ticks` and so is another one that was given its number. Also empty, with
 /// an errno that may pass, when that is not known.
@@ -37,6 +40,9 @@ bool wait_for_end(const Fd& process, int timeout_ms);
 
 /// Sends the order `value` to a supervisor (see supervise.hpp). False when it is gone.
 bool queue_order(int supervisor, int value);
+
+/// Sends SIGKILL to the process of a descriptor.
+void kill_process(const Fd& process);
 
 /// Clears the process away if it is an ended child of ours.
 void reap(const Fd& process);

@@ -27,8 +27,42 @@ int add_files(posix_spawn_file_actions_t& files, std::initializer_list<int> desc
   }
   // Close all other descriptors, because Asio does not set close-on-exec on its sockets.
   if (error == 0) error = ::posix_spawn_file_actions_addclosefrom_np(&files, number);
-  // The helper's working directory must not keep a file system busy.
-  if (error == 0) error = ::posix_spawn_file_actions_addchdir_np(&files, "/");
+  return error;
+}
+
+std::vector<char*> pointers_to(std::vector<std::string>& words) {
+  std::vector<char*> pointers;
+  for (auto& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+struct SpawnOptions {
+  const char* directory = nullptr;
+  bool blocks_signals = false;
+  bool resets_signals = false;  // those that the agent ignores
+};
+
+int spawn_with(const char* path, std::vector<std::string>& argv, std::vector<std::string>& env,
+               std::initializer_list<int> descriptors, SpawnOptions options, pid_t& pid) {
+  posix_spawn_file_actions_t files;
+  ::posix_spawn_file_actions_init(&files);
+  int error = add_files(files, descriptors);
+  if (error == 0 && options.directory != nullptr)
+    error = ::posix_spawn_file_actions_addchdir_np(&files, options.directory);
+  posix_spawnattr_t attributes;
+  ::posix_spawnattr_init(&attributes);
+  sigset_t none;
+  sigset_t all;
+  ::sigemptyset(&none);
+  ::sigfillset(&all);
+  ::posix_spawnattr_setsigmask(&attributes, options.blocks_signals ? &all : &none);
+  ::posix_spawnattr_setsigdefault(&attributes, options.resets_signals ? &all : &none);
+  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+  if (error == 0)
+    error = ::posix_spawn(&pid, path, &files, &attributes, pointers_to(argv).data(), pointers_to(env).data());
+  ::posix_spawnattr_destroy(&attributes);
+  ::posix_spawn_file_actions_destroy(&files);
   return error;
 }
 
@@ -49,32 +83,19 @@ int spawn_helper(std::vector<std::string> args, std::initializer_list<int> descr
 
 int spawn_program(const char* path, std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
                   HelperSignals signals) {
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  if (const int error = add_files(files, descriptors); error != 0) {
-    ::posix_spawn_file_actions_destroy(&files);
-    return error;
-  }
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  sigset_t blocked;
-  ::sigemptyset(&blocked);
-  if (signals == HelperSignals::blocked) ::sigfillset(&blocked);
-  ::posix_spawnattr_setsigmask(&attributes, &blocked);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK);
   args.insert(args.begin(), "nomad");
-  std::vector<char*> argv;
-  for (auto& arg : args) argv.push_back(arg.data());
-  argv.push_back(nullptr);
   // Pass only the dynamic linker's search path.
-  std::string libraries = "LD_LIBRARY_PATH=";
-  const char* const library_path = ::getenv("LD_LIBRARY_PATH");
-  if (library_path != nullptr) libraries += library_path;
-  char* env[] = {library_path != nullptr ? libraries.data() : nullptr, nullptr};
-  const int error = ::posix_spawn(&pid, path, &files, &attributes, argv.data(), env);
-  ::posix_spawnattr_destroy(&attributes);
-  ::posix_spawn_file_actions_destroy(&files);
-  return error;
+  std::vector<std::string> env;
+  if (const char* const libraries = ::getenv("LD_LIBRARY_PATH"))
+    env.push_back(std::string("LD_LIBRARY_PATH=") + libraries);
+  // The helper's working directory must not keep a file system busy.
+  return spawn_with(path, args, env, descriptors,
+                    {.directory = "/", .blocks_signals = signals == HelperSignals::blocked}, pid);
+}
+
+int spawn_command(std::vector<std::string> argv, std::vector<std::string> env, std::initializer_list<int> descriptors,
+                  pid_t& pid) {
+  return spawn_with(argv.front().c_str(), argv, env, descriptors, {.resets_signals = true}, pid);
 }
 
 }  // namespace io_real::host

@@ -31,4 +31,9 @@ int spawn_helper(std::vector<std::string> args, std::initializer_list<int> descr
 int spawn_program(const char* path, std::vector<std::string> args, std::initializer_list<int> descriptors, pid_t& pid,
                   HelperSignals signals);
 
+/// Executes a program that is not ours in a new session, in the agent's working directory and with default signal
+/// handling. `argv[0]` is its path, and `env` holds "NAME=value". Returns 0 or an errno.
+int spawn_command(std::vector<std::string> argv, std::vector<std::string> env, std::initializer_list<int> descriptors,
+                  pid_t& pid);
+
 }  // namespace io_real::host

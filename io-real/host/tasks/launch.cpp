@@ -20,7 +20,7 @@
 #include "io-real/host/supervisor/supervise.hpp"
 #include "io-real/host/supervisor/supervisor_program.hpp"
 #include "io-real/host/supervisor/supervisor_spec.hpp"
-#include "io-real/host/supervisor/task_root.hpp"
+#include "io-real/host/supervisor/task_command.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/folder.hpp"
 #include "io-real/host/system/privileges.hpp"
@@ -76,26 +76,6 @@ std::expected<std::string, LaunchError> made_executable(const fs::path& task_dir
   return path.string();
 }
 
-// Makes the task's user the owner of the secrets directory and the Vault token, because only their owner can read them.
-// Skips the directory or the token if an earlier run of the task replaced it, for example with a link. Returns false
-// and sets errno on a transient error.
-bool hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
-  const auto hand_over = [&](const Fd& what) {
-    return ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid)) == 0 || !may_pass(errno);
-  };
-  const Folder secrets = Folder::at(task_dir).exact_folder("secrets");
-  if (!secrets) return !may_pass(errno);
-  if (!hand_over(secrets.fd())) return false;
-  const Fd token = secrets.open("vault_token", O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
-  struct stat status{};
-  if (!token || ::fstat(token.get(), &status) != 0) return !may_pass(errno);
-  if (!S_ISREG(status.st_mode) || status.st_nlink != 1) return true;
-  const auto on_host = find_user(name);
-  if (!on_host && may_pass(on_host.error().error)) return errno = on_host.error().error, false;
-  const bool is_ours = status.st_uid == ::geteuid() || (on_host && status.st_uid == on_host->ids.uid);
-  return !is_ours || hand_over(token);
-}
-
 // Returns the host file that provides /etc/passwd in the task's root, if any. The task's modified copy is not used,
 // because the task could change its own UID there.
 std::string own_passwd(const StartTask& start) {
@@ -128,11 +108,7 @@ std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path
 
 std::expected<IsolationSpec, LaunchError> isolate(const StartTask& start, const fs::path& alloc_dir) {
   const auto& wanted = *start.isolation;
-  IsolationSpec spec;
-  spec.task_dir = (alloc_dir / start.key.task).string();
-  spec.shared_dir = (alloc_dir / "alloc").string();
-  for (const auto& [source, target] : wanted.root) spec.host_paths.push_back({source, target});
-  std::ranges::sort(spec.host_paths, {}, &HostPath::target);
+  IsolationSpec spec = isolation_paths(alloc_dir / start.key.task, wanted.root);
   spec.mounts = start.mounts;
   for (const auto& name : wanted.capabilities) {
     const auto number = capability_number(name);
@@ -204,21 +180,38 @@ std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const
   return spec;
 }
 
-// Creates directories that only the agent can access, regardless of the umask.
+}  // namespace
+
+bool hand_over_secrets(const fs::path& task_dir, const std::string& name, const TaskUser& user) {
+  const auto hand_over = [&](const Fd& what) {
+    return ::fchown(what.get(), static_cast<uid_t>(user.uid), static_cast<gid_t>(user.gid)) == 0 || !may_pass(errno);
+  };
+  const Folder secrets = Folder::at(task_dir).exact_folder("secrets");
+  if (!secrets) return !may_pass(errno);
+  if (!hand_over(secrets.fd())) return false;
+  const Fd token = secrets.open("vault_token", O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+  struct stat status{};
+  if (!token || ::fstat(token.get(), &status) != 0) return !may_pass(errno);
+  if (!S_ISREG(status.st_mode) || status.st_nlink != 1) return true;
+  const auto on_host = find_user(name);
+  if (!on_host && may_pass(on_host.error().error)) return errno = on_host.error().error, false;
+  const bool is_ours = status.st_uid == ::geteuid() || (on_host && status.st_uid == on_host->ids.uid);
+  return !is_ours || hand_over(token);
+}
+
 bool make_own_folders(const fs::path& path) {
   const auto made = [&] { return ::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST; };
   return made() || (errno == ENOENT && path.has_relative_path() && make_own_folders(path.parent_path()) && made());
 }
 
-// Kills a supervisor that the agent cannot control or monitor. Its task dies with it, and leftover processes are found
-// through the record.
-void abandon(pid_t supervisor, const fs::path& record) {
-  ::kill(supervisor, SIGKILL);
-  ::waitpid(supervisor, nullptr, 0);
-  end_leftover(record);
+IsolationSpec isolation_paths(const fs::path& task_dir, const std::map<std::string, std::string>& root) {
+  IsolationSpec spec;
+  spec.task_dir = task_dir.string();
+  spec.shared_dir = (task_dir.parent_path() / "alloc").string();
+  for (const auto& [source, target] : root) spec.host_paths.push_back({source, target});
+  std::ranges::sort(spec.host_paths, {}, &HostPath::target);
+  return spec;
 }
-
-}  // namespace
 
 std::map<std::string, std::string> shareable_env(char** env, const std::vector<std::string>& denylist) {
   Env shared;
@@ -262,8 +255,6 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& sco
   const TaskScope::Place place = scope.place();
   auto spec = make_spec(pad, place, start);
   if (!spec) return std::unexpected(spec.error());
-  const std::string bytes = encode_spec(*spec);
-  if (bytes.size() > max_spec_bytes) return refuse(errno_text("fork/exec " + spec->command, E2BIG));
 
   if (!end_leftover(spec->record_path))
     return refuse(errno_text("failed to kill the task's processes from before the agent restarted", errno), true);
@@ -271,28 +262,38 @@ std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& sco
   const fs::path records = fs::path(spec->record_path).parent_path();
   if (!sync_folder(records) && (errno != ENOENT || !make_own_folders(records)))
     return refuse(errno_text("record", errno), true);
+  auto launched = launch_supervisor(pad, start.key, *spec);
+  if (launched) launched->warning = place.warning;
+  return launched;
+}
 
+std::expected<Launched, LaunchError> launch_supervisor(const LaunchPad& pad, const core::world::TaskKey& key,
+                                                       const SupervisorSpec& spec) {
+  const std::string bytes = encode_spec(spec);
+  if (bytes.size() > max_spec_bytes) return refuse(errno_text("fork/exec " + spec.command, E2BIG));
   const auto refuse_for_now = [] { return refuse(errno_text("supervisor", errno), true); };
   const Fd memory = memory_file(bytes);
   int ends[2];
   if (!memory || ::pipe2(ends, O_CLOEXEC) != 0) return refuse_for_now();
   Launched launched;
-  launched.warning = place.warning;
   launched.report.reset(ends[0]);
   const Fd report_end = lifted(Fd(ends[1]));
   if (!report_end) return refuse_for_now();
   pid_t pid = 0;
   // The allocation ID and task name only identify the process in `ps`. The record path shows which agent owns the
   // supervisor.
-  if (const int failed =
-          spawn_supervisor(pad.supervisor, {supervise_argument, start.key.alloc_id, start.key.task, spec->record_path},
-                           memory, report_end, pid);
+  if (const int failed = spawn_supervisor(
+          pad.supervisor, {supervise_argument, key.alloc_id, key.task, spec.record_path}, memory, report_end, pid);
       failed != 0)
     return refuse(errno_text("supervisor", failed), may_pass(failed));
   launched.process = open_child(pid);
   if (!launched.process) {
     const auto refused = refuse_for_now();
-    abandon(pid, spec->record_path);
+    // The agent cannot control this supervisor. A task that it has started dies with it, and leftover processes are
+    // found through the record.
+    ::kill(pid, SIGKILL);
+    ::waitpid(pid, nullptr, 0);
+    if (!spec.is_for_plugin) end_leftover(spec.record_path);
     return refused;
   }
   return launched;

@@ -51,8 +51,8 @@ std::map<std::string, std::string> shareable_env(char** env, const std::vector<s
 /// `path` ("/usr/bin:/bin").
 std::optional<std::string> find_program(const std::string& command, std::string_view path);
 
-/// The file of the host that a command means: an absolute path that exists, one of places_of_command (task_root.hpp),
-/// or a program in `path` ("/usr/bin:/bin").
+/// The file of the host that a command means: an absolute path that exists, one of places_of_command
+/// (task_command.hpp), or a program in `path` ("/usr/bin:/bin").
 std::expected<std::string, LaunchError> find_command(const std::string& command, const std::filesystem::path& task_dir,
                                                      std::string_view path);
 
@@ -60,6 +60,21 @@ std::expected<std::string, LaunchError> find_command(const std::string& command,
 /// first, with its task.
 std::expected<Launched, LaunchError> launch(const LaunchPad& pad, TaskScope& scope,
                                             const core::world::StartTask& start);
+
+/// The last step of `launch`. The record's directory must exist.
+std::expected<Launched, LaunchError> launch_supervisor(const LaunchPad& pad, const core::world::TaskKey& key,
+                                                       const SupervisorSpec& spec);
+
+/// Makes the task's user the owner of the secrets directory and the Vault token, because only their owner can read
+/// them. Skips the directory or the token if an earlier run of the task replaced it, for example with a link. Returns
+/// false and sets errno on a transient error.
+bool hand_over_secrets(const std::filesystem::path& task_dir, const std::string& name, const TaskUser& user);
+
+/// Creates directories that only the agent can access, regardless of the umask.
+bool make_own_folders(const std::filesystem::path& path);
+
+/// Returns a spec with the task's directories and the host paths of `root` (TaskIsolation::root).
+IsolationSpec isolation_paths(const std::filesystem::path& task_dir, const std::map<std::string, std::string>& root);
 
 StopSpec stop_spec(const core::world::TaskStop& stop);
 

@@ -41,6 +41,8 @@ struct TaskRecord {
   std::optional<std::vector<std::uint64_t>> capabilities;  // set only for an isolated task
   std::optional<TaskEnd> end;
 
+  /// Whether an external driver runs the task (supervisor/supervise_plugin_task.hpp).
+  bool is_of_plugin() const { return task == supervisor; }
   /// The paths of all of the task's cgroups.
   std::vector<std::string> groups() const;
   friend bool operator==(const TaskRecord&, const TaskRecord&) = default;

@@ -33,6 +33,8 @@ DEVICES = [bytes.fromhex("0a2d0a01761201741a016e220a0a0161100122030a013022080a01
            bytes.fromhex("0a220a060a0141120161120a0a022f7412022f6818011a0c12062f6465762f611a027277"),
            bytes.fromhex("0a2c0a017622270a016112220a071a0208013a015712130a110a016e120c120a0a017812052a030a01791a020809")]
 RECORD = b"nomad task 1\nboot b\nsupervisor 10 20\ntask 11 21\ncgroup /a\n"
+PLUGIN_OUTPUT = [b"\x001|2|unix|/tmp/plugin1|grpc|\nmore", b"\x031|2|tcp|127.0.0.1:1|netrpc|MIIB\r\n",
+                 b"\xff" + b"x" * 17000 + b'\n{"@level":"info"}\n\nlast', b"\x10" + b"a\n" * 1100]
 RECORDS = [RECORD + b"whole\n",
            RECORD + b"limits /b\ndirectory\\ /c\\nuser 0 0\\\\\nuser 1 2 3\ncapabilities 0 5\nend 137 9 1 5\nwhole\n",
            RECORD + b"directory /c\ncgroup /\nwhole\n"]
@@ -163,7 +165,7 @@ def plugin_inputs() -> list[bytes]:
 def main() -> None:
     corpus = {"filter": FILTERS, "record": RECORDS, "archive": archives(), "template": templates(),
               "migration": nomad_records(), "secret": SECRETS, "connect": connect_inputs(), "hcl": hcl_files(),
-              "adoption": nomad_clients(), "device": DEVICES, "plugin": plugin_inputs(),
+              "adoption": nomad_clients(), "device": DEVICES, "plugin": plugin_inputs(), "plugin_output": PLUGIN_OUTPUT,
               "cron": [struct.pack(">IB", *start) + spec for start in CRON_STARTS for spec in CRON_SPECS]}
     for kind, texts in corpus.items():
         folder = pathlib.Path(sys.argv[1]) / kind

@@ -24,7 +24,26 @@ def dns_query(name: bytes, kind: int, opt: bytes = b"") -> bytes:
     return struct.pack(">6H", 100, 0x100, 1, 0, 0, bool(opt)) + labels + struct.pack(">BHH", 0, kind, 1) + opt
 
 
+def http2(kind: int, flags: int, stream: int, body: bytes = b"") -> bytes:
+    return struct.pack(">I", len(body))[1:] + struct.pack(">BBI", kind, flags, stream) + body
+
+
+def grpc_response(stream: int, body: bytes, *trailers: tuple[bytes, bytes]) -> bytes:
+    fields = b"".join(bytes([0, len(name)]) + name + bytes([len(value)]) + value for name, value in trailers)
+    return http2(1, 4, stream, b"\x88") + http2(0, 0, stream, body) + http2(1, 5, stream, fields)
+
+
+SETTINGS = http2(4, 0, 0) + http2(4, 1, 0)
+GRPC_OK = (b"grpc-status", b"0")
+
 CORPUS = {
+    "grpc": [b"\x0f" + SETTINGS + grpc_response(1, b"\0" + frame(b"answer"), GRPC_OK),
+             b"\x00" + SETTINGS + grpc_response(3, (b"\0" + frame(b"out")) * 3 + b"\0\0", GRPC_OK),
+             b"\x23" + SETTINGS + grpc_response(7, b"", (b"grpc-status", b"2"), (b"grpc-message", b"a%20b%"),
+                                                (b"grpc-status-details-bin", b"CAI")),
+             b"\x04" + SETTINGS + grpc_response(1, b"\0\xff\0\0\0", GRPC_OK) + grpc_response(5, b"x", GRPC_OK),
+             b"\x05" + SETTINGS + http2(8, 0, 0, b"\0\1\0\0") + http2(6, 0, 0, b"12345678") + http2(3, 0, 3, b"\0\0\0\7")
+             + http2(7, 0, 0, bytes(8))],
     "dns": [dns_query(b"a.Web.service.team.nomad", 28), dns_query(b"0a000001.addr.nomad", 1), dns_query(b"nomad", 6),
             dns_query(b"_web._tcp.service.nomad", 33, struct.pack(">BHHIH", 0, 41, 4096, 0x8000, 0))],
     "http": [b"\x00" + HEAD + b"Content-Length: 5\r\n\r\nhello",
