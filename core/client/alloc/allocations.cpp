@@ -106,8 +106,13 @@ void Allocations::on(Turn& turn, const ClientStarted& started) {
     if (tasks.network &&
         (is_of_earlier_boot(tasks, boot_id_) || std::ranges::count(started.network_namespaces, id) == 0))
       tasks.network->is_up = false;
-    runners_.emplace(id, std::make_unique<AllocRunner>(turn, facilities_, stored.alloc, &tasks));
+    add(id, std::make_unique<AllocRunner>(turn, facilities_, stored.alloc, &tasks));
   }
+}
+
+void Allocations::add(const std::string& id, std::unique_ptr<AllocRunner> runner) {
+  active_.emplace(id, runner.get());
+  runners_.emplace(id, std::move(runner));
 }
 
 void Allocations::put(Turn& turn, const model::Allocation& alloc) {
@@ -118,15 +123,15 @@ void Allocations::put(Turn& turn, const model::Allocation& alloc) {
     if (lacks_a_report(alloc, held->alloc())) turn.tell(AllocReportLost{alloc.id});
     held->update(turn, alloc);
   } else if (!is_closed_) {
-    runners_.emplace(alloc.id, std::make_unique<AllocRunner>(turn, facilities_, alloc, nullptr));
+    add(alloc.id, std::make_unique<AllocRunner>(turn, facilities_, alloc, nullptr));
   }
 }
 
 void Allocations::admit(Turn& turn, const wire::rpc::NodeAllocs& list) {
   const auto held_before = std::exchange(held_back_, std::set<std::string>(list.waiting.begin(), list.waiting.end()));
   admitted_.clear();
-  for (const auto& [id, runner] : runners_) {
-    if (!runner->is_waiting() || !list.alloc_modify_indexes.contains(id)) continue;
+  for (const auto& [id, runner] : active_) {
+    if (!runner->is_waiting() || (list.unchanged == 0 && !list.alloc_modify_indexes.contains(id))) continue;
     if (!held_back_.contains(id))
       admitted_.insert(id);
     else if (!held_before.contains(id))
@@ -163,6 +168,7 @@ void Allocations::forget_removed(Turn& turn) {
     turn.out.emplace_back(world::RemoveAllocDir{id});
     const Store& store = facilities_.store;
     if (store.keeps()) store.write(turn, calls_, store.forget_alloc(id), [](Turn&, const std::string&) {});
+    active_.erase(id);
     runners_.erase(id);
     turn.tell(AllocRemoved{id});
     return true;
@@ -191,9 +197,9 @@ bool Allocations::lacks_room(const model::Allocation& alloc) const {
   const auto is_ending = [&](const auto& entry) {
     return holds_room(*entry.second) && (entry.second->is_told_to_stop() || entry.second->alloc().client_terminal());
   };
-  if (std::ranges::none_of(runners_, is_ending)) return false;
+  if (std::ranges::none_of(active_, is_ending)) return false;
   model::Capacity used = model::used_by(alloc.allocated_resources);
-  for (const auto& [id, other] : runners_)
+  for (const auto& [id, other] : active_)
     if (holds_room(*other)) used += model::used_by(other->alloc().allocated_resources);
   // Ignore disk usage. A terminal allocation keeps its directory, so waiting would not free any disk space.
   used.disk_mb = 0;
@@ -207,8 +213,8 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
   const model::Allocation& alloc = runner.alloc();
   const model::VolumeUses volumes = model::volume_uses(alloc, "host");
   const std::vector<std::string> before = predecessors_of(alloc);
-  for (const auto& [id, other] : runners_) {
-    if (other.get() == &runner || other->ended()) continue;
+  for (const auto& [id, other] : active_) {
+    if (other == &runner || other->ended()) continue;
     if (std::ranges::find(before, id) != before.end()) return;
     if (other->is_waiting()) continue;
     if (share_a_port(alloc, other->alloc())) return;
@@ -226,9 +232,12 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
 }
 
 void Allocations::wake(Turn& turn) {
-  for (const auto& [id, runner] : runners_)
+  std::erase_if(active_, [](const auto& entry) {
+    return entry.second->ended() && entry.second->durable() && entry.second->deadline() == Instant::never();
+  });
+  for (const auto& [id, runner] : active_)
     if (runner->deadline() <= turn.now.instant) runner->wake(turn);
-  for (const auto& [id, runner] : runners_) {
+  for (const auto& [id, runner] : active_) {
     release_if_free(turn, *runner);
     if (runner->is_waiting() && (admitted_.contains(id) || held_back_.contains(id))) runner->prefetch(turn);
   }
@@ -238,7 +247,7 @@ void Allocations::wake(Turn& turn) {
 
 Instant Allocations::deadline() const {
   Instant earliest = Instant::never();
-  for (const auto& [id, runner] : runners_) earliest = std::min(earliest, runner->deadline());
+  for (const auto& [id, runner] : active_) earliest = std::min(earliest, runner->deadline());
   return earliest;
 }
 
@@ -262,9 +271,10 @@ void Allocations::on(Turn& turn, const AllocProgressed& progressed) {
 }
 
 void Allocations::on(Turn& turn, const AllocChanged& changed) {
-  const AllocRunner* const runner = find(changed.alloc_id);
+  AllocRunner* const runner = find(changed.alloc_id);
+  if (runner != nullptr) active_.try_emplace(changed.alloc_id, runner);
   if (runner == nullptr || !shared_cores_.update(runner->alloc(), !runner->is_waiting() && !runner->ended())) return;
-  for (const auto& [id, other] : runners_) other->shared_cores_changed(turn);
+  for (const auto& [id, other] : active_) other->shared_cores_changed(turn);
 }
 
 void Allocations::on(Turn& turn, const TaskDataChanged& changed) {

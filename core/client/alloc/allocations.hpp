@@ -78,6 +78,8 @@ class Allocations {
 
   /// Returns all allocation runners, keyed by allocation ID.
   const std::map<std::string, std::unique_ptr<AllocRunner>>& all() const { return runners_; }
+  /// The same without most of those that have ended. Whatever runs after each event uses this.
+  const std::map<std::string, AllocRunner*>& active() const { return active_; }
   /// Returns null if the allocation is not on this client.
   AllocRunner* find(const std::string& id) const;
   /// Returns the name of the task's driver, or "" if the task does not exist.
@@ -89,6 +91,7 @@ class Allocations {
   const StepCounts& step_counts() const { return step_counts_; }
 
  private:
+  void add(const std::string& id, std::unique_ptr<AllocRunner> runner);
   void tell_task(Turn& turn, const world::TaskKey& key, const TaskRunner::Event& event);
   void advance_all(Turn& turn);
   void release_if_free(Turn& turn, AllocRunner& runner);
@@ -104,6 +107,8 @@ class Allocations {
   Facilities facilities_;
   Calls::Owner calls_;
   std::map<std::string, std::unique_ptr<AllocRunner>> runners_;
+  /// A runner leaves when it has ended, has persisted that, and has no deadline. It returns with each AllocChanged.
+  std::map<std::string, AllocRunner*> active_;
   std::set<std::string> to_remove_;
   std::set<std::string> admitted_;   // waiting allocations that may start, according to the servers
   std::set<std::string> held_back_;  // allocations that must wait for a previous allocation on another node

@@ -40,6 +40,7 @@ void AllocWatch::start_over(Turn& turn) {
   pull_call_.cancel();
   pulling_.reset();
   watch_index_ = 0;
+  is_in_step_ = false;
   watch_at_ = turn.now.instant;
 }
 
@@ -49,7 +50,8 @@ void AllocWatch::wake(Turn& turn) {
   if (!registration_.is_registered() || list_call_.is_open() || pull_call_.is_open() || !link_.can_call()) return;
   const Duration wait = has_waiting_ ? predecessor_poll : max_wait;
   list_call_.send<wire::rpc::NodeAllocs>(
-      turn, wire::rpc::NodeAllocsWanted{link_.node_id(), link_.credential(), watch_index_, wait, watch_size_},
+      turn,
+      wire::rpc::NodeAllocsWanted{link_.node_id(), link_.credential(), watch_index_, wait, watch_size_, is_in_step_},
       {"a server to list this node's allocations", wait + watch_timeout},
       [this](Turn& next, const wire::rpc::NodeAllocs& list) { listed(next, list); },
       [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
@@ -58,15 +60,18 @@ void AllocWatch::wake(Turn& turn) {
 void AllocWatch::listed(Turn& turn, const wire::rpc::NodeAllocs& list) {
   check(!pulling_, "a new list is requested only after the previous one is processed");
   Pulling& pulling = pulling_.emplace(Pulling{list});
+  std::uint64_t added = 0;
   for (const auto& [id, index] : list.alloc_modify_indexes) {
     const AllocRunner* const held = allocs_.find(id);
+    if (held == nullptr) ++added;
     // Fetch on any index change, because indexes decrease when the servers restore a snapshot.
     if (held == nullptr ? is_file_safe(id) : held->alloc().alloc_modify_index != index) pulling.changed.push_back(id);
   }
-  for (const auto& [id, runner] : allocs_.all()) {
-    seen_index_ = std::max(seen_index_, runner->alloc().alloc_modify_index);
-    if (!list.alloc_modify_indexes.contains(id) && !allocs_.is_being_removed(id)) pulling.missing.push_back(id);
-  }
+  is_in_step_ = false;
+  if (list.unchanged == 0)
+    find_missing(pulling);
+  else if (list.unchanged + list.alloc_modify_indexes.size() != watch_size_ + added)
+    return start_over(turn);  // only the whole list tells which allocations are gone
   // Keep allocations running if the servers have lost their state, because a snapshot may be restored soon.
   if (list.state_index != 0 && list.state_index < seen_index_ && !pulling.missing.empty()) {
     turn.log(world::LogLevel::warn,
@@ -81,6 +86,13 @@ void AllocWatch::listed(Turn& turn, const wire::rpc::NodeAllocs& list) {
   pull(turn);
 }
 
+void AllocWatch::find_missing(Pulling& pulling) {
+  for (const auto& [id, runner] : allocs_.all()) {
+    seen_index_ = std::max(seen_index_, runner->alloc().alloc_modify_index);
+    if (!pulling.list.alloc_modify_indexes.contains(id) && !allocs_.is_being_removed(id)) pulling.missing.push_back(id);
+  }
+}
+
 // Requests the next batch, or the next list if no batch is left.
 void AllocWatch::pull(Turn& turn) {
   Pulling& pulling = *pulling_;
@@ -93,7 +105,8 @@ void AllocWatch::pull(Turn& turn) {
     has_waiting_ = !pulling.list.waiting.empty();
     if (!pulling.is_incomplete) {
       watch_index_ = pulling.list.index;
-      watch_size_ = pulling.list.alloc_modify_indexes.size();
+      watch_size_ = pulling.list.unchanged + pulling.list.alloc_modify_indexes.size();
+      is_in_step_ = allocs_.all().size() == watch_size_;
       if (!std::exchange(has_listed_, true)) turn.tell(AllocsListed{});
     }
     watch_at_ = turn.now.instant + (pulling.is_incomplete ? link_.backoff(turn, missing_retry) : Duration{});

@@ -44,6 +44,7 @@ class AllocWatch {
 
   void start_over(Turn& turn);
   void listed(Turn& turn, const wire::rpc::NodeAllocs& list);
+  void find_missing(Pulling& pulling);
   void pull(Turn& turn);
   void pulled(Turn& turn, const wire::rpc::Allocs& allocs);
   void failed(Turn& turn, const CallFailure& failure);
@@ -60,6 +61,7 @@ class AllocWatch {
   std::uint64_t seen_index_ = 0;   // highest server index seen for any local allocation
   std::size_t batch_ = max_batch;  // batch size; reduced when a response is too large
   bool has_listed_ = false;
+  bool is_in_step_ = false;   // the client has exactly the allocations of that list, so it needs only the changes
   bool has_waiting_ = false;  // a listed allocation is waiting for its previous allocation on another node
 };
 

@@ -33,7 +33,7 @@ Instant Disconnect::stop_at(const AllocRunner& runner) const {
 
 void Disconnect::wake(Turn& turn) {
   bool has_limits = false;
-  for (const auto& [id, runner] : allocs_.all()) {
+  for (const auto& [id, runner] : allocs_.active()) {
     const Instant limit = stop_at(*runner);
     has_limits = has_limits || limit != Instant::never();
     if (limit > turn.now.instant) continue;
@@ -50,7 +50,7 @@ void Disconnect::wake(Turn& turn) {
 
 Instant Disconnect::deadline() const {
   Instant earliest = Instant::never();
-  for (const auto& [id, runner] : allocs_.all()) earliest = std::min(earliest, stop_at(*runner));
+  for (const auto& [id, runner] : allocs_.active()) earliest = std::min(earliest, stop_at(*runner));
   return earliest;
 }
 

@@ -17,7 +17,7 @@ std::string consul_grpc_address(const consul::Config& config, const model::Node&
 
 // The sockets and transparent proxy networks depend on the node's Consul attributes.
 void ConsulSockets::on(Turn& turn, const NodeChanged&) {
-  for (const auto& [id, runner] : allocs_.all())
+  for (const auto& [id, runner] : allocs_.active())
     for (const auto& [name, task] : runner->tasks().all())
       if (!task.is_dead() && model::is_proxy(task.spec())) turn.tell(AllocProgressed{id});
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/server/leader/predecessors.hpp"
+#include "core/state/shortlists.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "core/wire/rpc/framing.hpp"
 
@@ -89,12 +90,18 @@ bool AllocQueries::answer_allocs(Turn& turn, const Asked& asked, const wire::rpc
   const bool has_news = newest > body.min_index || count < body.listed;
   if (!has_news && body.min_index != 0 && knows && !timed_out) return false;
   wire::rpc::NodeAllocs out;
-  each_alloc_index(state(), body.node_id,
-                   [&](std::string_view id, std::uint64_t index) { out.alloc_modify_indexes.emplace(id, index); });
-  state().live_allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (waits_for_predecessor(state(), *alloc)) out.waiting.push_back(alloc->id);
-    return true;
+  const std::uint64_t known_until = body.takes_changes && knows && count >= body.listed ? body.min_index : 0;
+  each_alloc_index(state(), body.node_id, [&](std::string_view id, std::uint64_t index) {
+    if (known_until != 0 && index <= known_until)
+      ++out.unchanged;
+    else
+      out.alloc_modify_indexes.emplace(id, index);
   });
+  if (state().shortlists().use_of(body.node_id).successors != 0)
+    state().live_allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
+      if (waits_for_predecessor(state(), *alloc)) out.waiting.push_back(alloc->id);
+      return true;
+    });
   out.index = std::max({newest, knows ? body.min_index : 0, std::uint64_t{1}});
   out.state_index = state().index();
   turn.reply(asked, std::move(out));
@@ -110,6 +117,8 @@ void AllocQueries::answer_waiting(Turn& turn, const std::string& node_id) {
 }
 
 void AllocQueries::on(Turn& turn, const Consensus::Applied& applied) {
+  // What clients report changes no alloc_modify_index.
+  if (applied.command != nullptr && base::holds_alternative<state::UpdateAllocsFromClient>(*applied.command)) return;
   for (const state::Touched& row : applied.result.touched)
     if (row.table == state::Table::allocs && row.key.starts_with(node_allocs_key))
       answer_waiting(turn, row.key.substr(node_allocs_key.size()));
