@@ -95,6 +95,13 @@ class Page {
   }
   /// Returns false if a row with this key and index can never be on the page.
   bool wants(Key key, std::uint64_t index) { return has_place_for({key, index}); }
+  /// Whether the rows may be offered from the highest index down instead, starting at first_index().
+  bool takes_newest_first() const { return order_ == Order::newest_first && reverse_ && !visits_all_rows(); }
+  std::uint64_t first_index() const { return skips_ ? token_index_ : ~std::uint64_t{0}; }
+  /// In that order: whether no row with this index or a lower one can change the response.
+  bool is_full_above(std::uint64_t index) const {
+    return per_page_ != 0 && kept_.size() > per_page_ && index < kept_.front().place.index;
+  }
   /// Returns the page as a JSON response, with the next page's token in a header.
   Answer answer(const Call& call);
 

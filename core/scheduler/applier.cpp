@@ -8,6 +8,7 @@
 #include "core/model/device_use.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/capacity.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::scheduler {
 namespace {
@@ -85,8 +86,24 @@ std::map<std::string_view, const model::Allocation*> take_handed_over(std::vecto
   return out;
 }
 
+/// Whether the part only adds allocations, to a node where nothing but their sum can stand in their way.
+bool needs_only_totals(const state::State& state, const state::NodeUse& use, const Part& part) {
+  return part.stops.empty() && use.exclusive == 0 && use.successors == 0 && use.stopping.allocs == 0 &&
+         state.table_index(state::Table::host_volumes) == 0 &&
+         std::ranges::none_of(part.placements, [&](const model::Allocation* placement) {
+           return placement->handover || placement->terminal() || state.alloc(placement->id) != nullptr;
+         });
+}
+
 /// Everything that would live on the node fits it, and what is new also fits beside what earlier plans have stopped.
 std::string check_fit(const state::State& state, const model::Node& node, const Part& part) {
+  for (const model::Allocation* placement : part.placements)
+    if (lacks_devices(state, node, *placement)) return "device is missing or unhealthy";
+  if (state::NodeUse use = state.shortlists().use_of(node.id); needs_only_totals(state, use, part)) {
+    for (const model::Allocation* placement : part.placements) use.used += used_by(placement->allocated_resources);
+    const char* const dimension = exhausted_dimension(capacity_of(node), use.used);
+    return dimension != nullptr ? dimension : fits(node, part.placements).value_or("");
+  }
   std::set<std::string_view> replaced;
   for (const model::AllocStop* stop : part.stops) replaced.insert(stop->alloc_id);
   for (const model::Allocation* placement : part.placements) replaced.insert(placement->id);
@@ -97,8 +114,6 @@ std::string check_fit(const state::State& state, const model::Node& node, const 
     (alloc->server_terminal() ? others : proposed).push_back(alloc.get());
     return true;
   });
-  for (const model::Allocation* placement : part.placements)
-    if (lacks_devices(state, node, *placement)) return "device is missing or unhealthy";
   const auto handed_over = take_handed_over(proposed);
   if (std::string why = check_volumes(state, node, part, proposed); !why.empty()) return why;
   if (const auto why = fits(node, proposed); why || (others.empty() && handed_over.empty())) return why.value_or("");

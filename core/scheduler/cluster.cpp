@@ -4,6 +4,7 @@
 
 #include "core/model/node_pool.hpp"
 #include "core/scheduler/constraint.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::scheduler {
 
@@ -96,13 +97,9 @@ std::string_view Cluster::stopping_named(std::string_view name) const {
 
 void Cluster::load(Slot& slot) {
   slot.loaded = true;
-  snapshot_->live_allocs_of_node(slot.node->id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (!holds_room(*alloc)) return true;
-    const Capacity held = used_by(alloc->allocated_resources);
-    slot.used += held;
-    if (alloc->server_terminal()) slot.stopping += held;
-    return true;
-  });
+  const state::NodeUse use = snapshot_->shortlists().use_of(slot.node->id);
+  slot.used = use.used;
+  slot.stopping = use.stopping;
 }
 
 std::optional<Live> Cluster::stop(const model::Allocation& alloc) {
@@ -118,7 +115,7 @@ void Cluster::change_usage(const model::Allocation& alloc, bool comes) {
   holdings_.erase(index);
   Slot& slot = slots_[index];
   ++slot.generation;
-  if (!slot.loaded) return;
+  if (!slot.loaded) load(slot);
   const Capacity held = used_by(alloc.allocated_resources);
   Capacity change;
   if (comes)
@@ -169,10 +166,11 @@ void Cluster::place_elsewhere(const model::Node& node, std::string_view alloc_id
 Holdings& Cluster::holdings(SlotIndex index) {
   if (const auto at = holdings_.find(index); at != holdings_.end()) return at->second;
   Holdings& made = holdings_.emplace(index, Holdings(*slots_[index].node)).first->second;
-  snapshot_->live_allocs_of_node(slots_[index].node->id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (holds_room(*alloc)) made.add(alloc->allocated_resources);
-    return true;
-  });
+  if (snapshot_->shortlists().use_of(slots_[index].node->id).exclusive != 0)
+    snapshot_->live_allocs_of_node(slots_[index].node->id, [&](const state::Ref<model::Allocation>& alloc) {
+      if (holds_room(*alloc)) made.add(alloc->allocated_resources);
+      return true;
+    });
   if (const auto at = placed_.find(index); at != placed_.end())
     for (const model::AllocatedResources& resources : at->second) made.add(resources);
   return made;

@@ -1,6 +1,6 @@
 // The nodes that a job may use, as numbered slots in arrays, with what they have and what is held of them.
 //
-// Made from a snapshot and its NodeView once an evaluation and kept up to date as the plan grows. A node's allocations
+// Made from a snapshot and its NodeView once an evaluation and kept up to date as the plan grows. A node's totals
 // are read when the node is first looked at. Pointers reach into the snapshot, which must outlive this.
 #pragma once
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/state/shortlists.hpp"
+
 namespace core::state {
 namespace {
 
@@ -55,14 +57,12 @@ void add_plugin_job(std::map<std::string, CsiPlugin>& plugins, const State& stat
 
 std::map<std::string, CsiPlugin> csi_plugins(const State& state) {
   std::map<std::string, CsiPlugin> out;
-  state.hot_jobs("*", "", [&](const Ref<model::Job>& job) {
+  for_each_listed(state.shortlists().csi_plugin_jobs(), [&](const Ref<model::Job>& job) {
     if (!job->stop) add_plugin_job(out, state, *job);
-    return true;
   });
-  state.nodes("", [&](const Ref<model::Node>& node) {
+  for_each_listed(state.shortlists().csi_plugin_nodes(), [&](const Ref<model::Node>& node) {
     for (const auto& [id, info] : node->csi_controller_plugins) add_instance(out[id], node, info);
     for (const auto& [id, info] : node->csi_node_plugins) add_instance(out[id], node, info);
-    return true;
   });
   for (auto& [id, plugin] : out) plugin.id = id;
   return out;

@@ -8,6 +8,7 @@
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
+#include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -46,7 +47,8 @@ void for_each_eval(const Call& call, const state::State::WantsCold& wants,
   const auto scan = [&](const auto& offer) {
     const auto offer_held = [&](const state::Ref<model::Evaluation>& eval) { return offer(*eval, nullptr); };
     if (!job.empty() && call.namespace_() != "*") return call.state().evals_of_job(call.namespace_(), job, offer_held);
-    if (status == "pending" || status == "blocked") return call.state().hot_evals(offer_held);
+    if (status == "pending" || status == "blocked")
+      return state::for_each_prefixed(call.state().shortlists().live_evals(), "", offer_held);
     call.state().scan_evals(id, wants, offer);
   };
   read_ahead<model::Evaluation>(scan, [&](const model::Evaluation& eval, state::Ref<model::Evaluation> owner) {

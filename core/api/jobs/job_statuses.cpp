@@ -12,6 +12,7 @@
 #include "core/api/routes.hpp"
 #include "core/api/shape_builder.hpp"
 #include "core/api/shapes.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::api {
 namespace {
@@ -144,6 +145,25 @@ describe::JsonShape make_job_status_shape(bool shows_health) {
   return out;
 }
 
+/// Scans the jobs from the latest change back, until the page is full.
+void scan_newest_jobs(const state::State& state, std::string_view namespace_, const Page& page,
+                      const state::State::Scan<model::Job>& visit) {
+  bool goes_on = true;
+  const auto from = state::change_key(page.first_index());
+  state.shortlists().jobs_by_change().for_each_from(from, [&](std::string_view key, bool /*listed*/) {
+    if (page.is_full_above(state::index_of_change_key(key))) return false;
+    key.remove_prefix(state::change_key_size);
+    const std::string_view in = key.substr(0, key.find('\0'));
+    if (namespace_ != "*" && namespace_ != in) return true;
+    // Of the jobs whose ID begins so, this one comes first.
+    state.scan_jobs(in, key.substr(in.size() + 1), [&](const model::Job& job, state::Ref<model::Job> owner) {
+      goes_on = visit(job, std::move(owner));
+      return false;
+    });
+    return goes_on;
+  });
+}
+
 }  // namespace
 
 Outcome job_statuses(Call& call) {
@@ -164,17 +184,20 @@ Outcome job_statuses(Call& call) {
     const Page::Shapes shapes{
         health.is_wanted() ? made_once<make_job_status_shape, true>() : made_once<make_job_status_shape, false>(),
         job_shape()};
-    std::string seen;  // the last namespace checked; jobs are ordered by namespace
+    std::string seen;  // the last namespace checked
     bool may_read = false;
-    const auto scan = [&](const auto& offer) { state.scan_jobs(wanted->namespace_, "", offer); };
-    read_ahead<model::Job>(scan, [&](const model::Job& job, state::Ref<model::Job> owner) {
+    const auto add = [&](const model::Job& job, state::Ref<model::Job> owner) {
       if (seen != job.namespace_) {
         seen = job.namespace_;
         may_read = call.may("read-job", seen);
       }
       if (!may_read || !wanted->contains(job)) return true;
       return page->add(job, {job.namespace_, job.id}, job.modify_index, shapes, std::move(owner));
-    });
+    };
+    if (page->takes_newest_first())
+      scan_newest_jobs(state, wanted->namespace_, *page, add);
+    else
+      read_ahead<model::Job>([&](const auto& offer) { state.scan_jobs(wanted->namespace_, "", offer); }, add);
     return page->answer(call);
   });
 }

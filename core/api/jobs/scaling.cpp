@@ -17,6 +17,7 @@
 #include "core/describe/json.hpp"
 #include "core/jobspec/support.hpp"
 #include "core/server/requests/row_limits.hpp"
+#include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -58,7 +59,10 @@ json::object policy_json(const model::Job& job, const model::TaskGroup& group) {
 /// Calls visit(job, group) for each group that has a policy.
 template <class Visit>
 void for_each_policy(const state::State& state, const std::string& namespace_, Visit visit) {
-  state.jobs(namespace_, "", [&](const state::Ref<model::Job>& job) {
+  const std::string prefix = namespace_ == "*" ? "" : state::job_key(namespace_, "");
+  state.shortlists().scaled_jobs().for_each_from(prefix, [&](const std::string& key, bool /*listed*/) {
+    if (!key.starts_with(prefix)) return false;
+    const state::Ref<model::Job> job = state.row<state::Jobs>(key);
     for (const model::TaskGroup& group : job->task_groups)
       if (group.scaling) visit(job, group);
     return true;

@@ -10,6 +10,7 @@
 #include "core/scheduler/reschedule.hpp"
 #include "core/scheduler/sticky_volumes.hpp"
 #include "core/state/holds.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
@@ -74,7 +75,7 @@ class Collector {
     });
     look_at_cold_evals(state::Aging::batch_evals, config_.batch_evals);
     look_at_cold_evals(state::Aging::other_evals, config_.evals);
-    state_.hot_allocs([&](const state::Ref<model::Allocation>& alloc) {
+    state::for_each_prefixed(state_.shortlists().ended_allocs(), "", [&](const state::Ref<model::Allocation>& alloc) {
       look_at(*alloc);
       return has_room();
     });
@@ -153,7 +154,8 @@ class Collector {
     bool all = true;
     state_.allocs_of_eval(eval.id, [&](const state::Ref<model::Allocation>& alloc) {
       if (!take(*alloc, job.get(), until)) all = false;
-      return true;
+      // A job with a live allocation is hot, so the shortlist tells whether any other could be taken.
+      return alloc->terminal() || state_.shortlists().has_ended_allocs(eval.id);
     });
     if (all) out_.eval_ids.push_back(eval.id);
   }

@@ -6,14 +6,15 @@
 
 #include "core/scheduler/handovers.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 
 void HandoverWatch::begin(Now now, Effects&) {
-  leader_.state().hot_allocs([&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->handover && !alloc->server_terminal()) open_.try_emplace(alloc->id);
-    return true;
-  });
+  state::for_each_listed(leader_.state().shortlists().allocs_in_transition(),
+                         [&](const state::Ref<model::Allocation>& alloc) {
+                           if (alloc->handover) open_.try_emplace(alloc->id);
+                         });
   if (!open_.empty()) look_at_ = now.instant;
 }
 

@@ -8,6 +8,7 @@
 #include "core/cron/cron.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/holds.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
@@ -60,10 +61,8 @@ state::LaunchJob launch_of(const model::Job& job, WallTime launch, bool child, N
 }
 
 void Launches::begin(Now now, Effects&) {
-  leader_.state().hot_jobs("*", "", [&](const state::Ref<model::Job>& job) {
-    if (job->is_periodic()) take(now, *job);
-    return true;
-  });
+  state::for_each_listed(leader_.state().shortlists().periodic_jobs(),
+                         [&](const state::Ref<model::Job>& job) { take(now, *job); });
   plan_next_look(now);
 }
 

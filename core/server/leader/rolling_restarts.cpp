@@ -4,6 +4,7 @@
 
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/leader/touched_job.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
@@ -17,10 +18,8 @@ bool takes_part_in_roll(const model::Allocation* alloc) {
 }  // namespace
 
 void RollingRestarts::begin(Now now, Effects&) {
-  leader_.state().hot_allocs([&](const state::Ref<model::Allocation>& alloc) {
-    follow(now, *alloc);
-    return true;
-  });
+  state::for_each_listed(leader_.state().shortlists().allocs_in_transition(),
+                         [&](const state::Ref<model::Allocation>& alloc) { follow(now, *alloc); });
 }
 
 void RollingRestarts::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {

@@ -9,6 +9,7 @@
 #include "core/scheduler/batch_work.hpp"
 #include "core/scheduler/late_update.hpp"
 #include "core/scheduler/reschedule.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
@@ -98,9 +99,8 @@ std::vector<model::Evaluation> evaluations_of_node(const state::State& state, co
       add(*alloc->job);
     return true;
   });
-  state.hot_jobs("*", "", [&](const state::Ref<model::Job>& job) {
+  state::for_each_listed(state.shortlists().per_node_jobs(), [&](const state::Ref<model::Job>& job) {
     if (follows_nodes(*job)) add(*job);
-    return true;
   });
   return out;
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
@@ -71,11 +72,10 @@ Orphans orphans_placed_by(const state::State& state, const state::ApplyPlanResul
 // The previous leader may have lost leadership before it proposed the evaluations.
 void MissedEvaluations::begin(Now now, Effects& effects) {
   const state::State& state = leader_.state();
-  Orphans orphans;
-  state.hot_allocs([&](const state::Ref<model::Allocation>& alloc) {
-    if (is_orphan(state, *alloc)) orphans.push_back(alloc);
-    return true;
-  });
+  std::vector<std::string> node_ids;
+  for (auto it = state.shortlists().node_uses().begin(); !it.at_end(); ++it) node_ids.push_back(it->key);
+  Orphans orphans = orphans_on(state, node_ids, {});
+  std::ranges::sort(orphans, {}, &model::Allocation::id);
   evaluate_orphans(now, orphans, effects);
 }
 
@@ -113,13 +113,12 @@ void MissedEvaluations::node_changed(Now now, const std::string& node_id, const 
   std::set<std::pair<std::string_view, std::string_view>> covered;
   for (const model::Evaluation& eval : chosen) covered.emplace(eval.namespace_, eval.job_id);
   state::UpdateEvals command{{}, now.wall};
-  state.hot_jobs("*", "", [&](const state::Ref<model::Job>& job) {
+  state::for_each_listed(state.shortlists().per_node_jobs(), [&](const state::Ref<model::Job>& job) {
     if (follows_nodes(*job) && !covered.contains({job->namespace_, job->id}) &&
         (overtaken || waits_for_room(state, *job))) {
       command.evals.push_back(evaluation_of(*job, model::EvalTrigger::node_update, now, leader_.rng()));
       command.evals.back().node_id = node_id;
     }
-    return true;
   });
   if (!command.evals.empty()) leader_.propose(now, std::move(command), {}, effects);
 }

@@ -8,6 +8,7 @@
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/requests/dry_run.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
@@ -74,10 +75,8 @@ void Scheduling::begin(Now now, Effects& effects) {
       wanted && leader_.state().scheduler_config().modify_index == 0 && leader_.knows(level_of_deployments))
     leader_.propose(now, state::SetSchedulerConfig{*wanted, 0, now.wall}, {}, effects);
   std::vector<state::Ref<model::Evaluation>> restored;
-  leader_.state().hot_evals([&](const state::Ref<model::Evaluation>& eval) {
-    if (!eval->terminal()) restored.push_back(eval);
-    return true;
-  });
+  state::for_each_listed(leader_.state().shortlists().live_evals(),
+                         [&](const state::Ref<model::Evaluation>& eval) { restored.push_back(eval); });
   for (const state::Ref<model::Evaluation>& eval : restored) take(now, eval, effects);
   look_again_at_blocked(now);
   unblock_failed_at_ = now.instant + unblock_failed_interval;
