@@ -81,14 +81,22 @@ void warn_of_deprecated(const model::TaskGroup& group, Errors& out) {
           "via group network block.");
 }
 
-// Any name may be that of an external driver, so only what looks like a misspelt built-in one is warned about. Such a
-// task is never placed, and the scheduler reports only "missing drivers". A name like "exec2" is deliberate.
+// Any other name may be a plugin's. Short names ("lxc") and longer ones ("exec2") are close to a built-in one by
+// chance.
+bool looks_misspelt(const std::string& name, const std::string& built_in) {
+  if (built_in.empty() || name.starts_with(built_in)) return false;
+  constexpr std::size_t short_name = 4;
+  return built_in.size() > short_name || std::ranges::is_permutation(name, built_in) ||
+         (name.size() == short_name && name.ends_with(built_in.substr(1)));
+}
+
+// Warns about misspelt drivers. A task with such a driver is never placed, and the scheduler reports only "missing
+// drivers".
 void warn_of_driver(const model::TaskGroup& group, Errors& out) {
   const std::vector<std::string> known(std::begin(known_drivers), std::end(known_drivers));
   for (const model::Task& task : group.tasks) {
-    const std::string stem = task.driver.substr(0, task.driver.find_last_not_of("0123456789") + 1);
-    if (stem.empty() || std::ranges::find(known, stem) != known.end()) continue;
-    if (const std::string near = hcl::suggest(task.driver, known); !near.empty())
+    if (task.driver.empty() || std::ranges::find(known, task.driver) != known.end()) continue;
+    if (const std::string near = hcl::suggest(task.driver, known); looks_misspelt(task.driver, near))
       out.push_back(
           fmt::format(R"(Task "{}" of group "{}" uses the driver "{}", which is not built in. Did you mean "{}"?)",
                       task.name, group.name, task.driver, near));
