@@ -43,6 +43,7 @@ bool Task::take_dynamic_user(Turn& turn) {
 world::TaskHandle Task::plan_run(Turn& turn) {
   world::TaskHandle planned;
   if (!abilities().is_external) return planned;
+  update(*spec_);  // the abilities may have been unknown when the task was restored
   facilities_.drivers.use(turn, spec_->driver, [&](const drivers::Driver& driver, drivers::Out&) {
     planned = driver.plan({key(), user_of(place())}, turn.rng);
   });
