@@ -18,6 +18,9 @@ if(TARGET nomad)
     ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
   set_tests_properties(interop.adopt PROPERTIES TIMEOUT 1800 COST 300 SKIP_RETURN_CODE 77 LABELS processes
     ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
+  add_test(NAME interop.external_drivers COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/external_drivers_test.py -v)
+  set_tests_properties(interop.external_drivers PROPERTIES TIMEOUT 900 COST 100 SKIP_RETURN_CODE 77 LABELS processes
+    ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
   if(TARGET nomad-sim)
     set_property(TEST interop.rehearsals APPEND PROPERTY ENVIRONMENT NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>)
   endif()
