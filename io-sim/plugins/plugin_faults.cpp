@@ -37,8 +37,8 @@ void PluginHost::end_fault(FaultId id) {
   if (ended.empty()) return;
   Plugin& plugin = plugins_.at(ended.mapped().fault.plugin);
   if (!plugin.process) return;
-  // A plugin that has stopped lying corrects its fingerprint.
-  if (ended.mapped().fault.kind == FaultKind::lie) plugin.program->flood(1);
+  // Some lies cannot be taken back, such as the end of a stream. So an operator restarts the repaired plugin.
+  if (ended.mapped().fault.kind == FaultKind::lie && plugin.record.lies > 0) return exit(plugin, "signal: terminated");
   if (plugin.process->hung_by != id) return;
   plugin.process->hung_by.reset();
   for (auto& go_on : std::exchange(plugin.process->while_hung, {})) in_process(plugin, {}, std::move(go_on));

@@ -49,6 +49,29 @@ std::optional<bool> health_verdict(const model::Allocation& alloc) {
   return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
 }
 
+// Describes the changes in the health of a node's external drivers and devices.
+std::vector<std::string> plugin_changes(const Cluster& cluster, const model::Node& before, const model::Node& after) {
+  const auto host = cluster.find(after.name);
+  std::vector<std::string> out;
+  if (!host) return out;
+  for (const std::string& name : cluster.plan(*host).machinery.drivers) {
+    const auto is_healthy = [&](const model::Node& node) {
+      return node.drivers.contains(name) && node.drivers.at(name).healthy;
+    };
+    if (is_healthy(before) != is_healthy(after))
+      out.push_back(fmt::format("its driver {} as {}", name, is_healthy(after) ? "healthy" : "unhealthy"));
+  }
+  const auto healthy_devices = [](const model::Node& node) {
+    std::uint64_t count = 0;
+    for (const model::NodeDeviceGroup& group : node.node_resources.devices)
+      count += static_cast<std::uint64_t>(std::ranges::count(group.instances, true, &model::NodeDevice::healthy));
+    return count;
+  };
+  if (healthy_devices(before) != healthy_devices(after))
+    out.push_back(counted(healthy_devices(after), "healthy device"));
+  return out;
+}
+
 }  // namespace
 
 // Collects the events that one command produces.
@@ -61,7 +84,10 @@ class ClusterEventReader::Reading {
 
   std::vector<ClusterEvent> take() { return std::move(out_); }
 
-  void operator()(const state::RegisterNode&) {
+  void operator()(const state::RegisterNode& command) {
+    if (const auto was = before_.node(command.node.id))
+      for (const std::string& change : plugin_changes(cluster_, *was, command.node))
+        add(Kind::node, {}, was->name + " reports " + change);
     const std::size_t clients = region_.clients_awaited;
     if (clients == 0 || after_.node_count() < clients) return;
     region_.clients_awaited = 0;

@@ -101,8 +101,11 @@ void EventDigest::tell_sum(io_sim::TrueTime at, const Topic& topic, const Sum& s
   pace.next = at + pace.wait;
 }
 
-void Narrator::handled(NodeId node, TrueTime at, const core::world::Event&, const core::world::Effects& effects) {
+void Narrator::handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) {
   digest_.tell_due(at);
+  if (const auto* ended = core::base::get_if<core::world::PluginEnded>(&event);
+      ended != nullptr && !ended->error.empty())
+    story_.tell(at, fmt::format("a plugin of {} has ended: {}", cluster_.name(node), ended->error));
   for (const core::world::Effect& effect : effects)
     if (const auto* exited = core::base::get_if<core::world::Exited>(&effect))
       story_.tell(at, fmt::format("the agent of {} exits with code {}{}{}", cluster_.name(node), exited->code,

@@ -42,6 +42,7 @@ class HealthVerdicts final : public Promise {
       // After an in-place update or a restore, the health status may refer to earlier runs.
       if (after->alloc_modify_index != after->create_index) continue;
       if (past_.was_asked("/v1/deployment/allocation-health/" + after->deployment_id)) continue;
+      if (change.hosts->plugin_faults(*after) == Hosts::PluginFaults::lied) continue;
       if (const Wrong wrong = judge(change.now, *after)) return fmt::format("{} is {}", title_of(*after), *wrong);
     }
     return std::nullopt;

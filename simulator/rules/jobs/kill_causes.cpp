@@ -1,6 +1,7 @@
 #include "simulator/rules/jobs/kill_causes.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <string_view>
 #include <vector>
@@ -85,6 +86,11 @@ bool has_own_cause(const Past& past, const model::Allocation& alloc, const model
   return std::ranges::any_of(possible_causes(past, alloc, task), [&](const KillCause& cause) {
     return cause.signal.empty() && may_name(events_of_last_run(alloc.task_states.at(task.name)), cause);
   });
+}
+
+bool has_external_driver(const model::Task& task) {
+  constexpr std::array<std::string_view, 6> built_in{"docker", "exec", "java", "podman", "qemu", "raw_exec"};
+  return std::ranges::count(built_in, task.driver) == 0;
 }
 
 bool is_ended_by_sibling(const model::Allocation& alloc) {

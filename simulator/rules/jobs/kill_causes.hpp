@@ -23,4 +23,7 @@ bool has_own_cause(const Past& past, const model::Allocation& alloc, const model
 /// Whether a task has failed, the leader task has ended, or only sidecars are left.
 bool is_ended_by_sibling(const model::Allocation& alloc);
 
+/// Whether the task's driver is a plugin.
+bool has_external_driver(const model::Task& task);
+
 }  // namespace simulator::promises

@@ -29,6 +29,7 @@ class Kills final : public Promise {
     const auto wrong = [&](std::string_view what) {
       return fmt::format("task {} of {} {}", task.name, title_of(*alloc), what);
     };
+    if (signal == sigkill && is_given_up(moment, *alloc, task)) return std::nullopt;
     if (has_to_stop(moment, *alloc)) stopping_.insert(alloc->id);
     const bool may_end = stopping_.contains(alloc->id) || has_own_cause(past_, *alloc, task);
     const bool may_be_notice = is_notified(past_, *alloc, task, signal);
@@ -56,9 +57,9 @@ class Kills final : public Promise {
         if (!alloc->server_terminal() || alloc->client_terminal()) continue;
         const auto node = moment.state.node(alloc->node_id);
         const bool can_tell = node != nullptr && node->status == model::NodeStatus::ready && moment.hosts.works(*node);
-        const bool is_given_up = node == nullptr || node->status == model::NodeStatus::down;
-        if (is_given_up || (can_tell && !is_plugin_in_use(moment.state, *alloc) &&
-                            is_over(moment.now, WallTime{alloc->modify_time}, time_to_stop(*alloc))))
+        const bool is_away = node == nullptr || node->status == model::NodeStatus::down;
+        if (is_away || (can_tell && !is_plugin_in_use(moment.state, *alloc) &&
+                        is_over(moment.now, WallTime{alloc->modify_time}, time_to_stop(*alloc))))
           debts.push_back(fmt::format("{} is stopped but is not reported as ended or lost", title_of(*alloc)));
       }
   }
@@ -69,6 +70,12 @@ class Kills final : public Promise {
     WallTime at;
     Duration timeout;
   };
+
+  // A client destroys a run of an external driver whose start it has not seen confirmed, or that the plugin has lost.
+  static bool is_given_up(const Moment& moment, const model::Allocation& on_client, const model::Task& task) {
+    return has_external_driver(task) && (on_client.task_states.at(task.name).state != model::TaskRunState::running ||
+                                         moment.hosts.plugin_faults(on_client) != Hosts::PluginFaults::none);
+  }
 
   bool has_to_stop(const Moment& moment, const model::Allocation& on_client) const {
     const Alloc stored = moment.state.alloc(on_client.id);

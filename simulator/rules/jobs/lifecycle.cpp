@@ -32,6 +32,7 @@ class Lifecycle final : public Promise {
     const auto seen = seen_.find(process.alloc_id);
     if (alloc == nullptr || seen == seen_.end() || !seen->second.stopped_at) return std::nullopt;
     if (seen->second.agent_life != process.agent_life || !is_plain(*alloc)) return std::nullopt;
+    if (moment.hosts.plugin_faults(*alloc) != Hosts::PluginFaults::none) return std::nullopt;
     const bool is_first = seen->second.signalled.empty();
     if (!seen->second.signalled.insert(process.task).second) return std::nullopt;
     const model::TaskGroup& group = spec_of(*alloc);
@@ -55,6 +56,7 @@ class Lifecycle final : public Promise {
           before->client_status == model::ClientStatus::running)
         seen->second.stopped_at = change.now;
       if (before->client_terminal() || after->client_status != model::ClientStatus::complete) continue;
+      if (change.hosts->plugin_faults(*after) == Hosts::PluginFaults::lied) continue;
       if (const Wrong wrong = judge_complete(*after, seen->second))
         return fmt::format("{} is reported as complete, {}", title_of(*after), *wrong);
     }
@@ -68,11 +70,13 @@ class Lifecycle final : public Promise {
       const Alloc alloc = moment.state.alloc(process.alloc_id);
       const auto node = alloc == nullptr ? nullptr : moment.state.node(alloc->node_id);
       if (node == nullptr || !moment.hosts.works(*node) || alloc->server_terminal()) continue;
+      const bool is_believed = moment.hosts.plugin_faults(*alloc) != Hosts::PluginFaults::lied;
       const model::Task& task = *spec_of(*alloc).find_task(process.task);
       if (!has_hook(task, "poststop") && is_over_for(*alloc, task))
         debts.push_back(fmt::format("task {} of {} is still running although the allocation has ended", task.name,
                                     title_of(*alloc)));
-      if (const auto seen = seen_.find(alloc->id); !task.lifecycle && seen != seen_.end() && !alloc->terminal())
+      if (const auto seen = seen_.find(alloc->id);
+          is_believed && !task.lifecycle && seen != seen_.end() && !alloc->terminal())
         for (const model::Task& other : spec_of(*alloc).tasks)
           if (has_hook(other, "poststart") && is_only_main(*alloc) && !has_started(*alloc, seen->second, other))
             debts.push_back(fmt::format("task {} of {} does not start", other.name, title_of(*alloc)));

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/kill_causes.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
 
@@ -35,6 +36,8 @@ class Restarts final : public Promise {
     // Stop checking this task after an agent restart or a job update. The agent may not know how the task ended, and
     // the new version may have a different restart policy.
     runs.is_plain = runs.is_plain && runs.agent_life == process.agent_life && runs.version == alloc->job->version;
+    // A run that its plugin has lost is repeated without counting as a restart.
+    runs.is_plain = runs.is_plain && moment.hosts.plugin_faults(*alloc) == Hosts::PluginFaults::none;
     ++runs.restarts;
     const auto ended = std::exchange(runs.ended_at, std::nullopt);
     if (!runs.is_plain || !ended || !restarts_only_by_policy(*alloc, *task)) return std::nullopt;
@@ -140,10 +143,13 @@ class Restarts final : public Promise {
       if (runs != runs_.end() && runs->second.ended_at && runs->second.version != alloc.job->version) return true;
       const model::RestartPolicy policy = policy_of(alloc, task);
       const Duration longest = policy.mode == "delay" ? policy.interval : 2 * policy.delay;
-      // A start that the driver refuses has no process, but is followed by the same delay.
+      // A start that the driver or a device plugin refuses has no process, but is followed by the same delay.
+      const bool needs_plugin = has_external_driver(task) || (task.resources && !task.resources->devices.empty());
       if (const auto state = alloc.task_states.find(task.name); state != alloc.task_states.end())
         for (const model::TaskEvent& event : state->second.events)
-          if (event.type == "Driver Failure" && !is_over(moment.now, WallTime{event.time}, longest)) return true;
+          if ((event.type == "Driver Failure" || (event.type == "Restarting" && needs_plugin)) &&
+              !is_over(moment.now, WallTime{event.time}, longest))
+            return true;
       return active != active_at_.end() && !is_over(moment.now, active->second, longest);
     });
   }

@@ -45,7 +45,8 @@ class TaskEvents final : public Promise {
       for (const auto& [name, state] : after->task_states) {
         Wrong wrong = judge_order(state);
         if (!wrong) wrong = judge_state(state);
-        if (!wrong && !past_.is_inherited(*after)) wrong = judge_processes(state, {after->id, name});
+        if (!wrong && !past_.is_inherited(*after) && change.hosts->plugin_faults(*after) != Hosts::PluginFaults::lied)
+          wrong = judge_processes(state, {after->id, name});
         if (wrong) return fmt::format("task {} of {} {}", name, title_of(*after), *wrong);
       }
     }

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "io-sim/plugins/plugin_host.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
@@ -140,7 +141,14 @@ std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const model::
         return wrong("STEPS", fmt::format("{} starts without its {}", task->name, one));
 
   const Tasks& tasks = host.tasks();
-  if (auto what = out_of_order(node, tasks, *alloc, *group, *task)) return wrong("ORDER", std::move(*what));
+  const auto has_lied = [&](const core::model::Task& one) {
+    const io_sim::plugins::PluginRecord* const record =
+        host.plugins() == nullptr ? nullptr : host.plugins()->record(one.driver);
+    return record != nullptr && record->lies > 0;
+  };
+  if (auto what = out_of_order(node, tasks, *alloc, *group, *task);
+      what && std::ranges::none_of(group->tasks, has_lied))
+    return wrong("ORDER", std::move(*what));
   note_order(*group, *task);
   const auto own = ports_of(*alloc);
   for (const model::Allocation* other : client->allocs()) {
