@@ -70,7 +70,13 @@ std::string plain_words(std::uint8_t kind) {
                                           "has changed a task's limits",
                                           "has opened a DNS listener",
                                           "receives a DNS query",
-                                          "has forwarded a DNS query"};
+                                          "has forwarded a DNS query",
+                                          "has started a plugin",
+                                          "sees a plugin end",
+                                          "receives log lines of a plugin",
+                                          "receives a response from a plugin",
+                                          "has prepared the task of an external driver",
+                                          "has cleaned up after the task of an external driver"};
   static_assert(std::size(words) == world::EventKinds::count);
   return words[kind];
 }

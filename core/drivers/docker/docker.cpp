@@ -138,7 +138,7 @@ class Docker final : public engine::EngineDriver {
 
  private:
   Found found() const override;
-  std::expected<Containers::Plan, Refused> plan(const TaskOrder& order) const;
+  std::expected<Containers::Plan, Refused> plan_container(const TaskOrder& order) const;
   std::expected<TaskConfig, Refused> config_of(const TaskOrder& order) const;
   std::expected<ImageWish, std::string> task_image(const TaskOrder& order, const TaskConfig& config) const;
   std::expected<std::vector<ImageWish>, Refused> images_of(const TaskOrder& order) const;
@@ -244,7 +244,7 @@ std::expected<std::vector<ImageWish>, Refused> Docker::images_of(const TaskOrder
   return std::vector{*image, *network};
 }
 
-std::expected<Containers::Plan, Refused> Docker::plan(const TaskOrder& order) const {
+std::expected<Containers::Plan, Refused> Docker::plan_container(const TaskOrder& order) const {
   const auto refuse = [](std::string why) { return std::unexpected(Refused{.error = std::move(why)}); };
   const auto config = config_of(order);
   if (!config) return std::unexpected(config.error());
@@ -295,7 +295,7 @@ void Docker::hold_network(Now now, const NetworkOrder& order, Out& out) {
 }
 
 void Docker::start(Now now, TaskOrder order, Out& out) {
-  auto ready = plan(order);
+  auto ready = plan_container(order);
   if (!ready) {
     out.news.emplace_back(NotStarted{order.key, std::move(ready.error())});
     return;

@@ -34,6 +34,7 @@ class EngineDriver : public Driver {
   void measure(Now now, const world::MeasureTask& what, Out& out) override;
   void forget(Now now, const world::TaskKey& key, Out& out) override;
   void release_network(Now now, const std::string& alloc_id, Out& out) override;
+  using Driver::handle;
   void handle(Now now, const world::EngineAnswered& event, Out& out) override;
   void handle(Now now, const world::ProgramRan& event, Out& out) override;
   void wake(Now now, Out& out) override;

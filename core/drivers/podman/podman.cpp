@@ -97,6 +97,7 @@ class Podman final : public Driver {
     if (sockets_.empty()) return Driver::measure(now, what, out);
     socket_of(what.key).measure(now, what, out);
   }
+  using Driver::handle;
   void handle(Now now, const world::EngineAnswered& event, Out& out) override {
     use(now, engine::engine_of(event.call.value), out,
         [&](Socket& socket, Out& own) { socket.handle(now, event, own); });

@@ -144,7 +144,7 @@ ServiceFacts Socket::service() const {
   return out;
 }
 
-std::expected<engine::Containers::Plan, Refused> Socket::plan(const TaskOrder& order) const {
+std::expected<engine::Containers::Plan, Refused> Socket::plan_container(const TaskOrder& order) const {
   const auto config = task_config_of(order);
   if (!config) return std::unexpected(config.error());
   engine::Containers::Plan plan;
@@ -183,7 +183,7 @@ void Socket::prefetch(Now now, const TaskOrder& order, Out& out) {
 
 void Socket::start(Now now, TaskOrder order, Out& out) {
   if (is_rootless()) order.limits.shared_cores.clear();
-  if (auto ready = plan(order))
+  if (auto ready = plan_container(order))
     launch(now, std::move(*ready), out);
   else
     out.news.emplace_back(NotStarted{order.key, std::move(ready.error())});

@@ -37,7 +37,7 @@ class Socket final : public engine::EngineDriver {
   std::set<std::string> tracked_containers() const override;
   ServiceFacts service() const;
   bool is_rootless() const;
-  std::expected<engine::Containers::Plan, Refused> plan(const TaskOrder& order) const;
+  std::expected<engine::Containers::Plan, Refused> plan_container(const TaskOrder& order) const;
 
   SocketConfig config_;
   const PluginConfig& plugin_;
