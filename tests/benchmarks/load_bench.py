@@ -70,11 +70,12 @@ def usage_of(process):
 class Load:
     """The `nomad-sim load` process and its output."""
 
-    def __init__(self, program, servers, clients):
+    def __init__(self, program, servers, clients, light):
         addresses = [word for server in servers for word in ("-server", f"127.0.0.1:{server.rpc}")]
         self.name = "nomad-sim load"
         self.process = subprocess.Popen([program, "load", "-clients", str(clients), *addresses, "-time", "2h", "-json",
-                                         "-every", "200ms"], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+                                         "-every", "200ms", "-cpu", "16000", *(["-light"] if light else [])],
+                                        stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         self.last = {"registered": 0, "watching": 0, "tasks_running": 0, "heartbeats_failed": 0, "connections_lost": 0}
         self.heartbeat_us = []
         self.reader = threading.Thread(target=self.read)
@@ -221,6 +222,7 @@ def main(bench=Bench, description=__doc__, **defaults):
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--clients", type=int, default=10_000)
     parser.add_argument("--allocs", type=int, help="default: 20 for each client")
+    parser.add_argument("--light", action="store_true", help="clients only report on their allocations: nomad-sim load -light")
     parser.add_argument("--count", type=int, default=1000, help="allocations of one job")
     parser.add_argument("--window", type=int, default=2000, help="the next job waits while more allocations are starting")
     parser.add_argument("--heartbeats", type=int, default=50, help="the servers' max_heartbeats_per_second")
@@ -245,7 +247,7 @@ def main(bench=Bench, description=__doc__, **defaults):
                 stack.callback(server.kill)
                 server.start()
             agents.wait_until(servers, "a leader", lambda: all(server.ask("GET", "/v1/jobs")[0] == 200 for server in servers))
-            load = Load(os.environ["NOMAD_SIM_BIN"], servers, arguments.clients)
+            load = Load(os.environ["NOMAD_SIM_BIN"], servers, arguments.clients, arguments.light)
             stack.callback(load.process.kill)
             bench(arguments, servers, load).run()
         except Failed as error:

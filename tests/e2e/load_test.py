@@ -68,6 +68,31 @@ class LoadTest(support.TestCase):
         self.assertGreaterEqual(summary["heartbeats"], 120)
         self.assertTrue(0 < summary["heartbeat_p50_ms"] <= summary["heartbeat_p99_ms"] <= summary["heartbeat_max_ms"], summary)
 
+    def test_light_clients_report_what_real_ones_do(self):
+        server = self.server(0)
+        for pool, flags in (("real", ()), ("light", ("-light",))):
+            self.start("-clients", "3", "-server", f"127.0.0.1:{server.rpc}", "-time", "4m", "-name", pool, "-node-pool", pool,
+                       *flags)
+        wait_until(lambda: [node["Status"] for node in server.nodes().values()] == ["ready"] * 6, "all nodes are ready")
+
+        def reported(name):
+            allocs = [server.get("/v1/allocation/" + stub["ID"]).json() for stub in server.allocs(name)]
+            return [(alloc["ClientStatus"], alloc["ClientDescription"], (alloc.get("DeploymentStatus") or {}).get("Healthy"),
+                     [(task["State"], [(event["Type"], event["DisplayMessage"]) for event in task["Events"]])
+                      for task in (alloc["TaskStates"] or {}).values()]) for alloc in allocs]
+
+        for count in (4, 7):  # the second round arrives as changes to a list
+            for pool in ("real", "light"):
+                text = support.job(pool, count=count, more=f'node_pool = "{pool}"\nupdate {{\n min_healthy_time = "100ms"\n }}')
+                code, _, errors = server.nomad("job", "run", "-", stdin=text)
+                self.assertEqual(code, 0, errors)
+                wait_until(lambda: [one[2] for one in reported(pool)] == [True] * count, "all are healthy")
+            self.assertEqual(reported("light"), reported("real"))
+        for pool in ("real", "light"):
+            self.assertEqual(server.nomad("job", "stop", "-detach", pool)[0], 0)
+            server.in_state(pool, "complete", 7)
+        self.assertEqual(reported("light"), reported("real"))
+
     def test_it_ends_with_its_time_and_says_who_is_missing(self):
         server = self.server(0)
         load = self.start("--clients=1000", "--rate=1", f"--server=127.0.0.1:{server.rpc}", "--time=2s")

@@ -33,6 +33,8 @@ void declare(Options& options, load::LoadSettings& settings) {
   options.number("--memory", settings.memory_mb, "MB", "memory per node (default: 8192)", 1, 100'000'000);
   options.duration("--every", settings.report_interval, "T", "print progress at this interval (default: 10s)",
                    shortest);
+  options.flag("--light", settings.light,
+               "only report on allocations instead of running them, which saves memory and time");
   options.flag("--json", settings.json, "print one JSON object per line; the last is the summary");
 }
 

@@ -66,6 +66,7 @@ class Load final : io_sim::Watcher {
   Load(const LoadSettings& settings, agent::config::AgentConfig config)
       : settings_(settings), config_(std::move(config)) {
     around_.tally.clients = settings.clients;
+    if (settings.light) around_.light_groups.emplace();
     around_.world.script_task = life_of_task;
     around_.world.watch(this);
     around_.world.at({}, [this] { start_client(1); });

@@ -25,6 +25,7 @@ struct LoadSettings {
   std::uint64_t memory_mb = 8192;
   core::Duration report_interval = std::chrono::seconds(10);
   bool json = false;
+  bool light = false;  // see light_allocs.hpp
 };
 
 /// Runs until the time limit or until `stop` is set, and prints progress and a summary to standard output. Returns true

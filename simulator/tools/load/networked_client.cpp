@@ -15,12 +15,33 @@ NetworkedClient::~NetworkedClient() {
 
 void NetworkedClient::handle(core::Now now, const world::Event& event, world::Effects& effects) {
   world::Effects said;
-  const bool is_only_for_sockets =
-      core::base::holds_alternative<world::Woken>(event) && !arrived_.empty() && agent_.deadline() > now.instant;
+  const bool is_only_for_sockets = core::base::holds_alternative<world::Woken>(event) &&
+                                   (!arrived_.empty() || (light_ && !connections_.empty())) &&
+                                   agent_.deadline() > now.instant;
+  if (light_) run_light(now);
   for (const world::Event& one : std::exchange(arrived_, {})) agent_.handle(now, one, said);
   if (!is_only_for_sockets) agent_.handle(now, event, said);
   for (world::Effect& effect : said)
     if (!carry_out(effect)) effects.push_back(std::move(effect));
+}
+
+core::Instant NetworkedClient::deadline() const {
+  if (!arrived_.empty() || !unsorted_.empty()) return {};
+  return light_ ? std::min(agent_.deadline(), light_->deadline()) : agent_.deadline();
+}
+
+void NetworkedClient::run_light(core::Now now) {
+  LightAllocs::Out out;
+  for (const auto& [stream, reply] : std::exchange(unsorted_, {})) {
+    if (find(stream) == connections_.end()) continue;  // the agent gets only the stream's end
+    if (!light_->take(now, reply, out)) arrived_.emplace_back(world::StreamReceived{stream, rpc::encode_frame(reply)});
+  }
+  light_->wake(now, out);
+  const auto connection = find(light_stream_);
+  if (connection == connections_.end()) return;
+  for (const rpc::Envelope& call : out.to_server) around_.sockets.send(connection->first, rpc::encode_frame(call));
+  for (const rpc::Envelope& reply : out.to_agent)
+    arrived_.emplace_back(world::StreamReceived{light_stream_, rpc::encode_frame(reply)});
 }
 
 bool NetworkedClient::carry_out(const world::Effect& effect) {
@@ -29,8 +50,7 @@ bool NetworkedClient::carry_out(const world::Effect& effect) {
   } else if (const auto* const send = core::base::get_if<world::SendStream>(&effect)) {
     const auto found = find(send->stream);
     if (found == connections_.end()) return true;
-    note_sent(found->second, send->bytes);
-    around_.sockets.send(found->first, send->bytes);
+    this->send(found->first, found->second, send->bytes);
   } else if (const auto* const close = core::base::get_if<world::CloseStream>(&effect)) {
     const auto found = find(close->stream);
     if (found == connections_.end()) return true;
@@ -57,36 +77,45 @@ void NetworkedClient::open(const world::OpenStream& open) {
     arrived_.emplace_back(world::StreamClosed{open.stream, socket.error()});
 }
 
-void NetworkedClient::note_sent(Connection& connection, std::string_view bytes) {
+void NetworkedClient::send(Sockets::Socket socket, Connection& connection, std::string_view bytes) {
   std::vector<rpc::Envelope> calls;
   core::check(connection.sent.read(bytes, calls).has_value(), "the RPC frames that a client sends must be valid");
-  for (const rpc::Envelope& call : calls) {
-    if (core::base::holds_alternative<rpc::NodeRegister>(call.body)) connection.registration = call.call;
-    if (core::base::holds_alternative<rpc::NodeAllocsWanted>(call.body)) set_watch(connection, call.call);
-    if (!core::base::holds_alternative<rpc::NodeHeartbeat>(call.body)) continue;
-    if (connection.heartbeat != CallId{}) ++around_.tally.heartbeats_failed;  // the previous heartbeat was abandoned
-    connection.heartbeat = call.call;
-    connection.heartbeat_sent = wall_clock();
+  for (const rpc::Envelope& call : calls) note_sent(connection, call);
+  if (!light_) return around_.sockets.send(socket, bytes);
+  std::string adapted(std::exchange(connection.has_sent, true) ? 0 : 1, rpc::protocol_byte);
+  for (rpc::Envelope& call : calls) {
+    if (auto* const wanted = core::base::get_if<rpc::NodeAllocsWanted>(&call.body)) {
+      if (std::exchange(light_stream_, connection.stream) != connection.stream) light_->disconnected();
+      light_->watch(call.call, *wanted);
+    }
+    adapted += rpc::encode_frame(call);
   }
+  around_.sockets.send(socket, adapted);
 }
 
-void NetworkedClient::note_received(Connection& connection, std::string_view bytes, core::WallTime arrived) {
-  if (!std::exchange(connection.is_answered, true)) around_.limits.answered(connection.server);
-  std::vector<rpc::Envelope> replies;
-  if (!connection.received.read(bytes, replies)) return;  // the agent logs the error and closes the stream
-  for (const rpc::Envelope& reply : replies) {
-    if (!reply.reply || reply.call == CallId{}) continue;
-    const bool is_heard = core::base::holds_alternative<rpc::NodeHeard>(reply.body);
-    if (reply.call == connection.watch) set_watch(connection, {});
-    if (reply.call == connection.registration && is_heard && !std::exchange(is_registered_, true))
-      ++around_.tally.registered;
-    if (reply.call != connection.heartbeat) continue;
-    connection.heartbeat = {};
-    if (is_heard)
-      around_.tally.heartbeats.push_back(std::max(arrived - connection.heartbeat_sent, core::Duration{}));
-    else
-      ++around_.tally.heartbeats_failed;
+void NetworkedClient::note_sent(Connection& connection, const rpc::Envelope& call) {
+  if (core::base::holds_alternative<rpc::NodeRegister>(call.body)) connection.registration = call.call;
+  if (core::base::holds_alternative<rpc::NodeAllocsWanted>(call.body)) set_watch(connection, call.call);
+  if (!core::base::holds_alternative<rpc::NodeHeartbeat>(call.body)) return;
+  if (connection.heartbeat != CallId{}) ++around_.tally.heartbeats_failed;  // the previous heartbeat was abandoned
+  connection.heartbeat = call.call;
+  connection.heartbeat_sent = wall_clock();
+}
+
+void NetworkedClient::note_received(Connection& connection, const rpc::Envelope& reply, core::WallTime arrived) {
+  if (!reply.reply || reply.call == CallId{}) return;
+  const auto* const heard = core::base::get_if<rpc::NodeHeard>(&reply.body);
+  if (reply.call == connection.watch) set_watch(connection, {});
+  if (reply.call == connection.registration && heard != nullptr) {
+    if (!std::exchange(is_registered_, true)) ++around_.tally.registered;
+    if (light_) light_->registered(heard->index);
   }
+  if (reply.call != connection.heartbeat) return;
+  connection.heartbeat = {};
+  if (heard != nullptr)
+    around_.tally.heartbeats.push_back(std::max(arrived - connection.heartbeat_sent, core::Duration{}));
+  else
+    ++around_.tally.heartbeats_failed;
 }
 
 void NetworkedClient::set_watch(Connection& connection, CallId call) {
@@ -99,6 +128,7 @@ void NetworkedClient::set_watch(Connection& connection, CallId call) {
 void NetworkedClient::forget(Connections::iterator connection) {
   if (connection->second.heartbeat != CallId{}) ++around_.tally.heartbeats_failed;
   set_watch(connection->second, {});
+  if (light_ && connection->second.stream == light_stream_) light_->disconnected();
   connections_.erase(connection);
 }
 
@@ -117,8 +147,14 @@ void NetworkedClient::connected(Sockets::Socket socket) {
 
 void NetworkedClient::received(Sockets::Socket socket, std::string_view bytes, core::WallTime arrived) {
   Connection& connection = connections_.at(socket);
-  note_received(connection, bytes, arrived);
-  tell(world::StreamReceived{connection.stream, std::string(bytes)});
+  if (!std::exchange(connection.is_answered, true)) around_.limits.answered(connection.server);
+  std::vector<rpc::Envelope> replies;
+  const bool is_valid = connection.received.read(bytes, replies).has_value();
+  for (const rpc::Envelope& reply : replies) note_received(connection, reply, arrived);
+  // The agent logs an invalid frame and closes the stream.
+  if (!light_ || !is_valid) return tell(world::StreamReceived{connection.stream, std::string(bytes)});
+  for (rpc::Envelope& reply : replies) unsorted_.emplace_back(connection.stream, std::move(reply));
+  around_.world.clock_changed(node_);
 }
 
 void NetworkedClient::closed(Sockets::Socket socket, std::string reason) {
