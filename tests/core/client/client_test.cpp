@@ -1,6 +1,8 @@
 // A whole client against fake servers, a fake host and a fake disk, by a virtual clock: how it gets and stays in touch.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "tests/core/client/rig.hpp"
 
 namespace tests {
@@ -229,6 +231,32 @@ TEST(ClientHeartbeat, GoesAtTheServersPaceAndWakesForNothingElse) {
   rig.run(150s);
   EXPECT_EQ(rig.calls<rpc::NodeHeartbeat>().size(), before + 10);
   EXPECT_EQ(rig.calls<rpc::NodeAllocsWanted>().size(), 2u) << "one that told what is, one that waits";
+}
+
+TEST(ClientWatch, FollowsListsOfChangesAndAsksForAllWhenOneIsGone) {
+  Rig rig;
+  rig.lists_only_changes_ = true;
+  rig.run(30s);
+  for (const std::string id : {"a1", "a2", "a3"}) {
+    rig.place(id);
+    rig.run(1s);
+  }
+  rig.stop("a2");
+  rig.run(10s);
+  EXPECT_EQ((std::vector{rig.running("a1"), rig.running("a2"), rig.running("a3")}), (std::vector{1, 0, 1}));
+  const auto whole_lists = [&] {
+    return std::ranges::count_if(rig.calls<rpc::NodeAllocsWanted>(),
+                                 [](const auto& call) { return !call.second.takes_changes; });
+  };
+  EXPECT_EQ(whole_lists(), 1);
+
+  // One goes and one comes, so the list is as long as before.
+  rig.purge("a1");
+  rig.place("a4");
+  rig.run(10s);
+  EXPECT_GT(whole_lists(), 1);
+  EXPECT_EQ(rig.client_->alloc("a1"), nullptr);
+  EXPECT_EQ((std::vector{rig.running("a1"), rig.running("a3"), rig.running("a4")}), (std::vector{0, 1, 1}));
 }
 
 TEST(ClientHeartbeat, ANodeTheServersForgotRegistersAgain) {

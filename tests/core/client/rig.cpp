@@ -330,7 +330,12 @@ void Rig::answer_watch() {
   const auto& wanted = core::base::get<rpc::NodeAllocsWanted>(waiting_watch_->body);
   if (wanted.min_index != 0 && index_ <= wanted.min_index) return;
   rpc::NodeAllocs list{index_, {}, 0, waiting_};
-  for (const auto& [id, alloc] : server_allocs_) list.alloc_modify_indexes[id] = alloc.alloc_modify_index;
+  for (const auto& [id, alloc] : server_allocs_) {
+    if (lists_only_changes_ && wanted.takes_changes && alloc.alloc_modify_index <= wanted.min_index)
+      ++list.unchanged;
+    else
+      list.alloc_modify_indexes[id] = alloc.alloc_modify_index;
+  }
   to_tell_.push_back(Replied{waiting_watch_->call, list});
   waiting_watch_.reset();
 }

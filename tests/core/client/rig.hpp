@@ -97,6 +97,7 @@ class Rig {
   std::map<core::world::WorkToken, core::world::FetchArtifact> staged_;  // also of attempts that failed
   std::vector<core::world::FoundTask> found_tasks_;
   bool found_tasks_survive_ = false;
+  bool lists_only_changes_ = false;                                   // to a client that takes that
   std::map<std::string, std::string> http_bodies_;                    // by path and query
   bool host_holds_work_ = false;                                      // what steps ask for is not answered
   std::map<std::pair<std::string, std::string>, std::string> files_;  // by allocation and path

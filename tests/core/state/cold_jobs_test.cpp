@@ -9,6 +9,7 @@
 #include "core/describe/hash.hpp"
 #include "core/model/packing.hpp"
 #include "core/state/restore.hpp"
+#include "core/state/shortlists.hpp"
 #include "tests/core/state/builders.hpp"
 #include "tests/support/arbitrary.hpp"
 
@@ -160,6 +161,8 @@ std::vector<std::uint64_t> all_that_is_read(const State& state) {
       out.push_back(describe::hash_of(std::string(id)) + index);
     });
   }
+  for (auto it = state.shortlists().jobs_by_change().begin(); !it.at_end(); ++it)
+    out.push_back(describe::hash_of(it->key));
   state.dump([&](const Record& record) { return out.push_back(describe::hash_of(SnapshotEntry{record})), true; });
   return out;
 }

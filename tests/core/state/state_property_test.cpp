@@ -9,6 +9,7 @@
 
 #include "core/describe/compare.hpp"
 #include "core/state/restore.hpp"
+#include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
 #include "tests/core/state/builders.hpp"
 
@@ -66,6 +67,8 @@ ApplyPlanResult any_plan(const Numbers& n, const State& state) {
   for (int i = 0; i < n[4] % 4; ++i) {
     auto placed = tests::alloc(name("a", n[5] + i, 16), name("n", n[6] + i, 4), plan.eval_id, i % 2 ? "web" : "db");
     placed.client_status = static_cast<model::ClientStatus>(n[7] % 6);
+    placed.allocated_resources.tasks["t"].memory.memory_mb = 1 + n[5] % 3;
+    if (n[4] % 3 == 0) placed.allocated_resources.shared.ports.push_back({.value = 80});
     if (i == 2) placed.previous_allocation = name("a", n[6], 16);
     if (i == 1) placed.preempted_allocations = {name("a", n[7], 16)};
     plan.placements.push_back(placed);
@@ -341,6 +344,27 @@ RC_GTEST_PROP(StateProperty, IndexesAgreeWithThePrimaryTables, ()) {
   std::erase_if(found, [](const auto& list) { return list.second.empty(); });
   RC_ASSERT((found == expected));
   RC_ASSERT(state.alloc_count() == allocs);
+}
+
+RC_GTEST_PROP(StateProperty, ShortlistsAgreeWithTheRows, ()) {
+  Store store = busy_cluster();
+  for (const auto& numbers : *any_commands()) store.apply(any_command(numbers, store.state));
+  const State& state = store.state;
+  // Adding each row once must give what all the changes have left.
+  Shortlists expected;
+  const auto add = [&]<class Row>(const Ref<Row>& row) { return expected.change(Ref<Row>(), row), true; };
+  state.hot_allocs(add);
+  state.hot_evals(add);
+  state.hot_jobs("*", "", add);
+  state.nodes("", add);
+  state.jobs("*", "", [&](const auto& job) { return expected.keep_cold(*job), true; });
+  RC_ASSERT((state.shortlists() == expected));
+  for (int i = 0; i < 4; ++i) {
+    model::Capacity used;
+    state.live_allocs_of_node(
+        name("n", i, 4), [&](const auto& alloc) { return used += model::used_by(alloc->allocated_resources), true; });
+    RC_ASSERT((state.shortlists().use_of(name("n", i, 4)).used == used));
+  }
 }
 
 using Group = std::tuple<std::string, std::uint64_t, std::string>;  // job id, its create index, group

@@ -57,6 +57,26 @@ TEST(EndedJobs, AreNotHeldByAListThatLeavesThemOut) {
   }
 }
 
+TEST(EndedJobs, AddNothingToTheCostOfASearchOrOfAPageOfStatuses) {
+  const auto cost_with = [](std::size_t jobs, const std::string& method, const std::string& target) {
+    Cluster cluster(2);
+    cluster.add_ended_jobs(jobs);
+    cluster.set_dead_jobs_cold(true);
+    Request request = cluster.request_of({.route = "GET /v1/jobs"}, 0);
+    request.method = method;
+    request.target = target;
+    if (method == "POST") request.body = R"({"Prefix": "ffff", "Context": "all"})";
+    const Served served = cluster.serve(std::move(request));
+    EXPECT_EQ(served.answer.status, 200) << served.answer.body;
+    return served.heap.allocations;
+  };
+  for (const auto& [method, target] :
+       {std::pair{"POST", "/v1/search"}, std::pair{"GET", "/v1/jobs/statuses?per_page=5"}}) {
+    cost_with(40, method, target);  // warm up
+    EXPECT_LE(cost_with(400, method, target), cost_with(40, method, target) * 6 / 5) << target;
+  }
+}
+
 TEST(EndedJobs, AreUnpackedForAPageOnlyIfItHasAPlaceForThem) {
   const Cluster cluster = cluster_with_ended_jobs();
   for (const std::string list : {"/v1/allocations?", "/v1/evaluations?"}) {
