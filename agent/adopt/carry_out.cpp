@@ -20,6 +20,7 @@
 #include "io-real/engine/handover.hpp"
 #include "io-real/engine/journal.hpp"
 #include "io-real/host/alloc/network_namespaces.hpp"
+#include "io-real/host/plugins/task_mounts.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/folder.hpp"
 #include "io-real/host/system/mounting.hpp"
@@ -164,7 +165,7 @@ struct Carrier {
 
   std::string operator()(const adoption::ForgetOwnTask& step) const {
     const fs::path record = host::record_path(machine.folders.state, step.key);
-    return failure_unless(host::end_leftover(record), record);
+    return failure_unless(host::end_leftover(record) && host::unmount_task(record.parent_path()), record);
   }
 
   std::string operator()(const adoption::RemoveNetwork& step) const {

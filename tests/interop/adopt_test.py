@@ -17,6 +17,8 @@ from consul_double import RealConsul
 from consul_mesh import MeshConsul
 from moving import machines, workloads
 from moving.machines import Machine
+import plugins
+import plugins_test
 from vault_double import AUDIENCE, VaultDouble
 
 VOLUME = 'type = "host"\nname = "books"\nplugin_id = "mkdir"\n'
@@ -274,6 +276,31 @@ class OneMachineTest(Moving):
         self.assertIn("keystore", output_of_failed_start())
         pathlib.Path(oak.data, "server/keystore").unlink()  # the client has a guard of its own
         self.assertIn("state database", output_of_failed_start())
+
+    def test_a_task_of_an_external_driver_restarts_once_each_way_with_the_same_configuration(self) -> None:
+        plugin = plugins.Plugin(self.folder, "shell", config=plugins_test.HCL, config_schema=plugins_test.SCHEMA)
+        self.start_cluster(1, plugins.agent_config(plugin))
+        oak = self.first
+        self.submit("box", plugin.job("box"))
+        alloc, = oak.running("box")
+        first = oak.task_process(alloc)
+        self.assertIn("note: Clients need the plugin", oak.type("operator", "migrate", "check", oak.address))
+        oak.type("operator", "migrate", "prepare", oak.address, self.snapshot)
+        oak.install()
+        self.assertRegex(oak.adopt("-snapshot", self.snapshot, "-first-server"), r"main +shell +restarts in place")
+        self.assertFalse(first.lives())
+        self.await_nodes(oak)
+        second = oak.task_process(alloc, 2)
+        self.assertTrue(second.lives())
+        for method in "SetConfig", "StartTask":
+            self.assertEqual(plugin.calls(method)[-1]["config"], plugin.calls(method)[0]["config"], method)
+
+        oak.stop()
+        oak.adopt("-undo")
+        self.assertFalse(second.lives())
+        oak.enable(OTHER)
+        self.await_nodes(oak)
+        self.assertTrue(oak.task_process(alloc, 3).lives())
 
     def test_adopted_allocations_live_and_end_like_our_own(self) -> None:
         self.start_cluster(1)
