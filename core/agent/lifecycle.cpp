@@ -46,8 +46,8 @@ void Lifecycle::on(Turn& turn, const world::Signalled& event) {
   if (event.signal == world::Signal::interrupt ? config_.leave_on_interrupt : config_.leave_on_terminate) {
     state_ = Leaving{};
     turn.notify(Stopping{});
-  } else if (client_ && config_.dev) {
-    state_ = EndingTasks{};
+  } else if (config_.client && (config_.dev || !config_.client->external.programs.empty())) {
+    state_ = StoppingClient{};
     turn.notify(Stopping{});
   } else {
     on(turn, ExitWanted{1, "signal"});
@@ -55,7 +55,7 @@ void Lifecycle::on(Turn& turn, const world::Signalled& event) {
 }
 
 void Lifecycle::on(Turn& turn, const Stopping&) {
-  if (is<EndingTasks>()) return client_.feed(turn, client::ShutdownRequested{});
+  if (is<StoppingClient>()) return client_.feed(turn, client::ShutdownRequested{});
   turn.log(world::LogLevel::info, "agent", "requesting shutdown");
   if (client_)
     client_.feed(turn, client::LeaveRequested{});

@@ -1,6 +1,6 @@
 // The lifecycle of the process, from its first event to world::Exited.
 //
-//   Fresh -> Running -> [EndingTasks | Leaving] -> [Deregistering] -> Ended
+//   Fresh -> Running -> [StoppingClient | Leaving] -> [Deregistering] -> Ended
 //
 // A signal or ExitWanted advances the state. In Deregistering, no other part gets events or wake-ups: the agent only
 // waits for Consul to remove its services. After Ended, all events are ignored.
@@ -43,8 +43,8 @@ class Lifecycle {
  private:
   struct Fresh {};
   struct Running {};
-  struct EndingTasks {};  // dev mode only: the agent stops its tasks before it exits
-  struct Leaving {};      // the client leaves the cluster first, then the server
+  struct StoppingClient {};  // it stops its plugins, and in dev mode its tasks
+  struct Leaving {};         // the client leaves the cluster first, then the server
   struct Deregistering {
     ExitWanted exit;
     Instant until;
@@ -65,7 +65,7 @@ class Lifecycle {
   ServerHalf& server_;
   ClientHalf& client_;
   ConsulPresence& consul_;
-  std::variant<Fresh, Running, EndingTasks, Leaving, Deregistering, Ended> state_;
+  std::variant<Fresh, Running, StoppingClient, Leaving, Deregistering, Ended> state_;
 };
 
 }  // namespace core::agent
