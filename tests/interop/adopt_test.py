@@ -13,6 +13,7 @@ import threading
 from typing import Any
 
 from commands_test import OTHER, main, support
+import plugins
 from consul_double import RealConsul
 from consul_mesh import MeshConsul
 from moving import machines, workloads
@@ -388,6 +389,34 @@ class OneMachineTest(Moving):
         self.assertEqual([path for path, _, _ in consul.writes if "/service/deregister/" in path], [])
         oak.type("job", "stop", "-detach", "till")
         wait_until(lambda: not consul.services() and not consul.live_tokens(), "the service and Consul's tokens are gone")
+
+    def test_a_container_keeps_its_device(self) -> None:
+        plugin = plugins.Plugin(self.folder, "gpus", "device")
+        plugin.set_devices(plugins.device_group(["a", "b"], attributes={"memory": [16, "GiB"], "clock": [1.5, "GHz"]}))
+        self.start_cluster(1, plugins.agent_config(plugin))
+        oak = self.first
+
+        def submit(name: str) -> None:
+            task = workloads.task(name, "docker", workloads.FOR_EVER, str(self.journal),
+                                  note="echo $ACME_VISIBLE_DEVICES >>$JOURNAL/starts")
+            self.submit(name, workloads.job(name, task.replace("memory = 32", 'memory = 32\ndevice "acme/gpu" {}')))
+
+        def kept() -> Any:
+            group, = oak.read("/v1/node/" + oak.nodes()["oak"]["ID"])["NodeResources"]["Devices"]
+            return group, self.alloc(oak, alloc)["AllocatedResources"]["Tasks"]["train"]["Devices"], self.containers()
+        submit("train")
+        alloc = self.await_status("train", "running")
+        (device,), before = wait_until(self.starts, "the task runs"), kept()
+        oak.type("operator", "migrate", "check", oak.address)
+        oak.type("operator", "migrate", "prepare", oak.address, self.snapshot)
+        oak.install()
+        oak.adopt("-snapshot", self.snapshot, "-first-server")
+        self.await_nodes(oak)
+        self.assertEqual(kept(), before)
+        submit("tune")
+        wait_until(lambda: self.starts() == {"a": 1, "b": 1}, "another job gets the other device")
+        oak.type("alloc", "restart", alloc["ID"])
+        wait_until(lambda: self.starts()[device] == 2, "the restarted task has its device")
 
 
 if __name__ == "__main__":

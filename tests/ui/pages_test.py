@@ -16,6 +16,7 @@ import skips  # noqa: E402
 from access_cases import Administration, SignIn  # noqa: E402
 from allocation_cases import Allocations  # noqa: E402
 from cluster_cases import Cluster  # noqa: E402
+from device_cases import Devices  # noqa: E402
 from dock_cases import Dock  # noqa: E402
 from draft_cases import Drafts, Variables  # noqa: E402
 from editor_cases import JobEditor  # noqa: E402
@@ -34,7 +35,7 @@ from submit_cases import Submitting  # noqa: E402
 PARTS = {
     "views": (Lists, BehindProxy, Logs, Dock, Pictures, LargePictures),
     "changes": (Plans, Drafts, JobEditor, Submitting, Variables),
-    "pages": (Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Serving, Outages),
+    "pages": (Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Devices, Serving, Outages),
 }
 
 
