@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import functools
+import http.server
 import json
 import os
 import pathlib
 import re
+import threading
 
 import consul_double
 import plugins
@@ -31,6 +34,11 @@ client {
 TRAPS = "trap 'echo got USR1' USR1; echo pid $$; while :; do sleep 0.05; done"
 BRIDGE = 'network {\n mode = "bridge"\n hostname = "till"\n dns { servers = ["10.0.0.53"] }\n port "http" { to = 8080 }\n}'
 SERVES = "echo pid $$; cd $NOMAD_TASK_DIR; echo page >index.html; exec python3 -m http.server 8080"
+
+
+class QuietFiles(http.server.SimpleHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
 
 
 class DriverCase(support.TestCase):
@@ -177,6 +185,29 @@ service {{\n name = "web"\n port = "http"\n address_mode = "driver"
         wait_until(lambda: copy.read_text() == "two", "the change script ran")
         self.assertEqual(self.node.nomad("action", "-job", "web", "-group", "work", "-task", "main", "greet", stdin="")[:2],
                          (0, "hello\n"))
+
+    def test_lifecycle_artifacts_and_metrics(self):
+        self.write("fetched", "from the server")
+        files = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=self.folder))
+        threading.Thread(target=files.serve_forever, daemon=True).start()
+        self.addCleanup(files.server_close)
+        self.addCleanup(files.shutdown)
+        self.begin(more="telemetry {\n publish_allocation_metrics = true\n}\n")
+        hooks = "".join(f"""task "{hook}" {{\n driver = "shell"\n lifecycle {{ hook = "{hook}" }}
+                            config {{\n command = "sh"\n args = ["-c", "echo {hook} >>../alloc/order"]\n}}\n}}\n"""
+                        for hook in ("prestart", "poststop"))
+        alloc = self.submit("web", "cat local/fetched >>../alloc/order; echo >>../alloc/order; exec sleep 3600", group=hooks,
+                            task='shutdown_delay = "100ms"\n'
+                                 f'artifact {{ source = "http://127.0.0.1:{files.server_port}/fetched" }}')
+        order = pathlib.Path(self.node.data, "alloc", alloc["ID"], "alloc/order")
+        wait_until(lambda: order.read_text() == "prestart\nfrom the server\n", "the main task has run after the first")
+        wait_until(lambda: [gauge for gauge in self.node.read("/v1/metrics")["Gauges"]
+                            if gauge["Name"].endswith("allocs.cpu.total_percent") and round(gauge["Value"], 1) == 12.5],
+                   "the metrics have the driver's figures")
+        self.stop("web")
+        self.node.in_state("web", "complete")
+        self.event(alloc, "Waiting for shutdown delay")
+        self.assertEqual(order.read_text(), "prestart\nfrom the server\npoststop\n")
 
     def test_a_task_with_an_image_gets_its_paths_volumes_and_secrets(self):
         data = pathlib.Path(self.folder, "volume")

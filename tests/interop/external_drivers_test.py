@@ -7,12 +7,15 @@ OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, or the test is skip
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import pathlib
 import re
 import shutil
 import signal
+import threading
+import time
 import unittest
 
 from commands_test import OTHER, main, support
@@ -80,6 +83,24 @@ job "{name}" {{
 STEADY = """trap 'echo got USR1' USR1; trap 'echo got QUIT; exit 7' QUIT
 echo pid $$; echo $(cat $NOMAD_TASK_DIR/text); echo to stderr >&2; while :; do sleep 0.1; done"""
 STUBBORN = "trap '' QUIT; echo pid $$; while :; do sleep 0.1; done"
+
+
+def reap_orphans():
+    """The test is process 1, and Nomad waits for a zombie as for a running process. A child that was started by someone
+    else is recognized by having had another parent."""
+    foreign = set()
+    while True:
+        for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+            with contextlib.suppress(OSError, IndexError):
+                if pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()[1] != "1":
+                    foreign.add(pid)
+                elif pid in foreign:
+                    os.waitpid(pid, os.WNOHANG)
+        time.sleep(0.25)
+
+
+def setUpModule():
+    threading.Thread(target=reap_orphans, daemon=True).start()
 
 
 class Steps:
