@@ -17,6 +17,8 @@ import support
 from alloc_exec_test import Terminal
 from host_network import fetch, left_of_networks, own_host
 from support import wait_until
+from vault_double import VaultDouble
+from vault_test import settings as vault_settings
 
 CLUSTER = """
 server {
@@ -57,7 +59,7 @@ class DriverCase(support.TestCase):
 
     def submit(self, name, *script, **parts):
         self.run_job(self.node, name, self.driver.job(name, *script, **parts))
-        return wait_until(lambda: self.node.allocs(name)[0], f"{name} is placed")
+        return wait_until(lambda: self.node.allocs(name)[0]["TaskStates"] and self.node.allocs(name)[0], f"the client has {name}")
 
     def started(self, name, *script, **parts):
         alloc = self.submit(name, *script, **parts)
@@ -149,7 +151,7 @@ class ExternalDriverTest(DriverCase):
         process.kill()
         self.node.task_process(alloc, 2)
         calls = [call for call in self.driver.calls("StartTask", "DestroyTask") if call["id"].startswith(alloc["ID"])]
-        self.assertEqual([call["method"] for call in calls], ["StartTask", "DestroyTask"] * 2 + ["StartTask"])
+        self.assertEqual([call["method"] for call in calls], ["DestroyTask", "StartTask"] * 2)  # a fault is not listed
         self.assertEqual(len({call["id"] for call in calls}), 3)
 
     def test_only_misspelt_drivers_are_warned_of(self):
@@ -186,21 +188,26 @@ service {{\n name = "web"\n port = "http"\n address_mode = "driver"
         self.assertEqual(self.node.nomad("action", "-job", "web", "-group", "work", "-task", "main", "greet", stdin="")[:2],
                          (0, "hello\n"))
 
-    def test_lifecycle_artifacts_and_metrics(self):
+    def test_lifecycle_artifacts_vault_and_metrics(self):
         self.write("fetched", "from the server")
         files = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=self.folder))
         threading.Thread(target=files.serve_forever, daemon=True).start()
         self.addCleanup(files.server_close)
         self.addCleanup(files.shutdown)
-        self.begin(more="telemetry {\n publish_allocation_metrics = true\n}\n")
+        vault = VaultDouble().start()
+        self.addCleanup(vault.stop)
+        self.begin(more="telemetry {\n publish_allocation_metrics = true\n}\n" + vault_settings(vault))
+        vault.trust(self.node)
         hooks = "".join(f"""task "{hook}" {{\n driver = "shell"\n lifecycle {{ hook = "{hook}" }}
+                            logs {{\n max_files = 1\n max_file_size = 1\n}}
                             config {{\n command = "sh"\n args = ["-c", "echo {hook} >>../alloc/order"]\n}}\n}}\n"""
                         for hook in ("prestart", "poststop"))
         alloc = self.submit("web", "cat local/fetched >>../alloc/order; echo >>../alloc/order; exec sleep 3600", group=hooks,
-                            task='shutdown_delay = "100ms"\n'
+                            task='shutdown_delay = "100ms"\nvault {}\n'
                                  f'artifact {{ source = "http://127.0.0.1:{files.server_port}/fetched" }}')
         order = pathlib.Path(self.node.data, "alloc", alloc["ID"], "alloc/order")
         wait_until(lambda: order.read_text() == "prestart\nfrom the server\n", "the main task has run after the first")
+        self.assertTrue(vault.is_valid(self.driver.calls("StartTask")[1]["env"]["VAULT_TOKEN"]))
         wait_until(lambda: [gauge for gauge in self.node.read("/v1/metrics")["Gauges"]
                             if gauge["Name"].endswith("allocs.cpu.total_percent") and round(gauge["Value"], 1) == 12.5],
                    "the metrics have the driver's figures")

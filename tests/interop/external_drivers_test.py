@@ -199,7 +199,8 @@ class Steps:
         self.server.nomad("job", "stop", "-detach", "steady")
         self.server.in_state("steady", "complete")
         wait_until(lambda: "got QUIT" in self.lines(alloc), "the last line is in the log")
-        seen |= {"steady": self.events(alloc), "lives after the stop": process.lives(),
+        # A task keeps ten events, so ours about the plugin displace the oldest.
+        seen |= {"steady": self.events(alloc)[-7:], "lives after the stop": process.lives(),
                  "starts": sum(line.startswith("pid ") for line in self.lines(alloc))}
         for agent in (self.client, self.server):
             agent.signal(signal.SIGINT)
