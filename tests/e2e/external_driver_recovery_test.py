@@ -145,6 +145,10 @@ class RecoveryTest(DriverCase):
         self.assertEqual({key for key in changed if not key.startswith("driver.shell.many.")},
                          {"driver.sh.alias", "driver.shell.version"})
         self.assertLess(len(json.dumps(self.node.nodes()["node"]["Drivers"])), 20_000)
+        self.driver.set_health("unhealthy", "The engine is gone")
+        wait_until(lambda: ("Driver", "The engine is gone", {"driver": "shell"}) in [
+            (event["Subsystem"], event["Message"], event["Details"])
+            for event in self.node.read(f"/v1/node/{self.node.nodes()['node']['ID']}")["Events"]], "a node event says so")
         self.driver.set_health("healthy")
         wait_until(lambda: self.attributes() == before, "the attributes are removed again")
 

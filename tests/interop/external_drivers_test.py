@@ -80,9 +80,9 @@ job "{name}" {{
   }}
 }}
 """
-STEADY = """trap 'echo got USR1' USR1; trap 'echo got QUIT; exit 7' QUIT
+STEADY = """trap 'echo got USR1' USR1; trap 'echo ends by QUIT; exit 7' QUIT; trap 'echo ends by TERM; exit 8' TERM
 echo pid $$; echo $(cat $NOMAD_TASK_DIR/text); echo to stderr >&2; while :; do sleep 0.1; done"""
-STUBBORN = "trap '' QUIT; echo pid $$; while :; do sleep 0.1; done"
+STUBBORN = "trap '' QUIT TERM; echo pid $$; while :; do sleep 0.1; done"
 
 
 def reap_orphans():
@@ -198,7 +198,7 @@ class Steps:
 
         self.server.nomad("job", "stop", "-detach", "steady")
         self.server.in_state("steady", "complete")
-        wait_until(lambda: "got QUIT" in self.lines(alloc), "the last line is in the log")
+        seen["last line"] = wait_until(lambda: [line for line in self.lines(alloc) if "ends by" in line], "the task's last line")
         # A task keeps ten events, so ours about the plugin displace the oldest.
         seen |= {"steady": self.events(alloc)[-7:], "lives after the stop": process.lives(),
                  "starts": sum(line.startswith("pid ") for line in self.lines(alloc))}

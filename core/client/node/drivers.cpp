@@ -99,6 +99,12 @@ void Drivers::on(Turn& turn, const drivers::Found& found) {
     entry.withheld = found;
     return;
   }
+  const auto before = node_.get().drivers.find(found.driver);
+  if (entry.is_external && before != node_.get().drivers.end() && before->second.healthy != found.healthy)
+    node_.add_event(
+        turn, "Driver",
+        found.health_description.empty() ? (found.healthy ? "Healthy" : "Unhealthy") : found.health_description,
+        {{"driver", found.driver}});
   node_.change(turn, [&](model::Node& node) { set_driver(node, found, turn.now.wall); });
   entry.is_detected = true;
   turn.tell(DriverDetected{});
