@@ -13,7 +13,6 @@ import threading
 from typing import Any
 
 from commands_test import OTHER, main, support
-import plugins
 from consul_double import RealConsul
 from consul_mesh import MeshConsul
 from moving import machines, workloads

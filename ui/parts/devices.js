@@ -75,8 +75,8 @@ export function deviceCards(node) {
       [attributes.length > 0 && h('p.muted.task-definition', attributes.join(' · ')), table(devices, [
         ['Device', device => h('code', device.ID)],
         ['Health', device => [badge(device.Healthy ? 'healthy' : 'unhealthy'),
-          !device.Healthy && h('span.muted', ` ${device.HealthDescription}`)], 'roomy'],
-        ['Usage', device => summary(stats, group, device.ID)],
+          !device.Healthy && h('span.muted', ` ${device.HealthDescription}`)]],
+        ['Usage', device => summary(stats, group, device.ID), 'roomy'],
         ['Held by', device => heldBy(keyOf(group, device.ID)), 'main'],
         ['PCI bus', device => device.Locality?.PciBusID, 'wide'],
       ])]));
