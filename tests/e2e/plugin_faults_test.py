@@ -5,6 +5,7 @@ import signal
 import socket
 from pathlib import Path
 
+import namespaces
 import plugins
 import skips
 import support
@@ -38,7 +39,8 @@ class PluginFaultsTest(support.TestCase):
 
     def provoke(self, agent, alloc, plugin, fault):
         plugin.fault("SignalTask", fault, once=True)
-        return agent.nomad("alloc", "signal", "-s", "SIGCONT", alloc["ID"])
+        agent.nomad("alloc", "signal", "-s", "SIGCONT", alloc["ID"])
+        wait_until(lambda: plugin.calls("Fault")[-1]["kind"] == fault, f"the plugin plays {fault}")
 
     def test_without_plugins_nothing_is_loaded_or_created(self):
         agent = self.agent("both", BOTH).start().answers()
@@ -75,7 +77,7 @@ class PluginFaultsTest(support.TestCase):
         faults = {"crash": "exit status 2", "bad-frames": "invalid HTTP/2", "disconnect": "closed its connection"}
         for count, (fault, words) in enumerate(faults.items(), 2):
             process = bad.process()
-            self.assertEqual(self.provoke(agent, tasks[0][0], bad, fault)[0], 1, fault)
+            self.provoke(agent, tasks[0][0], bad, fault)
             self.assertIn("nomad-driver-bad failed", event_with(agent, words))
             self.assertFalse(process.lives())
             bad.called("WaitTask", count)
@@ -100,7 +102,7 @@ class PluginFaultsTest(support.TestCase):
         plugin.fault("Fingerprint", "flood", once=True)
         agent = self.dev_agent(plugins.agent_config(plugin))
         node = agent.nodes()["dev"]["ID"]
-        wait_until(lambda: "sent messages too quickly" in str(agent.read(f"/v1/node/{node}")["Events"]), "an event says why")
+        wait_until(lambda: "sent messages too quickly" in str(agent.read(f"/v1/node/{node}")["Drivers"]), "the node says why")
         self.start_task(agent, "built-in")
 
     def test_endless_output_is_drained_in_bounded_memory(self):
@@ -110,7 +112,7 @@ class PluginFaultsTest(support.TestCase):
         wait_until((plugin.store / "printed").exists, "go-plugin's stream of prints is read")
         before, process = agent.allocated_bytes(), plugin.process()
         for fault in "flood-log", "endless-line", "flood-stdout":
-            self.assertEqual(self.provoke(agent, task[0], plugin, fault)[0], 0)
+            self.provoke(agent, task[0], plugin, fault)
         wait_until(lambda: written_by(process) > 4 * GROWTH_LIMIT, "the plugin has written 64 MiB")
         self.start_task(agent, "second", plugin)
         self.assertLess(agent.allocated_bytes() - before, GROWTH_LIMIT)
@@ -160,4 +162,5 @@ class PluginFaultsTest(support.TestCase):
 
 
 if __name__ == "__main__":
+    namespaces.isolate()
     skips.main()

@@ -93,6 +93,10 @@ class PluginHostTest(support.TestCase):
         target = Path(self.write("target", "untouched"))
         self.start("echo pid $$; exec sleep 3600", group=f"""task "before" {{
           driver = "raw_exec"
+          logs {{
+            max_files     = 1
+            max_file_size = 1
+          }}
           lifecycle {{ hook = "prestart" }}
           config {{
             command = "ln"

@@ -16,6 +16,20 @@
 #include "io-real/host/system/files.hpp"
 
 namespace io_real::host {
+namespace {
+
+// Returns an empty Fd and sets errno on failure.
+Fd connected_socket(const std::string& path) {
+  const Fd file(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  Fd socket(file ? ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0) : -1);
+  if (!socket) return {};
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  link_to(file).copy(address.sun_path, sizeof address.sun_path - 1);
+  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) return {};
+  return socket;
+}
+
+}  // namespace
 
 std::filesystem::path socket_folder(const std::filesystem::path& state_dir) {
   constexpr std::string_view longest_name = "/plugin4294967295";  // as go-plugin names its sockets
@@ -39,14 +53,16 @@ std::string make_socket_folder(const std::filesystem::path& folder) {
   return is_own ? "" : folder.string() + " must be a directory that only the agent's user can write to";
 }
 
+void remove_dead_sockets(const std::filesystem::path& folder) {
+  if (!make_socket_folder(folder).empty()) return;
+  for (const std::filesystem::path& path : paths_in(folder))
+    if (!connected_socket(path) && errno == ECONNREFUSED) ::unlink(path.c_str());
+}
+
 std::expected<Fd, std::string> connect_to_socket(const std::string& path) {
-  const Fd file(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
-  Fd socket(file ? ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0) : -1);
-  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
-  if (socket) link_to(file).copy(address.sun_path, sizeof address.sun_path - 1);
-  if (socket && ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0)
-    return socket;
-  return std::unexpected(errno_text("dial unix " + path, errno));
+  if (Fd socket = connected_socket(path)) return socket;
+  const int error = errno;
+  return std::unexpected(errno_text("dial unix " + path, error));
 }
 
 }  // namespace io_real::host

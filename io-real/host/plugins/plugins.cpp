@@ -28,7 +28,7 @@ class Plugins::Impl : public std::enable_shared_from_this<Plugins::Impl> {
         when_handled_(std::move(when_handled)) {
     // The plugins of an earlier agent may no longer be configured.
     if (::access(plugin_records(state_dir_).c_str(), F_OK) == 0 && ::rmdir(plugin_records(state_dir_).c_str()) != 0)
-      boost::asio::post(worker(), [state_dir = state_dir_] { end_left_plugins(state_dir, ""); });
+      worker();
   }
   ~Impl() {
     if (!worker_) return;
@@ -71,7 +71,15 @@ class Plugins::Impl : public std::enable_shared_from_this<Plugins::Impl> {
     bool is_stopped = false;
   };
 
-  boost::asio::thread_pool& worker() { return worker_ ? *worker_ : worker_.emplace(1); }
+  // Its first job is to clean up after the previous agent.
+  boost::asio::thread_pool& worker() {
+    if (worker_) return *worker_;
+    boost::asio::post(worker_.emplace(1), [state_dir = state_dir_] {
+      end_left_plugins(state_dir, "");
+      remove_dead_sockets(socket_folder(state_dir));
+    });
+    return *worker_;
+  }
 
   void on_launched(PluginId id, LaunchedPlugin launched, std::unique_ptr<GrpcConnection> connection) {
     Plugin& plugin = plugins_.at(id);
