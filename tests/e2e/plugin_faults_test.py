@@ -113,7 +113,7 @@ class PluginFaultsTest(support.TestCase):
         before, process = agent.allocated_bytes(), plugin.process()
         for fault in "flood-log", "endless-line", "flood-stdout":
             self.provoke(agent, task[0], plugin, fault)
-        wait_until(lambda: written_by(process) > 4 * GROWTH_LIMIT, "the plugin has written 64 MiB")
+        wait_until(lambda: written_by(process) > 10 * GROWTH_LIMIT, "the plugin has written 160 MiB")
         self.start_task(agent, "second", plugin)
         self.assertLess(agent.allocated_bytes() - before, GROWTH_LIMIT)
         self.assertLess(len(agent.output()), written_by(process) / 10)

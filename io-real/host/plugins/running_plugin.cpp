@@ -20,8 +20,9 @@ namespace io_real::host {
 namespace {
 
 constexpr std::size_t plugin_read_bytes = 64 << 10;
-constexpr std::int64_t useless_read_burst = 1000;
-constexpr std::int64_t useless_reads_per_second = 200;
+// A read pays one token, and one for each 4 KiB. Small ones must be cheap, because an upload waits for window updates.
+constexpr std::int64_t useless_read_burst = 16'000;
+constexpr std::int64_t useless_reads_per_second = 1600;
 constexpr std::chrono::milliseconds read_pause{10};
 constexpr int reads_after_exit = 8;  // enough for a full socket buffer; its children may go on writing
 constexpr std::chrono::seconds exit_grace{2};
@@ -36,14 +37,6 @@ core::Instant steady_now() {
          std::chrono::duration_cast<core::Duration>(std::chrono::steady_clock::now().time_since_epoch());
 }
 
-// Returns nullopt at the end of the input, and "" if nothing is available.
-std::optional<std::string> read_available(const Watched& source) {
-  char bytes[plugin_read_bytes];
-  const auto count = ::read(source.get(), bytes, sizeof bytes);
-  if (count > 0) return std::string(bytes, static_cast<std::size_t>(count));
-  return count < 0 && (errno == EAGAIN || errno == EINTR) ? std::optional<std::string>("") : std::nullopt;
-}
-
 }  // namespace
 
 RunningPlugin::Input::Input(boost::asio::io_context& loop, Fd descriptor, Read (RunningPlugin::*reader)())
@@ -51,6 +44,14 @@ RunningPlugin::Input::Input(boost::asio::io_context& loop, Fd descriptor, Read (
       read(reader),
       useless_reads(useless_read_burst, useless_reads_per_second),
       pause(loop) {}
+
+std::optional<std::string> RunningPlugin::Input::read_available() {
+  char bytes[plugin_read_bytes];
+  const auto count = ::read(source.get(), bytes, sizeof bytes);
+  last_read_bytes = count > 0 ? static_cast<std::size_t>(count) : 0;
+  if (count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR)) return std::nullopt;
+  return std::string(bytes, last_read_bytes);
+}
 
 RunningPlugin::RunningPlugin(boost::asio::io_context& loop, core::world::PluginId id, LaunchedPlugin launched,
                              std::unique_ptr<GrpcConnection> connection, Reports reports)
@@ -94,13 +95,13 @@ void RunningPlugin::on_readable(Input& input) {
   if (read == Read::ended) return;
   const auto go_on = guarded([this, &input] { wait_for(input); });
   if (read == Read::useful) return reports_.when_handled([&loop = loop_, go_on] { boost::asio::post(loop, go_on); });
-  if (input.useless_reads.take(steady_now())) return wait_for(input);
+  if (input.useless_reads.take(steady_now(), 1 + input.last_read_bytes / 4096)) return wait_for(input);
   input.pause.expires_after(read_pause);
   input.pause.async_wait(go_on);
 }
 
 RunningPlugin::Read RunningPlugin::read_output() {
-  const auto bytes = read_available(output_.source);
+  const auto bytes = output_.read_available();
   if (!bytes && handshake_) fail("the plugin closed its standard output before the handshake", true);
   if (!bytes) return Read::ended;
   if (const auto path = handshake_ ? handshake_->read(*bytes) : std::nullopt) {
@@ -111,7 +112,7 @@ RunningPlugin::Read RunningPlugin::read_output() {
 }
 
 RunningPlugin::Read RunningPlugin::read_errors() {
-  const auto bytes = read_available(errors_.source);
+  const auto bytes = errors_.read_available();
   if (!bytes) return Read::ended;
   log_.read(*bytes, steady_now());
   // The rate limit bounds these events. Waiting for core would make the plugin wait for its log.
@@ -145,7 +146,7 @@ void RunningPlugin::connect(const std::string& path) {
 
 RunningPlugin::Read RunningPlugin::read_socket() {
   if (!connection_) return Read::ended;
-  const auto bytes = read_available(socket_->source);
+  const auto bytes = socket_->read_available();
   if (!bytes) return fail(lost_connection, true), Read::ended;
   if (bytes->empty()) return Read::nothing;
   connection_->receive(*bytes, steady_now());

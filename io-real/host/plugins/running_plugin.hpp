@@ -4,6 +4,7 @@
 // the answers of the previous read. Reads that yield nothing for core are paced, so a plugin that floods has to wait.
 #pragma once
 
+#include <cstddef>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -48,8 +49,12 @@ class RunningPlugin : public std::enable_shared_from_this<RunningPlugin> {
   enum class Read { nothing, useless, useful, ended };
   struct Input {
     Input(boost::asio::io_context& loop, Fd descriptor, Read (RunningPlugin::*reader)());
+    /// Returns nullopt at the end of the input, and "" if nothing is available.
+    std::optional<std::string> read_available();
+
     Watched source;
     Read (RunningPlugin::*read)();
+    std::size_t last_read_bytes = 0;
     Allowance useless_reads;
     boost::asio::steady_timer pause;
   };
