@@ -206,6 +206,20 @@ class AdoptTest(SavedMachine):
                 self.adopt(*back)
                 self.assertEqual(nomads_files(), before)
 
+    def test_a_node_with_cloud_attributes_needs_the_setting(self) -> None:
+        snapshot = pathlib.Path(self.folder, "aws.snap")
+        snapshot.write_bytes(nomad_archive.changed(
+            self.snapshot, lambda state: state.replace(b"unique.storage.volume", b"platform.aws.ami-name")))
+        flags = ("-snapshot", str(snapshot), "-first-server", "-dry-run")
+        self.assertIn('will lose its platform.aws.* attributes and instance credentials. Set cloud = "aws"', self.adopt(*flags))
+        clock = self.state[b"allocations"][self.folders["clock"].parent.name.encode()]
+        self.assertIn(b"${attr.nomad.service_discovery}", clock[b"alloc"])
+        clock[b"alloc"] = clock[b"alloc"].replace(b"${attr.nomad.service_discovery}", b"${attr.platform.aws.instance-x}")
+        self.state_db.write_bytes(bolt.write(self.state))
+        self.assertIn("uses the node's platform.aws.* attributes", self.adopt(*flags, code=1))
+        self.oak.configure(CONFIG.replace("client {", 'client {\n  cloud = "aws"\n  cloud_metadata_url = "http://127.0.0.1:1"'))
+        self.assertNotIn("platform.aws", self.adopt(*flags))
+
     def test_a_dry_run_and_every_refusal_change_nothing(self) -> None:
         helpers = self.start_clock()
 

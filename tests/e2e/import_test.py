@@ -81,6 +81,14 @@ class ImportTest(support.TestCase):
         self.typed("var", "get", "added/before", code=1)
         self.assertIn("already has jobs", self.typed(*restore, ARCHIVE, code=1))
 
+    def test_an_import_names_the_setting_for_cloud_nodes(self) -> None:
+        self.begin()
+        path = os.path.join(self.folder, "gce.snap")
+        with open(path, "wb") as file:
+            file.write(nomad_archive.changed(
+                ARCHIVE, lambda state: state.replace(b"unique.storage.volume", b"platform.gce.tag.blue")))
+        self.assertRegex(self.restore(path), r'only with a new setting\nNodes +Setting\n\d+ +client.cloud = "gce"')
+
     def test_inspect_and_state_read_it(self) -> None:
         code, output, _ = support.run(["operator", "snapshot", "inspect", "-json", ARCHIVE])
         shown = json.loads(output)

@@ -155,10 +155,12 @@ class AddressTest(support.TestCase):
             return {"Artifacts": [{"GetterSource": source, "GetterOptions": options}]}
 
         refused = [podman(image="oci-archive:https://example.com/${NOMAD_DC}.tar"), podman(shm_size="much"),
-                   podman(network_mode="host", static_mac="02:00:00:00:00:01"), artifact("s3::https://example.com/a"),
-                   artifact("gcs::https://example.com/${meta.a}"), artifact("hg::http://example.com/a", rev="${meta.a}"),
-                   artifact("shop.s3.amazonaws.com/${meta.a}")]
-        taken = [podman(image="${meta.registry}/a@${meta.digest}", ports=["http"], shm_size="${meta.size}"),
+                   podman(network_mode="host", static_mac="02:00:00:00:00:01"), artifact("s3::https://example.com"),
+                   artifact("gcs::https://example.com/a"), artifact("ftp://example.com/${meta.a}")]
+        taken = [artifact("gcs::https://www.googleapis.com/${meta.a}"), artifact("www.googleapis.com/storage/v1/${meta.a}"),
+                 artifact("hg::http://example.com/a", rev="${meta.a}"), artifact("shop.s3.amazonaws.com/${meta.a}"),
+                 artifact("s3::https://${meta.host}/a/b"), artifact("s3://${meta.bucket}/a"),
+                 podman(image="${meta.registry}/a@${meta.digest}", ports=["http"], shm_size="${meta.size}"),
                  podman(image="oci-archive:${NOMAD_TASK_DIR}/a.tar"), artifact("${meta.source}"),
                  artifact("https://${meta.host}/a//${meta.folder}"), artifact("github.com/${meta.repository}"),
                  artifact("git@github.com:shop/${meta.a}"), artifact("git::https://example.com/a", depth="${meta.depth}")]
@@ -166,6 +168,23 @@ class AddressTest(support.TestCase):
         self.serve()
         for job, verdict in zip(self.report(2)["Jobs"], ["blocked"] * len(refused) + ["runs"] * len(taken), strict=True):
             self.assertEqual(job["Verdict"], verdict, job)
+
+    def test_jobs_that_need_the_cloud_setting(self):
+        def artifact(source, **options):
+            return {"Artifacts": [{"GetterSource": source, "GetterOptions": options}]}
+
+        cases = [({"Constraints": [{"LTarget": "${attr.platform.aws.instance-type}", "RTarget": "m5", "Operand": "="}]}, ["aws"]),
+                 ({"Templates": [{"EmbeddedTmpl": '{{ env "attr.unique.platform.gce.id" }}', "DestPath": "local/a"}]}, ["gce"]),
+                 (artifact("shop.s3.amazonaws.com/a"), ["aws"]),
+                 (artifact("gcs::https://www.googleapis.com/storage/v1/b/a"), ["gce"]),
+                 (artifact("shop.s3.amazonaws.com/a", aws_access_key_id="a", aws_access_key_secret="b"), []),
+                 (artifact("s3::http://minio:9000/b/a"), []), ({"Env": {"A": "platform.aws.x"}}, [])]
+        self.nomad.jobs = [stored(f"job-{index}", task=task) for index, (task, _) in enumerate(cases)]
+        self.serve()
+        for job, (_, clouds) in zip(self.report(0)["Jobs"], cases, strict=True):
+            self.assertEqual(findings(job["Findings"]), [("note", "cloud")] * len(clouds), job)
+            for finding, cloud in zip(job["Findings"], clouds):
+                self.assertIn(f'client.cloud = "{cloud}"', finding["Message"])
 
     def test_what_an_import_would_hold_or_leave_behind(self):
         answers = self.nomad.answers

@@ -77,7 +77,7 @@ class MigrateCheckTest(support.TestCase):
             "secrets": ("runs", ["secret", "deployment"]), "mesh": ("runs", ["connect", "deployment"]),
             "podman": ("runs", ["podman", "held"]),
             "download": ("blocked", ["config", "podman", "held"]), "lxc": ("runs", ["driver", "held"]),
-            "bucket": ("blocked", ["artifact", "held"])})
+            "bucket": ("runs", ["held"])})
         self.assertEqual(live["Jobs"], saved["Jobs"])
         self.assertEqual(live["Cluster"], [one for one in saved["Cluster"] if one["Kind"] != "archive"])
         for token in reader, "":

@@ -161,7 +161,7 @@ class RunnerTest(unittest.TestCase):
         self.run_tests(passes=True)
         self.run_tests(passes=True)
         calls = (self.root / "calls").read_text().splitlines()
-        self.assertEqual(len(calls), 3)
+        self.assertEqual(len(calls), 4)
         for call in calls:
             self.assertIn("--override-channels --channel conda-forge", call)
 

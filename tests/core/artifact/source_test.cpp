@@ -84,10 +84,6 @@ TEST(ArtifactSource, WhatCannotBeFetchedIsRefusedByName) {
   EXPECT_EQ(refused("/etc/passwd"), "download not supported for scheme 'file'");
   EXPECT_EQ(refused("file:///etc/passwd"), "download not supported for scheme 'file'");
   EXPECT_EQ(refused("ftp://h/x"), "download not supported for scheme 'ftp'");
-  EXPECT_TRUE(refused("s3::https://s3.amazonaws.com/bucket/x").starts_with("download not supported for scheme 's3'"));
-  EXPECT_TRUE(refused("bucket.s3.amazonaws.com/x").starts_with("download not supported for scheme 's3'"));
-  EXPECT_TRUE(refused("www.googleapis.com/storage/v1/b/x").starts_with("download not supported for scheme 'gcs'"));
-  EXPECT_TRUE(refused("hg::http://h/x").starts_with("download not supported for scheme 'hg'"));
   EXPECT_TRUE(refused("local/file").starts_with("invalid source string"));
   EXPECT_TRUE(refused("git::ext::sh -c true").starts_with("invalid source") ||
               refused("git::ext::sh -c true").starts_with("download not supported"));
