@@ -92,14 +92,17 @@ class Worker {
 Report Worker::attempt() {
   if (is_directory_) return fetch_directory();
   const std::string file = path("download");
-  if (Report report = fetch_file(file); !report.error.empty()) {
-    // A store answers 403 for a missing object if the caller may not list its key.
-    if (!bucket_ || !source_.may_be_prefix || (report.status != 404 && report.status != 403)) return report;
-    Report listed = bucket_->list_prefix();
-    if (listed.interrupted || listed.status >= 429) return listed;
+  Report fetched = fetch_file(file);
+  // A store answers 403 for a missing object if the caller may not list its key. SeaweedFS answers for a directory with
+  // an empty object.
+  const bool seems_missing =
+      fetched.status == 404 || fetched.status == 403 || (of_file_.complete && of_file_.bytes == 0);
+  if (bucket_ && source_.may_be_prefix && seems_missing) {
+    if (Report listed = bucket_->list_prefix(); listed.interrupted || listed.status >= 429) return listed;
     is_directory_ = bucket_->has_objects();
-    return is_directory_ ? fetch_directory() : report;
+    if (is_directory_) return fetch_directory();
   }
+  if (!fetched.error.empty()) return fetched;
   if (Report report = fetch_checksum_list(); !report.error.empty()) return report;
   return {make_result(file)};
 }
