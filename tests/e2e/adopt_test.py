@@ -213,8 +213,7 @@ class AdoptTest(SavedMachine):
         flags = ("-snapshot", str(snapshot), "-first-server", "-dry-run")
         self.assertIn('will lose its platform.aws.* attributes and instance credentials. Set cloud = "aws"', self.adopt(*flags))
         clock = self.state[b"allocations"][self.folders["clock"].parent.name.encode()]
-        self.assertIn(b"${attr.nomad.service_discovery}", clock[b"alloc"])
-        clock[b"alloc"] = clock[b"alloc"].replace(b"${attr.nomad.service_discovery}", b"${attr.platform.aws.instance-x}")
+        clock[b"alloc"] = clock[b"alloc"].replace(b"$NOMAD_ALLOC_NAME/$NOMAD_TASK_NAME", b"${attr.platform.aws.instance-type}")
         self.state_db.write_bytes(bolt.write(self.state))
         self.assertIn("uses the node's platform.aws.* attributes", self.adopt(*flags, code=1))
         self.oak.configure(CONFIG.replace("client {", 'client {\n  cloud = "aws"\n  cloud_metadata_url = "http://127.0.0.1:1"'))
