@@ -8,9 +8,9 @@ import re
 
 # A name that is passed to one of the functions that read the environment, or that stands in a list of such names.
 _READ = re.compile(r'(?:getenv|variable|environment\.find|\bread|\bset)\(\s*"([A-Z][A-Z0-9_]+)"')
-_LISTED = re.compile(r'"((?:NOMAD|CONSUL|VAULT|AWS|ARM|AZURE|GCE|GOOGLE|NOTIFY|WATCHDOG)_[A-Z0-9_]+)"')
+_LISTED = re.compile(r'"((?:NOMAD|CONSUL|VAULT|AWS|ARM|AZURE|GCE|GOOGLE|DO|STORAGE|NOTIFY|WATCHDOG)_[A-Z0-9_]+)"')
 _SEARCHES = ((_READ, ("agent", "io-real", "core/drivers", "simulator/tools/commands")),
-             (_LISTED, ("agent", "io-real/loop", "core/agent/discovery")))
+             (_LISTED, ("agent", "io-real/fetch", "io-real/loop", "core/agent/discovery", "core/cloud")))
 # A shell's completion or the agent itself sets these.
 _INTERNAL = {"COMP_LINE", "COMP_POINT", "GRPC_TIMEOUT"}
 
@@ -38,9 +38,15 @@ SECTIONS = {
         "SSL_CERT_*": "Directories, and file, of the system's CA certificates",
         "GIT_SSH_COMMAND": "SSH command for Git artifacts, if `client.artifact.set_environment_variables` passes it on",
         "ZONEINFO": "Directory of the time zone database, for periodic jobs",
-        "AWS_*": "Credentials and metadata address for [auto-join](../operating/joining.md) on AWS",
+        "AWS_EC2_* *_ENV_URL": "Address of the metadata service that [`client.cloud`](../operating/cloud.md) names. Auto-join "
+                               "on AWS uses the first one too",
+        "AWS_*_KEY* AWS_SESSION_TOKEN GOOGLE_APPLICATION_*":
+            "Credentials for [auto-join](../operating/joining.md) on AWS and Google Cloud, and for artifacts as in the next row",
+        "AWS_* GOOGLE_* STORAGE_*":
+            "Credentials and addresses for [S3 and GCS artifacts](../jobs/artifacts.md#s3-and-google-cloud-storage), if "
+            "`client.artifact.set_environment_variables` passes them on",
         "ARM_* AZURE_*": "Credentials for auto-join on Azure",
-        "GCE_* GOOGLE_*": "Metadata address and credentials file for auto-join on Google Cloud",
+        "GCE_*": "Metadata address for auto-join on Google Cloud",
         "NOTIFY_SOCKET WATCHDOG_* JOURNAL_STREAM": "Set by [systemd](../operating/systemd.md), for readiness, watchdog and logs",
     },
     "Consul and Vault": {
