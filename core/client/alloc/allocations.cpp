@@ -214,6 +214,9 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
   const model::VolumeUses volumes = model::volume_uses(alloc, "host");
   const std::vector<std::string> before = predecessors_of(alloc);
   for (const auto& [id, other] : active_) {
+    // Until its end is persisted, a restarted agent could run the other allocation again.
+    const bool holds_devices = !other->is_waiting() && !(other->ended() && other->durable());
+    if (holds_devices && model::share_a_device(alloc.allocated_resources, other->alloc().allocated_resources)) return;
     if (other == &runner || other->ended()) continue;
     if (std::ranges::find(before, id) != before.end()) return;
     if (other->is_waiting()) continue;
@@ -222,7 +225,6 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
         model::writers_conflict(facilities_.node.get(), volumes, model::volume_uses(other->alloc(), "host")))
       return;
     if (share_a_core(alloc, other->alloc()) || std::ranges::count(alloc.preempted_allocations, id) != 0) return;
-    if (model::share_a_device(alloc.allocated_resources, other->alloc().allocated_resources)) return;
   }
   if (lacks_room(alloc)) return;
   if (before.empty()) return runner.release(turn, {});
