@@ -215,7 +215,7 @@ constexpr Setting rows[] = {
     {"telemetry.statsite_address", "Address (`host:port`) of a statsite server to send metrics to over TCP."},
     {"telemetry.datadog_address", "Address of a DogStatsD server to send metrics to: `host:port` or `unix:///path`."},
     {"telemetry.datadog_tags", "Tags added to all metrics sent to DogStatsD, each written as `name:value`."},
-    {"telemetry.collection_interval", "How often metrics are sent."},
+    {"telemetry.collection_interval", "How often metrics are sent and devices are measured."},
     {"telemetry.prometheus_metrics", "Set to `false` to disable the Prometheus format of `/v1/metrics`."},
     {"telemetry.in_memory_collection_interval",
      "Aggregation interval for in-memory metrics. If set, the JSON from `/v1/metrics` covers the latest interval."},

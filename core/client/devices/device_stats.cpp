@@ -51,9 +51,9 @@ std::expected<boost::json::value, std::string> stat_object_json(const wire::plug
     if (!converted) return converted;
     nested[base::valid_utf8(name)] = std::move(*converted);
   }
-  boost::json::object out{{"Attributes", nullptr}, {"Nested", nullptr}};
-  if (!attributes.empty()) out["Attributes"] = std::move(attributes);
-  if (!nested.empty()) out["Nested"] = std::move(nested);
+  boost::json::object out;
+  out["Attributes"] = std::move(attributes);
+  out["Nested"] = std::move(nested);
   return boost::json::value(std::move(out));
 }
 
