@@ -107,6 +107,10 @@ class Plugin:
     def set_devices(self, *groups):
         self._write("devices", groups)
 
+    def end_fingerprint(self, error=""):
+        """Ends a device plugin's Fingerprint stream in place of its next message."""
+        self._write("fingerprint-end", {"error": error})
+
     def emit(self, message, **annotations):
         """Sends a task event for each of the driver's tasks."""
         self.events.append({"message": message, "annotations": annotations})

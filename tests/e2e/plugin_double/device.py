@@ -30,6 +30,10 @@ class Device:
     async def Fingerprint(self, _):
         store.note("Fingerprint")
         async for groups in store.versions("devices"):
+            if ending := store.read("fingerprint-end"):
+                if ending["error"]:
+                    raise store.Refusal(ending["error"])
+                return
             yield {1: [{1: group["vendor"], 2: group["type"], 3: group["name"],
                         4: [detected(group, device) for device in group["ids"]],
                         5: entries(group["attributes"], store.attribute)} for group in groups or []]}
