@@ -175,10 +175,11 @@ void Call::Impl::connect_to(const asio::generic::stream_protocol::endpoint& addr
       }));
 }
 
-// The files are read for each call, so renewed certificates are used without a restart.
+// The files are read for each call, so renewed certificates are used without a restart. A TLS error is not
+// `not_connected`, because callers answer that by waiting for the socket, which is there already.
 void Call::Impl::begin_tls() {
   const auto context = net::client_context(*what_.tls);
-  if (!context) return finish(context.error(), world::ErrorCode::not_connected);
+  if (!context) return finish(context.error());
   tls_.emplace(*context, net::TlsChannel::Side::connects, net::verified_name(*what_.tls, endpoint_.host));
   shake_hands();
 }
@@ -186,9 +187,9 @@ void Call::Impl::begin_tls() {
 void Call::Impl::shake_hands() {
   heard();
   const auto answered = [](Impl& self, const Error& error, std::size_t count) {
-    if (error) return self.finish("tls: handshake: " + error.message(), world::ErrorCode::not_connected);
+    if (error) return self.finish("tls: handshake: " + error.message());
     if (const auto taken = self.tls_->take({self.in_.data(), count}, self.unread_); !taken)
-      return self.finish(taken.error(), world::ErrorCode::not_connected);
+      return self.finish(taken.error());
     self.shake_hands();
   };
   out_ = tls_->outgoing();

@@ -88,6 +88,7 @@ class Engine:
     it."""
 
     through: tuple[str, ...] = ()  # a command that runs dockerd
+    flags: tuple[str, ...] = ()  # further flags of dockerd
 
     def __init__(self) -> None:
         self.folder = tempfile.mkdtemp(prefix="nomad-docker-")
@@ -118,7 +119,7 @@ class Engine:
                  f"{self.folder}/exec", "--pidfile", f"{self.folder}/pid", "--storage-driver", "overlay2",
                  "--exec-opt", "native.cgroupdriver=cgroupfs", "--cgroup-parent", f"/{self._cgroup}",
                  # docker-proxy publishes the ports, because the kernel may not support iptables.
-                 "--iptables=false", "--ip-masq=false", "--config-file", f"{self.folder}/daemon.json"],
+                 "--iptables=false", "--ip-masq=false", "--config-file", f"{self.folder}/daemon.json", *self.flags],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self._wait(lambda: self.call("GET", "/_ping")[0] == 200, self._dockerd, "dockerd")
 

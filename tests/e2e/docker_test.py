@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import os
+import shutil
 import unittest
 import urllib.request
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
+import certificates
 import docker_engine
 import skips
 import support
@@ -314,6 +318,57 @@ plugin "docker" {{
         events = self.task_state(agent, alloc, "add")["Events"]
         failure = next(event for event in events if event["Type"] == "Driver Failure")
         self.assertIn(f"Failed to pull `{missing}`", failure["DisplayMessage"])
+
+
+@unittest.skipIf(docker_engine.missing(), docker_engine.missing())
+class TlsEndpointTest(support.TestCase):
+    def driver_of(self, agent: Any) -> Any:
+        return agent.read(f"/v1/node/{agent.nodes()[agent.name]['ID']}")["Drivers"]["docker"]
+
+    def test_tasks_logs_and_sessions_go_over_tls(self) -> None:
+        authority = certificates.Authority(os.path.join(self.folder, "tls"))
+        (cert, key), (own_cert, own_key) = authority.make("server"), authority.make("cli")
+        endpoint = f"tcp://127.0.0.1:{support.free_port()}"
+
+        class TlsEngine(docker_engine.Engine):
+            flags = ("--host", endpoint, "--tlsverify", "--tlscacert", authority.ca, "--tlscert", cert, "--tlskey", key)
+
+        engine = TlsEngine()
+        self.addCleanup(engine.close)
+
+        def agent_with(name: str, config: str) -> Any:
+            agent = self.agent(name, f'plugin "docker" {{\n  config {{\n{config}\n}}\n}}\n', dev=True).start().answers()
+            agent.node_is(name, "ready")
+            return agent
+
+        def settings(ca: str) -> str:
+            return f'endpoint = "{endpoint}"\ntls {{\nca = "{ca}"\ncert = "{own_cert}"\nkey = "{own_key}"\n}}'
+
+        doubting = agent_with("doubting", settings(certificates.Authority(os.path.join(self.folder, "other")).ca))
+        wait_until(lambda: "signed by unknown authority" in doubting.output(), "it says why")
+
+        for source, name in ((authority.ca, "ca.pem"), (own_cert, "cert.pem"), (own_key, "key.pem")):
+            shutil.copy(source, os.path.join(self.folder, name))
+        with mock.patch.dict(os.environ, DOCKER_HOST=endpoint, DOCKER_CERT_PATH=self.folder, DOCKER_TLS_VERIFY="1"):
+            by_variables = agent_with("by-variables", "")
+        wait_until(lambda: self.driver_of(by_variables)["Healthy"], "the driver is healthy")
+        by_variables.crash()
+        self.assertRaises(KeyError, self.driver_of, doubting)
+        doubting.crash()
+        self.assertLess(Path(engine.log).read_text(encoding="utf-8").count("TLS handshake error"), 20, "it retries with backoff")
+
+        agent = agent_with("dev", settings(authority.ca))
+        job = support.job("safe", "echo over TLS; exec sleep 3600").replace('"raw_exec"', '"docker"')
+        job = job.replace("memory = 10", "memory = 32")
+        self.run_job(agent, "safe", job.replace("command =", f'image = "{engine.image}"\ncommand ='))
+        alloc = agent.running("safe")[0]
+        wait_until(lambda: agent.logs(alloc) == "over TLS\n", "the output is collected")
+        text = "".join(f"line {number}\n" for number in range(50_000))
+        # The command writes only after its input has ended.
+        command = ("sh", "-c", "cat >/tmp/a; cat /tmp/a")
+        code, output, errors = agent.nomad("alloc", "exec", "-t=false", alloc["ID"], *command, stdin=text)
+        self.assertEqual((code, errors), (0, ""))
+        self.assertTrue(output == text, f"{len(output)} of {len(text)} bytes came back")
 
 
 if __name__ == "__main__":

@@ -90,6 +90,12 @@ void EngineWatch::gone(Turn& turn, const Answer& answer) {
   // If nothing is listening, the I/O layer waits for the socket. An engine that listens but fails is retried with
   // backoff.
   if (answer.code == world::ErrorCode::not_connected) return look(turn, true);
+  // An engine that was never reached is left out of the node's drivers, so only the log can say what is wrong.
+  if (api_.tls() && failures_ == 0 && !answer.error.empty())
+    turn.out.world.emplace_back(world::Logged{world::LogLevel::warn,
+                                              "client.driver_mgr.docker",
+                                              "failed to connect to the daemon over TLS",
+                                              {{"endpoint", api_.endpoint()}, {"error", answer.error}}});
   look_at_ = turn.now.instant + std::min(backoff(++failures_ + 3), longest_pause);
 }
 
