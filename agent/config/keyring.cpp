@@ -48,7 +48,7 @@ VaultConfig transit_connection(const AgentConfig& config, const KeyringBlock& bl
   return out;
 }
 
-// The error completes "keyring ID: ". As in Nomad, the variables of the transit engine override the block.
+// The error completes "keyring.ID: ". As in Nomad, the variables of the transit engine override the block.
 std::expected<Provider, std::string> provider_of_block(const AgentConfig& config, const std::string& id,
                                                        const Variables& variables) {
   const KeyringBlock& block = config.keyring.at(id);
@@ -106,9 +106,9 @@ void check_keyring(const AgentConfig& config, const Variables& variables, Proble
     const auto provider = provider_of_block(config, id, variables);
     if (provider) continue;
     if (block.active == true)
-      out.errors.push_back(fmt::format("keyring \"{}\": {}", id, provider.error()));
+      out.errors.push_back(fmt::format("keyring.{}: {}", id, provider.error()));
     else
-      out.warnings.push_back(fmt::format("WARNING: keyring \"{}\" has no effect: {}", id, provider.error()));
+      out.warnings.push_back(fmt::format("WARNING: keyring.{} has no effect: {}", id, provider.error()));
   }
   if (active > 1) out.errors.emplace_back("keyring: only one block can be active");
   // Otherwise a forgotten `active` would leave the keys unprotected.
@@ -121,9 +121,9 @@ std::expected<std::vector<Provider>, std::string> keyring_providers(const AgentC
   for (const auto& [id, block] : config.keyring) {
     auto provider = provider_of_block(config, id, variables);
     if (!provider && block.active != true) continue;
-    if (!provider) return std::unexpected(fmt::format("keyring \"{}\": {}", id, provider.error()));
+    if (!provider) return std::unexpected(fmt::format("keyring.{}: {}", id, provider.error()));
     auto token = resolved_token(provider->token, variables);
-    if (!token) return std::unexpected(fmt::format("keyring \"{}\": token: {}", id, token.error()));
+    if (!token) return std::unexpected(fmt::format("keyring.{}: token: {}", id, token.error()));
     provider->token = std::move(*token);
     out.push_back(std::move(*provider));
   }

@@ -204,10 +204,12 @@ class Sifter {
   }
 
   // Blocks of one provider differ by their `name`, and must not be merged.
-  static void label_with_provider_id(hcl::Block& block) {
+  void label_with_provider_id(hcl::Block& block) {
+    if (block.labels.size() != 1) return;
     const hcl::Attribute* const name = block.body->find("name");
-    if (block.labels.size() == 1 && name != nullptr && !unquoted(*name->value).empty())
+    if (name != nullptr && !unquoted(*name->value).empty())
       block.labels.front().text += fmt::format(".{}", unquoted(*name->value));
+    notes_.places["keyring." + block.labels.front().text] = place_of(block.type_range);
   }
 
   bool is_further_consul(const hcl::Block& block) {
