@@ -8,7 +8,7 @@ import re
 
 # A name that is passed to one of the functions that read the environment, or that stands in a list of such names.
 _READ = re.compile(r'(?:getenv|variable|environment\.find|\bread|\bset)\(\s*"([A-Z][A-Z0-9_]+)"')
-_LISTED = re.compile(r'"((?:NOMAD|CONSUL|VAULT|AWS|ARM|AZURE|GCE|GOOGLE|DO|STORAGE|NOTIFY|WATCHDOG)_[A-Z0-9_]+)"')
+_LISTED = re.compile(r'"((?:NOMAD|CONSUL|VAULT|TRANSIT|AWS|ARM|AZURE|GCE|GOOGLE|DO|STORAGE|NOTIFY|WATCHDOG)_[A-Z0-9_]+)"')
 _SEARCHES = ((_READ, ("agent", "io-real", "core/drivers", "simulator/tools/commands")),
              (_LISTED, ("agent", "io-real/fetch", "io-real/loop", "core/agent/discovery", "core/cloud")))
 # A shell's completion or the agent itself sets these.
@@ -34,6 +34,8 @@ SECTIONS = {
     "Agent": {
         "NOMAD_CLIENT_INTRO_TOKEN": "Introduction token for a client's first registration",
         "DOCKER_HOST": "Address of the Docker engine, unless the plugin sets `endpoint`",
+        "DOCKER_CERT_PATH DOCKER_TLS_VERIFY": "Directory with `ca.pem`, `cert.pem` and `key.pem` for `DOCKER_HOST`. The engine's "
+                                              "certificate is verified unless the second is empty",
         "*_PROXY": "Proxy for requests to Consul, Vault and identity providers. Lower-case names work, too",
         "SSL_CERT_*": "Directories, and file, of the system's CA certificates",
         "GIT_SSH_COMMAND": "SSH command for Git artifacts, if `client.artifact.set_environment_variables` passes it on",
@@ -53,7 +55,10 @@ SECTIONS = {
         "CONSUL_*": "Defaults for the agent's [`consul` block](configuration.md). `nomad setup consul` and "
                     "`nomad operator debug` read those for the address, the token and the certificates",
         "VAULT_NAMESPACE": "Vault namespace for the agent and for `nomad setup vault`",
-        "VAULT_ADDR VAULT_TOKEN VAULT_C*": "Connection to Vault for `nomad setup vault` and `nomad operator debug`",
+        "VAULT_ADDR VAULT_TOKEN VAULT_C*": "Connection to Vault for `nomad setup vault` and `nomad operator debug`, and defaults "
+                                           "for a `keyring \"transit\"` block",
+        "VAULT_SKIP_VERIFY VAULT_TLS_*": "Further defaults for that block",
+        "VAULT_TRANSIT_* TRANSIT_WRAPPER_*": "These override that block's `disable_renewal`, `key_name` and `mount_path`",
     },
     "Other": {
         "GITHUB_*": "Set by GitHub Actions. `nomad-sim` then writes [annotations and a summary](../simulator/reports.md)",

@@ -13,12 +13,13 @@ import threading
 import time
 import unittest
 import urllib.parse
-from typing import Any
+from typing import Any, Callable
 
 import support
 from support import wait_until
 
 CALLBACK = "http://localhost:4649/oidc/callback"
+SERVER = "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nacl {\n  enabled = true\n}\n"
 
 
 def plain(data: bytes) -> str:
@@ -64,6 +65,7 @@ class Provider:
         self.claims: dict[str, Any] = {}  # extra claims for the ID token
         self.user: dict[str, Any] = {"sub": "ada", "team": "ops"}
         self.wants_secret_in_form = False
+        self.checks_assertion: Callable[[str], bool] | None = None  # if set, a client must send no secret
         self.redirects: dict[str, str] = {}
         self.user_agents: dict[str, str] = {}  # by path
         self.asked: dict[str, Any] = {}
@@ -111,6 +113,11 @@ class Provider:
         client = base64.b64decode(authorization.removeprefix("Basic ")).decode()
         if self.wants_secret_in_form:
             client = "" if authorization else f"{form.get('client_id')}:{form.get('client_secret')}"
+        if self.checks_assertion:
+            is_assertion = form.get("client_assertion_type") == "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
+            sends_secret = client.partition(":")[2] or form.get("client_secret")
+            is_client = is_assertion and not sends_secret and self.checks_assertion(form["client_assertion"])
+            client = "nomad:s3cret" if is_client else ""
         if form["code"] != "agreed" or client != "nomad:s3cret" or challenge != self.asked["code_challenge"]:
             return None
         now = int(time.time())
@@ -118,14 +125,16 @@ class Provider:
         return {"access_token": "a", "token_type": "Bearer", "id_token": (self.signer or self.key).token(claims | self.claims)}
 
 
-class LoginTest(support.TestCase):
+class LoginCase(support.TestCase):
+    program, settings = support.NOMAD, ""
+
     def setUp(self) -> None:
         super().setUp()
         self.provider = Provider(self.folder)
         self.addCleanup(self.provider.server.server_close)
         self.addCleanup(self.provider.server.shutdown)
-        self.ours = self.agent("ours", "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nacl {\n  enabled = true\n}\n")
-        self.ours.start().answers()
+        self.ours = self.agent("ours", self.settings + SERVER)
+        self.ours.start(program=self.program).answers()
         made = wait_until(lambda: (found := self.ours.request("PUT", "/v1/acl/bootstrap")).status == 200 and found, "a token")
         self.management = made.json()["SecretID"]
         self.accepted(self.manage("/v1/acl/policy/ops", {"Name": "ops", "Rules": 'node { policy = "read" }'}))
@@ -163,6 +172,8 @@ class LoginTest(support.TestCase):
         self.assertEqual(answer.status, status, answer.text())
         self.assertIn(words, answer.text())
 
+
+class LoginTest(LoginCase):
     def test_a_user_of_an_openid_provider_gets_a_token(self) -> None:
         self.assertEqual(self.log_in(State="guessed").status, 500)
         self.assertEqual(self.log_in(Code="stolen").status, 500)
@@ -213,9 +224,9 @@ class LoginTest(support.TestCase):
             self.accepted(self.configure(SigningAlgs=["RS256", algorithm]))
             self.assert_logs_in()
 
-    def test_a_client_assertion_is_refused(self) -> None:
-        self.assert_refused(self.configure(OIDCClientAssertion={"KeySource": "nomad"}), "OIDCClientAssertion", 400)
+    def test_a_client_assertion_may_be_null(self) -> None:
         self.accepted(self.configure(OIDCClientAssertion=None))  # Go clients send null if the field is unset
+        self.assert_logs_in()
 
     def test_a_provider_may_want_the_client_secret_in_the_form(self) -> None:
         self.provider.wants_secret_in_form = True
