@@ -55,7 +55,7 @@ class DriverCase(support.TestCase):
         self.node.node_is("node", "ready")
 
     def health_becomes(self, healthy):
-        wait_until(lambda: self.node.nodes()["node"]["Drivers"]["shell"]["Healthy"] == healthy, f"healthy is {healthy}")
+        wait_until(lambda: (self.node.nodes()["node"]["Drivers"] or {})["shell"]["Healthy"] == healthy, f"healthy: {healthy}")
 
     def submit(self, name, *script, **parts):
         self.run_job(self.node, name, self.driver.job(name, *script, **parts))
