@@ -30,6 +30,9 @@ client {
     "/lib64"  = "/lib64"
     "/usr"    = "/usr"
     "%(etc)s" = "/etc"
+
+    "%(folder)s/single" = "/opt/single"
+    "%(folder)s/link"   = "/opt/link"
   }
 }
 """
@@ -69,7 +72,11 @@ class FilesTest(advisories.TestCase):
             (cls.etc / name).write_text(text + "\n")
             (cls.etc / name).chmod(mode)
         shutil.copy("/etc/passwd", cls.etc)
-        cls.agent("restricted", advisories.ACL + RESTRICTED % {"rpc": cls.server.rpc, "etc": cls.etc}).start()
+        (cls.folder / "single").write_text("single\n")
+        (cls.folder / "single").chmod(0o644)
+        (cls.folder / "link").symlink_to("single")
+        settings = RESTRICTED % {"rpc": cls.server.rpc, "etc": cls.etc, "folder": cls.folder}
+        cls.agent("restricted", advisories.ACL + settings).start()
         cls.server.node_is("restricted", "ready")
 
     def register(self, name: str, *tasks: dict[str, Any], pool: str = "default", **group: Any) -> None:
@@ -175,6 +182,10 @@ class FilesTest(advisories.TestCase):
                 output = self.output_of(f"etc-{user}")
                 self.assertEqual(output, "ordinary\ncertificate\nwritten\nappended\n")
         self.assertEqual(on_the_host(), before)
+
+    def test_chroot_env_takes_a_link_to_a_single_file(self) -> None:
+        self.register("link", task("main", "cat /opt/link", "exec"), pool="restricted")
+        self.assertEqual(self.output_of("link"), "single\n")
 
     def test_line_break_in_work_dir_stays_text(self) -> None:
         # In a task's record file, the line `limits PATH` names the cgroup that `alloc exec` joins. A line break in

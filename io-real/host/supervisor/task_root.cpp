@@ -207,7 +207,9 @@ std::optional<std::string> TaskRoot::link_within(const HostPath& path) const {
   for (const HostPath& other : spec_.host_paths) {
     if (other.source == path.source || !is_inside(real, other.source) || fs::is_symlink(other.source, error)) continue;
     if (error) return errno = error.value(), std::nullopt;
-    const auto there = (fs::path(other.target) / real.lexically_relative(other.source)).lexically_normal();
+    // Appending "." would leave a final slash, which a link to a file must not have.
+    const fs::path below = real.lexically_relative(other.source);
+    const auto there = (below == "." ? fs::path(other.target) : other.target / below).lexically_normal();
     return there.lexically_relative(fs::path(path.target).parent_path()).string();
   }
   return errno = ENOENT, std::nullopt;
