@@ -31,12 +31,25 @@ namespace {
 bool is_secret(std::string name) {
   std::erase_if(name, [](char c) { return c == '_' || c == '-'; });
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  constexpr std::string_view ends[] = {"token", "secret",        "secretid", "secretkey", "password",   "encrypt",
-                                       "auth",  "submissionurl", "apikey",   "accesskey", "privatekey", "passphrase"};
+  constexpr std::string_view ends[] = {"token",      "secret",     "secretid",      "secretkey", "password",
+                                       "encrypt",    "auth",       "submissionurl", "apikey",    "accesskey",
+                                       "privatekey", "passphrase", "credentials"};
   return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
 }
 
+// Hides the password of "SCHEME://USER:PASSWORD@HOST".
+std::string without_url_password(std::string text) {
+  const std::size_t scheme = text.find("://");
+  if (scheme == std::string::npos) return text;
+  const std::size_t begin = scheme + 3;
+  const std::size_t colon = text.find(':', begin);
+  const std::size_t at = text.rfind('@', text.find_first_of("/?#", begin));
+  if (at != std::string::npos && colon < at) text.replace(colon + 1, at - colon - 1, "<redacted>");
+  return text;
+}
+
 void hide_secrets(boost::json::value& value) {
+  if (value.is_string()) value = without_url_password(std::string(value.get_string()));
   if (value.is_string() && core::base::is_discovery_query(value.get_string())) {  // its arguments may be credentials
     const auto query = core::base::DiscoveryQuery::parse(value.get_string());
     value = query ? "provider=" + query->provider + " <redacted>" : "<redacted>";
@@ -51,6 +64,8 @@ void hide_secrets(boost::json::value& value) {
       hide_secrets(one);
     else if (!text->empty() && is_secret(std::string(key)))
       one = "<redacted>";
+    else
+      one = without_url_password(std::string(*text));
   }
 }
 

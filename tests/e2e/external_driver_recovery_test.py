@@ -71,11 +71,13 @@ class RecoveryTest(DriverCase):
         self.driver.fault("handshake", "crash")
         self.restart_agent()
         self.event(alloc, "Driver", "Waiting for the driver's plugin")
+        self.assertIn('plugin of driver "shell" is not running', self.node.nomad("alloc", "exec", alloc["ID"], "true")[2])
         self.stop("web")
         self.event(alloc, "Killing")
         self.assertTrue(process.lives())
         self.driver.repair("handshake")
         self.node.in_state("web", "complete")
+        self.event(alloc, "Driver", "plugin has started")
         self.assertEqual((process.lives(), len(self.driver.calls("StartTask"))), (False, 1))
 
     def check_started_again(self, alloc, first):

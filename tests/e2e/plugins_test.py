@@ -101,6 +101,15 @@ class PluginsTest(support.TestCase):
         self.assertNotIn("hunter2", agent.get("/v1/agent/self").text() + agent.output())
         self.assertNotIn("WARNING: " + agent.config, agent.output())
 
+    def test_the_agent_hides_credentials_in_a_block(self):
+        shown = ["https://host:8443/a@b", "ssh://git@host:22", "http://[::1]:80?mail=a@b"]
+        config = f'url = "https://ann:p@hunter2@host/x"\ncredentials = "hunter2"\nothers = {json.dumps(shown)}'
+        plugin = Plugin(self.folder, "one", config=config, args=["-server=amqp://bob:hunter2@host"])
+        text = json.dumps(self.dev_agent(plugins.agent_config(plugin)).read("/v1/agent/self"))
+        self.assertEqual(text.count("hunter2"), 0)
+        for url in *shown, "https://ann:<redacted>@host/x", "amqp://bob:<redacted>@host":
+            self.assertIn(url, text)
+
     def test_a_plugin_that_cannot_start_is_reported_and_harms_no_other(self):
         good = Plugin(self.folder, "good")
         misspelt = Plugin(self.folder, "misspelt", config="levl = 3")
@@ -182,6 +191,7 @@ class PluginsTest(support.TestCase):
         self.restart(agent)
         event_with(agent, "nomad-driver-raw_exec failed")
         self.assertNotIn("raw_exec", node_of(agent)["Drivers"])
+        self.assertIn('plugin of driver "raw_exec" is not running', agent.nomad("alloc", "exec", alloc["ID"], "true")[2])
         plugin.program.chmod(0o755)
         plugin.called("RecoverTask")
         self.assert_controls(agent, alloc, process)

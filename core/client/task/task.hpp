@@ -69,6 +69,8 @@ class Task final : StepHost {
   /// True if the task has no process and is not starting one.
   bool is_idle() const { return runner_.dead() || runner_.waiting() || runner_.rests() || waits_to_prepare_; }
   bool waits_to_prepare() const { return waits_to_prepare_; }
+  /// True while no driver knows the task, because the plugin that started it has not answered since the agent's start.
+  bool waits_to_recover() const { return waits_to_recover_; }
   /// Returns the context for interpolating services and checks, including values from the steps and the driver.
   TaskPlace place() const;
   /// Redacts the task's secrets from check output.

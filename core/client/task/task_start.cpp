@@ -134,6 +134,9 @@ void Task::carry_out(Turn& turn, const TaskRunner::Recover& recover) {
 
 bool Task::recover_if_possible(Turn& turn) {
   if (!waits_to_recover_ || (has_wrong_driver() && facilities_.drivers.awaits_plugins())) return false;
+  // wake() has then reported the wait.
+  if (!has_wrong_driver() && runner_.stored().run == StoredRun::running && assume_running_at_ == Instant::never())
+    note(turn, task_event::driver_message("The driver's plugin has started", {}));
   update(*spec_);  // the driver's abilities affect the kill signal
   carry_out(turn, TaskRunner::Recover{handle_});
   return true;
