@@ -231,8 +231,11 @@ bool Task::prepare_if_possible(Turn& turn) {
 void Task::release_driver(Turn& turn) {
   check(is_dead(), "only a dead task is released from its driver");
   if (dynamic_user_) facilities_.dynamic_users.release(*std::exchange(dynamic_user_, std::nullopt));
-  facilities_.drivers.use(turn, spec_->driver,
-                          [&](drivers::Driver& driver, drivers::Out& out) { driver.forget(turn.now, key(), out); });
+  const bool has_driver = facilities_.drivers.use(
+      turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) { driver.forget(turn.now, key(), out); });
+  // After a restart of the agent, the task's plugin may not have told its name yet.
+  if (!has_driver && !facilities_.drivers.is_detected(spec_->driver))
+    turn.out.emplace_back(world::ReleasePluginTask{key()});
 }
 
 void Task::wake(Turn& turn) {
