@@ -377,8 +377,8 @@ constexpr std::array kinds_of_steps{
     StepKind{"fail_checks", 36, fail_checks, "health"},
     StepKind{"rebalance", 40, rebalance, "rebalance"},
     StepKind{"favour", 20, favour, "rebalance"},
-    StepKind{"break_device", 14, break_device, "devices"},
-    StepKind{"break_plugin", 30, break_plugin, "plugin_faults"},
+    StepKind{"break_device", 30, break_device, "devices"},
+    StepKind{"break_plugin", 50, break_plugin, "plugin_faults"},
     StepKind{"restart_agent", 10, restart_agent, "plugin_faults"},
 };
 static_assert(std::ranges::equal(kinds_of_steps, step_kinds, {}, &StepKind::name));

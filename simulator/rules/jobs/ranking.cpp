@@ -83,7 +83,9 @@ class Ranking final : public Promise {
     double parts = 0;
     for (const auto& [name, part] : score.scores) {
       sum += part;
-      parts += part != 0 || name == "binpack" || (name == "node-affinity" && !affinities.empty()) ? 1 : 0;
+      parts += part != 0 || name == "binpack" || name == "devices" || (name == "node-affinity" && !affinities.empty())
+                   ? 1
+                   : 0;
     }
     if (!is_near(score.norm_score * parts, sum))
       return fmt::format("but the score of {} is not the mean of its components", node->name);

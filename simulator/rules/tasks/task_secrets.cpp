@@ -5,13 +5,22 @@
 #include <fmt/format.h>
 
 #include "io-sim/host/secret_providers.hpp"
+#include "simulator/rules/jobs/kill_causes.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
 namespace {
 
+// The handle of an external driver's task contains its environment, and the plugin needs it to recover the task.
+bool holds_external_handle(const std::string& path, const core::client::Client& client) {
+  return path.contains("/tasks-") && std::ranges::any_of(client.allocs(), [&](const core::model::Allocation* alloc) {
+           return path.contains(alloc->id) &&
+                  std::ranges::any_of(promises::spec_of(*alloc).tasks, promises::has_external_driver);
+         });
+}
+
 // Returns the violation, or an empty string.
-std::string misplaced_secret_in(const core::world::Effect& effect) {
+std::string misplaced_secret_in(const core::world::Effect& effect, const core::client::Client& client) {
   if (const auto* const logged = core::base::get_if<core::world::Logged>(&effect)) {
     const auto has_password = [](const core::world::LogField& field) {
       return field.value.contains(io_sim::secret_mark);
@@ -22,7 +31,7 @@ std::string misplaced_secret_in(const core::world::Effect& effect) {
   if (const auto* const batch = core::base::get_if<core::world::DiskBatch>(&effect))
     for (const core::world::DiskOp& operation : batch->ops)
       if (const auto* const write = core::base::get_if<core::world::WriteAt>(&operation);
-          write != nullptr && write->bytes.contains(io_sim::secret_mark))
+          write != nullptr && write->bytes.contains(io_sim::secret_mark) && !holds_external_handle(write->path, client))
         return "a password is written to " + write->path;
   if (const auto* const file = core::base::get_if<core::world::WriteTaskFile>(&effect);
       file != nullptr && file->bytes.contains("${secret."))
@@ -46,7 +55,8 @@ std::optional<Violation> TaskSecrets::saw(NodeId node, TrueTime at, const core::
         program != nullptr && program->argv.size() > 2 && program->argv.front().ends_with("/secrets/sim"))
       has_secrets_[node] = true;
     if (!has_secrets_[node]) continue;
-    if (const std::string what = misplaced_secret_in(effect); !what.empty()) return violation(node, at, what);
+    if (const std::string what = misplaced_secret_in(effect, *cluster_.agent(node)->client()); !what.empty())
+      return violation(node, at, what);
   }
   return std::nullopt;
 }

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "io-sim/plugins/plugin_host.hpp"
+#include "simulator/rules/jobs/rows.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
@@ -13,6 +15,13 @@ namespace {
 constexpr std::size_t clients_with_sockets_a_round = 32;
 // A restarted client needs time to query its host before it recreates the sockets.
 constexpr core::Duration patience_with_sockets{15'000'000'000};
+
+// A restarted client takes a task up again when the task's plugin has recovered it.
+bool may_await_plugin(const io_sim::Host& host, const core::model::Allocation& alloc, const std::string& task) {
+  const std::string& driver = promises::spec_of(alloc).find_task(task)->driver;
+  const auto* const record = host.plugins() == nullptr ? nullptr : host.plugins()->record(driver);
+  return record != nullptr && record->faults > 0;
+}
 
 }  // namespace
 
@@ -45,7 +54,8 @@ std::optional<std::string> TaskSockets::look_at(const Cluster& cluster, NodeId n
       // The client may not know yet that the task has exited.
       const bool runs = task != host.tasks().end() && !task->second.ended;
       const bool has_one = host.sockets().contains(key);
-      if (state.state == core::model::TaskRunState::running && runs && !has_one)
+      if (state.state == core::model::TaskRunState::running && runs && !has_one &&
+          !may_await_plugin(host, *alloc, name))
         return fmt::format("task {} of {} is running on {} without a Task API socket", name, alloc->name,
                            cluster.name(node));
       if (state.state == core::model::TaskRunState::dead && has_one)

@@ -95,6 +95,7 @@ void draw_plugins(io_sim::Stream stream, generated::Mix& mix) {
   if (kind < 10) return;
   mix.with.emplace_back("devices");
   mix.jobs = std::max<std::size_t>(mix.jobs, 2);
+  for (const char* const step : {"lock", "relabel", "exclude", "collect"}) mix.without.emplace_back(step);
   if (kind < 11) return;
   mix.with.emplace_back("plugin_faults");
   mix.drivers = {"raw_exec", external_driver};
