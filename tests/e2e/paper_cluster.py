@@ -51,6 +51,15 @@ class PaperCluster:
             self.bodies[f"/v1/node/{node['ID']}/allocations"] = []
         return self
 
+    def gpus(self, *names, count=1, model="T4"):
+        """Gives each node devices whose IDs are unique in the cluster, as those of real GPUs are."""
+        for name in names:
+            instances = [{"ID": f"GPU-{name}-{number}", "Healthy": True} for number in range(count)]
+            self.bodies[f"/v1/node/{id_of(name)}"]["NodeResources"]["Devices"] = [
+                {"Vendor": "nvidia", "Type": "gpu", "Name": model, "Instances": instances,
+                 "Attributes": {"memory": {"Int": 16, "Unit": "GiB"}}}]
+        return self
+
     def job(self, name, nodes, memory=100, job=None, group=None, task=None):
         """Adds a job with an instance on each of `nodes`. The last three arguments override fields of the job."""
         def renamed(what):
@@ -66,6 +75,10 @@ class PaperCluster:
             alloc = renamed("alloc") | {"ID": id_of(f"{name} {index}"), "NodeID": id_of(node), "NodeName": node, "Job": spec,
                                         "Name": f"{name}.work[{0 if spec['Type'] == 'system' else index}]"}
             alloc["AllocatedResources"]["Tasks"]["main"]["Memory"]["MemoryMB"] = memory
+            if spec["TaskGroups"][0]["Tasks"][0]["Resources"].get("Devices"):
+                taken = sum(bool(other["AllocatedResources"]["Tasks"]["main"].get("Devices")) for other in beside)
+                alloc["AllocatedResources"]["Tasks"]["main"]["Devices"] = [
+                    {"Vendor": "nvidia", "Type": "gpu", "Name": "T4", "DeviceIDs": [f"GPU-{node}-{taken}"]}]
             shared = alloc["AllocatedResources"]["Shared"]
             shared["Ports"][0]["Value"] = shared["Networks"][0]["DynamicPorts"][0]["Value"] = 20000 + len(beside)
             beside.append(alloc)

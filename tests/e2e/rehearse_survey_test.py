@@ -54,6 +54,42 @@ class Surveying(support.TestCase):
         return {what: remedy["Changes"] for what, remedy in weak.items()}
 
 
+class Plugins(Surveying):
+    GPU = {"Resources": {"CPU": 20, "Devices": [{"Name": "gpu", "Count": 1}]}}
+
+    def test_a_lost_gpu_is_replaced_only_where_one_is_free(self):
+        def cluster(spare):
+            nodes = self.cluster().nodes("a", "b", "c").gpus("a").gpus("b", count=1 + spare)
+            return nodes.job("train", ["a", "b"], task=self.GPU)
+        self.assertNotIn("Doubt", self.rehearse(cluster(1), 0, "-kill", "a", "-expect", "room", "-expect", "recovered"))
+        self.assertIn("devices", self.rehearse(cluster(0), 1, "-kill", "a", "-expect", "room"))
+        self.assertEqual(self.remedies(cluster(0)), {"node a": ["add 1 node like a"], "node b": ["add 1 node like a"]})
+
+    def test_a_task_whose_device_has_vanished_still_runs(self):
+        cluster = self.cluster().nodes("a", "b").gpus("b").job("train", ["a", "b"], task=self.GPU)
+        self.rehearse(cluster, 0, "-kill", "leader", "-expect", "train >= 2")
+
+    def test_stories_break_only_devices_that_exist(self):
+        cluster = self.cluster().nodes("a", "b").gpus("a", "b").job("train", ["a"], task=self.GPU)
+        for code, words, action in ((0, "turns unhealthy", "device_fault: a"),
+                                    (0, "the plugin nvidia of a crashes", "plugin_fault: a, plugin: nvidia, how: crash"),
+                                    (2, "no such device", "device_fault: a, device: fpga"),
+                                    (2, "must name a vendor", "plugin_fault: a, plugin: lxc")):
+            story = self.write("story.yaml", f"timeline: [{{at: 1s, {action}}}]\nuntil: 30s")
+            self.assertIn(words, self.rehearse(cluster, code, "-expect", "counts", story))
+
+    def test_only_a_new_config_of_an_external_driver_is_a_doubt(self):
+        lxc = {"Driver": "lxc", "Config": {"template": "busybox"}}
+        cluster = self.cluster().nodes("a", "b").job("box", ["a"], task=lxc)
+        for name in "ab":
+            cluster.bodies[f"/v1/node/{paper_cluster.id_of(name)}"]["Drivers"]["lxc"] = {"Detected": True, "Healthy": True}
+        self.rehearse(cluster, 0, "-kill", "a", "-expect", "room")
+        text = 'job "new" {\n group "g" {\n task "t" {\n driver = "lxc"\n config { template = "%s" }\n }\n }\n}'
+        self.rehearse(cluster, 0, "-run", self.write("same.nomad", text % "busybox"), "-expect", "room")
+        said = self.rehearse(cluster, 4, "-run", self.write("other.nomad", text % "debian"), "-expect", "room")
+        self.assertIn("Only the external driver lxc can check the new config", said)
+
+
 class Remedies(Surveying):
     def test_a_single_instance_needs_a_second_and_two_on_one_node_need_a_spread(self):
         cluster = self.cluster().nodes("a", "b", "c").job("solo", ["a"]).job("pair", ["b", "b"])
@@ -220,9 +256,9 @@ class Baselines(Surveying):
         for node in "ab":
             untimed.bodies[f"/v1/node/{paper_cluster.id_of(node)}/allocations"][0]["TaskStates"]["main"]["Events"] = []
         self.assertIn("Doubt: The start time of web.work is unknown", self.compare(untimed, 0, baseline))
-        gpu = {"Resources": {"CPU": 20, "Devices": [{"Name": "gpu", "Count": 1}]}}
-        said = self.compare(cluster().job("train", ["a", "b"], task=gpu), 4, baseline)
-        self.assertIn("UNPROVEN: train.work uses devices", said)
+        numa = {"Resources": {"Cores": 1, "NUMA": {"Affinity": "require"}}}
+        said = self.compare(cluster().job("train", ["a", "b"], task=numa), 4, baseline)
+        self.assertIn("UNPROVEN: train.work uses NUMA placement", said)
         self.assertIn('cache.work loses the host volume "data" (new)', self.compare(cluster(("cache", "a")), 1, baseline))
 
     def test_a_survey_of_the_first_release_is_a_baseline(self):

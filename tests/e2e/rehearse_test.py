@@ -103,7 +103,7 @@ class Stories(Rehearsing):
         other = self.write("other.nomad", support.job("other").replace("raw_exec", "podman"))
         self.assertIn('"missing driver podman" excludes 2 nodes', self.rehearse(1, "-run", other, "-expect", "room"))
         gpu = self.write("gpu.nomad", support.job("gpu").replace("memory = 10", 'memory = 10\n device "gpu" {}'))
-        self.assertIn("UNPROVEN: gpu.work uses devices", self.rehearse(4, "-run", gpu, "-expect", "room"))
+        self.assertIn('"missing devices" excludes 2 nodes', self.rehearse(1, "-run", gpu, "-expect", "room"))
 
     def rollouts(self):
         at_once = support.job("plain", group="update {\n max_parallel = 0\n }")

@@ -62,6 +62,45 @@ class Simulation(unittest.TestCase):
         return output
 
 
+class Plugins(Simulation):
+    GPU = 'resources {\ndevice "gpu" {\n' + constraint("device.attr.memory", "16384 MiB") + "}\n}"
+    T4 = {"machine": {"devices": {"nvidia/gpu/T4": {"attributes": {"memory": "16 GiB"}}}}}
+
+    def test_a_job_names_the_keys_that_it_needs(self):
+        self.play(UNPROVEN, job(task=self.GPU), "`devices: {VENDOR/TYPE/MODEL")
+        self.play(HELD, job(task=self.GPU), cluster=self.T4)
+        external = job(config='command = "/bin/app"').replace('"docker"', '"lxc"')
+        self.play(UNPROVEN, external, "`drivers: [lxc]` in `machine`")
+        self.play(HELD, external, cluster={"machine": {"drivers": ["lxc"]}})
+
+    def test_a_job_waits_for_its_device(self):
+        timeline = [{"at": "22s", "device_fault": "client-1", "for": "8s"}, RUN | {"at": "23s"}]
+        expect = [{"always": "tasks running = 0", "to": "29s"}, {"always": "tasks running = 1", "from": "35s"}]
+        self.play(HELD, job(task=self.GPU), "device T4-0 of client-1 turns unhealthy", "client-1 reports 0 healthy devices",
+                  cluster=self.T4, timeline=timeline, expect=expect, until="40s")
+
+    def test_wrong_machines(self):
+        for machine, word in [({"drivers": ["docker"]}, 'the built-in driver "docker"'),
+                              ({"drivers": ["a", "a"]}, '"a" twice'),
+                              ({"devices": {"gpu": {}}}, "VENDOR/TYPE/MODEL"),
+                              ({"devices": {"a/gpu/x": {}, "a/fpga/x": {}}}, 'with the ID "x-0"'),
+                              ({"devices": {"a/gpu/x": {"count": 2, "ids": ["p"]}}}, 'both "count" and "ids"'),
+                              ({"devices": {"a/gpu/x": {"ids": ["p"], "unhealthy": ["q"]}}}, 'one of "ids"'),
+                              ({"devices": {"a/gpu/x": {}}, "drivers": ["a"]}, "as a driver and as a vendor")]:
+            with self.subTest(word):
+                self.play(INVALID, None, word, cluster={"machine": machine})
+
+    def test_wrong_faults(self):
+        for action, word in [({"plugin_fault": "clients", "how": "crsh"}, "crash"),
+                             ({"plugin_fault": "clients", "during": "Start"}, "StartTask"),
+                             ({"plugin_fault": "clients", "plugin": "amd"}, "nvidia"),
+                             ({"device_fault": "clients", "device": "fpga"}, "matches no device")]:
+            with self.subTest(word):
+                self.play(INVALID, None, word, cluster=self.T4, timeline=[{"at": "1s", **action}])
+        self.play(INVALID, None, "without plugins", timeline=[{"at": "1s", "plugin_fault": "clients"}])
+        self.play(INVALID, None, '"lxc"', workload={"drivers": ["lxc"]})
+
+
 class Machines(Simulation):
     def test_names_of_groups(self):
         clients = [{"name": "web.example.com", "count": 2}, {"name": ["a", "b"]}, {"name": "gpu0*", "count": 2}, {"count": 1}]

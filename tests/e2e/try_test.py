@@ -46,6 +46,12 @@ def block(name, /, **settings):
     return name + " {\n" + "".join(f"{key} = {json.dumps(value)}\n" for key, value in settings.items()) + "}\n"
 
 
+def devices(name, count, *constraints):
+    rules = "".join(block("constraint", attribute=f"${{device.{target}}}", operator=operator, value=value)
+                    for target, operator, value in constraints)
+    return f'resources {{\n device "{name}" {{\n count = {count}\n {rules} }}\n}}'
+
+
 class Trying(support.TestCase):
     def simulate(self, *arguments, stdin="", environment=None):
         return subprocess.run([support.SIMULATOR, *arguments], input=stdin, cwd=self.folder, text=True, capture_output=True,
@@ -219,16 +225,41 @@ class Input(Trying):
                 self.assertEqual((ran.returncode, ran.stdout), (code, ""))
                 self.assertIn(words, ran.stderr)
 
-    def test_external_drivers_and_devices_are_played_but_unproven(self):
+    def test_an_external_driver_is_played_as_a_plugin(self):
+        answer = self.assert_blames(job(driver="exec2"), 0, [], "--scenario", "a.yaml")
+        self.assert_all_played(answer, "api")
+        self.assertIn('The external driver "exec2" accepts the config of task "server"', answer["assumptions"])
+        self.assertIn("drivers: [exec2]", self.read("a.yaml"))
+
+    def test_what_only_the_real_plugin_can_confirm_is_a_doubt(self):
         proxy = block("network", mode="bridge") + (
             'service {\n port = "80"\n connect {\n sidecar_service {}\n' + block("sidecar_task", driver="lxc") + "}\n}")
-        for words, text in (('external driver "exec2"', job(driver="exec2")),
-                            ('proxy of service "web-api" uses the external driver', job(group=proxy)),
-                            ('device "nvidia/gpu"', job(task='resources {\n device "nvidia/gpu" {}\n}'))):
-            with self.subTest(words=words):
-                answer = self.answer(4, self.write("web.nomad", text))
-                self.assertIn(words, answer["doubts"][0])
-                self.assert_all_played(answer, "api")
+        answer = self.answer(4, self.write("web.nomad", job(group=proxy)))
+        self.assertIn('proxy of service "web-api" uses the external driver "lxc" with a group network', answer["doubts"][0])
+        self.assert_all_played(answer, "api")
+
+    def test_devices_are_made_up_to_meet_the_constraints(self):
+        text = job(task=devices("nvidia/gpu", 2, ("attr.memory", ">", "16 GiB"), ("model", "regexp", "^A[0-9]+$"),
+                                ("attr.driver_version", "version", ">= 535.1")))
+        answer = self.assert_blames(text, 0, [], "--scenario", "a.yaml")
+        self.assert_all_played(answer, "api")
+        self.assertIn("17 GiB", self.read("a.yaml"))
+        self.assert_scenario_repeats(answer, "a.yaml")
+        listed = job(task=devices("gpu", 1, ("ids", "set_contains_any", "GPU-a,GPU-b")))
+        self.assert_all_played(self.assert_blames(listed, 0, []), "api")
+        self.write("web.nomad", job(task=devices("gpu", 1, ("attr.memory", ">", "2 GiB"), ("attr.memory", "<", "1 GiB"))))
+        self.assertIn("--device", self.simulate("try", "web.nomad").stderr)
+
+    def test_named_devices_decide_the_number_of_clients_and_whether_the_job_fits(self):
+        text = job(count=4, task=devices("gpu", 1, ("attr.memory", ">=", "16 GiB")))
+        self.assertEqual(self.assert_blames(text, 0, [], "--device", "nvidia/gpu/T4,memory=16GiB")["clients"], 5)
+        self.assertEqual(self.assert_blames(text, 0, [], "--device", "nvidia/gpu/T4,count=2,memory=16384 MiB")["clients"], 3)
+        ran = self.simulate("try", "web.nomad", "--device", "nvidia/gpu/K80,memory=12GiB")
+        self.assertIn("missing devices", ran.stdout)
+        self.assertNotEqual(ran.returncode, 0)
+        for wrong in ("gpu", "nvidia/gpu/T4,count=0", "nvidia/gpu/T4,count=many", "nvidia/gpu/T4,memory"):
+            ran = self.simulate("try", "web.nomad", "--device", wrong)
+            self.assertEqual((ran.returncode, "invalid --device" in ran.stderr), (2, True), ran.stderr)
 
     def test_substitutes(self):
         text = job(driver="lxc", task='resources {\n device "nvidia/gpu" {}\n}')
