@@ -84,7 +84,9 @@ class DriverCase(support.TestCase):
         wait_until(lambda: text in self.node.logs(alloc), f"the task prints {text!r}")
 
     def attributes(self):
-        return self.node.read(f"/v1/node/{self.node.nodes()['node']['ID']}")["Attributes"]
+        """Leaves out those that other fingerprints add at their own pace."""
+        every = self.node.read(f"/v1/node/{self.node.nodes()['node']['ID']}")["Attributes"]
+        return {key: value for key, value in every.items() if key.startswith(("driver.", "kernel.", "unique.hostname"))}
 
 
 class ExternalDriverTest(DriverCase):
