@@ -104,6 +104,16 @@ class ProblemsTest(support.TestCase):
         self.assertIn('Node "dev" meets its constraints, but was drained', problem(agent, "late", "unplaced")["Cause"])
         self.assertNotIn("meets its constraints", problem(agent, "cores", "unplaced")["Cause"])
 
+    def test_advice_names_mistakes_with_clouds_and_plugins(self):
+        agent = self.dev_agent()
+        needs = 'constraint {\n attribute = "${%s}"\n value = "x"\n}'
+        for name, text, advice in (
+                ("cloud", support.job("cloud", more=needs % "attr.platform.aws.instance-type"), "client.cloud"),
+                ("model", support.job("model", more=needs % "device.model"), "inside a device block"),
+                ("file", support.job("file").replace("raw_exec", "nomad-driver-exec2"), "file name")):
+            self.run_job(agent, name, text)
+            self.assertIn(advice, problem(agent, name, "unplaced")["Advice"])
+
     def test_advice_fits_the_reason_of_a_failed_placement(self):
         agent = self.dev_agent("client {\n memory_total_mb = 1000\n}")
         port = 'network {\n port "http" { static = 8099 }\n}'

@@ -111,13 +111,25 @@ std::string volume_sources(const model::TaskGroup& group, bool csi) {
   return fmt::format("{}", fmt::join(sources, ", "));
 }
 
+std::string constraint_advice(std::string_view constraint) {
+  if (constraint.starts_with("distinct_")) return "Lower the count, or add nodes.";
+  std::string advice = "Compare the constraint with the attributes and metadata of the nodes.";
+  if (constraint.contains("${attr.platform.") || constraint.contains("${attr.unique.platform."))
+    advice += " A node has cloud attributes only if client.cloud is set.";
+  if (constraint.contains("${device.")) advice += " Device attributes work only inside a device block.";
+  return advice;
+}
+
 Obstacle exclusion(const model::TaskGroup& group, const std::string& key) {
   if (key == "missing drivers") {
     std::set<std::string_view> drivers;
     for (const model::Task& task : group.tasks) drivers.insert(task.driver);
     const std::string names = fmt::format("{}", fmt::join(drivers, ", "));
+    const char* const advice = names.contains("nomad-driver-")
+                                   ? "Use the driver's name that nomad node status shows, not its plugin's file name."
+                                   : "Install and enable the driver on the clients.";
     return {fmt::format("a driver ({}) is missing or unhealthy", names),
-            {.reason = "driver", .advice = "Install and enable the driver on the clients.", .driver = names}};
+            {.reason = "driver", .advice = advice, .driver = names}};
   }
   if (key == "missing compatible host volumes") {
     const std::string names = volume_sources(group, false);
@@ -137,12 +149,8 @@ Obstacle exclusion(const model::TaskGroup& group, const std::string& key) {
   if (key == "missing network" || key.starts_with("missing host network "))
     return {fmt::format("the network is not available ({})", key),
             {.reason = "network", .advice = "Check the group's network mode and the clients' host networks."}};
-  const bool is_distinct = key.starts_with("distinct_");
   return {fmt::format("the constraint \"{}\" is not met", key),
-          {.reason = "constraint",
-           .advice = is_distinct ? "Lower the count, or add nodes."
-                                 : "Compare the constraint with the attributes and metadata of the nodes.",
-           .constraint = key}};
+          {.reason = "constraint", .advice = constraint_advice(key), .constraint = key}};
 }
 
 // The first obstacle is the main one. The scheduler tests constraints, then volumes and networks, then resources, so
