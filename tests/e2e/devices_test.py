@@ -158,6 +158,16 @@ class DevicesTest(DeviceCase):
         plugin.process().kill(signal.SIGKILL)
         self.health_is(a=False)
 
+    def test_the_cause_of_repeated_restarts_stays_among_the_events(self):
+        plugin = self.gpus(device_group("a"))
+        plugin.fault("Fingerprint", "fail")
+        self.begin(plugins.agent_config(plugin))
+        plugin.called("Fault", 3)
+        plugin.repair("Fingerprint")
+        self.health_is(a=True)
+        self.node_event("fingerprinting failed: told to fail")
+        self.node_event("failed: killed by the agent")
+
     def test_a_failed_stream_gets_a_new_process(self):
         plugin = self.gpus(device_group("a"))
         plugin.fault("Fingerprint", "fail", once=True)

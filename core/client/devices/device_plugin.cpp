@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -43,8 +44,10 @@ void DevicePlugin::ready(Turn& turn, world::PluginId id) {
                       [this](Turn& next, const plugins::Answer& answer) { fingerprint_answered(next, answer); });
 }
 
-void DevicePlugin::handle(Turn& turn, const world::PluginEnded& event) {
-  if (channel_.handle(turn, event)) go_down(turn);
+std::string DevicePlugin::handle(Turn& turn, const world::PluginEnded& event) {
+  if (!channel_.handle(turn, event)) return "";
+  go_down(turn);
+  return std::exchange(kill_reason_, {});
 }
 
 std::string DevicePlugin::outage() const {
@@ -88,7 +91,7 @@ void DevicePlugin::set_reported(Turn& turn, DeviceList list) {
 
 // Opening the stream again is not enough: plugins remember what their process has reported, and would stay silent.
 void DevicePlugin::fail(Turn& turn, const std::string& why) {
-  problem_ = why;
+  kill_reason_ = why;
   channel_.cancel(turn.out, fingerprint_call_);
   channel_.restart(turn.out, label_, why);
   go_down(turn);

@@ -35,14 +35,15 @@ class DevicePlugin {
   void remember(std::vector<model::NodeDeviceGroup> groups);
   void ready(Turn& turn, world::PluginId id);
   void handle(Turn& turn, const world::PluginAnswered& event) { channel_.handle(turn, event); }
-  void handle(Turn& turn, const world::PluginEnded& event);
+  /// Returns why the client killed this plugin's process, or "" if it did not.
+  std::string handle(Turn& turn, const world::PluginEnded& event);
   void reserve(Turn& turn, const ReserveDevices& request);
   /// Returns true if offered(), problem() or is_up() has changed.
   bool wake(Turn& turn);
   Instant deadline() const;
 
   const std::vector<model::NodeDeviceGroup>& offered() const { return offered_; }
-  /// Why entries of offered() were left out or the plugin was restarted, or "". It changes only with offered().
+  /// Why entries of offered() were left out, or "". It changes only with offered().
   const std::string& problem() const { return told_problem_; }
   /// True if the plugin runs and offered() holds what it has reported.
   bool is_up() const { return state_ == State::reporting && !offers_outage_; }
@@ -81,7 +82,8 @@ class DevicePlugin {
   std::optional<std::string> pending_;  // the newest list, not yet read; earlier ones are dropped
   Instant next_read_;
   std::vector<model::NodeDeviceGroup> reported_;
-  std::string problem_;  // why devices were left out or the plugin was restarted
+  std::string problem_;      // why devices were left out
+  std::string kill_reason_;  // until the process has ended
 
   std::vector<model::NodeDeviceGroup> offered_;
   bool offers_outage_ = true;  // `offered_` was made while the plugin was not reporting

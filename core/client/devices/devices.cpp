@@ -49,8 +49,11 @@ void Devices::on(Turn& turn, const world::PluginAnswered& event) {
   for (auto& [label, plugin] : plugins_) plugin.handle(turn, event);
 }
 
+// The reason is repeated for each process, because the events of a restart push older ones out of the node's list.
 void Devices::on(Turn& turn, const world::PluginEnded& event) {
-  for (auto& [label, plugin] : plugins_) plugin.handle(turn, event);
+  for (auto& [label, plugin] : plugins_)
+    if (const std::string reason = plugin.handle(turn, event); !reason.empty())
+      node_.add_event(turn, "Device", fmt::format("Device plugin {}: {}", label, reason), {{"plugin", label}});
 }
 
 void Devices::wake(Turn& turn) {

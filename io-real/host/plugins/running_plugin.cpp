@@ -194,6 +194,7 @@ void RunningPlugin::write_socket() {
 }
 
 void RunningPlugin::stop(bool kill) {
+  if (kill) note_failure("killed by the agent");  // "signal: killed" would suggest the OOM killer
   is_stopping_ = true;
   if (kill || !socket_) return kill_after({});
   use([](GrpcConnection& connection) {
