@@ -175,15 +175,16 @@ void TaskRunner::on(Now now, const Postponed&, Effects& effects) {
 
 void TaskRunner::on(Now now, const Exited& event, Effects& effects) {
   if (!may_have_process()) return;
+  constexpr const char* interruption = "Interrupted by a shutdown of the machine or the container engine";
   if (event.interrupted && !is_ending()) {
-    emit(now,
-         task_event::terminated({-1, 0, false, "Interrupted by a shutdown of the machine or the container engine"}),
-         effects);
+    emit(now, task_event::terminated({-1, 0, false, interruption}), effects);
     if (!is<Recovering>()) return start_again(now, "Restart after an interruption", config_.restart.delay, effects);
     state_.state = TaskRunState::pending;
     life_ = Waiting{};
     return emit(now, task_event::restore_failed(), effects);
   }
+  // An external driver does not know how a task ended at a reboot.
+  if (event.interrupted && event.exit_code == -1) return ended(now, {-1, 0, false, interruption}, false, effects);
   if (event.oom_killed) ++counts_.oom_kills;
   ended(now, {event.exit_code, event.signal, event.oom_killed, event.oom_killed ? "OOM Killed" : ""},
         event.exit_code == 0 && event.signal == 0 && !event.oom_killed && !event.interrupted, effects);
