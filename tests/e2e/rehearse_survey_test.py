@@ -256,7 +256,7 @@ class Baselines(Surveying):
         for node in "ab":
             untimed.bodies[f"/v1/node/{paper_cluster.id_of(node)}/allocations"][0]["TaskStates"]["main"]["Events"] = []
         self.assertIn("Doubt: The start time of web.work is unknown", self.compare(untimed, 0, baseline))
-        numa = {"Resources": {"Cores": 1, "NUMA": {"Affinity": "require"}}}
+        numa = {"Resources": {"CPU": 20, "NUMA": {"Affinity": "require"}}}
         said = self.compare(cluster().job("train", ["a", "b"], task=numa), 4, baseline)
         self.assertIn("UNPROVEN: train.work uses NUMA placement", said)
         self.assertIn('cache.work loses the host volume "data" (new)', self.compare(cluster(("cache", "a")), 1, baseline))
