@@ -44,9 +44,9 @@ bool is_complete(const AwsCredentials& one) { return !one.key_id.empty() && !one
 
 std::expected<std::optional<AwsCredentials>, std::string> configured_aws_credentials(const AwsSources& sources) {
   const Environment& environment = sources.environment;
-  const AwsCredentials of_environment{variable(environment, "AWS_ACCESS_KEY_ID"),
-                                      variable(environment, "AWS_SECRET_ACCESS_KEY"),
-                                      variable(environment, "AWS_SESSION_TOKEN")};
+  AwsCredentials of_environment{variable(environment, "AWS_ACCESS_KEY_ID"),
+                                variable(environment, "AWS_SECRET_ACCESS_KEY"),
+                                variable(environment, "AWS_SESSION_TOKEN")};
   if (sources.profile.empty() && is_complete(sources.given)) return sources.given;
   if (sources.profile.empty() && is_complete(of_environment)) return of_environment;
 

@@ -68,7 +68,7 @@ Report Bucket::fetch_key(const std::string& key, const std::string& version, con
   return send([&] {
     const core::world::CallHttp request = store_.get(key, version, credentials_, signing_time());
     Download what = download_of(request, max_bytes, insecure);
-    const Report report = http_.download(what, path, progress);
+    Report report = http_.download(what, path, progress);
     const Response& response = http_.response();
     if (response.redirect.empty() || !response.bucket_region.empty()) return report;
     // A gateway may redirect to a signed URL. Our credentials stay behind.

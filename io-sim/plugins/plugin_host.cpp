@@ -152,7 +152,7 @@ Call PluginHost::call_of(Plugin& plugin, world::PluginCallId call, const OpenCal
   const auto is_open = [&plugin, call, id = open.id] {
     return plugin.process && plugin.process->calls.contains(call) && plugin.process->calls.at(call).id == id;
   };
-  const auto respond = [this, &plugin, call, is_open, delay = socket_time + open.fate.after](Response response) {
+  const auto respond = [this, &plugin, call, is_open, delay = socket_time + open.fate.after](const Response& response) {
     if (!is_open()) return;
     in_process(plugin, delay + response.after, [this, &plugin, call, is_open, response] {
       if (is_open()) send(plugin, call, response);
