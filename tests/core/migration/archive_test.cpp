@@ -228,12 +228,12 @@ TEST(NomadArchive, ListsKeysOfAKmsAndTheirVariables) {
 
 TEST(NomadArchive, ListsUnknownFieldsAndEnterpriseRecords) {
   const auto with_assertion = [](json::object& method) {
-    method["Config"].at("OIDCClientAssertion") = json::object{{"KeySource", "nomad"}, {"ClientSecret", "s"}, {"Later", 1}};
+    method["Config"].at("OIDCClientAssertion") =
+        json::object{{"KeySource", "nomad"}, {"ClientSecret", "s"}, {"Later", 1}};
   };
   EXPECT_EQ(read_nomad_state(shop_with(26, with_assertion, "\x42\x80")).value().left_behind,
-            (std::vector<std::string>{
-                "ACLAuthMethod staff: its field ClientAssertion.Later does not exist here",
-                "Enterprise type 66 (1): only Nomad Enterprise has such records"}));
+            (std::vector<std::string>{"ACLAuthMethod staff: its field ClientAssertion.Later does not exist here",
+                                      "Enterprise type 66 (1): only Nomad Enterprise has such records"}));
 }
 
 TEST(NomadArchive, IsRefusedWithThePlaceOfItsDamage) {
