@@ -19,7 +19,7 @@ void check_list(const core::client::DeviceList& list) {
   core::client::NodeDeviceList node;
   std::set<std::string> ids;
   for (const core::model::NodeDeviceGroup& group : list.groups) {
-    const core::model::NodeDeviceGroup copy = group;
+    const core::model::NodeDeviceGroup copy = group;  // NOLINT(performance-unnecessary-copy-initialization)
     core::check(copy == group, "an unchanged group does not count as changed");
     for (const core::model::NodeDevice& device : group.instances)
       core::check(!device.id.empty() && ids.insert(device.id).second, "IDs are unique");
