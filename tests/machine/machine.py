@@ -111,7 +111,8 @@ class Machine(Guest):
     def install(self) -> None:
         """Installs the package with its default configuration and the test settings. Does not start the agent."""
         self.await_boot()
-        self.run("dpkg -i /payload/nomad.deb; sed -i 's/enabled = false/enabled = true/' /etc/nomad.d/client.hcl")
+        # The full path selects Debian's dpkg. The guest's BusyBox shell prefers its own, which cannot read `python3:any`.
+        self.run("/usr/bin/dpkg -i /payload/nomad.deb; sed -i 's/enabled = false/enabled = true/' /etc/nomad.d/client.hcl")
         self.write("/etc/nomad.d/tests.hcl", SETTINGS)
 
     def add_engine(self, engine: str) -> None:
