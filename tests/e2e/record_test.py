@@ -37,7 +37,7 @@ class RecordTest(support.TestCase):
         self.recorded(file)
         with open(file, "rb") as whole:
             text = whole.read()
-        at = len(text) - 60  # most of so short a recording is its header
+        at = len(text) - 1  # never part of a length, whose damage would read as a truncated block
         with open(file, "wb") as altered:
             altered.write(text[:at] + bytes([text[at] ^ 0x55]) + text[at + 1 :])
         done = self.replay(file)
