@@ -155,11 +155,11 @@ void scan_newest_jobs(const state::State& state, std::string_view namespace_, co
     key.remove_prefix(state::change_key_size);
     const std::string_view in = key.substr(0, key.find('\0'));
     if (namespace_ != "*" && namespace_ != in) return true;
-    // Of the jobs whose ID begins so, this one comes first.
-    state.scan_jobs(in, key.substr(in.size() + 1), [&](const model::Job& job, state::Ref<model::Job> owner) {
+    const auto visit_first = [&](const model::Job& job, state::Ref<model::Job> owner) {
       goes_on = visit(job, std::move(owner));
       return false;
-    });
+    };
+    state.scan_jobs("*", "", visit_first, key);
     return goes_on;
   });
 }

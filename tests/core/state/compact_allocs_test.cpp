@@ -35,7 +35,6 @@ RC_GTEST_PROP(CompactAllocs, ReadLikeTheOriginal, ()) {
   RC_ASSERT(describe::hash_of(*stored) == describe::hash_of(plain));
   RC_ASSERT(wire::protobuf::encode(*stored) == wire::protobuf::encode(plain));
   RC_ASSERT(describe::to_json(*stored) == describe::to_json(plain));
-  RC_ASSERT(describe::to_tree({&shape, stored.get()}) == describe::to_tree({&shape, &plain}));
 
   // None of these has left anything unpacked.
   RC_ASSERT(is_unread(stored->metrics) == (plain.metrics != nullptr));
@@ -44,6 +43,8 @@ RC_GTEST_PROP(CompactAllocs, ReadLikeTheOriginal, ()) {
     RC_ASSERT(is_unread(task.events) == !task.events.empty());
     RC_ASSERT(describe::equal(task.events.read(), plain.task_states.at(name).events.read()));
   }
+  RC_ASSERT(describe::to_tree({&shape, stored.get()}) == describe::to_tree({&shape, &plain}));
+  RC_ASSERT(is_unread(stored->metrics) == (plain.metrics != nullptr));
 }
 
 TEST(CompactAllocs, StringsThatResembleShortFormsComeBackUnchanged) {

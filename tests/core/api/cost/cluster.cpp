@@ -149,6 +149,7 @@ void Cluster::add_ended_jobs(std::size_t count) {
   model::Evaluation eval = *state().eval(ids_.at("$EVAL"));
   model::Allocation alloc = *state().alloc(ids_.at("$ALLOC"));
   job.type = eval.type = "batch";
+  for (model::TaskGroup& group : job.task_groups) group.scaling.reset();
   eval.status = model::EvalStatus::complete;
   alloc.job = nullptr;
   alloc.deployment_id.clear();
