@@ -85,7 +85,8 @@ constexpr UsedFields used_rows[] = {
     {"ChangeScript", "command args timeout fail_on_error run_on_first_render"},
     {"WaitConfig", "min max"},
     {"VolumeMount", "volume destination read_only propagation_mode selinux_label"},
-    {"Resources", "cpu cores memory_mb memory_max_mb networks secrets_mb"},
+    {"Resources", "cpu cores memory_mb memory_max_mb networks devices secrets_mb"},
+    {"RequestedDevice", "name count constraints affinities"},
     {"TaskLifecycle", "hook sidecar"},
     {"LogConfig", "max_files max_file_size_mb disabled"},
 };

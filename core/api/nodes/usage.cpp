@@ -145,6 +145,7 @@ json::value devices_of_host(const Usage& usage) {
 
 json::array devices_of_task(const Usage& usage, const TaskUsage& task) {
   json::array out;
+  if (usage.devices.empty()) return out;
   const auto given = task.alloc->allocated_resources.tasks.find(task.task);
   if (given == task.alloc->allocated_resources.tasks.end()) return out;
   for (const model::DeviceGroupStats& group : usage.devices) {

@@ -77,7 +77,7 @@ Recovered recover(const std::filesystem::path& state_dir, const core::world::Rec
   const RecordRead read = read_with_retries(path);
   if (!read || !*read) return lost_without_record(task.key, read);
   const std::optional<TaskRecord>& record = *read;
-  if (record->is_of_plugin()) return TaskLost{task.key, "the task was started by a plugin"};
+  if (task.handle.pid == 0 && record->is_of_plugin()) return TaskLost{task.key, "the task was started by a plugin"};
   core::world::TaskHandle handle{record->task.pid, record->task.start_ticks, record->boot_id};
   handle.reports_shutdown = task.handle.reports_shutdown;  // not stored in the record
   if (task.handle.pid != 0 && task.handle != handle)
