@@ -40,8 +40,8 @@ images:
 timeline:
   - {at: 55s, run: jobs/driver-options.nomad}
   - {at: 55s, run: jobs/wrong-options.nomad}
-  # The docker driver is not listed, because TLS connections to the container engine are not supported.
-  - {at: 60s, operator: node status -self, on: client-3, says: "= exec,java,qemu,raw_exec"}
+  # The docker driver is listed, although its engine is reached with TLS.
+  - {at: 60s, operator: node status -self, on: client-3, says: "= docker,exec,java,qemu,raw_exec"}
   - {at: 220s, restart: clients}
   - {at: 240s, reboot: client-1}
   - {at: 320s, stop: options}

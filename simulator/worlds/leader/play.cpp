@@ -92,7 +92,7 @@ void draw_health(io_sim::Stream stream, generated::Mix& mix) {
 // In some histories the nodes have devices, and in half of those an external driver is used and plugins fail.
 void draw_plugins(io_sim::Stream stream, generated::Mix& mix) {
   const std::uint64_t kind = stream.below(12);
-  if (kind < 10) return;
+  if (kind < 10 || std::ranges::count(mix.without, "devices") != 0) return;
   mix.with.emplace_back("devices");
   mix.jobs = std::max<std::size_t>(mix.jobs, 2);
   for (const char* const step : {"lock", "relabel", "exclude", "collect"}) mix.without.emplace_back(step);

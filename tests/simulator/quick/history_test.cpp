@@ -57,7 +57,9 @@ TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
 // Plays a seed of `nomad-sim jobs`. `situation` shows that the seed still reaches what it was kept for.
 void expect_to_hold(std::uint64_t seed, std::string_view situation) {
   io_sim::Choices choices(seed);
-  const Played played = play(choices, max_steps, {}, Telling::everything);
+  generated::Mix mix;
+  mix.without = {"devices"};  // the seeds were found without them
+  const Played played = play(choices, max_steps, mix, Telling::everything);
   EXPECT_FALSE(played.broken) << played.story;
   EXPECT_TRUE(played.story.contains(situation)) << played.story;
 }
