@@ -10,6 +10,12 @@ constexpr core::Duration limit_window = std::chrono::seconds(2);
 
 }  // namespace
 
+void LimitWatch::answered(const core::Address& server, core::WallTime opened) {
+  answered(server);
+  Server& of = servers_[server];
+  if (of.turned_away.is_set() && opened > of.turned_away) of.turned_away = {};
+}
+
 void LimitWatch::closed(core::WallTime now, const core::Address& server, core::WallTime opened, bool was_answered) {
   Server& of = servers_[server];
   if (was_answered) {

@@ -1,6 +1,6 @@
 // Detects that a server has reached its limit of connections from this machine. Such a server closes each new
 // connection immediately but keeps serving the existing ones. A server that is shutting down differs in that it also
-// closes the existing connections.
+// closes the existing connections, and one that has restarted in that it answers new connections.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,8 @@ class LimitWatch {
  public:
   /// Call when the first bytes arrive on a connection.
   void answered(const core::Address& server) { ++servers_[server].answered; }
+  /// The same, and withdraws the suspicion of a limit if the connection was `opened` after the server closed another.
+  void answered(const core::Address& server, core::WallTime opened);
   /// Call when the client closes a connection that had received data.
   void given_up(const core::Address& server) { --servers_[server].answered; }
   /// Call when the server closes a connection. `was_answered` is true if the connection had received data.
@@ -26,7 +28,7 @@ class LimitWatch {
  private:
   struct Server {
     std::uint64_t answered = 0;  // open connections that have received data
-    // time of the first rejected connection since the server last closed a connection that had received data
+    // time of the first rejected connection since the server last accepted one, or closed one that had received data
     core::WallTime turned_away;
     core::WallTime last_loss{0};
   };

@@ -147,7 +147,7 @@ void NetworkedClient::connected(Sockets::Socket socket) {
 
 void NetworkedClient::received(Sockets::Socket socket, std::string_view bytes, core::WallTime arrived) {
   Connection& connection = connections_.at(socket);
-  if (!std::exchange(connection.is_answered, true)) around_.limits.answered(connection.server);
+  if (!std::exchange(connection.is_answered, true)) around_.limits.answered(connection.server, connection.opened);
   std::vector<rpc::Envelope> replies;
   const bool is_valid = connection.received.read(bytes, replies).has_value();
   for (const rpc::Envelope& reply : replies) note_received(connection, reply, arrived);
