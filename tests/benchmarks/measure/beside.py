@@ -1,15 +1,13 @@
-"""Compares measurements of our `agent -dev` with another Nomad binary, and reports the ratios."""
+"""Compares measurements of our agent with another Nomad binary, and reports the ratios."""
 
 from __future__ import annotations
 
 import dataclasses
-import http.client
 import json
 import os
-import time
+import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import Any
 
 import agents
 from programs import Failed
@@ -32,6 +30,15 @@ plugin "raw_exec" {{
   }}
 }}
 """
+ON_LOOPBACK = """
+bind_addr = "127.0.0.1"
+disable_update_check = true
+advertise {
+  http = "127.0.0.1"
+  rpc  = "127.0.0.1"
+  serf = "127.0.0.1"
+}
+"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -44,37 +51,6 @@ class Figure:
 Figures = dict[Figure, float]
 
 
-class Connection:
-    """One HTTP connection that stays open. Anything but status 200 is a failure."""
-
-    def __init__(self, port: int) -> None:
-        self.http = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
-        self.headers: dict[str, str] = {}
-        self.index = 0  # index of the last response
-        self.next_token = ""
-
-    def ask(self, method: str, path: str, body: str | None = None) -> bytes:
-        try:
-            self.http.request(method, path, body and body.encode(), self.headers)
-            answer = self.http.getresponse()
-            text = answer.read()
-        except http.client.HTTPException as error:
-            raise Failed(f"{method} {path}: {error!r}") from error
-        if answer.status != 200:
-            raise Failed(f"{method} {path}: {answer.status} {text[:200]!r}")
-        self.index = int(answer.getheader("X-Nomad-Index", "0"))
-        self.next_token = answer.getheader("X-Nomad-NextToken", "")
-        return text
-
-    def get(self, path: str) -> Any:
-        return json.loads(self.ask("GET", path))
-
-    def milliseconds(self, method: str, path: str, body: str | None = None) -> float:
-        began = time.perf_counter()
-        self.ask(method, path, body)
-        return (time.perf_counter() - began) * 1e3
-
-
 def job(name: str, kind: str, count: int, command: list[str]) -> str:
     task = {"Name": "task", "Driver": "raw_exec", "Config": {"command": command[0], "args": command[1:]},
             "Resources": {"CPU": 1, "MemoryMB": 10}}
@@ -84,12 +60,19 @@ def job(name: str, kind: str, count: int, command: list[str]) -> str:
 
 
 @contextmanager
-def ready_agent(program: str, folder: str) -> Iterator[tuple[agents.Agent, int]]:
-    """Starts `agent -dev`, waits until its node is ready, and yields the agent and its process ID."""
-    with agents.Agent(program, folder, "dev", ["-dev"], CONFIGURATION) as agent:
+def ready_agent(program: str, folder: str, on_disk: bool = False) -> Iterator[tuple[agents.Agent, int]]:
+    """Starts `agent -dev`, or a server and client with a new data directory if `on_disk` is set. Waits until its node is
+    ready, and yields the agent and its process ID."""
+    arguments, configuration = ["-dev"], CONFIGURATION
+    if on_disk:
+        arguments = ["-server", "-client", "-bootstrap-expect=1", "-data-dir", tempfile.mkdtemp(dir=os.path.abspath(folder))]
+        configuration += ON_LOOPBACK
+    with agents.Agent(program, folder, "disk" if on_disk else "dev", arguments, configuration) as agent:
         agent.start()
+        # With a data directory, the client of Nomad can take over half a minute to become ready.
         agents.wait_until([agent], "a ready node",
-                          lambda: any(node["Status"] == "ready" for node in agent.ask("GET", "/v1/nodes")[1] or []))
+                          lambda: any(node["Status"] == "ready" for node in agent.ask("GET", "/v1/nodes")[1] or []),
+                          patience=90)
         assert agent.process is not None
         yield agent, agent.process.pid
 

@@ -1,175 +1,138 @@
-"""Benchmarks long lists on one `agent -dev`: writes with watchers, filters, pagination, and health check latency."""
+"""Benchmarks one agent with 10,000 jobs and a data directory: registering them, reads, memory, and restarts."""
 
 from __future__ import annotations
 
-import multiprocessing
+import dataclasses
+import json
 import statistics
-import threading
 import time
 import urllib.parse
-from concurrent.futures import ThreadPoolExecutor
-from multiprocessing.connection import Connection as Pipe
+from collections.abc import Callable
+from typing import Any
 
 import agents
 import beside
 import dev_agent
-from beside import Connection, Figure, Figures
+from beside import Figure, Figures
+from connection import Connection, send_all
+from health_probe import HealthProbe
 from programs import Failed
 from table import Row
 
 COMMAND = "scripts/benchmarks lists"
-WATCHED_JOBS = 1_000
 JOBS = 10_000
-WATCHERS = 30
-WRITES = 30
-ROUNDS = 5
-PAGE_ROUNDS = 101  # many rounds are needed, because fetching a page takes less than a millisecond
-FILTER = urllib.parse.quote('Name contains "77"')
+CONNECTIONS = 4
+PAGE = 20
+# Each read is repeated for about this long, within the limits on rounds, and the median counts.
+READ_SECONDS = 0.5
+MIN_ROUNDS = 3
+MAX_ROUNDS = 101
 
-WRITE = Figure(f"a write while {WATCHERS} blocking queries watch a list of {WATCHED_JOBS:,} jobs, mean", "ms")
-WRITE_GZIP = Figure("... when the watchers ask for gzip, as browsers do", "ms")
-SEEN = Figure("... from the last write until all watchers have it", "ms")
-LIST = Figure(f"list of {JOBS:,} jobs", "ms")
-FILTERED = Figure("... with a filter", "ms")
-PAGE = Figure("... a page of 20", "ms")
-LATER_PAGE = Figure("... a page of 20 from the middle", "ms")
-METRICS = Figure("`/v1/metrics` with these jobs", "ms")
-HEALTH = Figure("longest wait of a health request during all of these", "ms")
-MEMORY = Figure(f"resident memory with {JOBS:,} jobs", "MiB")
-MEMORY_AFTER = Figure("... five seconds after the lists and metrics", "MiB")
+REGISTERING = Figure(f"registering {JOBS:,} jobs over {CONNECTIONS} connections, until all evaluations are done", "s")
+MEMORY = Figure("resident memory with these jobs", "MiB")
+HEALTH = Figure("longest wait of a health request during these reads", "ms")
+MEMORY_AFTER = Figure("resident memory five seconds after all these reads", "MiB")
+AFTER_KILL = Figure("a restart after SIGKILL, until the jobs are served again", "s")
+AFTER_STOP = Figure("... after SIGINT", "s")
+
+
+@dataclasses.dataclass(frozen=True)
+class Read:
+    """A request, and the number of things that `count` must find in its answer."""
+    what: str
+    path: str
+    wanted: int
+    count: Callable[[Any], int] = len
+    body: str | None = None
+
+
+def job_id(number: int) -> str:
+    return f"job-{number:05}"
 
 
 def listed_job(number: int) -> str:
-    return beside.job(f"job-{number:05}", "batch", 0, ["/bin/true"])
+    return beside.job(job_id(number), "batch", 0, ["/bin/true"])
 
 
-def register(agent: agents.Agent, numbers: range) -> None:
-    """Registers jobs and waits until their evaluations are done."""
-    def some(part: range) -> None:
-        connection = Connection(agent.http)
-        for number in part:
-            connection.ask("PUT", "/v1/jobs", listed_job(number))
-
-    with ThreadPoolExecutor(4) as pool:
-        list(pool.map(some, [numbers[first::4] for first in range(4)]))
-    connection = Connection(agent.http)
-    agents.wait_until([agent], "all evaluations", lambda: not connection.get("/v1/evaluations?status=pending&per_page=1"),
-                      pause=0.2, patience=120)
+def register(agent: agents.Agent, count: int) -> float:
+    """Registers jobs, and returns the seconds until their evaluations are done."""
+    connections = [Connection(agent.http) for _ in range(CONNECTIONS)]
+    requests = [connections[0].request("PUT", "/v1/jobs", listed_job(number)) for number in range(count)]
+    began = time.monotonic()
+    send_all(connections, requests, "PUT /v1/jobs")
+    return agents.wait_until([agent], "all evaluations",
+                             lambda: not connections[0].get("/v1/evaluations?status=pending&per_page=1"), patience=120) - began
 
 
-def watch(port: int, gzip: bool, pipe: Pipe) -> None:
-    """Runs in a separate process. Receives an index and replies once all watchers have seen it."""
-    connections = [Connection(port) for _ in range(WATCHERS)]
+def reads(connection: Connection) -> list[Read]:
+    connection.ask("GET", f"/v1/jobs?per_page={JOBS // 2}")
+    middle = urllib.parse.quote(connection.next_token)
+    name_filter = urllib.parse.quote('Name contains "77"')
+    one = job_id(JOBS // 2)
 
-    def follow(connection: Connection) -> None:
-        connection.headers = {"Accept-Encoding": "gzip"} if gzip else {}
-        while True:
-            connection.ask("GET", f"/v1/jobs?index={connection.index}")
+    def search(what: str, path: str, wanted: int, **query: str) -> Read:
+        return Read(what, path, wanted, lambda found: len(found["Matches"]["jobs"]), json.dumps(query))
 
-    for connection in connections:
-        threading.Thread(target=follow, args=[connection], daemon=True).start()
-    while True:
-        index = pipe.recv()
-        while min(connection.index for connection in connections) < index:
-            time.sleep(0.002)
-        pipe.send(index)
-
-
-def probe(port: int, pipe: Pipe) -> None:
-    """Runs in a separate process. Polls the health endpoint every 2 ms until stopped, and reports the highest
-    latency."""
-    connection = Connection(port)
-    connection.ask("GET", "/v1/agent/health")
-    pipe.send(0.0)
-    longest = 0.0
-    while not pipe.poll(0.002):
-        longest = max(longest, connection.milliseconds("GET", "/v1/agent/health"))
-    pipe.send(longest)
-
-
-def answer_of(pipe: Pipe, what: str) -> float:
-    if not pipe.poll(60):
-        raise Failed(f"waited 60 s for {what}")
-    return float(pipe.recv())
+    return [
+        Read(f"list of {JOBS:,} jobs", "/v1/jobs", JOBS),
+        Read("... with a filter", f"/v1/jobs?filter={name_filter}", sum("77" in job_id(number) for number in range(JOBS))),
+        Read("... with a prefix", f"/v1/jobs?prefix={one[:-1]}", 10),
+        Read(f"... the first page of {PAGE}", f"/v1/jobs?per_page={PAGE}", PAGE),
+        Read(f"... a page of {PAGE} from the middle", f"/v1/jobs?per_page={PAGE}&next_token={middle}", PAGE),
+        Read("list of their evaluations", "/v1/evaluations", JOBS),
+        Read(f"... the first page of {PAGE} evaluations", f"/v1/evaluations?per_page={PAGE}", PAGE),
+        Read("`/v1/jobs/statuses`", "/v1/jobs/statuses", JOBS),
+        Read(f"... the first page of {PAGE} statuses", f"/v1/jobs/statuses?per_page={PAGE}", PAGE),
+        search("`/v1/search` for a prefix of jobs", "/v1/search", 10, Prefix=one[:-1], Context="jobs"),
+        search("... in all contexts", "/v1/search", 10, Prefix=one[:-1], Context="all"),
+        search("... for a prefix that all jobs have", "/v1/search", PAGE, Prefix="job-", Context="all"),
+        # By default, Nomad's fuzzy search reads only the first 20 jobs.
+        search("`/v1/search/fuzzy` in all contexts", "/v1/search/fuzzy", 10, Text="b-0001", Context="all"),
+        Read("one job", f"/v1/job/{one}", 1, lambda job: len(job["TaskGroups"])),
+        Read("... its summary", f"/v1/job/{one}/summary", 1, lambda summary: len(summary["Summary"])),
+        Read("... its evaluations", f"/v1/job/{one}/evaluations", 1),
+        Read("`/v1/metrics`", "/v1/metrics", 1, lambda metrics: len(metrics["Gauges"][:1])),
+    ]
 
 
-class HealthProbe:
-    """Measures the highest latency of a health request inside its `with` blocks."""
-
-    def __init__(self, port: int) -> None:
-        self.port = port
-        self.longest = 0.0
-
-    def __enter__(self) -> None:
-        self.pipe, theirs = multiprocessing.Pipe()
-        self.process = multiprocessing.Process(target=probe, args=[self.port, theirs], daemon=True)
-        self.process.start()
-        answer_of(self.pipe, "the first health request")
-
-    def __exit__(self, *_: object) -> None:
-        try:
-            self.pipe.send(None)
-            self.longest = max(self.longest, answer_of(self.pipe, "the last health request"))
-        finally:
-            self.process.kill()
-            self.process.join()
+def median_milliseconds(connection: Connection, read: Read) -> float:
+    method = "POST" if read.body else "GET"
+    if (found := read.count(json.loads(connection.ask(method, read.path, read.body)))) != read.wanted:
+        raise Failed(f"{read.path} has {found} results, wanted {read.wanted}")
+    times: list[float] = []
+    while len(times) < MIN_ROUNDS or (len(times) < MAX_ROUNDS and sum(times) < READ_SECONDS * 1e3):
+        times.append(connection.milliseconds(method, read.path, read.body))
+    return statistics.median(times)
 
 
-def watched_writes(agent: agents.Agent, numbers: range, gzip: bool, health: HealthProbe) -> tuple[float, float]:
-    """Returns the milliseconds per sequential write, and from the last write until all watchers have seen it."""
-    pipe, theirs = multiprocessing.Pipe()
-    watchers = multiprocessing.Process(target=watch, args=[agent.http, gzip, theirs], daemon=True)
-    watchers.start()
-    try:
-        pipe.send(1)
-        answer_of(pipe, "the watchers' first lists")
-        time.sleep(0.5)
-        connection = Connection(agent.http)
-        with health:
-            times = []
-            for number in numbers:
-                times.append(connection.milliseconds("PUT", "/v1/jobs", listed_job(number)))
-                time.sleep(0.005)  # spread the writes out, so that they overlap with the responses to the watchers
-            began = time.perf_counter()
-            pipe.send(connection.index)
-            answer_of(pipe, "the watchers to see the last write")
-            return statistics.mean(times), (time.perf_counter() - began) * 1e3
-    finally:
-        watchers.kill()
-        watchers.join()
-
-
-def median_time(connection: Connection, path: str, rows: int) -> float:
-    if (found := len(connection.get(path))) != rows:
-        raise Failed(f"{path} lists {found} jobs, wanted {rows}")
-    return statistics.median(connection.milliseconds("GET", path) for _ in range(PAGE_ROUNDS if rows <= 20 else ROUNDS))
+def restart(agent: agents.Agent) -> float:
+    """Starts an agent that has ended, and returns the seconds until a consistent read finds the last job."""
+    began = agent.start()
+    served = agents.wait_until([agent], "the last job after a restart",
+                               lambda: agent.ask("GET", f"/v1/job/{job_id(JOBS - 1)}")[0] == 200, pause=0.005, patience=120)
+    if (found := len(Connection(agent.http).get("/v1/jobs"))) != JOBS:
+        raise Failed(f"{found} of {JOBS} jobs are left after a restart")
+    return served - began
 
 
 def measure_one(program: str, folder: str) -> Figures:
-    out: Figures = {}
-    with beside.ready_agent(program, folder) as (agent, pid):
-        health = HealthProbe(agent.http)
-        register(agent, range(WATCHED_JOBS))
-        count = WATCHED_JOBS
-        for figure, gzip in ((WRITE, False), (WRITE_GZIP, True)):
-            out[figure], out[SEEN] = watched_writes(agent, range(count, count + WRITES), gzip, health)
-            count += WRITES
-        out[SEEN] = out.pop(SEEN)
-        register(agent, range(count, JOBS))
+    with beside.ready_agent(program, folder, on_disk=True) as (agent, pid):
+        out = {REGISTERING: register(agent, JOBS)}
         time.sleep(3)
-        resident = dev_agent.memory(pid)[0]
+        out[MEMORY] = dev_agent.memory(pid)[0]
         connection = Connection(agent.http)
-        connection.ask("GET", f"/v1/jobs?per_page={JOBS // 2}")
-        token = urllib.parse.quote(connection.next_token)
+        health = HealthProbe(agent.http)
         with health:
-            out[LIST] = median_time(connection, "/v1/jobs", JOBS)
-            out[FILTERED] = median_time(connection, f"/v1/jobs?filter={FILTER}",
-                                        sum("77" in f"{number:05}" for number in range(JOBS)))
-            out[PAGE] = median_time(connection, "/v1/jobs?per_page=20", 20)
-            out[LATER_PAGE] = median_time(connection, f"/v1/jobs?per_page=20&next_token={token}", 20)
-            out[METRICS] = min(connection.milliseconds("GET", "/v1/metrics") for _ in range(2))
+            for read in reads(connection):
+                out[Figure(read.what, "ms")] = median_milliseconds(connection, read)
+        out[HEALTH] = health.longest
         time.sleep(5)
-        return out | {HEALTH: health.longest, MEMORY: resident, MEMORY_AFTER: dev_agent.memory(pid)[0]}
+        out[MEMORY_AFTER] = dev_agent.memory(pid)[0]
+        agent.kill()
+        out[AFTER_KILL] = restart(agent)
+        agent.stop()
+        out[AFTER_STOP] = restart(agent)
+        return out
 
 
 def measure(nomad: str, folder: str, other: str | None) -> list[Row]:

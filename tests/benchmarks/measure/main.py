@@ -23,18 +23,20 @@ import stopped
 import table
 import tasks
 import tls
+import watchers
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 
 def arguments():
     groups = ["sim", "raft", "cluster", "failover", "replicas", "stopped", "tls", "scheduler", "state", "codec", "dev",
-              "checks", "lists", "tasks"]
+              "checks", "lists", "watchers", "tasks"]
     parser = argparse.ArgumentParser(prog="scripts/benchmarks", description="Measures and prints a table.")
     parser.add_argument("groups", nargs="*", metavar="GROUP", help=f"some of: {' '.join(groups)} (all)")
     parser.add_argument("--json", metavar="FILE", help="also write the numbers to FILE")
     parser.add_argument("--bin", metavar="FOLDER", default=str(ROOT / "build/release/bin"), help="where the programs are")
-    parser.add_argument("--other", metavar="PROGRAM", help="another Nomad, measured beside this one (checks, lists, tasks)")
+    parser.add_argument("--other", metavar="PROGRAM",
+                        help="another Nomad, measured beside this one (checks, lists, watchers, tasks)")
     parser.add_argument("--other-sim", metavar="PROGRAM", help="the bench_sim of another commit, run beside ours (sim)")
     parser.add_argument("--other-scheduler", metavar="PROGRAM",
                         help="the test program of Nomad's package scheduler/benchmarks, run beside ours (scheduler)")
@@ -87,6 +89,8 @@ def measure(group, binaries, folder, given):
         return checks.measure(nomad, folder, given.other)
     if group == "lists":
         return lists.measure(nomad, folder, given.other)
+    if group == "watchers":
+        return watchers.measure(nomad, folder, given.other)
     if group == "tasks":
         return tasks.measure(nomad, folder, given.other)
     if group == "sim":

@@ -16,7 +16,8 @@ from contextlib import contextmanager
 import agents
 import beside
 import dev_agent
-from beside import Connection, Figure, Figures
+from beside import Figure, Figures
+from connection import Connection
 from programs import Failed
 from table import Row
 
