@@ -157,6 +157,7 @@ std::size_t Tables::pack_job(const std::string& key) {
   const std::size_t looked_at = all.versions.size() + all.evals.size() + all.allocs.size();
   if (!ColdTables::can_hold(all)) return looked_at;
   cold_.add(all);
+  writable_shortlists().count_cold(all, 1);
   const auto sum = sum_;
   erase<Jobs>(key);
   writable_shortlists().keep_cold(*all.job);
@@ -174,6 +175,7 @@ void Tables::unpack_job(const std::string& key) {
   for (const auto& version : all.versions) put<JobVersions>(version);
   for (const auto& eval : all.evals) put<Evals>(eval);
   for (const auto& alloc : all.allocs) put(compacted(*alloc));
+  writable_shortlists().count_cold(all, -1);
   sum_ = sum;
 }
 

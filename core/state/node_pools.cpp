@@ -1,10 +1,9 @@
 // Stores and looks up node pools. A pool exists once a node references it, but has no row until an operator creates or
 // updates it.
-#include <algorithm>
-
 #include <fmt/format.h>
 
 #include "core/state/apply.hpp"
+#include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::state {
@@ -24,12 +23,10 @@ Ref<model::NodePool> undescribed(std::string_view name, std::uint64_t create_ind
 Ref<model::NodePool> State::node_pool(std::string_view name) const {
   if (model::is_built_in_pool(name)) return undescribed(name, 1);
   if (auto described = row<NodePools>(name)) return described;
-  std::uint64_t first = 0;
-  nodes("", [&](const Ref<model::Node>& node) {
-    if (node->node_pool == name) first = first == 0 ? node->create_index : std::min(first, node->create_index);
-    return true;
-  });
-  return first == 0 ? nullptr : undescribed(name, first);
+  const std::string prefix = pair_key(name, "");
+  const auto oldest = shortlists().nodes_by_pool().lower_bound(prefix);
+  if (oldest.at_end() || !oldest->key.starts_with(prefix)) return nullptr;
+  return undescribed(name, sorted_number(std::string_view(oldest->key).substr(prefix.size())));
 }
 
 std::map<std::string, Ref<model::NodePool>, std::less<>> State::node_pools() const {
@@ -39,14 +36,12 @@ std::map<std::string, Ref<model::NodePool>, std::less<>> State::node_pools() con
     out.emplace(row.value->name, row.value);
     return true;
   });
-  std::map<std::string_view, std::uint64_t> first;
-  nodes("", [&](const Ref<model::Node>& node) {
-    if (node->node_pool.empty() || out.contains(node->node_pool)) return true;
-    const auto [at, is_first] = first.emplace(node->node_pool, node->create_index);
-    if (!is_first) at->second = std::min(at->second, node->create_index);
-    return true;
-  });
-  for (const auto& [name, index] : first) out.emplace(name, undescribed(name, index));
+  const Shortlists::Counts& of_nodes = shortlists().nodes_by_pool();
+  for (auto oldest = of_nodes.begin(); !oldest.at_end();) {
+    const std::string name = oldest->key.substr(0, oldest->key.size() - 1 - sizeof(std::uint64_t));
+    if (!name.empty() && !out.contains(name)) out.emplace(name, node_pool(name));
+    oldest = of_nodes.lower_bound(pair_key(name, sortable(~std::uint64_t{0})));
+  }
   return out;
 }
 

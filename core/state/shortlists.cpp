@@ -1,8 +1,12 @@
 #include "core/state/shortlists.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/model/host_ports.hpp"
+#include "core/model/serving.hpp"
+#include "core/state/cold_tables.hpp"
+#include "core/state/holds.hpp"
 #include "core/state/schema.hpp"
 
 namespace core::state {
@@ -35,6 +39,49 @@ bool runs_csi_plugin(const model::Job& job) {
   return std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) {
     return std::ranges::any_of(group.tasks, [](const model::Task& task) { return task.csi_plugin_config.has_value(); });
   });
+}
+
+GroupTotals totals_of(const Ref<model::Allocation>& alloc) {
+  if (alloc == nullptr) return {};
+  if (alloc->client_status == model::ClientStatus::failed || alloc->client_status == model::ClientStatus::lost)
+    return {.others = 1};
+  if (alloc->server_terminal()) return {};
+  const auto is_calm = [](const auto& task) {
+    return task.second.restarts == 0 && !task.second.failed && task.second.state != model::TaskRunState::pending;
+  };
+  const bool is_healthy =
+      alloc->deployment_id.empty() || (alloc->deployment_status && alloc->deployment_status->healthy == true);
+  const bool is_steady = is_healthy && alloc->job != nullptr && alloc->client_status == model::ClientStatus::running &&
+                         std::ranges::all_of(alloc->task_states, is_calm) &&
+                         model::serving_if_reachable(*alloc) == model::Serving::serving;
+  return is_steady ? GroupTotals{.steady = 1} : GroupTotals{.others = 1};
+}
+
+std::uint64_t job_create_index(const model::Allocation& alloc) {
+  return alloc.job != nullptr ? alloc.job->create_index : 0;
+}
+
+void add_count(Shortlists::Counts& counts, std::string key, std::int64_t more) {
+  const std::int64_t* const known = counts.find(key);
+  if (const std::int64_t count = (known != nullptr ? *known : 0) + more; count == 0)
+    counts.erase(key);
+  else
+    counts.insert_or_assign(std::move(key), count);
+}
+
+template <class Row>
+std::string creation_key(const Row& row) {
+  std::string key;
+  key.reserve(sizeof row.create_index + row.namespace_.size() + 1 + row.job_id.size());
+  key.append(sortable(row.create_index)).append(row.namespace_).append(1, '\0').append(row.job_id);
+  return key;
+}
+
+/// Whether both rows exist, and have the same creation_key().
+template <class Row>
+bool have_same_creation(const Ref<Row>& a, const Ref<Row>& b) {
+  return a != nullptr && b != nullptr && a->create_index == b->create_index && a->job_id == b->job_id &&
+         a->namespace_ == b->namespace_;
 }
 
 /// Lists the row under `key` for as long as `belongs` holds.
@@ -77,8 +124,45 @@ void Shortlists::change(const Ref<model::Allocation>& before, const Ref<model::A
   }
   relist(allocs_in_transition_, latest.id, before, after, is_in_transition);
   relist(ended_allocs_, latest.id, before, after, [](const model::Allocation& one) { return one.client_terminal(); });
-  if (after != nullptr && after->client_terminal()) count_ended(after->eval_id, 1);
-  if (before != nullptr && before->client_terminal()) count_ended(before->eval_id, -1);
+  relist(unmoved_allocs_, latest.id, before, after,
+         [](const model::Allocation& one) { return one.client_description == alloc_not_moved; });
+  if (after != nullptr && after->client_terminal()) add_count(ended_by_eval_, after->eval_id, 1);
+  if (before != nullptr && before->client_terminal()) add_count(ended_by_eval_, before->eval_id, -1);
+
+  // Most changes are a client's reports, which move the allocation in few totals or in none.
+  const bool stays = have_same_creation(before, after);
+  const bool stays_in_group =
+      stays && before->task_group == after->task_group && job_create_index(*before) == job_create_index(*after);
+  if (stays_in_group) add_totals(latest, totals_of(after), totals_of(before));
+  for (const auto& [row, more] : {std::pair{after.get(), 1}, std::pair{before.get(), -1}}) {
+    if (row == nullptr) continue;
+    if (!stays) add_count(allocs_by_creation_, creation_key(*row), more);
+    if (!row->client_terminal() && (!stays || before->client_terminal() != after->client_terminal()))
+      add_count(live_allocs_by_index_, sortable(row->create_index), more);
+  }
+  if (!stays_in_group && after != nullptr) add_totals(*after, totals_of(after), {});
+  if (!stays_in_group && before != nullptr) add_totals(*before, {}, totals_of(before));
+}
+
+void Shortlists::add_totals(const model::Allocation& alloc, const GroupTotals& more, const GroupTotals& less) {
+  if (more == less) return;
+  std::string key;
+  key.reserve(alloc.namespace_.size() + alloc.job_id.size() + alloc.task_group.size() + 10);
+  key.append(alloc.namespace_).append(1, '\0').append(alloc.job_id).append(1, '\0');
+  key.append(sortable(job_create_index(alloc))).append(alloc.task_group);
+  const GroupTotals* const known = group_totals_.find(key);
+  GroupTotals totals = known != nullptr ? *known : GroupTotals{};
+  totals.steady += more.steady - less.steady;
+  totals.others += more.others - less.others;
+  if (totals == GroupTotals{})
+    group_totals_.erase(key);
+  else
+    group_totals_.insert_or_assign(std::move(key), totals);
+}
+
+std::optional<std::uint64_t> Shortlists::oldest_live_alloc() const {
+  if (live_allocs_by_index_.empty()) return std::nullopt;
+  return sorted_number(live_allocs_by_index_.begin()->key);
 }
 
 void Shortlists::add_use(const std::string& node_id, const NodeUse& more, const NodeUse& less) {
@@ -94,17 +178,30 @@ void Shortlists::add_use(const std::string& node_id, const NodeUse& more, const 
     node_uses_.insert_or_assign(node_id, use);
 }
 
-void Shortlists::count_ended(const std::string& eval_id, std::int64_t more) {
-  const std::int64_t* const known = ended_by_eval_.find(eval_id);
-  if (const std::int64_t count = (known != nullptr ? *known : 0) + more; count == 0)
-    ended_by_eval_.erase(eval_id);
-  else
-    ended_by_eval_.insert_or_assign(eval_id, count);
-}
-
 void Shortlists::change(const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after) {
   relist(live_evals_, (after != nullptr ? after : before)->id, before, after,
          [](const model::Evaluation& eval) { return !eval.terminal(); });
+  if (have_same_creation(before, after)) return;
+  if (after != nullptr) count(*after, 1);
+  if (before != nullptr) count(*before, -1);
+}
+
+void Shortlists::count(const model::Evaluation& eval, std::int64_t more) {
+  add_count(evals_by_creation_, creation_key(eval), more);
+  add_count(evals_by_namespace_, eval.namespace_, more);
+}
+
+void Shortlists::count(const model::Deployment& deployment, std::int64_t more) {
+  add_count(deployments_by_creation_, creation_key(deployment), more);
+  if (more > 0 && deployment.active())
+    active_deployments_.insert_or_assign(deployment.id, true);
+  else
+    active_deployments_.erase(deployment.id);
+}
+
+void Shortlists::count_cold(const JobRows& rows, std::int64_t more) {
+  for (const auto& eval : rows.evals) count(*eval, more);
+  for (const auto& alloc : rows.allocs) add_count(allocs_by_creation_, creation_key(*alloc), more);
 }
 
 void Shortlists::change(const Ref<model::Job>& before, const Ref<model::Job>& after) {
@@ -117,7 +214,12 @@ void Shortlists::change(const Ref<model::Job>& before, const Ref<model::Job>& af
     scaled_jobs_.erase(key);
     jobs_by_change_.erase(change_key(before->modify_index) + key);
   }
-  if (after != nullptr) keep_cold(*after);
+  if (after != nullptr)
+    keep_cold(*after);
+  else
+    job_names_.erase(*before);
+  for (const auto& [job, more] : {std::pair{after.get(), 1}, std::pair{before.get(), -1}})
+    if (job != nullptr && job->status != model::JobStatus::dead) add_count(live_jobs_by_pool_, job->node_pool, more);
 }
 
 void Shortlists::keep_cold(const model::Job& job) {
@@ -125,12 +227,22 @@ void Shortlists::keep_cold(const model::Job& job) {
   if (std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) { return group.scaling.has_value(); }))
     scaled_jobs_.insert_or_assign(key, true);
   jobs_by_change_.insert_or_assign(change_key(job.modify_index) + key, true);
+  job_names_.put(job);
 }
 
 void Shortlists::change(const Ref<model::Node>& before, const Ref<model::Node>& after) {
   relist(csi_plugin_nodes_, (after != nullptr ? after : before)->id, before, after, [](const model::Node& node) {
     return !node.csi_controller_plugins.empty() || !node.csi_node_plugins.empty();
   });
+  if (after != nullptr && after->drain_strategy)
+    draining_nodes_.insert_or_assign(after->id, true);
+  else if (before != nullptr && before->drain_strategy)
+    draining_nodes_.erase(before->id);
+  if (before != nullptr && after != nullptr && before->create_index == after->create_index &&
+      before->node_pool == after->node_pool)
+    return;
+  for (const auto& [node, more] : {std::pair{after.get(), 1}, std::pair{before.get(), -1}})
+    if (node != nullptr) add_count(nodes_by_pool_, pair_key(node->node_pool, sortable(node->create_index)), more);
 }
 
 }  // namespace core::state

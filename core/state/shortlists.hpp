@@ -4,14 +4,17 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/model/allocation.hpp"
 #include "core/model/capacity.hpp"
+#include "core/model/deployment.hpp"
 #include "core/model/evaluation.hpp"
 #include "core/model/job.hpp"
 #include "core/model/node.hpp"
+#include "core/state/job_names.hpp"
 #include "core/state/packed_job.hpp"
 #include "core/state/persistent_map.hpp"
 
@@ -26,11 +29,21 @@ struct NodeUse {
   friend bool operator==(const NodeUse&, const NodeUse&) = default;
 };
 
+/// The totals of a group's allocations. One that was stopped is in neither, unless it has failed or is lost.
+struct GroupTotals {
+  /// How many serve if their nodes are reachable, have never restarted, and are healthy or of no deployment.
+  std::int64_t steady = 0;
+  std::int64_t others = 0;
+  friend bool operator==(const GroupTotals&, const GroupTotals&) = default;
+};
+
 class Shortlists {
  public:
   template <class T>
   using List = PersistentMap<Ref<T>>;
   using Keys = PersistentMap<bool>;
+  /// No count is zero.
+  using Counts = PersistentMap<std::int64_t>;
 
   /// By node ID, also for nodes that no longer exist.
   const PersistentMap<NodeUse>& node_uses() const { return node_uses_; }
@@ -50,12 +63,38 @@ class Shortlists {
   const Keys& scaled_jobs() const { return scaled_jobs_; }
   /// All jobs, including cold ones, from the latest change back. A key is change_key() followed by the job's key.
   const Keys& jobs_by_change() const { return jobs_by_change_; }
+  /// The names in all jobs, including cold ones.
+  const JobNames& job_names() const { return job_names_; }
+
+  /// How many rows of a job were created at an index, including cold ones. A key is sortable(index) followed by the
+  /// job's key. The allocations of one plan share an entry.
+  const Counts& allocs_by_creation() const { return allocs_by_creation_; }
+  const Counts& evals_by_creation() const { return evals_by_creation_; }
+  const Counts& deployments_by_creation() const { return deployments_by_creation_; }
+  /// Includes cold evaluations.
+  const Counts& evals_by_namespace() const { return evals_by_namespace_; }
+  /// The lowest create index of the allocations that have not ended on their client.
+  std::optional<std::uint64_t> oldest_live_alloc() const;
+  /// Those that were running in the cluster that this one was imported from (holds.hpp).
+  const List<model::Allocation>& unmoved_allocs() const { return unmoved_allocs_; }
+  /// A key is pair_key(job key, sortable(the create index of the allocations' job) followed by the group's name).
+  const PersistentMap<GroupTotals>& group_totals() const { return group_totals_; }
+  const Keys& active_deployments() const { return active_deployments_; }
+  const Keys& draining_nodes() const { return draining_nodes_; }
+  /// A key is pair_key(node pool, sortable(the nodes' create index)).
+  const Counts& nodes_by_pool() const { return nodes_by_pool_; }
+  /// The jobs that are not dead, by the node pool that they name.
+  const Counts& live_jobs_by_pool() const { return live_jobs_by_pool_; }
 
   /// Either row may be null.
   void change(const Ref<model::Allocation>& before, const Ref<model::Allocation>& after);
   void change(const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after);
   void change(const Ref<model::Job>& before, const Ref<model::Job>& after);
   void change(const Ref<model::Node>& before, const Ref<model::Node>& after);
+  /// Adds (1) or removes (-1) a deployment.
+  void count(const model::Deployment& deployment, std::int64_t more);
+  /// Adds (1) or removes (-1) the evaluations and allocations of a cold job.
+  void count_cold(const JobRows& rows, std::int64_t more);
   /// Adds a job that has left the hot tables to the lists that include cold jobs.
   void keep_cold(const model::Job& job);
 
@@ -63,7 +102,8 @@ class Shortlists {
 
  private:
   void add_use(const std::string& node_id, const NodeUse& more, const NodeUse& less);
-  void count_ended(const std::string& eval_id, std::int64_t more);
+  void add_totals(const model::Allocation& alloc, const GroupTotals& more, const GroupTotals& less);
+  void count(const model::Evaluation& eval, std::int64_t more);
 
   PersistentMap<NodeUse> node_uses_;
   List<model::Allocation> allocs_in_transition_;
@@ -76,12 +116,26 @@ class Shortlists {
   List<model::Node> csi_plugin_nodes_;
   Keys scaled_jobs_;
   Keys jobs_by_change_;
+  JobNames job_names_;
+  Counts allocs_by_creation_;
+  Counts evals_by_creation_;
+  Counts deployments_by_creation_;
+  Counts evals_by_namespace_;
+  Counts live_allocs_by_index_;
+  List<model::Allocation> unmoved_allocs_;
+  PersistentMap<GroupTotals> group_totals_;
+  Keys active_deployments_;
+  Keys draining_nodes_;
+  Counts nodes_by_pool_;
+  Counts live_jobs_by_pool_;
 };
 
 inline constexpr std::size_t change_key_size = 8;
 /// Returns a key of `change_key_size` bytes by which higher indexes sort first.
 std::string change_key(std::uint64_t modify_index);
 std::uint64_t index_of_change_key(std::string_view key);
+/// Reads the number that sortable() has encoded at the start of `key`.
+inline std::uint64_t sorted_number(std::string_view key) { return ~index_of_change_key(key); }
 
 /// Calls visit(row) for each row of a list, in the order of its keys.
 template <class T, class Visit>

@@ -173,10 +173,12 @@ void Tables::unindex(const model::Evaluation& eval) {
 void Tables::index(const Ref<model::Deployment>& deployment) {
   deployments_by_job_.insert_or_assign(pair_key(job_key(deployment->namespace_, deployment->job_id), deployment->id),
                                        deployment);
+  writable_shortlists().count(*deployment, 1);
 }
 
 void Tables::unindex(const model::Deployment& deployment) {
   deployments_by_job_.erase(pair_key(job_key(deployment.namespace_, deployment.job_id), deployment.id));
+  writable_shortlists().count(deployment, -1);
 }
 
 void Tables::index(const Ref<model::Allocation>& alloc) {

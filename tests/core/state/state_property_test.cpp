@@ -349,7 +349,7 @@ RC_GTEST_PROP(StateProperty, IndexesAgreeWithThePrimaryTables, ()) {
 RC_GTEST_PROP(StateProperty, ShortlistsAgreeWithTheRows, ()) {
   Store store = busy_cluster();
   for (const auto& numbers : *any_commands()) store.apply(any_command(numbers, store.state));
-  const State& state = store.state;
+  const State state = store.state.with_dead_jobs_cold(false);
   // Adding each row once must give what all the changes have left.
   Shortlists expected;
   const auto add = [&]<class Row>(const Ref<Row>& row) { return expected.change(Ref<Row>(), row), true; };
@@ -357,8 +357,14 @@ RC_GTEST_PROP(StateProperty, ShortlistsAgreeWithTheRows, ()) {
   state.hot_evals(add);
   state.hot_jobs("*", "", add);
   state.nodes("", add);
-  state.jobs("*", "", [&](const auto& job) { return expected.keep_cold(*job), true; });
+  state.deployments("", [&](const auto& deployment) { return expected.count(*deployment, 1), true; });
   RC_ASSERT((state.shortlists() == expected));
+  const State cold = state.with_dead_jobs_cold(true);
+  RC_ASSERT((cold.shortlists().job_names() == expected.job_names()));
+  RC_ASSERT((cold.shortlists().allocs_by_creation() == expected.allocs_by_creation()));
+  RC_ASSERT((cold.shortlists().evals_by_creation() == expected.evals_by_creation()));
+  RC_ASSERT((cold.shortlists().evals_by_namespace() == expected.evals_by_namespace()));
+  RC_ASSERT((cold.with_dead_jobs_cold(false).shortlists() == expected));
   for (int i = 0; i < 4; ++i) {
     model::Capacity used;
     state.live_allocs_of_node(

@@ -1,0 +1,162 @@
+// A record is two texts: the job's key, and its names. A name is a Kind and a text. A text begins with its length.
+#include "core/state/job_names.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <cstring>
+#include <utility>
+
+#include "core/describe/hash.hpp"
+#include "core/model/packing.hpp"
+#include "core/state/schema.hpp"
+
+namespace core::state {
+namespace {
+
+using NameKind = JobNames::Kind;
+
+constexpr std::uint64_t name_buckets = 1024;
+
+void append_sized(std::string& out, std::string_view text) {
+  model::pack_number(out, text.size());
+  out += text;
+}
+
+std::string_view take_sized(std::string_view& in) {
+  const std::size_t size = model::unpack_number(in);
+  const std::string_view text = in.substr(0, size);
+  in.remove_prefix(size);
+  return text;
+}
+
+void append_name(std::string& out, NameKind kind, std::string_view name) {
+  out += static_cast<char>(kind);
+  append_sized(out, name);
+}
+
+void append_program(std::string& out, const model::Task& task) {
+  struct Setting {
+    std::string_view driver, key;
+    NameKind kind;
+  };
+  static constexpr std::array settings{
+      Setting{"docker", "image", NameKind::image}, Setting{"exec", "command", NameKind::command},
+      Setting{"raw_exec", "command", NameKind::command}, Setting{"java", "class", NameKind::java_class}};
+  const auto* const setting = std::ranges::find(settings, task.driver, &Setting::driver);
+  if (setting == settings.end() || !task.config.is_object()) return;
+  const boost::json::value* const value = task.config.get_object().if_contains(setting->key);
+  if (value != nullptr && value->is_string()) append_name(out, setting->kind, value->get_string());
+}
+
+std::string names_in(const model::Job& job) {
+  std::string out;
+  out.reserve(128);
+  append_name(out, NameKind::job, job.name);
+  for (const model::TaskGroup& group : job.task_groups) {
+    append_name(out, NameKind::group, group.name);
+    for (const model::Service& service : group.services) append_name(out, NameKind::group_service, service.name);
+    for (const model::Task& task : group.tasks) {
+      append_name(out, NameKind::task, task.name);
+      for (const model::Service& service : task.services) append_name(out, NameKind::task_service, service.name);
+      append_program(out, task);
+    }
+  }
+  return out;
+}
+
+std::size_t scope_size(NameKind kind) {
+  if (kind == NameKind::job || kind == NameKind::group) return 2;
+  return kind == NameKind::group_service || kind == NameKind::task ? 3 : 4;
+}
+
+/// `folded_names` has the bytes of `names` after fold_case().
+void find_in_record(std::string_view key, std::string_view names, std::string_view folded_names,
+                    std::string_view wanted, base::FunctionRef<void(const JobNames::Found&)> visit) {
+  const std::size_t separator = key.find('\0');
+  std::array<std::string_view, 4> scope{key.substr(0, separator), key.substr(separator + 1)};
+  for (std::string_view rest = names; !rest.empty();) {
+    const auto kind = static_cast<NameKind>(rest.front());
+    rest.remove_prefix(1);
+    const std::string_view name = take_sized(rest);
+    if (kind == NameKind::group) scope[2] = name;
+    if (kind == NameKind::task) scope[3] = name;
+    const std::size_t at = folded_names.substr(names.size() - rest.size() - name.size(), name.size()).find(wanted);
+    if (at != std::string_view::npos) visit({kind, name, at, std::span(scope).first(scope_size(kind))});
+  }
+}
+
+}  // namespace
+
+// Handles eight bytes at a time. The two additions set the high bit of the bytes from 'A' on, and of those after 'Z'.
+void fold_case(std::string_view text, std::string& out) {
+  constexpr std::uint64_t ones = 0x0101010101010101;
+  out = text;
+  char* at = out.data();
+  char* const end = at + out.size();
+  for (std::uint64_t word = 0; end - at >= 8; at += 8) {
+    std::memcpy(&word, at, sizeof word);
+    const std::uint64_t low = word & (ones * 0x7f);
+    const std::uint64_t upper = (low + ones * (0x80 - 'A')) & ~(low + ones * (0x7f - 'Z')) & ~word & (ones * 0x80);
+    word |= upper >> 2U;
+    std::memcpy(at, &word, sizeof word);
+  }
+  for (; at != end; ++at)
+    if (*at >= 'A' && *at <= 'Z') *at = static_cast<char>(*at - 'A' + 'a');
+}
+
+void JobNames::put(const model::Job& job) { replace(job, names_in(job)); }
+void JobNames::erase(const model::Job& job) { replace(job, {}); }
+
+// Without names, the job's record is removed.
+void JobNames::replace(const model::Job& job, std::string_view names) {
+  const std::string key = Jobs::key(job);
+  describe::Hasher hasher;
+  hasher.add(std::string_view(key));
+  std::string number = std::to_string(hasher.value() % name_buckets);
+  const Bucket* const bucket = buckets_.find(number);
+  const std::string_view old = bucket != nullptr ? std::string_view(*bucket->records) : std::string_view();
+  std::size_t before = 0;  // the size of the records with lower keys
+  std::string_view after = old;
+  for (std::string_view rest = old; !rest.empty(); after = rest) {
+    const int order = take_sized(rest).compare(key);
+    const std::string_view known = take_sized(rest);
+    if (order > 0) break;
+    if (order == 0 && known == names) return;
+    if (order < 0) before = old.size() - rest.size();
+  }
+  std::string record;
+  if (!names.empty()) {
+    append_sized(record, key);
+    append_sized(record, names);
+  }
+  std::string records;
+  records.reserve(before + record.size() + after.size());
+  records.append(old.substr(0, before)).append(record).append(after);
+  if (records.empty())
+    buckets_.erase(number);
+  else
+    buckets_.insert_or_assign(std::move(number), {std::make_shared<const std::string>(std::move(records))});
+}
+
+void JobNames::find(std::string_view folded, base::Budget& budget, base::FunctionRef<void(const Found&)> visit) const {
+  std::string copy;
+  for (auto it = buckets_.begin(); !it.at_end(); ++it) {
+    const std::string_view records = *it->value.records;
+    if (records.size() < folded.size()) continue;
+    if (!budget.spend(5 + (records.size() - folded.size()) * (16 + folded.size()) / 256)) return;
+    fold_case(records, copy);
+    const std::string_view all = copy;
+    std::string_view rest = records;
+    for (std::size_t match = all.find(folded); match != std::string_view::npos;) {
+      const std::string_view key = take_sized(rest);
+      const std::string_view names = take_sized(rest);
+      const std::size_t end = records.size() - rest.size();
+      if (end <= match) continue;
+      find_in_record(key, names, all.substr(end - names.size(), names.size()), folded, visit);
+      match = all.find(folded, end);
+    }
+  }
+}
+
+}  // namespace core::state
