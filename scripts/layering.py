@@ -23,7 +23,7 @@ ALLOWED = {
     "core/cloud": ["core/artifact", "core/crypto", "core/describe", "core/hcl", "core/template", "core/world"],
     "core/cron": [],
     "core/jobspec": ["core/cron", "core/crypto", "core/describe", "core/hcl", "core/model", "core/template"],
-    "core/wire/protobuf": ["core/describe", "core/world"],
+    "core/wire/protobuf": ["core/describe", "core/model/packing.hpp", "core/world"],
     "core/wire/serf": [],
     "core/wire/csi": ["core/model", "core/wire/protobuf", "core/wire/rpc"],
     "core/wire/plugin": ["core/describe", "core/wire/protobuf"],

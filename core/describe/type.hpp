@@ -106,6 +106,9 @@ struct Packing {
   /// Returns a temporary of the same type to read in its place, or null if reading it unpacks nothing.
   std::shared_ptr<const void> (*unpacked)(const void*);
   std::uint64_t (*hash)(const void*);
+  std::string_view (*bytes)(const void*);          // empty if it is not packed
+  void (*assign)(void*, std::string_view packed);  // for a decoder, which can produce the bytes without the value
+  void (*unpack)(void*);                           // so that a decoder can merge more into the value
 };
 
 struct Type {
@@ -143,6 +146,7 @@ struct Type {
   bool (*own_parse)(std::string_view, void*) = nullptr;
 
   const Packing* packing = nullptr;
+  void (*list_reserve)(void*, std::size_t items) = nullptr;  // only for lists of large items, which are slow to move
 
   const Field* field(std::string_view cpp_name) const;
 };
@@ -286,6 +290,8 @@ Type& make_type(T*) {
     type.list_append = &ListOperations<T>::append;
     type.reset = &ListOperations<T>::reset;
     if constexpr (requires { T::packing(); }) type.packing = T::packing();
+    if constexpr (sizeof(typename T::value_type) >= 900 && requires(T& list) { list.reserve(1); })
+      type.list_reserve = [](void* at, std::size_t items) { static_cast<T*>(at)->reserve(items); };
     return type;
   } else if constexpr (requires { T::make_table(); }) {
     return T::make_table();

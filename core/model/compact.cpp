@@ -60,11 +60,22 @@ void Compact::pack(const ValueOperations& described) {
   std::string bytes;
   bytes.reserve(512);
   model::pack(bytes, described.type(), block_->tail());
-  if (bytes.size() > std::numeric_limits<std::uint32_t>::max()) return;
-  auto* const block = ::new (::operator new(sizeof(Block) + bytes.size()))
-      Block{.references = 1, .packed_size = static_cast<std::uint32_t>(bytes.size()), .operations = &described};
-  std::memcpy(block->tail(), bytes.data(), bytes.size());
-  release(std::exchange(block_, block));
+  if (bytes.size() <= std::numeric_limits<std::uint32_t>::max()) hold(described, bytes);
+}
+
+void Compact::hold(const ValueOperations& described, std::string_view packed) {
+  auto* const block = ::new (::operator new(sizeof(Block) + packed.size()))
+      Block{.references = 1, .packed_size = static_cast<std::uint32_t>(packed.size()), .operations = &described};
+  std::memcpy(block->tail(), packed.data(), packed.size());
+  if (block_ != nullptr) release(block_);
+  block_ = block;
+}
+
+void Compact::unpack_at(void* at) {
+  Compact& compact = *static_cast<Compact*>(at);
+  if (!is_packed_at(at)) return;
+  compact.write(*compact.block_->operations);
+  compact.share();
 }
 
 const void* Compact::unpack_in_place() const {

@@ -76,8 +76,14 @@ class Compact {
   /// Returns the hooks for a container whose only member is a Compact.
   template <class T>
   static const describe::Packing* packing() {
-    static constexpr describe::Packing hooks{&is_packed_at, &unpacked_copy,
-                                             [](const void* at) { return hash_at(at, describe::type_of<T>()); }};
+    static constexpr describe::Packing hooks{
+        .is_packed = &is_packed_at,
+        .unpacked = &unpacked_copy,
+        .hash = [](const void* at) { return hash_at(at, describe::type_of<T>()); },
+        .bytes = [](const void* at) { return static_cast<const Compact*>(at)->packed_bytes(); },
+        .assign = [](void* at,
+                     std::string_view packed) { static_cast<Compact*>(at)->hold(OperationsOf<T>::described, packed); },
+        .unpack = &unpack_at};
     return &hooks;
   }
 
@@ -95,6 +101,8 @@ class Compact {
   static Block* make(const ValueOperations& operations, const void* from);
   static Block* copy(Block* block);
   static void release(Block* block) noexcept;
+  void hold(const ValueOperations& described, std::string_view packed);
+  static void unpack_at(void* at);
   static bool is_packed_at(const void* at);
   static std::shared_ptr<const void> unpacked_copy(const void* at);
   static std::uint64_t hash_at(const void* at, const describe::Type& type);

@@ -58,50 +58,44 @@ constexpr std::size_t uuid_length = 36;
 constexpr std::array<std::uint8_t, 16> uuid_pairs{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
 constexpr std::string_view hex_digits = "0123456789abcdef";
 
-int hex_value(char digit) {
-  if (digit >= '0' && digit <= '9') return digit - '0';
-  return digit >= 'a' && digit <= 'f' ? digit - 'a' + 10 : -1;
-}
+constexpr auto hex_values = [] {
+  std::array<std::uint8_t, 256> values{};
+  values.fill(0xff);
+  for (std::size_t i = 0; i < hex_digits.size(); ++i)
+    values[static_cast<unsigned char>(hex_digits[i])] = static_cast<std::uint8_t>(i);
+  return values;
+}();
 
-bool pack_uuid(std::string& out, std::string_view text) {
+/// Writes 16 bytes, which are valid if it returns true.
+bool pack_uuid(char* out, std::string_view text) {
   if (text.size() != uuid_length || text[8] != '-' || text[13] != '-' || text[18] != '-' || text[23] != '-')
     return false;
-  std::array<char, uuid_pairs.size()> bytes{};
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    const int high = hex_value(text[uuid_pairs[i]]);
-    const int low = hex_value(text[uuid_pairs[i] + 1U]);
-    if (high < 0 || low < 0) return false;
-    bytes[i] = static_cast<char>(high << 4 | low);
+  unsigned all = 0;
+  for (const std::size_t at : uuid_pairs) {
+    const unsigned high = hex_values[static_cast<unsigned char>(text[at])];
+    const unsigned low = hex_values[static_cast<unsigned char>(text[at + 1])];
+    all |= high | low;
+    *out++ = static_cast<char>(high << 4U | low);
   }
-  pack_number(out, uuid_mark);
-  out.append(bytes.data(), bytes.size());
-  return true;
+  return all < hex_digits.size();
 }
 
-void pack_string(std::string& out, std::string_view text) {
-  if (pack_uuid(out, text)) return;
-  if (const auto* const found = std::ranges::find(common_phrases, text); found != common_phrases.end())
-    return pack_number(out, static_cast<std::uint64_t>(found - common_phrases.begin()));
-  pack_number(out, uuid_mark + 1 + text.size());
-  out += text;
+char* write_number(char* out, std::uint64_t number) {
+  for (; number >= 0x80; number >>= 7) *out++ = static_cast<char>(number | 0x80);
+  *out = static_cast<char>(number);
+  return out + 1;
 }
 
-void unpack_string(std::string_view& in, std::string& text) {
-  const std::size_t head = unpack_number(in);
-  if (head < uuid_mark) {
-    text = common_phrases[head];
-  } else if (head > uuid_mark) {
-    text = in.substr(0, head - uuid_mark - 1);
-    in.remove_prefix(text.size());
-  } else {
-    text.assign(uuid_length, '-');
-    for (std::size_t i = 0; i < uuid_pairs.size(); ++i) {
-      const auto byte = static_cast<unsigned char>(in[i]);
-      text[uuid_pairs[i]] = hex_digits[byte >> 4U];
-      text[uuid_pairs[i] + 1U] = hex_digits[byte & 15U];
-    }
-    in.remove_prefix(uuid_pairs.size());
-  }
+void append_string(std::string& out, std::string_view text) {
+  constexpr std::size_t longest_number = 10;
+  const std::size_t before = out.size();
+  out.resize(before + text.size() + longest_number);
+  out.resize(static_cast<std::size_t>(pack_string(out.data() + before, text) - out.data()));
+}
+
+void assign_string(std::string_view& in, std::string& text) {
+  UuidText room;
+  text = unpack_string(in, room);
 }
 
 // Packs a JSON value in binary form, because converting to JSON text and back can change a double.
@@ -223,7 +217,7 @@ void pack_map(std::string& out, const describe::Type& type, const void* at) {
   } context{out, type.element()};
   type.map_each(at, &context, [](void* raw, const void* key, const void* value) {
     const Context& into = *static_cast<Context*>(raw);
-    pack_string(into.out, *static_cast<const std::string*>(key));
+    append_string(into.out, *static_cast<const std::string*>(key));
     pack(into.out, into.element, value);
   });
 }
@@ -245,11 +239,37 @@ std::uint64_t unpack_number(std::string_view& in) {
   }
 }
 
+char* pack_string(char* out, std::string_view text) {
+  if (pack_uuid(out + 1, text)) return write_number(out, uuid_mark) + uuid_pairs.size();
+  if (const auto* const found = std::ranges::find(common_phrases, text); found != common_phrases.end())
+    return write_number(out, static_cast<std::uint64_t>(found - common_phrases.begin()));
+  return std::ranges::copy(text, write_number(out, uuid_mark + 1 + text.size())).out;
+}
+
+std::string_view unpack_string(std::string_view& in, UuidText& room) {
+  const std::size_t head = unpack_number(in);
+  if (head < uuid_mark) return common_phrases[head];
+  const std::string_view bytes = in.substr(0, head > uuid_mark ? head - uuid_mark - 1 : uuid_pairs.size());
+  in.remove_prefix(bytes.size());
+  if (head > uuid_mark) return bytes;
+  room.fill('-');
+  for (std::size_t i = 0; i < uuid_pairs.size(); ++i) {
+    const auto byte = static_cast<unsigned char>(bytes[i]);
+    room[uuid_pairs[i]] = hex_digits[byte >> 4U];
+    room[uuid_pairs[i] + 1U] = hex_digits[byte & 15U];
+  }
+  return {room.data(), room.size()};
+}
+
 void pack(std::string& out, const describe::Type& type, const void* at, const void* left_out) {
-  const auto unpacked = describe::unpack_for_reading(type, at);
+  if (type.packing != nullptr && type.packing->is_packed(at)) {
+    if (type.kind == Kind::shared) pack_number(out, 1);
+    out += type.packing->bytes(at);
+    return;
+  }
   switch (type.kind) {
     case Kind::text:
-      return pack_string(out, *static_cast<const std::string*>(at));
+      return append_string(out, *static_cast<const std::string*>(at));
     case Kind::bytes:
       return pack_text(out, static_cast<const Bytes*>(at)->data);
     case Kind::json:
@@ -278,7 +298,7 @@ void pack(std::string& out, const describe::Type& type, const void* at, const vo
 void unpack(std::string_view& in, const describe::Type& type, void* at) {
   switch (type.kind) {
     case Kind::text:
-      return unpack_string(in, *static_cast<std::string*>(at));
+      return assign_string(in, *static_cast<std::string*>(at));
     case Kind::bytes:
       static_cast<Bytes*>(at)->data = unpack_text(in);
       return;
@@ -297,7 +317,7 @@ void unpack(std::string_view& in, const describe::Type& type, void* at) {
       type.reset(at);
       for (std::uint64_t left = unpack_number(in); left > 0; --left) {
         std::string key;
-        unpack_string(in, key);
+        assign_string(in, key);
         unpack(in, type.element(), type.map_at(at, &key));
       }
       return;

@@ -2,6 +2,7 @@
 // versioned nor validated. The round trip is bit-exact.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -12,6 +13,12 @@ namespace core::model {
 
 void pack_number(std::string& out, std::uint64_t number);
 std::uint64_t unpack_number(std::string_view& in);
+
+/// Writes at `out`, which needs room for the text and ten more bytes. Returns the end.
+char* pack_string(char* out, std::string_view text);
+using UuidText = std::array<char, 36>;
+/// The result may point into `room`.
+std::string_view unpack_string(std::string_view& in, UuidText& room);
 
 /// Appends the value at `at`. `left_out` may be the address of a member, which is then packed as if it were empty.
 void pack(std::string& out, const describe::Type& type, const void* at, const void* left_out = nullptr);

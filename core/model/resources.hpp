@@ -163,6 +163,12 @@ struct AllocatedResources {
   CompactMap<AllocatedTaskResources> tasks;
   CompactMap<std::optional<TaskLifecycle>> task_lifecycles;
   AllocatedSharedResources shared;
+
+  /// Makes later copies cheap.
+  void share() {
+    tasks.share();
+    task_lifecycles.share();
+  }
 };
 BOOST_DESCRIBE_STRUCT(AllocatedResources, (), (tasks, task_lifecycles, shared))
 

@@ -23,8 +23,8 @@ add_custom_command(OUTPUT ${table}
 
 add_library(core_wire_protobuf STATIC)
 target_sources(core_wire_protobuf
-  PRIVATE decode.cpp encode.cpp newer.cpp plan.cpp protobuf.cpp ${table}
+  PRIVATE decode.cpp encode.cpp newer.cpp packed.cpp plan.cpp protobuf.cpp ${table}
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    contract.hpp plan.hpp protobuf.hpp recording.hpp varint.hpp)
+    contract.hpp packed.hpp plan.hpp protobuf.hpp recording.hpp varint.hpp)
 target_include_directories(core_wire_protobuf PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(core_wire_protobuf PUBLIC core_describe core_world)
+target_link_libraries(core_wire_protobuf PUBLIC core_describe core_world PRIVATE core_model)

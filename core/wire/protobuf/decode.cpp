@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <bit>
 #include <cstring>
 #include <optional>
@@ -6,6 +7,7 @@
 #include <boost/json/parse.hpp>
 
 #include "core/describe/scalar.hpp"
+#include "core/wire/protobuf/packed.hpp"
 #include "core/wire/protobuf/plan.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "core/wire/protobuf/varint.hpp"
@@ -70,6 +72,27 @@ void zero(const MessagePlan& plan, void* at) {
   }
 }
 
+bool is_zeroed(const MessagePlan& plan, const void* at) {
+  return std::ranges::all_of(plan.fields, [&](const FieldPlan& f) {
+    const void* const field = static_cast<const char*>(at) + f.offset;
+    if (f.shape != Shape::plain) return f.shape == Shape::variant || is_empty(f, field);
+    if (f.code == Code::message) return is_zeroed(*f.message, field);
+    return f.code == Code::floating ? describe::read_natural(*f.item, field) == 0 : describe::is_zero(*f.item, field);
+  });
+}
+
+/// The same as zero_item() for an item that was just default-constructed.
+void zero_new_item(const FieldPlan& f, void* at) {
+  using Defaults = MessagePlan::Defaults;
+  if (f.code != Code::message) return zero_item(f, at);
+  Defaults defaults = f.message->defaults.load(std::memory_order_relaxed);
+  if (defaults == Defaults::unknown) {
+    defaults = is_zeroed(*f.message, at) ? Defaults::zero : Defaults::other;
+    f.message->defaults.store(defaults, std::memory_order_relaxed);
+  }
+  if (defaults == Defaults::other) zero(*f.message, at);
+}
+
 // Optional, shared and variant tables give what they hold as const. All of it was made by this decode().
 void* mutable_held(const void* held) { return const_cast<void*>(held); }
 
@@ -118,8 +141,14 @@ class Decoder {
       if (wire != expected_wire(f, slot) && !(f.packed && wire == item_wire(f)))
         return fail(Reason::wrong_wire_type, start), below(f.name);
       if (f.shape == Shape::plain && takes_simple(f, in, field_at)) continue;
+      if (f.type->packing != nullptr) {
+        if (first && takes_packed(f, in, field_at, depth)) continue;
+        f.type->packing->unpack(field_at);
+      }
       if (first && f.shape == Shape::map && f.type->map_reserve != nullptr)
         f.type->map_reserve(field_at, entries_from(f, in));
+      if (first && f.type->list_reserve != nullptr && f.shape == Shape::list)
+        f.type->list_reserve(field_at, entries_from(f, in));
       if (!field(f, slot.alternative, wire, in, field_at, depth, first)) return below(f.name);
     }
     // A message without its oneof is from a version that knows more alternatives, or from nobody we know.
@@ -146,6 +175,20 @@ class Decoder {
     return true;
   }
 
+  // False: nothing was read, and decoding the value gives the result or the error.
+  [[gnu::noinline]] bool takes_packed(const FieldPlan& f, Slice& in, void* at, std::size_t depth) {
+    constexpr std::size_t packed_depth = 4;  // no packed type has more levels
+    ConversionBuffer buffer;
+    const auto packed = depth + packed_depth > max_depth ? std::nullopt : pack_field(f, {in.at, in.size()}, buffer);
+    if (!packed || elements_ + packed->elements > limits_.elements || memory_ + packed->memory > limits_.memory)
+      return false;
+    elements_ += packed->elements;
+    memory_ += packed->memory;
+    f.type->packing->assign(at, packed->bytes);
+    in.at = packed->end;
+    return true;
+  }
+
   // Constructing is quicker than growing, and allocates no more than is needed.
   static void assign(std::string& out, std::string_view text) {
     if (text.size() <= out.capacity())
@@ -154,7 +197,7 @@ class Decoder {
       out = std::string(text);
   }
 
-  // How many entries of the map follow each other here, the first without its tag. It is only a hint.
+  // How many entries of the map or list follow each other here, the first without its tag. It is only a hint.
   static std::size_t entries_from(const FieldPlan& f, Slice in) {
     std::size_t count = 0;
     for (std::uint64_t tag = f.tag, size = 0; tag == f.tag && count < most_reserved_entries; ++count) {
@@ -287,7 +330,7 @@ class Decoder {
     if (fresh) {
       if (f.shape == Shape::shared && !charge(f.item->size, in.at)) return false;
       inside = f.type->emplace(at);
-      zero_item(f, inside);
+      zero_new_item(f, inside);
     }
     return item(f, in, inside, depth, fresh);
   }
@@ -295,7 +338,7 @@ class Decoder {
   bool append(const FieldPlan& f, Slice& in, void* at, std::size_t depth) {
     if (!charge(f.item->size, in.at)) return false;
     void* inside = f.type->list_append(at);
-    zero_item(f, inside);
+    zero_new_item(f, inside);
     return item(f, in, inside, depth, true) || below(f.type->list_size(at) - 1);
   }
 

@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/describe/scalar.hpp"
+#include "core/wire/protobuf/packed.hpp"
 #include "core/wire/protobuf/plan.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "core/wire/protobuf/varint.hpp"
@@ -169,7 +170,19 @@ class Encoder {
     if (out_.used() != before) needs(f.level);
   }
 
+  /// Returns false if the value is not packed, or has to be unpacked.
+  [[gnu::noinline]] bool from_packed(const FieldPlan& f, const void* at) {
+    const std::string_view packed = f.type->packing->bytes(at);
+    ConversionBuffer buffer;
+    const auto bytes = packed.empty() ? std::nullopt : encode_packed_field(f, packed, buffer);
+    if (!bytes) return false;
+    out_.need(bytes->size());
+    out_.raw(bytes->data(), bytes->size());
+    return true;
+  }
+
   void field(const FieldPlan& f, const void* at) {
+    if (f.type->packing != nullptr && from_packed(f, at)) return;
     switch (f.shape) {
       case Shape::plain:
         return item(f, at);

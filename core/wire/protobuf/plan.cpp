@@ -135,10 +135,32 @@ class Builder {
     }
     std::sort(plan.fields.begin(), plan.fields.end(), [](const auto& a, const auto& b) { return a.tag < b.tag; });
     fill_slots(plan);
+    mark_convertible(plan, type);
     return &plan;
   }
 
  private:
+  static bool is_simple(Code code) {
+    return code == Code::text || code == Code::int64 || code == Code::uint64 || code == Code::int32 ||
+           code == Code::boolean || code == Code::floating;
+  }
+
+  // The packed form lists fields in the order of the struct. It always has nested structs and unset times, which
+  // protobuf leaves out.
+  static void mark_convertible(MessagePlan& plan, const Type& type) {
+    plan.is_convertible = type.kind == Kind::structure;
+    for (std::size_t i = 0; plan.is_convertible && i < plan.fields.size(); ++i) {
+      FieldPlan& f = plan.fields[i];
+      plan.is_convertible = f.offset == type.fields[i].offset && f.shape != Shape::variant &&
+                            (f.shape != Shape::plain || (f.code != Code::message && f.code != Code::wall_time));
+      if (f.level > 1) continue;
+      if (f.shape == Shape::plain) f.is_convertible = is_simple(f.code);
+      if (f.shape == Shape::list) f.is_convertible = f.code == Code::text || f.code == Code::message;
+      if (f.shape == Shape::map)
+        f.is_convertible = f.message->fields[0].code == Code::text && is_simple(f.message->fields[1].code);
+    }
+  }
+
   static void require(bool holds, const ContractMessage& contract, std::string_view field, const char* rule) {
     if (holds) return;
     const std::string text = std::string(contract.name) + "." + std::string(field) + ": " + rule;

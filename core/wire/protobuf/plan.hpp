@@ -5,6 +5,7 @@
 // a list, map, optional, shared value or variant inside a list, map, optional or shared value.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <string_view>
@@ -55,6 +56,7 @@ struct FieldPlan {
   const MessagePlan* message = nullptr;  // of the items; of a map, its entries; of a variant, its alternatives
   std::string_view name;
   const ContractField* contract = nullptr;  // null: a variant, which is several
+  bool is_convertible = false;              // to and from the packed form (packed.hpp)
 };
 
 struct MessagePlan {
@@ -69,6 +71,11 @@ struct MessagePlan {
   };
   static constexpr std::uint16_t none = 0xffff;
   std::vector<Slot> slots;  // by field number
+
+  bool is_convertible = false;  // to and from the packed form, if only convertible fields are used
+  /// Whether a default-constructed value is what an empty message decodes to. The first decoder that has one finds out.
+  enum class Defaults : std::uint8_t { unknown, zero, other };
+  mutable std::atomic<Defaults> defaults{Defaults::unknown};
 };
 
 /// All plans below one type. Deques: plans point at each other.
