@@ -214,6 +214,7 @@ model::PlanResult evaluate_plan(const state::State& state, const model::Plan& pl
   for (const model::AllocStop& stop : plan.stops)
     if (const auto stored = state.alloc(stop.alloc_id); stored != nullptr && rule.passes(state, stop, *stored))
       result.stops.push_back(stop);
+  result.placements.reserve(plan.placements.size());
   for (const model::Allocation& placement : plan.placements) {
     if (refused.contains(placement.node_id)) continue;
     model::Allocation& passed = result.placements.emplace_back(placement);

@@ -13,6 +13,7 @@ constexpr std::size_t spare_kinds = 16;
 
 struct NodeChange {
   std::string_view id;
+  const model::Node* before;           // null if it is new
   const model::Node* after = nullptr;  // null if the node was removed
 };
 
@@ -34,8 +35,9 @@ void prefetch(const model::Node* node) {
 void NodeView::update(const state::State& state) {
   if (kinds_.size() > 2 * rows_.size() + spare_kinds) *this = {};
   std::vector<NodeChange> changes;
-  decltype(nodes_)::diff(nodes_, state.node_table(), [&](const std::string& id, const auto*, const auto* after) {
-    changes.push_back({id, after != nullptr ? after->value.get() : nullptr});
+  decltype(nodes_)::diff(nodes_, state.node_table(), [&](const std::string& id, const auto* before, const auto* after) {
+    changes.push_back(
+        {id, before != nullptr ? before->value.get() : nullptr, after != nullptr ? after->value.get() : nullptr});
   });
   if (changes.empty()) return;
 
@@ -45,10 +47,12 @@ void NodeView::update(const state::State& state) {
   for (std::size_t i = 0; i < changes.size(); ++i) {
     if (i + prefetched_nodes < changes.size()) prefetch(changes[i + prefetched_nodes].after);
     const NodeChange& change = changes[i];
+    // Comparing addresses loads no node.
+    const bool was_there = change.before != nullptr;
     const auto place =
-        std::partition_point(old, rows_.cend(), [&](const Row& row) { return row.node->id < change.id; });
+        was_there ? std::ranges::find(old, rows_.cend(), change.before, &Row::node)
+                  : std::partition_point(old, rows_.cend(), [&](const Row& row) { return row.node->id < change.id; });
     rows.insert(rows.end(), old, place);
-    const bool was_there = place != rows_.cend() && place->node->id == change.id;
     const Row* const neighbour = rows.empty() ? nullptr : &rows.back();
     if (change.after != nullptr) rows.push_back(row_of(*change.after, was_there ? &*place : neighbour));
     old = was_there ? place + 1 : place;

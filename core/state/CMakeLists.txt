@@ -1,7 +1,7 @@
 # The state store: tables of immutable values in persistent maps, and apply() for committed commands.
 add_library(core_state STATIC)
 target_sources(core_state
-  PRIVATE allocs.cpp apply.cpp arrivals.cpp cold_tables.cpp command_tables.cpp cooling.cpp csi_plugins.cpp deployments.cpp evals.cpp holds.cpp job_names.cpp job_reads.cpp job_versions.cpp jobs.cpp namespaces.cpp node_pools.cpp nodes.cpp packed_job.cpp persistent_node.cpp persistent_tree.cpp plan.cpp rebalances.cpp restore.cpp rows.cpp shortlists.cpp state.cpp summaries.cpp tables.cpp unpacked_rows.cpp variables.cpp volumes.cpp
+  PRIVATE alloc_index.cpp allocs.cpp apply.cpp arrivals.cpp cold_tables.cpp command_tables.cpp cooling.cpp csi_plugins.cpp deployments.cpp dump.cpp evals.cpp holds.cpp job_names.cpp job_reads.cpp job_versions.cpp jobs.cpp namespaces.cpp node_pools.cpp nodes.cpp packed_job.cpp persistent_node.cpp persistent_tree.cpp plan.cpp rebalances.cpp restore.cpp rows.cpp shortlists.cpp state.cpp summaries.cpp tables.cpp unpacked_rows.cpp variables.cpp volumes.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    apply.hpp arrivals.hpp cold_tables.hpp command.hpp cooling.hpp csi_plugins.hpp dispatch.hpp holds.hpp job_names.hpp limits.hpp packed_job.hpp persistent_map.hpp persistent_node.hpp persistent_tree.hpp record.hpp restore.hpp rows.hpp schema.hpp shortlists.hpp spec.hpp state.hpp tables.hpp unpacked_rows.hpp volume_commands.hpp watch.hpp)
+    alloc_index.hpp apply.hpp arrivals.hpp cold_tables.hpp command.hpp cooling.hpp csi_plugins.hpp dispatch.hpp dump.hpp holds.hpp job_names.hpp limits.hpp packed_job.hpp persistent_map.hpp persistent_node.hpp persistent_tree.hpp record.hpp restore.hpp rows.hpp schema.hpp shortlists.hpp spec.hpp state.hpp tables.hpp unpacked_rows.hpp volume_commands.hpp watch.hpp)
 target_link_libraries(core_state PUBLIC core_model PRIVATE fmt::fmt)

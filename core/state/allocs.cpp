@@ -52,21 +52,13 @@ Apply::Error Apply::on(const UpdateAllocsFromClient& command) {
   for (const auto& reported : command.allocs) {
     const auto* row = tables_.allocs().find(reported.id);
     if (row == nullptr || late.contains(row->value->node_id)) continue;
-    nodes.emplace(row->value->node_id, nullptr);
-    update_alloc_from_client(reported);
+    nodes.try_emplace(row->value->node_id, nullptr);
+    update_alloc_from_client(reported, Ref<model::Allocation>(row->value));
   }
-  for (const auto& [id, report] : nodes) {
-    const auto* row = tables_.rows<Nodes>().find(id);
-    if (row == nullptr) continue;
-    // Says that the client is in touch; no change of the node that a list of nodes should wake for.
-    model::Node node = *row->value;
-    node.last_alloc_update_index = index_;
-    if (report != nullptr) {
-      node.report_life = report->life;
-      node.report_number = report->number;
-    }
-    tables_.put<Nodes>(std::make_shared<const model::Node>(std::move(node)));
-  }
+  // Says that the client is in touch; no change of the node that a list of nodes should wake for.
+  for (const auto& [id, report] : nodes)
+    tables_.note_report(id, index_,
+                        report != nullptr ? std::optional(std::pair(report->life, report->number)) : std::nullopt);
   put_evals(command.evals);
   return {};
 }
@@ -78,8 +70,9 @@ bool Apply::is_late(const ClientReport& report) const {
   return std::pair(report.life, report.number) <= std::pair(row->value->report_life, row->value->report_number);
 }
 
-void Apply::update_alloc_from_client(const model::Allocation& reported) {
-  model::Allocation alloc = *tables_.allocs().find(reported.id)->value;
+void Apply::update_alloc_from_client(const model::Allocation& reported, const Ref<model::Allocation>& before) {
+  auto updated = std::make_shared<model::Allocation>(*before);
+  model::Allocation& alloc = *updated;
   alloc.client_status = reported.client_status;
   alloc.client_description = reported.client_description;
   alloc.task_states = reported.task_states;
@@ -90,7 +83,7 @@ void Apply::update_alloc_from_client(const model::Allocation& reported) {
   merge_health(alloc, reported, index_);
   alloc.modify_index = index_;
   alloc.modify_time = unix_ns();
-  put_alloc(std::move(alloc));
+  put_alloc(std::move(updated), before);
 }
 
 Apply::Error Apply::on(const UpdateDesiredTransition& command) {
@@ -133,22 +126,27 @@ void Apply::wish(const std::string& alloc_id, const model::DesiredTransition& wh
 
 void Apply::put_alloc(model::Allocation alloc) {
   const auto* row = tables_.allocs().find(alloc.id);
-  touch_services(row == nullptr ? nullptr : row->value.get(), &alloc);
-  if (row != nullptr) {
+  const Ref<model::Allocation> before = row != nullptr ? row->value : nullptr;
+  put_alloc(std::make_shared<model::Allocation>(std::move(alloc)), before);
+}
+
+void Apply::put_alloc(std::shared_ptr<model::Allocation> alloc, const Ref<model::Allocation>& before) {
+  touch_services(before.get(), alloc.get());
+  if (before != nullptr) {
     // One that changes its node or job leaves the old one's lists too.
-    if (!is_in_same_lists(*row->value, alloc)) touch_alloc(*row->value);
-    count_alloc(*row->value, -1);
+    if (!is_in_same_lists(*before, *alloc)) touch_alloc(*before);
+    count_alloc(*before, -1);
   }
-  touch_alloc(alloc);
-  count_alloc(alloc, 1);
-  count_in_deployment(row == nullptr ? nullptr : row->value.get(), alloc);
-  auto stored = tables_.compacted(std::move(alloc));
-  if (row != nullptr) {
-    const auto* const node_row = tables_.rows<Nodes>().find(stored->node_id);
+  touch_alloc(*alloc);
+  count_alloc(*alloc, 1);
+  count_in_deployment(before.get(), *alloc);
+  tables_.compact(*alloc, before.get());
+  if (before != nullptr && model::serving_if_reachable(*before) != model::serving_if_reachable(*alloc)) {
+    const auto* const node_row = tables_.rows<Nodes>().find(alloc->node_id);
     const model::Node* const node = node_row != nullptr ? node_row->value.get() : nullptr;
-    note_serving({stored, model::serving_of(*row->value, node), model::serving_of(*stored, node)});
+    note_serving({alloc, model::serving_of(*before, node), model::serving_of(*alloc, node)});
   }
-  tables_.put(std::move(stored));
+  tables_.put(Ref<model::Allocation>(std::move(alloc)));
 }
 
 // No table's index changes here, because older servers must reach the same state. Readers use the rows' indexes.
@@ -198,9 +196,13 @@ void Apply::touch_alloc(const model::Allocation& alloc) {
   touch_table(Table::allocs);
   touch(watch::alloc(alloc.id));
   touch(watch::node_allocs(alloc.node_id));
+  std::string key = job_key(alloc.namespace_, alloc.job_id);
+  std::string& touched = touched_lists_[alloc.eval_id];
+  if (touched == key) return;
   touch(watch::job_allocs(alloc.namespace_, alloc.job_id));
   touch(watch::eval_allocs(alloc.eval_id));
-  unsettled_jobs_[job_key(alloc.namespace_, alloc.job_id)];
+  unsettled_jobs_[key];
+  touched = std::move(key);
 }
 
 }  // namespace core::state

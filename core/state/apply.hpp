@@ -114,7 +114,7 @@ class Apply {
   Error on(const ApplyPlanResult& command);
   Error check_plan(const ApplyPlanResult& command) const;
   void stop_alloc(const model::AllocStop& stop, const std::string& preempted_by);
-  void place_alloc(model::Allocation alloc, const Ref<model::Job>& job, bool claims_by_instance);
+  void place_alloc(const model::Allocation& placement, const Ref<model::Job>& job, bool claims_by_instance);
   void update_alloc_in_place(model::Allocation alloc, const model::Allocation& before);
   void set_next_alloc(const std::string& alloc_id, const std::string& next_id);
   Ref<model::Job> shared_job(const Ref<model::Job>& job) const;
@@ -125,9 +125,11 @@ class Apply {
   /// Whether the servers have changed the job or one of its allocations after `index`. Index 0 gives false.
   bool has_job_changed(const std::string& key, std::uint64_t index) const;
   bool is_late(const ClientReport& report) const;
-  void update_alloc_from_client(const model::Allocation& reported);
+  void update_alloc_from_client(const model::Allocation& reported, const Ref<model::Allocation>& before);
   void wish(const std::string& alloc_id, const model::DesiredTransition& what);
   void put_alloc(model::Allocation alloc);
+  /// `before` is the stored version, or null.
+  void put_alloc(std::shared_ptr<model::Allocation> alloc, const Ref<model::Allocation>& before);
   void erase_alloc(const Ref<model::Allocation>& alloc);
   void touch_alloc(const model::Allocation& alloc);
   void touch_services(const model::Allocation* before, const model::Allocation* after);
@@ -195,6 +197,8 @@ class Apply {
     bool changed = false;
   };
   std::map<std::string, ChangedDeployment> deployments_;
+  // For each evaluation whose list of allocations was touched, the key of a job whose list was touched too.
+  std::map<std::string, std::string> touched_lists_;
 };
 
 template <class Of>

@@ -338,8 +338,9 @@ struct NewerEntry {
   std::uint32_t level = 0;  // that a server must know to apply it
   std::string version;      // that proposed it
   describe::Bytes entry;    // a LogEntry
+  bool compressed = false;  // `entry` is a zstd frame; level 4
 };
-BOOST_DESCRIBE_STRUCT(NewerEntry, (), (level, version, entry))
+BOOST_DESCRIBE_STRUCT(NewerEntry, (), (level, version, entry, compressed))
 
 }  // namespace core::state
 

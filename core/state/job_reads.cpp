@@ -168,15 +168,38 @@ void State::hot_allocs(const Visit<model::Allocation>& visit) const {
 }
 
 void State::live_allocs_of_node(std::string_view node_id, const Visit<model::Allocation>& visit) const {
-  for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), visit);
+  tables_.allocs_by_node().for_each(node_id, [&](const AllocIndex::Entry& entry) { return visit(entry.alloc); });
 }
 
 void State::ended_allocs_of_node(std::string_view node_id,
                                  base::FunctionRef<void(std::string_view, std::uint64_t)> visit) const {
-  for_each_of_both(
-      tables_.ended_allocs_by_node(), tables_.cold().allocs_by_node(), pair_key(node_id, ""),
-      [&](const auto& hot) { return visit(hot.value->id, hot.value->alloc_modify_index), true; },
-      [&](const auto& cold) { return visit(second_of(cold.key), cold.value), true; });
+  const std::string prefix = pair_key(node_id, "");
+  auto cold = tables_.cold().allocs_by_node().lower_bound(prefix);
+  const auto has_cold = [&] { return !cold.at_end() && cold->key.starts_with(prefix); };
+  tables_.ended_allocs_by_node().for_each(node_id, [&](const AllocIndex::Entry& hot) {
+    for (; has_cold() && second_of(cold->key) < hot.alloc->id; ++cold) visit(second_of(cold->key), cold->value);
+    visit(hot.alloc->id, hot.alloc_modify_index);
+    return true;
+  });
+  for (; has_cold(); ++cold) visit(second_of(cold->key), cold->value);
+}
+
+std::size_t State::allocs_changed_on_node(std::string_view node_id, std::uint64_t after,
+                                          base::FunctionRef<void(std::string_view, std::uint64_t)> visit) const {
+  std::size_t count = 0;
+  for (const AllocIndex* index : {&tables_.allocs_by_node(), &tables_.ended_allocs_by_node()})
+    index->for_each(node_id, [&](const AllocIndex::Entry& entry) {
+      ++count;
+      if (after == 0 || entry.alloc_modify_index > after) visit(entry.alloc->id, entry.alloc_modify_index);
+      return true;
+    });
+  const auto& cold = tables_.cold().allocs_by_node();
+  if (cold.empty()) return count;
+  // The end is found by its key, so that the walk reads no other key.
+  const auto end = cold.lower_bound(std::string(node_id) + '\1');
+  for (auto it = cold.lower_bound(pair_key(node_id, "")); it != end; ++it, ++count)
+    if (after == 0 || it->value > after) visit(second_of(it->key), it->value);
+  return count;
 }
 
 void State::allocs_of_node(std::string_view node_id, const Visit<model::Allocation>& visit) const {

@@ -67,6 +67,14 @@ class PersistentMap {
     return slot.is_new;
   }
 
+  /// Returns the value for changing it, after inserting the default value if the key is new. Good until the map is
+  /// changed again or copied.
+  V& writable(std::string_view key) {
+    const detail::Tree::Slot slot = tree_.slot_for(key, detail::EntryOperations<Entry>::type);
+    if (slot.is_new) ::new (slot.entry) Entry{std::string(key), V{}};
+    return std::launder(static_cast<Entry*>(slot.entry))->value;
+  }
+
   /// False when the key is not there (nothing is copied then).
   bool erase(std::string_view key) { return tree_.erase(key); }
 

@@ -34,13 +34,15 @@ inline std::uint64_t hint_of(std::string_view key) {
   return out;
 }
 
-/// What the tree knows of its entries. An entry begins with its key, a std::string.
+/// What the tree knows of its entries.
 struct EntryType {
   std::size_t size;
   void (*copy)(void* to, const void* from, std::size_t count);
   /// Moves entries to uninitialised memory and destroys the originals. The ranges may overlap.
   void (*relocate)(void* to, void* from, std::size_t count) noexcept;
   void (*destroy)(void* at, std::size_t count) noexcept;
+  /// Returns an entry's key. If this is null, an entry begins with its key.
+  const std::string& (*key)(const void* at) = nullptr;
 };
 
 template <class Entry>
@@ -88,7 +90,7 @@ class NodePtr {
   Node* node_ = nullptr;
 };
 
-/// A node is followed in memory by room for max_entries items, each of which begins with a key: the entries of a leaf,
+/// A node is followed in memory by room for max_entries items, each of which has a key: the entries of a leaf,
 /// the separators of an inner node. An inner node has its children behind those.
 struct Node {
   /// An empty node. `entries` is not used above the leaves.
@@ -105,7 +107,9 @@ struct Node {
   std::size_t size() const { return height == 0 ? items : items + 1U; }
   const void* item(std::size_t i) const { return reinterpret_cast<const std::byte*>(this + 1) + i * item_size; }
   void* item(std::size_t i) { return reinterpret_cast<std::byte*>(this + 1) + i * item_size; }
-  const std::string& key(std::size_t i) const { return *std::launder(static_cast<const std::string*>(item(i))); }
+  const std::string& key(std::size_t i) const {
+    return type->key != nullptr ? type->key(item(i)) : *std::launder(static_cast<const std::string*>(item(i)));
+  }
   /// Room for max_entries; those past size() are null.
   const NodePtr* children() const { return std::launder(static_cast<const NodePtr*>(item(max_entries))); }
   NodePtr* children() { return std::launder(static_cast<NodePtr*>(item(max_entries))); }

@@ -46,6 +46,11 @@ bool has_key_at(const Node& leaf, std::size_t at, const SoughtKey& key) {
   return at < leaf.items && leaf.hints[at] == key.hint && leaf.key(at) == key.text;
 }
 
+/// Returns the shortest string above `left` and not above `right`. Most fit into a std::string without an allocation.
+std::string separator_between(const std::string& left, const std::string& right) {
+  return {right.begin(), std::ranges::mismatch(left, right).in2 + 1};
+}
+
 void insert_separator(Node& inner, std::size_t at, std::string separator) {
   void* const room = inner.open(at, hint_of(separator));
   ::new (room) std::string(std::move(separator));
@@ -79,10 +84,10 @@ std::optional<Split> open_in_leaf(Node& leaf, const SoughtKey& key, Tree::Slot& 
     slot = {leaf.open(at, key.hint), true};
     return std::nullopt;
   }
-  Split split{leaf.key(min_entries), Node::make(0, *leaf.type)};
+  Split split{separator_between(leaf.key(min_entries - 1), leaf.key(min_entries)), Node::make(0, *leaf.type)};
   Node& right = split.right.own();
   leaf.move_items(min_entries, max_entries - min_entries, right, 0);
-  slot = {at <= min_entries ? leaf.open(at, key.hint) : right.open(at - min_entries, key.hint), true};
+  slot = {key.text < split.separator ? leaf.open(at, key.hint) : right.open(at - min_entries, key.hint), true};
   return split;
 }
 
@@ -141,7 +146,7 @@ void rebalance(Node& parent, std::size_t left) {
     else
       a.move_items(a.items - 1U, 1, b, 0);
     parent.remove(left);
-    insert_separator(parent, left, b.key(0));
+    insert_separator(parent, left, separator_between(a.key(a.items - 1U), b.key(0)));
   } else if (to_left) {
     a.children()[a.size()] = take_child(b, b.size(), 0);
     parent.move_items(left, 1, a, a.items);

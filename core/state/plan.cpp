@@ -89,7 +89,9 @@ void Apply::stop_alloc(const model::AllocStop& stop, const std::string& preempte
   put_alloc(std::move(alloc));
 }
 
-void Apply::place_alloc(model::Allocation alloc, const Ref<model::Job>& job, bool claims_by_instance) {
+void Apply::place_alloc(const model::Allocation& placement, const Ref<model::Job>& job, bool claims_by_instance) {
+  auto placed = std::make_shared<model::Allocation>(placement);
+  model::Allocation& alloc = *placed;
   const auto* row = tables_.allocs().find(alloc.id);
   // An allocation that keeps its job's older version says so itself.
   if (alloc.job == nullptr)
@@ -113,7 +115,7 @@ void Apply::place_alloc(model::Allocation alloc, const Ref<model::Job>& job, boo
     set_next_alloc(alloc.handover->from, alloc.id);
   count_placed(alloc);
   claim_sticky_volumes(alloc, claims_by_instance);
-  put_alloc(std::move(alloc));
+  put_alloc(std::move(placed), nullptr);
 }
 
 // The scheduler worked on an older copy: what the client has said since stays, unless the servers now say

@@ -1,106 +1,20 @@
 #include "core/state/restore.hpp"
 
-#include <concepts>
-#include <map>
+#include <memory>
 #include <utility>
 #include <variant>
 
 #include "core/describe/compare.hpp"
+#include "core/describe/hash.hpp"
 
 namespace core::state {
 namespace {
 
-/// Gives each job that allocations hold a number, writing it the first time.
-class JobNumbers {
- public:
-  using Visit = std::function<bool(const Record&)>;
-
-  /// 0 when the visitor stopped.
-  std::uint64_t number(const Tables::AllocRow& row, const Visit& visit) {
-    // By content, not by address: a job that was decoded twice is still one.
-    auto& same_hash = by_hash_[row.job_hash];
-    for (const auto& [job, number] : same_hash)
-      if (job == row.value->job || describe::equal(*job, *row.value->job)) return number;
-    if (!visit(EmbeddedJob{row.value->job})) return 0;
-    return same_hash.emplace_back(row.value->job, ++count_).second;
-  }
-  /// The same for a row of a cold job, which has each of its jobs once.
-  std::uint64_t number(const PackedJob& packed, std::size_t row, const Visit& visit) {
-    const auto [known, is_new] = of_cold_.try_emplace({&packed, row}, count_ + 1);
-    if (!is_new) return known->second;
-    return visit(EmbeddedJob{packed.job_at(row)}) ? ++count_ : 0;
-  }
-
- private:
-  std::map<std::pair<const PackedJob*, std::size_t>, std::uint64_t> of_cold_;  // looked up, never walked
-  std::map<std::uint64_t, std::vector<std::pair<Ref<model::Job>, std::uint64_t>>> by_hash_;
-  std::uint64_t count_ = 0;
-};
-
-template <class Of>
-bool dump_rows(const Tables& tables, const JobNumbers::Visit& visit) {
-  const auto dump_hot = [&](const auto& entry) { return visit(typename Of::Record{entry.value.value}); };
-  if constexpr (std::same_as<Of, Jobs>) {
-    return for_each_of_both(tables.rows<Of>(), tables.cold().jobs(), "", dump_hot,
-                            [&](const auto& cold) { return visit(JobRecord{cold.value->job()}); });
-  } else if constexpr (std::same_as<Of, JobVersions>) {
-    return for_each_of_both(tables.rows<Of>(), tables.cold().jobs(), "", dump_hot, [&](const auto& cold) {
-      for (auto [row, end] = cold.value->versions(); row < end; ++row)
-        if (!visit(JobVersionRecord{cold.value->job_at(row)})) return false;
-      return true;
-    });
-  } else if constexpr (std::same_as<Of, Evals>) {
-    return for_each_of_both(tables.rows<Of>(), tables.cold().evals(), "", dump_hot, [&](const auto& cold) {
-      return visit(EvalRecord{cold.value.job->eval_at(cold.value.row)});
-    });
-  } else {
-    for (auto it = tables.rows<Of>().begin(); !it.at_end(); ++it)
-      if (!dump_hot(*it)) return false;
-    return true;
-  }
-}
-
-bool dump_allocs(const Tables& tables, const JobNumbers::Visit& visit) {
-  JobNumbers numbers;
-  const auto dump_hot = [&](const auto& hot) {
-    auto alloc = std::make_shared<model::Allocation>(*hot.value.value);
-    if (std::exchange(alloc->job, nullptr) == nullptr) return visit(AllocRecord{alloc, 0});
-    const std::uint64_t job = numbers.number(hot.value, visit);
-    return job != 0 && visit(AllocRecord{alloc, job});
-  };
-  const auto dump_cold = [&](const auto& cold) {
-    const PackedJob& packed = *cold.value.job;
-    const auto job_row = packed.job_of_alloc(cold.value.row);
-    const std::uint64_t job = job_row ? numbers.number(packed, *job_row, visit) : 0;
-    return (job != 0 || !job_row) && visit(AllocRecord{packed.alloc_at(cold.value.row), job});
-  };
-  return for_each_of_both(tables.allocs(), tables.cold().allocs(), "", dump_hot, dump_cold);
-}
-
 constexpr std::size_t oldest_table_count = 8;  // before autopilot
-constexpr std::size_t table_count_without_services = 9;
 
 constexpr const char* absent = "the snapshot contains an empty record";
 
 }  // namespace
-
-void State::dump(const std::function<bool(const Record&)>& visit) const {
-  SnapshotHead head{index_, {}, cluster_id(), ahead_};
-  for (std::size_t table = 0; table < table_count; ++table)
-    head.table_indexes.push_back(tables_.index_of(static_cast<Table>(table)));
-  // Servers that do not know the table refuse more indexes than they have tables.
-  while (head.table_indexes.size() > table_count_without_services && head.table_indexes.back() == 0)
-    head.table_indexes.pop_back();
-  if (level_.level > 1 && !visit(level_)) return;
-  if (!visit(head) || !PlainTables::for_each([&]<class Of>(Of) { return dump_rows<Of>(tables_, visit); })) return;
-  if (!dump_allocs(tables_, visit)) return;
-  if (tables_.autopilot() != nullptr && !visit(AutopilotRecord{tables_.autopilot()})) return;
-  for (const Ref<RestorePart>& part : tables_.restore_parts()) {
-    if (!visit(RestorePartRecord{part->restore_id, part->entries.size()})) return;
-    for (const SnapshotEntry& entry : part->entries)
-      if (!visit(entry.record)) return;
-  }
-}
 
 template <class RowRecord>
   requires PlainTables::has_record<RowRecord>
@@ -122,6 +36,14 @@ std::expected<void, std::string> Restore::add(const Record& record) {
   if (auto error = base::visit([this](const auto& one) { return on(one); }, record); !error.empty())
     return std::unexpected(std::move(error));
   if (keeps_ == Keeps::only_the_hash) state_.tables_.keep_only_the_hash();
+  return {};
+}
+
+std::expected<void, std::string> Restore::add_decoded(const Record& record) {
+  const auto* const row = base::get_if<AllocRecord>(&record);
+  if (row == nullptr || row->alloc == nullptr || !headed_ || awaited_ > 0) return add(record);
+  if (auto error = put(std::const_pointer_cast<model::Allocation>(row->alloc), row->job); !error.empty())
+    return std::unexpected(std::move(error));
   return {};
 }
 
@@ -167,20 +89,29 @@ std::string Restore::on(const JobVersionRecord& record) {
 
 std::string Restore::on(const EmbeddedJob& record) {
   if (record.job == nullptr) return absent;
-  jobs_.push_back(record.job);
+  jobs_.push_back({record.job, describe::hash_of(*record.job)});
   const model::Job& job = *record.job;
   for (const auto& stored :
        {state_.job(job.namespace_, job.id), state_.job_version(job.namespace_, job.id, job.version)})
-    if (stored != nullptr && describe::equal(*stored, job)) jobs_.back() = stored;
+    if (stored != nullptr && describe::equal(*stored, job)) jobs_.back().value = stored;
   return {};
 }
 
 std::string Restore::on(const AllocRecord& record) {
   if (record.alloc == nullptr) return absent;
-  if (record.job > jobs_.size()) return "an allocation references a job that is not in the snapshot";
-  model::Allocation alloc = *record.alloc;
-  alloc.job = record.job == 0 ? nullptr : jobs_[record.job - 1];
-  state_.tables_.put(state_.tables_.compacted(std::move(alloc)));
+  return put(std::make_shared<model::Allocation>(*record.alloc), record.job);
+}
+
+std::string Restore::put(std::shared_ptr<model::Allocation> alloc, std::uint64_t job_number) {
+  if (job_number > jobs_.size()) return "an allocation references a job that is not in the snapshot";
+  const std::uint64_t job_hash = job_number == 0 ? 0 : jobs_[job_number - 1].hash;
+  if (keeps_ == Keeps::only_the_hash) {
+    state_.tables_.add_to_hash(*alloc, job_hash);
+    return {};
+  }
+  alloc->job = job_number == 0 ? nullptr : jobs_[job_number - 1].value;
+  state_.tables_.compact(*alloc, nullptr);
+  state_.tables_.put(std::move(alloc), job_hash);
   return {};
 }
 

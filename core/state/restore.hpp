@@ -2,6 +2,7 @@
 #pragma once
 
 #include <expected>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,9 @@ class Restore {
 
   /// An error says why the record cannot be; the snapshot is then to be thrown away.
   std::expected<void, std::string> add(const Record& record);
+  /// The same for a record that a decoder has just created and nobody else reads. Its row is changed and kept, not
+  /// copied.
+  std::expected<void, std::string> add_decoded(const Record& record);
   /// The index of the state that was saved; 0 before the head.
   std::uint64_t index() const { return state_.index(); }
   /// After the last record. An error when there was no head.
@@ -35,13 +39,14 @@ class Restore {
   std::string on(const AllocRecord& record);
   std::string on(const AutopilotRecord& record);
   std::string on(const RestorePartRecord& record);
+  std::string put(std::shared_ptr<model::Allocation> alloc, std::uint64_t job_number);
 
   Keeps keeps_;
   State state_;
   bool headed_ = false;
-  RestorePart part_;                   // being read
-  std::uint64_t awaited_ = 0;          // records of it
-  std::vector<Ref<model::Job>> jobs_;  // number 1 is at 0
+  RestorePart part_;                           // being read
+  std::uint64_t awaited_ = 0;                  // records of it
+  std::vector<Tables::Row<model::Job>> jobs_;  // number 1 is at 0
 };
 
 /// The record as an operator's restore puts it into the tables at `index`: clients look at each allocation anew, and

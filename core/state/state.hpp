@@ -148,6 +148,11 @@ class State {
   /// The id and the alloc_modify_index of each of the others. Nothing is unpacked.
   void ended_allocs_of_node(std::string_view node_id,
                             base::FunctionRef<void(std::string_view, std::uint64_t)> visit) const;
+  /// Visits the ID and alloc_modify_index of the node's allocations for which that index is above `after`, or of
+  /// all if `after` is 0, in no particular order. Returns the number of all its allocations. It loads only those that
+  /// it visits.
+  std::size_t allocs_changed_on_node(std::string_view node_id, std::uint64_t after,
+                                     base::FunctionRef<void(std::string_view, std::uint64_t)> visit) const;
   void allocs_of_job(std::string_view namespace_, std::string_view job_id, const Visit<model::Allocation>& visit) const;
   void allocs_of_eval(std::string_view eval_id, const Visit<model::Allocation>& visit) const;
   /// Without cold rows: all that has not ended, and some of what has.
@@ -213,6 +218,7 @@ class State {
   std::size_t job_count() const { return tables_.rows<Jobs>().size() + tables_.cold().jobs().size(); }
 
  private:
+  friend class Dump;
   friend class Restore;
   Ref<model::Job> job_by_key(std::string_view key) const;
   template <class PlainTable>

@@ -1,5 +1,6 @@
 #include "core/state/tables.hpp"
 
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -18,12 +19,22 @@ constexpr char separator = '\0';
 std::uint64_t hash_alloc(const model::Allocation& alloc, std::uint64_t job_hash) {
   describe::Hasher hasher;
   for (const auto& field : describe::type_of<model::Allocation>().fields) {
-    if (field.name == "job")
+    if (field.in(&alloc) == &alloc.job)
       hasher.add(job_hash);
+    else if (field.type().kind == describe::Kind::text && static_cast<const std::string*>(field.in(&alloc))->empty())
+      hasher.add(std::uint64_t{0});
     else
       describe::hash(hasher, field.type(), field.in(&alloc));
   }
   return row_hash(Table::allocs, alloc.id, hasher.value());
+}
+
+// Each report of a client changes these fields. They are hashed apart, so that the rest of the node need not be.
+std::uint64_t report_hash(std::string_view key, const model::Node& node) {
+  describe::Hasher hasher;
+  for (const std::uint64_t value : {node.last_alloc_update_index, node.report_life, node.report_number})
+    hasher.add(value);
+  return row_hash(Table::nodes, key, hasher.value());
 }
 
 std::uint64_t part_hash(std::uint64_t before, const RestorePart& part) {
@@ -47,6 +58,15 @@ std::uint64_t row_hash(Table table, std::string_view key, std::uint64_t value_ha
   hasher.add(key);
   hasher.add(value_hash);
   return hasher.value();
+}
+
+std::uint64_t hash_row(Table table, std::string_view key, const model::Node& node) {
+  describe::Hasher hasher;
+  for (const auto& field : describe::type_of<model::Node>().fields)
+    if (const void* const at = field.in(&node);
+        at != &node.last_alloc_update_index && at != &node.report_life && at != &node.report_number)
+      describe::hash(hasher, field.type(), at);
+  return row_hash(table, key, hasher.value()) + report_hash(key, node);
 }
 
 bool is_in_same_lists(const model::Allocation& a, const model::Allocation& b) {
@@ -102,6 +122,12 @@ void Tables::shortlist(Nodes /*table*/, const Ref<model::Node>& before, const Re
 }
 
 Ref<model::Allocation> Tables::compacted(model::Allocation alloc) const {
+  const auto* const old = allocs_.find(alloc.id);
+  compact(alloc, old != nullptr ? old->value.get() : nullptr);
+  return std::make_shared<const model::Allocation>(std::move(alloc));
+}
+
+void Tables::compact(model::Allocation& alloc, const model::Allocation* before) const {
   // Any allocation of the job with the same resources will do. In a job with many groups, the first few may have none.
   constexpr int max_neighbours = 8;
   static_assert(sizeof(model::Allocation) <= 1008, "with its reference counts, it fits the allocator's 1 KiB blocks");
@@ -110,44 +136,65 @@ Ref<model::Allocation> Tables::compacted(model::Allocation alloc) const {
   for (auto& [name, task] : alloc.task_states) task.events.pack();
   model::AllocatedResources& resources = alloc.allocated_resources;
   int seen = 0;
-  const auto share_with = [&](const Ref<model::Allocation>& other) {
-    share_if_equal(resources.tasks, other->allocated_resources.tasks);
-    share_if_equal(resources.task_lifecycles, other->allocated_resources.task_lifecycles);
-    return !resources.tasks.is_shared_with(other->allocated_resources.tasks) && ++seen < max_neighbours;
+  const auto share_with = [&](const model::Allocation& other) {
+    share_if_equal(resources.tasks, other.allocated_resources.tasks);
+    share_if_equal(resources.task_lifecycles, other.allocated_resources.task_lifecycles);
+    return !resources.tasks.is_shared_with(other.allocated_resources.tasks) && ++seen < max_neighbours;
   };
-  const auto* const old = allocs_.find(alloc.id);
-  if (old == nullptr || share_with(old->value))
-    for_each_prefixed(allocs_by_job_, pair_key(job_key(alloc.namespace_, alloc.job_id), ""), share_with);
-  resources.tasks.share();
-  resources.task_lifecycles.share();
-  return std::make_shared<const model::Allocation>(std::move(alloc));
+  if (before == nullptr || share_with(*before))
+    allocs_by_job_.for_each(job_key(alloc.namespace_, alloc.job_id),
+                            [&](const AllocIndex::Entry& other) { return share_with(*other.alloc); });
+  resources.share();
 }
 
-void Tables::put(Ref<model::Allocation> alloc) {
-  AllocRow row{alloc, 0, 0};
-  const auto* old = allocs_.find(alloc->id);
-  const bool same_job = old != nullptr && old->value->job == alloc->job;
-  row.job_hash = same_job ? old->job_hash : job_hash(alloc->job);
+void Tables::put(Ref<model::Allocation> alloc) { store(std::move(alloc), std::nullopt); }
+void Tables::put(Ref<model::Allocation> alloc, std::uint64_t job_hash) { store(std::move(alloc), job_hash); }
+void Tables::add_to_hash(const model::Allocation& alloc, std::uint64_t job_hash) {
+  sum_ += hash_alloc(alloc, job_hash);
+}
+
+void Tables::store(Ref<model::Allocation> alloc, std::optional<std::uint64_t> known_job_hash) {
+  AllocRow& row = allocs_.writable(alloc->id);
+  const Ref<model::Allocation> old = std::exchange(row.value, alloc);
+  if (old == nullptr || old->job != alloc->job) row.job_hash = known_job_hash ? *known_job_hash : job_hash(alloc->job);
+  sum_ -= row.hash;
   row.hash = hash_alloc(*alloc, row.job_hash);
-  if (old == nullptr) {
-    index(alloc);
-  } else if (!is_in_same_lists(*old->value, *alloc)) {
-    unindex(*old->value);
-    index(alloc);
-  } else {
+  sum_ += row.hash;
+  const bool stays = old != nullptr && is_in_same_lists(*old, *alloc);
+  if (stays) {
     // The common case, a status: every key stays, and so do the counts unless it has ended.
     index_rows(alloc);
-    if (old->value->terminal() != alloc->terminal()) {
-      count(*old->value, Direction::remove);
+    if (old->terminal() != alloc->terminal()) {
+      count(*old, Direction::remove);
       count(*alloc, Direction::add);
     }
+  } else {
+    if (old != nullptr) unindex(*old);
+    index(alloc);
   }
-  if (old != nullptr) unindex_services(*old->value);
+  if (old != nullptr) unindex_services(*old);
   index_services(alloc);
-  count_serving(*alloc, Direction::add);
-  if (old != nullptr) count_serving(*old->value, Direction::remove);
-  writable_shortlists().change(old != nullptr ? old->value : nullptr, alloc);
-  replace(allocs_, alloc->id, std::move(row));
+  if (!stays || old->task_group != alloc->task_group ||
+      model::serving_if_reachable(*old) != model::serving_if_reachable(*alloc)) {
+    count_serving(*alloc, Direction::add);
+    if (old != nullptr) count_serving(*old, Direction::remove);
+  }
+  writable_shortlists().change(old, alloc);
+}
+
+void Tables::note_report(std::string_view node_id, std::uint64_t index,
+                         std::optional<std::pair<std::uint64_t, std::uint64_t>> life_and_number) {
+  auto& nodes = static_cast<Kept<Nodes>&>(plain_).rows;
+  if (!nodes.contains(node_id)) return;
+  Row<model::Node>& row = nodes.writable(node_id);
+  auto node = std::make_shared<model::Node>(*row.value);
+  node->last_alloc_update_index = index;
+  if (life_and_number) std::tie(node->report_life, node->report_number) = *life_and_number;
+  const std::uint64_t change = report_hash(node_id, *node) - report_hash(node_id, *row.value);
+  row.hash += change;
+  sum_ += change;
+  const Ref<model::Node> before = std::exchange(row.value, std::move(node));
+  shortlist(Nodes{}, before, row.value);
 }
 
 void Tables::erase_alloc(std::string_view id) {
@@ -187,18 +234,17 @@ void Tables::index(const Ref<model::Allocation>& alloc) {
 }
 
 void Tables::index_rows(const Ref<model::Allocation>& alloc) {
-  const std::string on_node = pair_key(alloc->node_id, alloc->id);
   const bool is_ended = alloc->client_terminal();
-  if ((is_ended ? ended_allocs_by_node_ : allocs_by_node_).insert_or_assign(on_node, alloc))
-    (is_ended ? allocs_by_node_ : ended_allocs_by_node_).erase(on_node);
-  allocs_by_job_.insert_or_assign(pair_key(job_key(alloc->namespace_, alloc->job_id), alloc->id), alloc);
-  allocs_by_eval_.insert_or_assign(pair_key(alloc->eval_id, alloc->id), alloc);
+  if ((is_ended ? ended_allocs_by_node_ : allocs_by_node_).put(alloc->node_id, alloc))
+    (is_ended ? allocs_by_node_ : ended_allocs_by_node_).erase(alloc->node_id, alloc->id);
+  allocs_by_job_.put(job_key(alloc->namespace_, alloc->job_id), alloc);
+  allocs_by_eval_.put(alloc->eval_id, alloc);
 }
 
 void Tables::unindex(const model::Allocation& alloc) {
-  (alloc.client_terminal() ? ended_allocs_by_node_ : allocs_by_node_).erase(pair_key(alloc.node_id, alloc.id));
-  allocs_by_job_.erase(pair_key(job_key(alloc.namespace_, alloc.job_id), alloc.id));
-  allocs_by_eval_.erase(pair_key(alloc.eval_id, alloc.id));
+  (alloc.client_terminal() ? ended_allocs_by_node_ : allocs_by_node_).erase(alloc.node_id, alloc.id);
+  allocs_by_job_.erase(job_key(alloc.namespace_, alloc.job_id), alloc.id);
+  allocs_by_eval_.erase(alloc.eval_id, alloc.id);
   count(alloc, Direction::remove);
 }
 
@@ -215,41 +261,30 @@ void Tables::unindex_services(const model::Allocation& alloc) {
 }
 
 void Tables::count(const model::Evaluation& eval, Direction direction) {
-  std::string key = job_key(eval.namespace_, eval.job_id);
-  JobUse use = job_use(key);
+  const std::string key = job_key(eval.namespace_, eval.job_id);
+  JobUse& use = job_use_.writable(key);
   const std::uint64_t one = direction == Direction::add ? 1 : ~std::uint64_t{0};
   use.evals += one;
   if (!eval.terminal()) use.live_evals += one;
   if (eval.status == model::EvalStatus::blocked) use.blocked_evals += one;
-  put_use(std::move(key), use);
+  if (use == JobUse{}) job_use_.erase(key);
 }
 
 void Tables::count(const model::Allocation& alloc, Direction direction) {
-  std::string key = job_key(alloc.namespace_, alloc.job_id);
-  JobUse use = job_use(key);
+  const std::string key = job_key(alloc.namespace_, alloc.job_id);
+  JobUse& use = job_use_.writable(key);
   const std::uint64_t one = direction == Direction::add ? 1 : ~std::uint64_t{0};
   use.allocs += one;
   if (!alloc.terminal()) use.live_allocs += one;
-  put_use(std::move(key), use);
+  if (use == JobUse{}) job_use_.erase(key);
 }
 
 void Tables::count_serving(const model::Allocation& alloc, Direction direction) {
   if (model::serving_if_reachable(alloc) != model::Serving::serving) return;
-  std::string key = pair_key(job_key(alloc.namespace_, alloc.job_id), alloc.task_group);
-  const std::uint64_t* const known = serving_by_group_.find(key);
-  const std::uint64_t before = known != nullptr ? *known : 0;
-  const std::uint64_t after = direction == Direction::add ? before + 1 : before - 1;
-  if (after == 0)
-    serving_by_group_.erase(key);
-  else
-    serving_by_group_.insert_or_assign(std::move(key), after);
-}
-
-void Tables::put_use(std::string key, const JobUse& use) {
-  if (use == JobUse{})
-    job_use_.erase(key);
-  else
-    job_use_.insert_or_assign(std::move(key), use);
+  const std::string key = pair_key(job_key(alloc.namespace_, alloc.job_id), alloc.task_group);
+  std::uint64_t& serving = serving_by_group_.writable(key);
+  serving = direction == Direction::add ? serving + 1 : serving - 1;
+  if (serving == 0) serving_by_group_.erase(key);
 }
 
 std::uint64_t Tables::job_hash(const Ref<model::Job>& job) {
@@ -279,7 +314,8 @@ void Tables::drop_restore_parts() {
 void Tables::keep_only_the_hash() {
   plain_ = {};
   allocs_ = {};
-  allocs_by_node_ = ended_allocs_by_node_ = allocs_by_job_ = allocs_by_eval_ = allocs_by_service_ = {};
+  allocs_by_node_ = ended_allocs_by_node_ = allocs_by_job_ = allocs_by_eval_ = {};
+  allocs_by_service_ = {};
   evals_by_job_ = {};
   deployments_by_job_ = {};
   job_use_ = {};
@@ -302,8 +338,7 @@ std::uint64_t Tables::hash_with(std::uint64_t sum, std::uint64_t autopilot, std:
 std::uint64_t Tables::recomputed_hash() const {
   std::uint64_t sum = 0;
   PlainTables::for_each([&]<class Of>(Of) {
-    for (auto it = rows<Of>().begin(); !it.at_end(); ++it)
-      sum += row_hash(Of::id, it->key, describe::hash_of(*it->value.value));
+    for (auto it = rows<Of>().begin(); !it.at_end(); ++it) sum += hash_row(Of::id, it->key, *it->value.value);
     return true;
   });
   for (auto it = allocs_.begin(); !it.at_end(); ++it) {

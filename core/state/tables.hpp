@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "core/describe/hash.hpp"
 #include "core/model/autopilot.hpp"
 #include "core/model/compact.hpp"
+#include "core/state/alloc_index.hpp"
 #include "core/state/cold_tables.hpp"
 #include "core/state/persistent_map.hpp"
 #include "core/state/record.hpp"
@@ -90,12 +92,12 @@ class Tables {
   const Ref<model::AutopilotConfig>& autopilot() const { return autopilot_; }
   const std::vector<Ref<RestorePart>>& restore_parts() const { return restore_parts_; }
 
-  /// Keys: pair_key of what it is by and the id; by job: pair_key(job_key, id).
+  /// Groups: the ID of the node or evaluation, or the job_key.
   /// Those that have ended on their clients are in ended_allocs_by_node() instead.
-  const Index<model::Allocation>& allocs_by_node() const { return allocs_by_node_; }
-  const Index<model::Allocation>& ended_allocs_by_node() const { return ended_allocs_by_node_; }
-  const Index<model::Allocation>& allocs_by_job() const { return allocs_by_job_; }
-  const Index<model::Allocation>& allocs_by_eval() const { return allocs_by_eval_; }
+  const AllocIndex& allocs_by_node() const { return allocs_by_node_; }
+  const AllocIndex& ended_allocs_by_node() const { return ended_allocs_by_node_; }
+  const AllocIndex& allocs_by_job() const { return allocs_by_job_; }
+  const AllocIndex& allocs_by_eval() const { return allocs_by_eval_; }
   /// Of those that serve, by namespace and name of each service: pair_key(service_key, id).
   const Index<model::Allocation>& allocs_by_service() const { return allocs_by_service_; }
   const Index<model::Evaluation>& evals_by_job() const { return evals_by_job_; }
@@ -115,7 +117,16 @@ class Tables {
   void erase(std::string_view key);
   /// Returns the allocation in the form to store: its events and scores packed, its resources shared with its group.
   Ref<model::Allocation> compacted(model::Allocation alloc) const;
+  /// The same in place. `before` is the version that it replaces, or null.
+  void compact(model::Allocation& alloc, const model::Allocation* before) const;
   void put(Ref<model::Allocation> alloc);
+  /// For a caller that has the hash of the allocation's job.
+  void put(Ref<model::Allocation> alloc, std::uint64_t job_hash);
+  /// Adds an allocation to hash() without storing it.
+  void add_to_hash(const model::Allocation& alloc, std::uint64_t job_hash);
+  /// Records in a node's row that its client has reported on allocations at `index`. Unknown nodes are ignored.
+  void note_report(std::string_view node_id, std::uint64_t index,
+                   std::optional<std::pair<std::uint64_t, std::uint64_t>> life_and_number);
   void erase_alloc(std::string_view id);
   void put_cluster_id(std::string cluster_id) { cluster_id_ = std::move(cluster_id); }
   void put(Ref<model::AutopilotConfig> config);
@@ -164,7 +175,7 @@ class Tables {
   void count(const model::Evaluation& eval, Direction direction);
   void count(const model::Allocation& alloc, Direction direction);
   void count_serving(const model::Allocation& alloc, Direction direction);
-  void put_use(std::string key, const JobUse& use);
+  void store(Ref<model::Allocation> alloc, std::optional<std::uint64_t> known_job_hash);
   Shortlists& writable_shortlists();
   void shortlist(Jobs /*table*/, const Ref<model::Job>& before, const Ref<model::Job>& after);
   void shortlist(Evals /*table*/, const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after);
@@ -172,7 +183,7 @@ class Tables {
   std::uint64_t hash_with(std::uint64_t sum, std::uint64_t autopilot, std::uint64_t restore) const;
   std::uint64_t job_hash(const Ref<model::Job>& job);
   template <class Map, class RowType>
-  void replace(Map& map, std::string key, RowType row);
+  void replace(Map& map, std::string_view key, RowType row);
   template <class Map>
   void remove(Map& map, std::string_view key);
 
@@ -184,10 +195,10 @@ class Tables {
   std::vector<Ref<RestorePart>> restore_parts_;
   std::uint64_t restore_hash_ = 0;
 
-  Index<model::Allocation> allocs_by_node_;
-  Index<model::Allocation> ended_allocs_by_node_;
-  Index<model::Allocation> allocs_by_job_;
-  Index<model::Allocation> allocs_by_eval_;
+  AllocIndex allocs_by_node_;
+  AllocIndex ended_allocs_by_node_;
+  AllocIndex allocs_by_job_;
+  AllocIndex allocs_by_eval_;
   Index<model::Allocation> allocs_by_service_;
   Index<model::Evaluation> evals_by_job_;
   Index<model::Deployment> deployments_by_job_;
@@ -212,11 +223,18 @@ bool is_in_same_lists(const model::Allocation& a, const model::Allocation& b);
 /// The hash of a row, from that of its value.
 std::uint64_t row_hash(Table table, std::string_view key, std::uint64_t value_hash);
 
+/// The hash of a row of a plain table.
+template <class Value>
+std::uint64_t hash_row(Table table, std::string_view key, const Value& value) {
+  return row_hash(table, key, describe::hash_of(value));
+}
+std::uint64_t hash_row(Table table, std::string_view key, const model::Node& node);
+
 template <class Map, class RowType>
-void Tables::replace(Map& map, std::string key, RowType row) {
-  if (const auto* old = map.find(key)) sum_ -= old->hash;
-  sum_ += row.hash;
-  map.insert_or_assign(std::move(key), std::move(row));
+void Tables::replace(Map& map, std::string_view key, RowType row) {
+  RowType& stored = map.writable(key);
+  sum_ += row.hash - stored.hash;
+  stored = std::move(row);
 }
 
 template <class Map>
@@ -230,7 +248,7 @@ void Tables::remove(Map& map, std::string_view key) {
 template <class Of>
 void Tables::put(Ref<typename Of::Value> value) {
   auto& rows = static_cast<Kept<Of>&>(plain_).rows;
-  std::string key = Of::key(*value);
+  const std::string key = Of::key(*value);
   if constexpr (requires { index(value); }) {
     if (const auto* old = rows.find(key)) unindex(*old->value);
     index(value);
@@ -239,8 +257,8 @@ void Tables::put(Ref<typename Of::Value> value) {
     const auto* old = rows.find(key);
     shortlist(Of{}, old != nullptr ? old->value : nullptr, value);
   }
-  const std::uint64_t hash = row_hash(Of::id, key, describe::hash_of(*value));
-  replace(rows, std::move(key), Row<typename Of::Value>{std::move(value), hash});
+  const std::uint64_t hash = hash_row(Of::id, key, *value);
+  replace(rows, key, Row<typename Of::Value>{std::move(value), hash});
 }
 
 template <class Of>

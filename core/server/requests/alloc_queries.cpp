@@ -24,16 +24,6 @@ constexpr std::size_t max_waiting_nodes = 200'000;
 // a node normally has one blocking call; calls from dead connections expire soon
 constexpr std::size_t max_waits_of_a_node = 8;
 
-/// Visits the ID and alloc_modify_index of each allocation on the node.
-void each_alloc_index(const state::State& state, std::string_view node_id,
-                      base::FunctionRef<void(std::string_view, std::uint64_t)> visit) {
-  state.ended_allocs_of_node(node_id, visit);
-  state.live_allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
-    visit(alloc->id, alloc->alloc_modify_index);
-    return true;
-  });
-}
-
 }  // namespace
 
 std::optional<Failure> AllocQueries::refusal(Now now, const wire::rpc::NodeAllocsWanted& body) {
@@ -79,30 +69,27 @@ void AllocQueries::serve(Turn& turn, const Asked& asked, const wire::rpc::Allocs
 
 bool AllocQueries::answer_allocs(Turn& turn, const Asked& asked, const wire::rpc::NodeAllocsWanted& body,
                                  bool timed_out) {
-  std::uint64_t newest = 0;
-  std::uint64_t count = 0;
-  each_alloc_index(state(), body.node_id, [&](std::string_view, std::uint64_t index) {
-    newest = std::max(newest, index);
-    ++count;
-  });
   // The client's index can be ahead only if an older state was restored. Then everything counts as changed.
   const bool knows = body.min_index <= state().index();
-  const bool has_news = newest > body.min_index || count < body.listed;
-  if (!has_news && body.min_index != 0 && knows && !timed_out) return false;
   wire::rpc::NodeAllocs out;
-  const std::uint64_t known_until = body.takes_changes && knows && count >= body.listed ? body.min_index : 0;
-  each_alloc_index(state(), body.node_id, [&](std::string_view id, std::uint64_t index) {
-    if (known_until != 0 && index <= known_until)
-      ++out.unchanged;
-    else
-      out.alloc_modify_indexes.emplace(id, index);
-  });
+  std::uint64_t newest = 0;
+  const auto list = [&](std::string_view id, std::uint64_t index) {
+    newest = std::max(newest, index);
+    out.alloc_modify_indexes.emplace(id, index);
+  };
+  const std::uint64_t known_until = knows ? body.min_index : 0;
+  const std::size_t count = state().allocs_changed_on_node(body.node_id, known_until, list);
+  const bool has_news = newest != 0 || count < body.listed;
+  if (!has_news && known_until != 0 && !timed_out) return false;
+  if (known_until != 0 && (!body.takes_changes || count < body.listed))
+    state().allocs_changed_on_node(body.node_id, 0, list);
+  out.unchanged = count - out.alloc_modify_indexes.size();
   if (state().shortlists().use_of(body.node_id).successors != 0)
     state().live_allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
       if (waits_for_predecessor(state(), *alloc)) out.waiting.push_back(alloc->id);
       return true;
     });
-  out.index = std::max({newest, knows ? body.min_index : 0, std::uint64_t{1}});
+  out.index = std::max({newest, known_until, std::uint64_t{1}});
   out.state_index = state().index();
   turn.reply(asked, std::move(out));
   return true;

@@ -54,7 +54,15 @@ class Planning final : public world::Work {
         now_(now),
         config_(config),
         nodes_(std::move(nodes)) {}
-  void run() override { scheduled_ = scheduler::plan(snapshot_, eval_, rng_, now_, config_, nodes_); }
+  void run() override {
+    scheduled_ = scheduler::plan(snapshot_, eval_, rng_, now_, config_, nodes_);
+    snapshot_ = {};  // while it lives, each write copies the nodes on its path
+    // These are cheaper to copy, encode and free on the event loop.
+    for (model::Allocation& placed : scheduled_.plan.placements) {
+      placed.metrics.pack();
+      placed.allocated_resources.share();
+    }
+  }
   scheduler::NodeView take_nodes() { return std::move(nodes_); }
   scheduler::Scheduled take() { return std::move(scheduled_); }
 
@@ -345,16 +353,16 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     command.deployment = plan.deployment;
     command.deployment_changes = plan.deployment_changes;
     command.deployment_sizes = plan.deployment_sizes;
-    const auto then = [this, run, now, result = std::move(result)](Now at, const Outcome& outcome, Effects& out) {
+    const auto done = std::make_shared<model::PlanResult>(std::move(result));
+    const auto then = [this, run, now, done](Now at, const Outcome& outcome, Effects& out) {
       if (!outcome.is_applied()) {
         abandon(at, run, out);
         applying_plan_ = false;
         return apply_next_plan(at, out);
       }
       times_.plan_applied(at.instant - now.instant);
-      model::PlanResult done = result;
-      done.alloc_index = outcome.index;
-      plan_done(at, run, done, out);
+      done->alloc_index = outcome.index;
+      plan_done(at, run, *done, out);
     };
     leader_.propose(now, std::move(command), {.then = then}, effects);
   }

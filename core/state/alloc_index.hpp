@@ -1,0 +1,45 @@
+// Allocations in groups, such as by node or by job. Like a PersistentMap, a copy is cheap and never changes.
+//
+// Each group is a tree of its own, ordered by ID. An entry has no key beside its allocation, so it takes a third of the
+// memory of one in a map from (group, ID), and copying a leaf allocates no strings.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+
+#include "core/base/function_ref.hpp"
+#include "core/model/allocation.hpp"
+#include "core/state/persistent_map.hpp"
+
+namespace core::state {
+
+class AllocIndex {
+ public:
+  using Alloc = std::shared_ptr<const model::Allocation>;
+  struct Entry {
+    Alloc alloc;
+    std::uint64_t alloc_modify_index = 0;  // a copy, so that a client's query does not load each allocation
+  };
+  /// Returns false to stop.
+  using Visit = base::FunctionRef<bool(const Entry&)>;
+
+  /// Adds or replaces the allocation. Returns true if it is new in the group.
+  bool put(std::string_view group, const Alloc& alloc);
+  void erase(std::string_view group, std::string_view id);
+  /// Visits a group in the order of IDs.
+  void for_each(std::string_view group, Visit visit) const;
+  /// Visits each group for which pair_key(group, "") starts with `prefix`.
+  void for_each_prefixed(std::string_view prefix, Visit visit) const;
+
+ private:
+  PersistentMap<detail::Tree> groups_;  // none is empty
+};
+
+/// Calls visit(allocation) until it returns false.
+template <class Visit>
+void for_each_prefixed(const AllocIndex& index, std::string_view prefix, Visit&& visit) {
+  index.for_each_prefixed(prefix, [&](const AllocIndex::Entry& entry) -> bool { return visit(entry.alloc); });
+}
+
+}  // namespace core::state
