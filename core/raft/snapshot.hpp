@@ -28,8 +28,9 @@ BOOST_DESCRIBE_STRUCT(SnapshotMeta, (), (index, term, configuration_index, confi
 
 struct Snapshot {
   SnapshotMeta meta;
-  std::vector<Payload> chunks;  // none is null
-  std::uint32_t level = 1;      // that their reader must know; Raft reads nothing into it
+  std::vector<Payload> chunks;    // none is null
+  std::uint32_t level = 1;        // that their reader must know; Raft reads nothing into it
+  std::uint64_t plain_bytes = 0;  // without compression, where its maker knows that; Raft does not use it
 
   std::uint64_t bytes() const {
     std::uint64_t sum = 0;

@@ -40,6 +40,23 @@ std::string file_name(const raft::SnapshotMeta& meta) {
   return fmt::format("{:020}-{:020}{}", meta.index.value, meta.term.value, snapshot_suffix);
 }
 
+std::string header_of(const raft::SnapshotMeta& meta, std::uint32_t level, std::uint64_t chunks, std::uint64_t bytes) {
+  const raft::Payload configuration = raft::encode(meta.configuration);
+  std::string out(magic);
+  put(out, version_of({.level = level}));
+  put(out, static_cast<std::uint32_t>(chunks));
+  put(out, meta.index.value);
+  put(out, meta.term.value);
+  put(out, meta.configuration_index.value);
+  put(out, bytes);
+  if (level > 1) put(out, level);
+  out.resize(fixed_header - 4);
+  put(out, static_cast<std::uint32_t>(configuration->size()));
+  out += *configuration;
+  put(out, crc32c(out));
+  return out;
+}
+
 enum class Chunks { keep, drop };
 
 std::expected<raft::Snapshot, std::string> read_snapshot(std::uint64_t size, ReadAt read, Chunks then) {
@@ -97,20 +114,7 @@ std::optional<std::string_view> open_chunk(std::string_view sealed, raft::Index 
 }
 
 std::string encode_header(const raft::Snapshot& snapshot) {
-  const raft::Payload configuration = raft::encode(snapshot.meta.configuration);
-  std::string out(magic);
-  put(out, version_of(snapshot));
-  put(out, static_cast<std::uint32_t>(snapshot.chunks.size()));
-  put(out, snapshot.meta.index.value);
-  put(out, snapshot.meta.term.value);
-  put(out, snapshot.meta.configuration_index.value);
-  put(out, snapshot.bytes());
-  if (snapshot.level > 1) put(out, snapshot.level);
-  out.resize(fixed_header - 4);
-  put(out, static_cast<std::uint32_t>(configuration->size()));
-  out += *configuration;
-  put(out, crc32c(out));
-  return out;
+  return header_of(snapshot.meta, snapshot.level, snapshot.chunks.size(), snapshot.bytes());
 }
 
 std::expected<raft::Snapshot, std::string> decode_snapshot(std::string_view file) {
@@ -159,9 +163,37 @@ std::expected<SnapshotStore::Recovered, std::string> SnapshotStore::recover(cons
 
 void SnapshotStore::write(raft::SnapshotRef snapshot) {
   check(idle(), "one snapshot is written at a time");
+  write_part(*snapshot, true);
+}
+
+void SnapshotStore::write_part(const raft::Snapshot& part, bool is_last) {
   // A name of its own for each attempt: after a failed sync nobody knows what the old file holds.
-  writing_ = Writing{.snapshot = std::move(snapshot), .partial = {}};
-  writing_->partial = fmt::format("{}-{}{}", file_name(writing_->snapshot->meta), ++attempts_, partial_suffix);
+  if (!writing_)
+    writing_ = Writing{.meta = part.meta,
+                       .level = part.level,
+                       .partial = fmt::format("{}-{}{}", file_name(part.meta), ++attempts_, partial_suffix)};
+  check(!writing_->has_all_parts && !writing_->is_abandoned && writing_->meta == part.meta,
+        "a part continues the snapshot that is being written");
+  writing_->unwritten.insert(writing_->unwritten.end(), part.chunks.begin(), part.chunks.end());
+  writing_->chunks += part.chunks.size();
+  writing_->bytes += part.bytes();
+  writing_->has_all_parts = is_last;
+}
+
+bool SnapshotStore::wants_part() const {
+  return writing_ && !writing_->has_all_parts && !writing_->is_abandoned && writing_->unwritten.empty();
+}
+
+void SnapshotStore::abandon() {
+  check(writing_ && !writing_->has_all_parts, "only an unfinished snapshot is abandoned");
+  writing_->is_abandoned = true;
+  if (in_flight_ && being_removed_.empty()) return;
+  if (writing_->offset > 0) removable_.push_back(writing_->partial);
+  writing_.reset();
+}
+
+bool SnapshotStore::wants_batch() const {
+  return !in_flight_ && (writing_ ? writing_->has_all_parts || !writing_->unwritten.empty() : !removable_.empty());
 }
 
 world::DiskBatch SnapshotStore::take_batch(world::DiskToken token) {
@@ -177,22 +209,24 @@ world::DiskBatch SnapshotStore::take_batch(world::DiskToken token) {
   Writing& now = *writing_;
   const std::string file = path(now.partial);
   std::string bytes;
-  if (!std::exchange(now.begun, true)) {
+  const auto header = [&] { return header_of(now.meta, now.level, now.chunks, now.bytes); };
+  if (now.offset == 0) {
     batch.ops.push_back(world::MakeDirectory{config_.directory});
     for (auto slash = config_.directory.rfind('/'); slash != std::string::npos && slash > 0;
          slash = config_.directory.rfind('/', slash - 1))
       batch.ops.push_back(world::SyncDirectory{config_.directory.substr(0, slash)});
-    bytes = encode_header(*now.snapshot);
+    bytes = header();
+    now.has_final_header = now.has_all_parts;
   }
-  const auto& chunks = now.snapshot->chunks;
-  while (now.next_chunk < chunks.size() && (bytes.empty() || bytes.size() < config_.batch_bytes))
-    bytes += *chunks[now.next_chunk++];
+  for (; !now.unwritten.empty() && (bytes.empty() || bytes.size() < config_.batch_bytes); now.unwritten.pop_front())
+    bytes += *now.unwritten.front();
+  now.whole = now.has_all_parts && now.unwritten.empty();
+  if (now.whole && !now.has_final_header) batch.ops.push_back(world::WriteAt{file, 0, header()});
   const std::uint64_t offset = std::exchange(now.offset, now.offset + bytes.size());
   batch.ops.push_back(world::WriteAt{file, offset, std::move(bytes)});
   batch.ops.push_back(world::Sync{file});
-  if (now.next_chunk < chunks.size()) return batch;
-  now.whole = true;
-  batch.ops.push_back(world::Rename{file, path(file_name(now.snapshot->meta))});
+  if (!now.whole) return batch;
+  batch.ops.push_back(world::Rename{file, path(file_name(now.meta))});
   batch.ops.push_back(world::SyncDirectory{config_.directory});
   return batch;
 }
@@ -207,14 +241,15 @@ SnapshotStore::Outcome SnapshotStore::on(const world::DiskBatchDone& done) {
     return Written{};
   }
   check(writing_.has_value(), "a batch removes old files or writes a new one");
-  if (!done.error.empty()) {
+  if (!done.error.empty() || writing_->is_abandoned) {
     const Writing failed = std::move(*writing_);
     writing_.reset();
     removable_.push_back(failed.partial);
-    return Failed{failed.snapshot->meta, done.error};
+    if (failed.is_abandoned) return Written{};
+    return Failed{failed.meta, done.error};
   }
   if (!writing_->whole) return Written{};
-  const raft::SnapshotMeta meta = writing_->snapshot->meta;
+  const raft::SnapshotMeta meta = writing_->meta;
   writing_.reset();
   const std::string name = file_name(meta);
   if (current_ && *current_ != name) removable_.push_back(*current_);

@@ -81,19 +81,30 @@ class SnapshotStore {
   bool idle() const { return !writing_; }
   /// Begins to write it; one at a time.
   void write(raft::SnapshotRef snapshot);
-  bool wants_batch() const { return !in_flight_ && (writing_ || !removable_.empty()); }
+  /// The same for one whose chunks come in parts. The file gets its name after the last part.
+  void write_part(const raft::Snapshot& part, bool is_last);
+  /// Whether the next part is awaited, and at most one batch of the earlier ones is still to be written.
+  bool wants_part() const;
+  /// Drops the snapshot whose parts are being written.
+  void abandon();
+  bool wants_batch() const;
   bool awaits(world::DiskToken token) const { return in_flight_ == token; }
   world::DiskBatch take_batch(world::DiskToken token);
   Outcome on(const world::DiskBatchDone& done);
 
  private:
   struct Writing {
-    raft::SnapshotRef snapshot;
+    raft::SnapshotMeta meta;
+    std::uint32_t level = 1;
     std::string partial;  // its name until it is whole
+    std::deque<raft::Payload> unwritten{};
+    std::uint64_t chunks = 0;  // in all parts so far
+    std::uint64_t bytes = 0;
     std::uint64_t offset = 0;
-    std::size_t next_chunk = 0;
-    bool begun = false;
-    bool whole = false;  // the last batch is under way
+    bool has_all_parts = false;
+    bool has_final_header = false;
+    bool is_abandoned = false;  // while a batch is under way
+    bool whole = false;         // the last batch is under way
   };
   std::string path(const std::string& name) const { return config_.directory + "/" + name; }
 

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "core/server/server.hpp"
+#include "core/server/consensus/refusals.hpp"
 #include "core/server/world_effects.hpp"
 #include "core/state/limits.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
@@ -13,42 +13,11 @@
 namespace core::server {
 namespace {
 
-std::string words_for(raft::Refusal why) {
-  switch (why) {
-    case raft::Refusal::not_leader:
-      return "No cluster leader";
-    case raft::Refusal::transferring:
-      return std::string(transferring_text);
-    case raft::Refusal::overloaded:
-      return "timed out enqueuing operation";
-    case raft::Refusal::too_large:
-      return fmt::format("command is too large for one log entry: the limit is {} bytes", state::max_entry_bytes);
-    case raft::Refusal::not_ready:
-      return "Not ready to serve consistent reads";
-    case raft::Refusal::quorum_at_risk:
-      return "too few other voters are reachable: the cluster would lose quorum without this server";
-    case raft::Refusal::change_pending:
-      return "another change of the Raft configuration is not committed yet";
-    case raft::Refusal::no_change:
-      return "the Raft configuration already has this change";
-    case raft::Refusal::no_voter_left:
-      return "the change would leave no voters";
-    case raft::Refusal::bad_server:
-      return "the server is not in the Raft configuration, its address is already in use, or there are too many "
-             "servers";
-  }
-  return "";
-}
-
-wire::rpc::FailureCode code_for(raft::Refusal why) {
-  using Code = wire::rpc::FailureCode;
-  if (why == raft::Refusal::not_leader) return Code::no_leader;
-  return why == raft::Refusal::transferring ? Code::leadership_transfer : Code::unavailable;
-}
-
 // Proposals that are gathered into one record, at most; past either Raft hears of them at once.
 constexpr std::size_t max_gathered = 1024;
 constexpr std::size_t max_gathered_bytes = 1 << 20;
+// As stored: compressed, this is about 500 allocations.
+constexpr std::size_t max_bytes_applied_at_once = 64 << 10;
 constexpr std::size_t max_told_waiting = 64;  // things that wait for older servers: of more the log is not told
 
 // A job's second group is no other thing than its first.
@@ -112,6 +81,7 @@ void Consensus::recover(Now now, const world::DirectoryRead& log, const world::D
   recovered->state.snapshot = std::move(snapshot->meta);
   raft::Raft::Config config{.self = config_.self, .address = config_.address};
   config.max_payload_bytes = state::max_entry_bytes;
+  config.max_commit_bytes = max_bytes_applied_at_once;
   config.trailing_logs = config_.trailing_logs;
   config.max_append_entries = config_.append_entries;
   config.max_append_bytes = config_.append_bytes;
@@ -318,7 +288,7 @@ void Consensus::tell_waiting(const std::string& what, bool left_out, world::Effe
 raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector<Output>& out, world::Effects& effects,
                                     Wish wish) {
   const raft::ProposalId id{++last_proposal_};
-  auto encoded = encode_command({std::move(command)}, level(), wish, config_.version);
+  auto encoded = encode_command({std::move(command)}, level(), wish, config_.version, state_.level().level);
   if (!encoded) {
     tell_waiting(encoded.error(), false, effects);
     out.push_back(ProposalFailed{id, fmt::format("{} is not supported by all servers in the region and would be lost "
@@ -327,7 +297,7 @@ raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector
     return id;
   }
   // Only so large an entry can have more items than its readers take. What users write was checked (row_limits.hpp).
-  if (wish == Wish::of_a_server && encoded->payload->size() > wire::protobuf::max_elements) {
+  if (wish == Wish::of_a_server && encoded->plain_bytes > wire::protobuf::max_elements) {
     if (const auto read = decode_command({.kind = encoded->kind, .payload = encoded->payload}); !read) {
       out.push_back(ProposalFailed{id, "command is too large for one log entry: " + read.error().error});
       return id;
@@ -402,6 +372,7 @@ void Consensus::tend(Now now, world::Effects& effects) {
   if (snapshots_.wants_build(now.instant))
     effects.push_back(snapshots_.build(now.instant, state_, raft_->snapshot_meta(), tokens_.compute(),
                                        config_.pure_results, origin_));
+  if (snapshots_.wants_next_part()) effects.push_back(snapshots_.next_part(tokens_.compute()));
   if (snapshots_.wants_open()) effects.push_back(snapshots_.open(now.instant, tokens_.compute()));
   if (snapshots_.wants_batch()) effects.push_back(snapshots_.take_batch(tokens_.disk()));
 }
@@ -492,6 +463,7 @@ void Consensus::apply(const raft::Entry& entry, std::vector<Output>& out, world:
       if (proposal) out.push_back(ProposalFailed{*proposal, "log entry could not be decoded"});
       return;
     }
+    snapshots_.decoded(last_now_, read->plain_bytes);
     if (read->level.level > 1) state_.raise_level(std::move(read->level));
     events_.before(*read->command, state_);
     state::Applied result = known != nullptr ? known->apply(state_, origin_, entry.index.value, read->command)

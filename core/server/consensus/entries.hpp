@@ -4,6 +4,7 @@
 // that starts with the level required to read it.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <expected>
 #include <memory>
@@ -32,12 +33,16 @@ struct EncodedCommand {
   raft::EntryKind kind = raft::EntryKind::command;
   raft::Payload payload;
   std::vector<std::string> left_out;  // fields that older servers do not know
+  std::size_t plain_bytes = 0;        // before compression
 };
 
 /// Encodes the entry for servers at feature level `known`. On failure, returns the path of the first unsupported field
 /// that cannot be omitted, such as "job.task_groups[0].count".
+///
+/// A large entry is compressed if the log already needs level 4 (`level_in_use`), and a very large one if `known`
+/// allows it.
 std::expected<EncodedCommand, std::string> encode_command(const state::LogEntry& entry, std::uint32_t known, Wish wish,
-                                                          const std::string& version);
+                                                          const std::string& version, std::uint32_t level_in_use = 1);
 
 /// Why an entry cannot be applied.
 struct Unreadable {
@@ -46,7 +51,8 @@ struct Unreadable {
 };
 struct DecodedCommand {
   std::shared_ptr<const state::Command> command;
-  state::SnapshotLevel level;  // the level that the state requires afterwards; empty if none
+  state::SnapshotLevel level;   // the level that the state requires afterwards; empty if none
+  std::size_t plain_bytes = 0;  // without compression
 };
 /// Decodes a command entry on a server at level `known`.
 std::expected<DecodedCommand, Unreadable> decode_command(const raft::Entry& entry, std::uint32_t known = 0);

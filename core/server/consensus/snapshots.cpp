@@ -1,132 +1,162 @@
 #include "core/server/consensus/snapshots.hpp"
 
 #include <algorithm>
-#include <string_view>
 #include <tuple>
 #include <utility>
 
-#include <fmt/format.h>
-
+#include "core/server/consensus/compression.hpp"
 #include "core/server/consensus/entries.hpp"
+#include "core/server/consensus/record_stream.hpp"
+#include "core/state/dump.hpp"
 #include "core/state/record.hpp"
 #include "core/state/restore.hpp"
-#include "core/storage/little_endian.hpp"
-#include "core/storage/snapshots.hpp"
-#include "core/wire/protobuf/protobuf.hpp"
 
 namespace core::server {
 namespace {
 
-constexpr std::size_t length_bytes = 4;  // before each record
-// Release 0.2.0 let rows grow without a limit, and its snapshots must open. A record is in memory already.
-constexpr wire::protobuf::Limits record_limits{.bytes = UINT32_MAX};
-
-// Cuts a stream of bytes into sealed chunks of one size.
-class ChunkWriter {
- public:
-  ChunkWriter(raft::Snapshot& out, std::size_t chunk_bytes) : out_(out), chunk_bytes_(chunk_bytes) {}
-
-  void add(std::string_view bytes) {
-    while (!bytes.empty()) {
-      const auto part = bytes.substr(0, chunk_bytes_ - open_.size());
-      open_ += part;
-      bytes.remove_prefix(part.size());
-      if (open_.size() == chunk_bytes_) close();
-    }
-  }
-  void finish() {
-    if (!open_.empty() || out_.chunks.empty()) close();
-  }
-
- private:
-  void close() {
-    out_.chunks.push_back(storage::seal_chunk(open_, out_.meta.index, out_.chunks.size()));
-    open_.clear();
-  }
-
-  raft::Snapshot& out_;
-  std::size_t chunk_bytes_;
-  std::string open_;
-};
-
-std::expected<state::State, std::string> restored_from(const raft::Snapshot& snapshot, state::Restore::Keeps keeps) {
-  state::Restore restore(keeps);
-  const auto read = for_each_record(snapshot, [&](const state::SnapshotEntry& entry, std::size_t) {
-    const auto added = restore.add(entry.record);
+RecordReader::Visit adding_to(state::Restore& restore) {
+  return [&restore](const state::SnapshotEntry& entry, std::size_t /*bytes*/) {
+    const auto added = restore.add_decoded(entry.record);
     return added ? std::string() : added.error();
-  });
-  if (!read) return std::unexpected(read.error());
+  };
+}
+
+std::expected<void, std::string> read_all(const raft::Snapshot& snapshot, RecordReader& reader) {
+  std::uint64_t unread = snapshot.bytes();
+  for (const raft::Payload& chunk : snapshot.chunks) {
+    unread -= chunk->size();
+    if (auto read = reader.add(*chunk, unread); !read) return read;
+  }
+  return reader.finish();
+}
+
+std::expected<state::State, std::string> finished(state::Restore& restore, raft::Index last) {
   auto state = std::move(restore).finish();
-  if (state && state->log_index() > snapshot.meta.index.value)
+  if (state && state->log_index() > last.value)
     return std::unexpected("the snapshot's state is newer than its last log entry");
   return state;
 }
 
+std::expected<state::State, std::string> restored_from(const raft::Snapshot& snapshot, std::uint32_t known,
+                                                       std::uint64_t& plain_bytes) {
+  // Before anything else is read: a newer release may have written what this one would take for damage, or pass over.
+  if (const state::SnapshotLevel level = level_of(snapshot); level.level > known_level(known))
+    return std::unexpected(level_needed(level, known_level(known)));
+  state::Restore restore;
+  RecordReader reader(snapshot.meta.index, adding_to(restore));
+  if (const auto read = read_all(snapshot, reader); !read) return std::unexpected(read.error());
+  plain_bytes = reader.plain_bytes();
+  return finished(restore, snapshot.meta.index);
+}
+
+std::uint32_t level_to_read(const state::State& state) { return std::max(state.level().level, std::uint32_t{1}); }
+
 }  // namespace
 
 raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta, std::size_t chunk_bytes) {
-  auto snapshot = std::make_shared<raft::Snapshot>();
-  snapshot->meta = std::move(meta);
-  snapshot->level = std::max(state.level().level, std::uint32_t{1});
-  ChunkWriter chunks(*snapshot, chunk_bytes);
-  state.dump([&](const state::Record& record) {
-    const std::string bytes = wire::protobuf::encode(state::SnapshotEntry{record});
-    std::string length;
-    storage::put(length, static_cast<std::uint32_t>(bytes.size()));
-    chunks.add(length);
-    chunks.add(bytes);
+  RecordWriter writer(meta.index, chunk_bytes, false);
+  state.dump([&](const state::Record& record) { return writer.add(record), true; });
+  writer.finish();
+  return std::make_shared<raft::Snapshot>(
+      raft::Snapshot{std::move(meta), {writer.chunks().begin(), writer.chunks().end()}, level_to_read(state)});
+}
+
+/// Writes chunks, and reads each one back at once. The rows that it reads are hashed and freed.
+class BuildSnapshot::Building {
+ public:
+  Building(state::State state, raft::Index index, std::size_t chunk_bytes, bool compresses)
+      : state_(std::move(state)), index_(index), writer_(index, chunk_bytes, compresses) {}
+
+  /// Adds chunks to `out` until it has more than `enough`. Returns true if it has added the last.
+  std::expected<bool, std::string> fill(std::deque<raft::Payload>& out, std::size_t enough) {
+    std::deque<raft::Payload>& written = writer_.chunks();
+    bool is_whole = false;
+    while (!is_whole && out.size() <= enough) {
+      is_whole = dump_.resume([&](const state::Record& record) { return writer_.add(record), written.empty(); });
+      if (is_whole) writer_.finish();
+      for (; !written.empty(); written.pop_front()) {
+        if (const auto read = reader_.add(*written.front(), UINT64_MAX); !read) return unreadable(read.error());
+        out.push_back(written.front());
+      }
+    }
+    if (!is_whole) return false;
+    if (const auto read = reader_.finish(); !read) return unreadable(read.error());
+    const auto opened = finished(restore_, index_);
+    if (!opened) return unreadable(opened.error());
+    if (opened->hash() != state_.hash())
+      return std::unexpected("the snapshot does not match the state that it was taken from");
     return true;
-  });
-  chunks.finish();
-  return snapshot;
+  }
+
+  std::uint64_t plain_bytes() const { return reader_.plain_bytes(); }
+
+ private:
+  static std::unexpected<std::string> unreadable(const std::string& why) {
+    return std::unexpected("the snapshot cannot be read back: " + why);
+  }
+
+  state::State state_;
+  raft::Index index_;
+  state::Dump dump_{state_};
+  RecordWriter writer_;
+  state::Restore restore_{state::Restore::Keeps::only_the_hash};
+  RecordReader reader_{index_, adding_to(restore_)};
+};
+
+BuildSnapshot::BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes, PureResults* shared,
+                             Origin origin)
+    : BuildSnapshot(std::move(state), std::move(meta), chunk_bytes, Form{}, shared, origin) {}
+
+BuildSnapshot::BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes, Form form,
+                             PureResults* shared, Origin origin)
+    : head_{std::move(meta), {}, level_to_read(state)},
+      chunk_bytes_(chunk_bytes),
+      part_chunks_(form.part_chunks != 0 ? form.part_chunks : SIZE_MAX),
+      shared_(shared),
+      origin_(origin) {
+  building_ = std::make_unique<Building>(std::move(state), head_.meta.index, chunk_bytes,
+                                         form.compressed && head_.level >= level_of_compression);
+}
+
+BuildSnapshot::~BuildSnapshot() = default;
+
+void BuildSnapshot::build(std::size_t chunks) {
+  const auto is_whole = building_->fill(ready_, chunks);
+  plain_bytes_ = building_->plain_bytes();
+  if (!is_whole) error_ = is_whole.error();
+  if (is_whole.value_or(true)) building_.reset();
+}
+
+// Simulated servers share one whole snapshot, and each hands it out in the same parts as a real one.
+raft::SnapshotRef BuildSnapshot::build_for_all() {
+  if (const raft::SnapshotRef known = shared_->find_snapshot(origin_, head_.meta, chunk_bytes_)) {
+    ready_.assign(known->chunks.begin(), known->chunks.end());
+    plain_bytes_ = known->plain_bytes;
+    building_.reset();
+    return known;
+  }
+  build(SIZE_MAX);
+  if (!error_.empty()) return nullptr;
+  raft::SnapshotRef whole = std::make_shared<raft::Snapshot>(
+      raft::Snapshot{head_.meta, {ready_.begin(), ready_.end()}, head_.level, plain_bytes_});
+  shared_->add_snapshot(origin_, chunk_bytes_, whole);
+  return whole;
 }
 
 void BuildSnapshot::run() {
-  state::State state = std::exchange(state_, {});
-  if (shared_ != nullptr) built_ = shared_->find_snapshot(origin_, meta_, chunk_bytes_);
-  if (built_ != nullptr) return;
-  built_ = snapshot_of(state, std::move(meta_), chunk_bytes_);
-  const std::uint64_t hash = std::exchange(state, {}).hash();
-  const auto opened = restored_from(*built_, state::Restore::Keeps::only_the_hash);
-  if (!opened)
-    error_ = "the snapshot cannot be read back: " + opened.error();
-  else if (opened->hash() != hash)
-    error_ = "the snapshot does not match the state that it was taken from";
-  else if (shared_ != nullptr)
-    shared_->add_snapshot(origin_, chunk_bytes_, built_);
+  const raft::SnapshotRef whole = building_ != nullptr && shared_ != nullptr ? build_for_all() : nullptr;
+  if (building_ != nullptr) build(part_chunks_);
+  auto part = std::make_shared<raft::Snapshot>(head_);
+  for (; !ready_.empty() && part->chunks.size() < part_chunks_; ready_.pop_front())
+    part->chunks.push_back(std::move(ready_.front()));
+  built_ = whole != nullptr && ready_.empty() ? whole : std::move(part);
+  is_done_ = ready_.empty() || !error_.empty();
 }
 
 std::expected<void, std::string> for_each_record(
     const raft::Snapshot& snapshot, const std::function<std::string(state::SnapshotEntry, std::size_t bytes)>& visit) {
-  std::string open;  // what is not yet a whole record
-  std::size_t record = 0;
-  std::uint64_t unread = snapshot.bytes();
-  for (std::size_t number = 0; number < snapshot.chunks.size(); ++number) {
-    const auto bytes = storage::open_chunk(*snapshot.chunks[number], snapshot.meta.index, number);
-    if (!bytes) return std::unexpected(fmt::format("checksum mismatch in chunk {}", number + 1));
-    open += *bytes;
-    unread -= snapshot.chunks[number]->size();
-    std::size_t at = 0;
-    while (open.size() - at >= length_bytes) {
-      const auto length = storage::get<std::uint32_t>(open, at);
-      if (length > open.size() - at - length_bytes) break;
-      auto entry = wire::protobuf::decode<state::SnapshotEntry>(
-          std::string_view(open).substr(at + length_bytes, length), record_limits);
-      ++record;
-      if (!entry) return std::unexpected(fmt::format("record {}: {}", record, entry.error().text()));
-      if (const std::string error = visit(std::move(*entry), length); !error.empty())
-        return std::unexpected(fmt::format("record {}: {}", record, error));
-      at += length_bytes + length;
-    }
-    open.erase(0, at);
-    if (open.size() < length_bytes) continue;
-    // A record is only collected if it can be whole, and in a buffer that does not double.
-    const std::uint64_t whole = length_bytes + std::uint64_t{storage::get<std::uint32_t>(open, 0)};
-    if (whole > open.size() + unread) break;
-    if (whole > open.capacity()) open.reserve(whole + snapshot.chunks[number]->size());
-  }
-  if (!open.empty()) return std::unexpected(fmt::format("record {} is truncated", record + 1));
-  return {};
+  RecordReader reader(snapshot.meta.index, visit);
+  return read_all(snapshot, reader);
 }
 
 state::SnapshotLevel level_of(const raft::Snapshot& snapshot) {
@@ -142,7 +172,7 @@ state::SnapshotLevel level_of(const raft::Snapshot& snapshot) {
 void OpenSnapshot::run() {
   const state::SnapshotLevel level = level_of(*snapshot_);
   newer_ = level.level > known_level(known_);
-  opened_ = open_snapshot(*snapshot_, known_);
+  opened_ = restored_from(*snapshot_, known_, plain_bytes_);
   if (level.level <= 1 || newer_) return;
   // Raft put it together from messages, which do not tell.
   auto whole = std::make_shared<raft::Snapshot>(*snapshot_);
@@ -151,10 +181,8 @@ void OpenSnapshot::run() {
 }
 
 std::expected<state::State, std::string> open_snapshot(const raft::Snapshot& snapshot, std::uint32_t known) {
-  // Before anything else is read: a newer release may have written what this one would take for damage, or pass over.
-  if (const state::SnapshotLevel level = level_of(snapshot); level.level > known_level(known))
-    return std::unexpected(level_needed(level, known_level(known)));
-  return restored_from(snapshot, state::Restore::Keeps::all);
+  std::uint64_t plain_bytes = 0;
+  return restored_from(snapshot, known, plain_bytes);
 }
 
 }  // namespace core::server

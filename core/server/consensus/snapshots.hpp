@@ -4,8 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <expected>
 #include <functional>
+#include <memory>
 #include <string>
 
 #include "core/raft/snapshot.hpp"
@@ -21,21 +23,41 @@ raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta
 /// start, and must give the same hash. With `shared`, which only the simulator has, it runs on the caller's thread.
 class BuildSnapshot final : public world::Work {
  public:
+  struct Form {
+    bool compressed = false;      // if the state's level allows it
+    std::size_t part_chunks = 0;  // the chunks that one run() builds; 0: all
+  };
+
   BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes, PureResults* shared = nullptr,
-                Origin origin = unknown_origin)
-      : state_(std::move(state)), meta_(std::move(meta)), chunk_bytes_(chunk_bytes), shared_(shared), origin_(origin) {}
+                Origin origin = unknown_origin);
+  BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes, Form form, PureResults* shared,
+                Origin origin);
+  ~BuildSnapshot() override;
+  /// Builds the next part. Run it again until is_done(). No part may be relied on before that.
   void run() override;
+  bool is_done() const { return is_done_; }
+  /// Returns the snapshot with only the chunks of the last run().
   raft::SnapshotRef take() { return std::move(built_); }
   /// Why the snapshot must not be used. Empty: it was verified.
   const std::string& error() const { return error_; }
+  /// The size of the whole snapshot without compression, once it is done.
+  std::uint64_t plain_bytes() const { return plain_bytes_; }
 
  private:
-  state::State state_;
-  raft::SnapshotMeta meta_;
+  class Building;
+  raft::SnapshotRef build_for_all();
+  void build(std::size_t chunks);
+
+  std::unique_ptr<Building> building_;  // null once all chunks are built
+  raft::Snapshot head_;                 // without chunks
   std::size_t chunk_bytes_;
+  std::size_t part_chunks_;
   PureResults* shared_;
   Origin origin_;
+  std::deque<raft::Payload> ready_;  // built, and not in a part yet
   raft::SnapshotRef built_;
+  bool is_done_ = false;
+  std::uint64_t plain_bytes_ = 0;
   std::string error_;
 };
 
@@ -60,11 +82,14 @@ class OpenSnapshot final : public world::Work {
   bool is_newer() const { return newer_; }
   const raft::SnapshotRef& snapshot() const { return snapshot_; }
   std::expected<state::State, std::string> take() { return std::move(opened_); }
+  /// Its size without compression.
+  std::uint64_t plain_bytes() const { return plain_bytes_; }
 
  private:
   raft::SnapshotRef snapshot_;
   std::uint32_t known_;
   bool newer_ = false;
+  std::uint64_t plain_bytes_ = 0;
   std::expected<state::State, std::string> opened_;
 };
 

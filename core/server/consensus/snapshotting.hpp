@@ -2,6 +2,9 @@
 // written part by part between the log's batches, and only then told to Raft, which lets the log go. Those that the
 // leader sends are opened the same way, written, and only then take the state's place.
 //
+// A large snapshot is built in parts, and each is written before the next is built, so it is never in memory whole.
+// Only one that a follower has asked for is.
+//
 // One snapshot is built, one opened and one written at a time.
 #pragma once
 
@@ -31,6 +34,9 @@ class Snapshotting {
     // Past this much applied, and as much as the last snapshot has, the interval is not waited for.
     std::size_t max_bytes_between = 16 << 20;
     std::uint32_t level = 0;  // that this server knows; 0: as much as the program
+    // Nor is it when writes pause for this long, after at least this much and a sixteenth of the last snapshot.
+    Duration pause = 5s;
+    std::size_t min_bytes_before_pause = 4 << 20;
   };
 
   /// Raft may let the log before it go.
@@ -69,6 +75,8 @@ class Snapshotting {
   void reload(Instant now, std::uint64_t threshold, Duration interval);
   /// Another entry of that weight was applied at `index`.
   void applied(raft::Index index, std::size_t weight);
+  /// A command of this size without compression is applied.
+  void decoded(Instant now, std::size_t plain_bytes);
   /// Raft wants one for a follower.
   void want() { wanted_ = true; }
   /// The leader sent one.
@@ -85,6 +93,8 @@ class Snapshotting {
   bool wants_build(Instant now) const;
   world::Compute build(Instant now, state::State state, raft::SnapshotMeta meta, world::ComputeToken token,
                        PureResults* shared = nullptr, Origin origin = unknown_origin);
+  bool wants_next_part() const { return building_ && !building_->token && store_.wants_part(); }
+  world::Compute next_part(world::ComputeToken token);
   bool wants_open() const { return to_open_ && !opening_ && !opened_; }
   world::Compute open(Instant now, world::ComputeToken token);
   bool wants_batch() const { return store_.wants_batch(); }
@@ -109,7 +119,9 @@ class Snapshotting {
   // So that a simulated snapshot of small chunks goes to the disk in several, as a large one of real chunks does.
   static constexpr std::size_t chunks_in_a_batch = 4;
   bool due() const { return applied_.value >= begun_at_.value + config_.threshold; }
+  bool is_due_at_a_pause() const;
   void wait_again(Instant now);
+  void take_part(Instant now, std::vector<Output>& out);
   void write_next(Instant now, std::vector<Output>& out);
   void stored(const raft::SnapshotMeta& meta);
 
@@ -120,18 +132,25 @@ class Snapshotting {
   raft::Index begun_at_;  // where the last one of ours was begun
   raft::Index applied_;
   std::size_t bytes_since_ = 0;
-  std::size_t last_bytes_ = 0;  // of the last snapshot
+  std::size_t plain_bytes_since_ = 0;  // which a restart would have to replay
+  std::size_t recent_bytes_ = 0;       // since `paused_at_` was set
+  Instant paused_at_;                  // unless more is written
+  std::size_t last_bytes_ = 0;         // of the last snapshot, without compression
+  std::size_t opened_bytes_ = 0;
   Instant not_before_;
   bool wanted_ = false;
 
   template <class WorkType>
   struct Running {
-    world::ComputeToken token;
+    std::optional<world::ComputeToken> token;  // empty between two parts
     std::shared_ptr<WorkType> work;
     Instant since;
   };
   std::optional<Running<BuildSnapshot>> building_;
   bool building_for_follower_ = false;
+  /// What has become of the earlier parts of the one that is being built.
+  enum class Parts { none, in_the_store, lost };
+  Parts parts_ = Parts::none;
   raft::SnapshotRef to_write_;  // built, and waits for the store
   Instant built_since_;         // to_write_'s beginning
   Instant whole_since_;         // of the one that the store writes
