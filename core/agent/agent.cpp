@@ -221,6 +221,8 @@ void Agent::handle(Now now, const world::Event& event, world::Effects& effects) 
 Instant Agent::deadline() const { return assembly_->deadline(); }
 std::uint64_t Agent::steps_on_loop() const { return steps_on_loop_; }
 
+std::span<const world::StreamId> Agent::urgent_streams() const { return assembly_->get<Inbox>().raft_connections(); }
+
 world::Phase Agent::phase() const {
   if (assembly_->get<Lifecycle>().is_stopping()) return world::Phase::stopping;
   const bool has_read =

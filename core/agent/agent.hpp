@@ -95,6 +95,7 @@ class Agent final : public world::Machine {
   Instant deadline() const override;
   std::uint64_t steps_on_loop() const override;
   world::Phase phase() const override;
+  std::span<const world::StreamId> urgent_streams() const override;
 
   /// For reports and checkers; null where the agent has no such half.
   const server::Server* server() const;

@@ -2,6 +2,8 @@
 // tests put small ones of their own in its place.
 #pragma once
 
+#include <span>
+
 #include "core/base/time.hpp"
 #include "core/world/world.hpp"
 
@@ -22,6 +24,8 @@ class Machine {
   virtual std::uint64_t steps_on_loop() const { return 0; }
   /// It is `starting` until nothing in its files or its configuration can fail the start any more.
   virtual Phase phase() const { return Phase::running; }
+  /// The streams that a busy shell should read out of turn. Valid until the next handle().
+  virtual std::span<const StreamId> urgent_streams() const { return {}; }
 };
 
 }  // namespace core::world

@@ -21,6 +21,7 @@
 #include "io-real/disk/memory_disk.hpp"
 #include "io-real/dns/server.hpp"
 #include "io-real/loop/log_line.hpp"
+#include "io-real/loop/memory.hpp"
 #include "io-real/loop/relay_sockets.hpp"
 #include "io-real/loop/slow_events.hpp"
 #include "io-real/loop/workers.hpp"
@@ -38,6 +39,8 @@ namespace {
 
 // How many events are handled before sockets and timers get their turn.
 constexpr std::size_t events_a_turn = 256;
+// After a turn with this many events, thousands of sockets may be waiting to be read.
+constexpr std::size_t events_of_a_busy_turn = 32;
 constexpr unsigned request_threads = 2;
 constexpr unsigned template_threads = 2;
 // How long answers and streams may take to get out at the end.
@@ -147,6 +150,7 @@ struct Loop::Impl {
   std::deque<world::Event> taken;        // out of the inbox, and not told yet
   std::deque<net::AgentTls> read_again;  // for each Reloaded that is not told yet
   std::shared_ptr<net::Intake> intake = std::make_shared<net::Intake>();
+  bool was_busy = false;  // in the last turn
   world::Machine* machine = nullptr;
   HostCarrier* host = nullptr;
   Observer* observer = nullptr;
@@ -223,6 +227,7 @@ std::int32_t Loop::Impl::run(world::Machine& driven, HostCarrier* host_carrier, 
   host = host_carrier;
   observer = watcher;
   std::signal(SIGPIPE, SIG_IGN);
+  use_huge_pages_when_large();
   for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGUSR1}) {
     boost::system::error_code ignored;  // fails only when out of memory
     signals.add(number, ignored);
@@ -287,12 +292,15 @@ void Loop::Impl::take_in(world::Event event) {
 
 void Loop::Impl::turn() {
   if (exit_code) return;
+  if (was_busy)
+    for (const world::StreamId stream : machine->urgent_streams()) streams->read_now(stream);
   {
     const std::lock_guard lock(mutex);
     std::ranges::move(inbox, std::back_inserter(taken));
     inbox.clear();
     turn_posted = false;
   }
+  was_busy = taken.size() >= events_of_a_busy_turn;
   for (std::size_t count = 0; count < events_a_turn && !taken.empty() && !exit_code; ++count) {
     const auto event = std::move(taken.front());
     taken.pop_front();

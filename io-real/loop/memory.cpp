@@ -4,15 +4,23 @@
 #include <malloc.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
+#include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <fstream>
+#include <memory>
 #include <span>
 #include <string>
 
-// This weak symbol is null if mimalloc is not linked, as in the single-file builds, which use glibc's allocator.
+// These weak symbols are null if mimalloc is not linked, as in the single-file builds, which use glibc's allocator.
 extern "C" [[gnu::weak]] void mi_collect(bool force) noexcept;
+extern "C" [[gnu::weak]] void mi_register_deferred_free(void (*call)(bool, unsigned long long, void*),
+                                                        void* argument) noexcept;
+extern "C" [[gnu::weak]] bool mi_manage_os_memory(void* start, std::size_t size, bool is_committed, bool is_large,
+                                                  bool is_zero, int numa_node) noexcept;
 
 namespace io_real::loop {
 namespace {
@@ -38,7 +46,36 @@ int unmap_unwritable_segments(dl_phdr_info* object, std::size_t /*size*/, void* 
   return 0;
 }
 
+// The allocator's own option for large pages would keep it from ever returning them.
+void add_arena_with_huge_pages() {
+  constexpr std::size_t alignment = std::size_t{64} << 20U;  // of the allocator's segments
+  const std::size_t size = static_cast<std::size_t>(::sysconf(_SC_PHYS_PAGES)) *
+                           static_cast<std::size_t>(::getpagesize()) / alignment * alignment;
+  std::size_t mapped = size + alignment;
+  void* start = ::mmap(nullptr, mapped, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  if (start == MAP_FAILED) return;
+  if (::madvise(start, mapped, MADV_HUGEPAGE) != 0) return static_cast<void>(::munmap(start, mapped));
+  mi_manage_os_memory(std::align(alignment, size, start, mapped), size, false, false, true, -1);
+}
+
+// The allocator calls this on its slow path, so it also runs while a restore keeps the event loop busy.
+void look_at_size(bool /*force*/, unsigned long long heartbeat, void* /*unused*/) {
+  constexpr unsigned long long calls_between_looks = 1024;
+  constexpr long large_kib = 160 << 10;
+  static std::atomic<bool> is_large{false};
+  if (heartbeat % calls_between_looks != 0 || is_large.load(std::memory_order_relaxed)) return;
+  rusage usage{};
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-union-access): the C library declares it so
+  if (::getrusage(RUSAGE_SELF, &usage) == 0 && usage.ru_maxrss >= large_kib && !is_large.exchange(true))
+    add_arena_with_huge_pages();
+}
+
 }  // namespace
+
+void use_huge_pages_when_large() {
+  if (mi_register_deferred_free != nullptr && mi_manage_os_memory != nullptr)
+    mi_register_deferred_free(look_at_size, nullptr);
+}
 
 void return_free_memory() {
   if (mi_collect != nullptr)

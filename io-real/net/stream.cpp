@@ -80,24 +80,31 @@ void Stream::wait_to_read() {
       if (!self->over_) self->wait_to_read();
     });
   socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](boost::system::error_code error) {
-    if (!self->over_ && error != asio::error::operation_aborted) self->read();
+    if (!self->over_ && error != asio::error::operation_aborted && self->read()) self->wait_to_read();
   });
 }
 
-void Stream::read() {
+void Stream::read_now() {
+  if (connected_ && !over_ && !closing_) read();
+}
+
+bool Stream::read() {
   for (int i = 0; i < read_burst && !shop_->intake->is_shut(); ++i) {
     const auto result = read_some(socket_.native_handle(), shop_->buffer.data(), shop_->buffer.size());
     if (result.attempt == Attempt::blocked) break;
-    if (result.attempt == Attempt::failed) return fail("read: " + go_error(result.error));
+    if (result.attempt == Attempt::failed) {
+      fail("read: " + go_error(result.error));
+      return false;
+    }
     if (result.attempt == Attempt::ended) {
       // A peer that only closed its half may still read what core sent before its CloseStream.
       if (!closing_) fail("EOF");
-      return;
+      return false;
     }
-    if (!closing_ && !take_in({shop_->buffer.data(), result.count})) return;
+    if (!closing_ && !take_in({shop_->buffer.data(), result.count})) return false;
     if (result.count < shop_->buffer.size()) break;  // that was all there is; the wait tells of more
   }
-  wait_to_read();
+  return true;
 }
 
 bool Stream::take_in(std::string_view bytes) {

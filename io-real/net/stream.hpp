@@ -39,6 +39,8 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void connect(const core::Address& to, bool tls);
   /// Reads from a connected socket from now on. `may_be_tls`: the other side's first byte says whether TLS follows.
   void begin(bool may_be_tls);
+  /// Reads what has arrived, without waiting for this socket's turn.
+  void read_now();
   void send(std::string bytes);
   /// Closes once everything sent is out, and reports nothing any more.
   void close();
@@ -46,7 +48,8 @@ class Stream : public std::enable_shared_from_this<Stream> {
  private:
   void connected(boost::system::error_code error);
   void wait_to_read();
-  void read();
+  /// False: there is nothing more to wait for.
+  bool read();
   /// False: the stream has ended by it.
   bool take_in(std::string_view bytes);
   bool take_in_tls(std::string_view bytes);

@@ -130,6 +130,13 @@ void Streams::carry_out(const world::CloseStream& close) {
   }
 }
 
+void Streams::read_now(world::StreamId id) {
+  if (const auto found = impl_->streams.find(id); found != impl_->streams.end()) {
+    const auto stream = found->second;
+    stream->read_now();
+  }
+}
+
 void Streams::stop() { impl_->stop(); }
 
 }  // namespace io_real::net

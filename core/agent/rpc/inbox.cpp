@@ -1,5 +1,6 @@
 #include "core/agent/rpc/inbox.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -23,6 +24,7 @@ void Inbox::take(Turn& turn, Transport::Replaced& replaced) { rpc_.open(turn, re
 
 void Inbox::take(Turn& turn, Transport::Lost& lost) {
   node_paths_.lost(lost.connection);
+  std::erase(raft_connections_, lost.connection);
   if (lost.accepted) {
     turn.notify(CallersLeft{.connection = lost.connection});
     if (server_) server_.feed(turn, server::AskerLost{lost.connection});
@@ -41,6 +43,9 @@ void Inbox::take(Turn& turn, Transport::Asked& asked) {
     return turn.notify(CallerSent{caller, std::move(more->message.data)});
   if (refuse_other_region(turn, asked)) return;
   if (auto* carried = base::get_if<wire::rpc::RaftCarried>(&asked.body)) {
+    constexpr std::size_t max_raft_connections = 32;
+    if (raft_connections_.size() < max_raft_connections && std::ranges::count(raft_connections_, asked.connection) == 0)
+      raft_connections_.push_back(asked.connection);
     if (server_) server_.feed(turn, server::RaftReceived{std::move(*carried)});
     return;
   }

@@ -20,6 +20,8 @@ class Inbox {
   using Hooks = parts::Hooks<parts::Work, parts::Metrics>;
   bool work(Turn& turn);
   void add_metrics(Now now, std::vector<base::Metric>& out) const;
+  /// The connections on which Raft messages arrive.
+  const std::vector<world::StreamId>& raft_connections() const { return raft_connections_; }
 
  private:
   void take(Turn& turn, Transport::Asked& asked);
@@ -36,6 +38,7 @@ class Inbox {
   NodePaths& node_paths_;
   Identities& identities_;
   LogRateLimit wrong_region_;
+  std::vector<world::StreamId> raft_connections_;
 };
 
 }  // namespace core::agent
