@@ -10,7 +10,7 @@ constexpr Duration max_wait = 5min;
 // that allocation ends, because it watches only this node's allocations.
 constexpr Duration predecessor_poll = 500ms;
 constexpr Duration watch_timeout = 30s;
-constexpr Duration pull_retry = 30s;
+constexpr Duration pull_retry = 10s;
 constexpr Duration missing_retry = 2s;
 
 }  // namespace
@@ -154,7 +154,7 @@ void AllocWatch::failed(Turn& turn, const CallFailure& failure) {
   }
   turn.log(world::LogLevel::error, "error querying node allocations", {{"error", failure.message}});
   if (failure.code == too_large) batch_ = std::max<std::size_t>(1, batch_ / 2);
-  watch_at_ = turn.now.instant + (failure.retry_soon ? *failure.retry_soon : link_.backoff(turn, pull_retry));
+  watch_at_ = turn.now.instant + link_.retry_delay(turn, failure, pull_retry);
 }
 
 }  // namespace core::client

@@ -11,6 +11,7 @@ constexpr Duration first_heartbeat_within = 10s;
 constexpr Duration default_ttl = 10s;    // used if the server sends no TTL
 constexpr Duration servers_grace = 10s;  // the servers' default grace period after the TTL
 constexpr Duration min_grace = 1s;       // the shortest grace period that a server is assumed to use
+constexpr Duration urgent_for = 30s;     // how long an overdue heartbeat is retried quickly
 
 }  // namespace
 
@@ -81,25 +82,21 @@ void Heartbeat::failed(Turn& turn, const CallFailure& failure) {
     return registration_.lost(turn.now.instant);
   }
   if (failure.code == wire::rpc::FailureCode::second_agent) return turn.tell(NodeIdsInUse{});
-  const Duration wait = failure.retry_soon ? *failure.retry_soon : retry_after(turn, failure.code);
+  const Duration wait = retry_after(turn, failure);
   turn.log(world::LogLevel::error, "error heartbeating. retrying",
            {{"error", failure.message}, {"period", describe::duration_text(wait)}});
   send_at_ = turn.now.instant + wait;
 }
 
-Duration Heartbeat::retry_after(Turn& turn, wire::rpc::FailureCode code) const {
-  if (config_.dev) return 1s;
-  // After a leader change the servers extend all TTLs, so there is no need to retry quickly.
-  if (!last_answer_ || code == wire::rpc::FailureCode::no_leader) return link_.backoff(turn, Registration::retry);
-  Duration left = *last_answer_ + ttl_ - turn.now.instant;
-  if (left < -30s)
-    left = -left;  // back off more the longer the heartbeat is overdue
-  else if (left < Duration{})
-    return 1s + turn.rng.between(Duration{}, 1s);
-  const Duration wait = left > Duration{} ? turn.rng.between(Duration{}, left) : Duration{};
-  if (wait < 1s) return 1s + turn.rng.between(Duration{}, 1s);
-  if (wait > 30s) return 25s + turn.rng.between(Duration{}, 5s);
-  return wait;
+// While the servers may be about to mark the node down, retry every second or two. That is needless without a leader,
+// because the next leader extends all TTLs.
+Duration Heartbeat::retry_after(Turn& turn, const CallFailure& failure) const {
+  const Duration usual = link_.retry_delay(turn, failure, Registration::retry);
+  if (failure.retry_soon || config_.dev || !last_answer_ || failure.code == wire::rpc::FailureCode::no_leader)
+    return usual;
+  const Duration left = *last_answer_ + ttl_ - turn.now.instant;
+  if (left < -urgent_for) return usual;
+  return std::min(usual, std::max(left / 2, 1s + turn.rng.between(Duration{}, 1s)));
 }
 
 }  // namespace core::client

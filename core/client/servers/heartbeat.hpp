@@ -37,7 +37,7 @@ class Heartbeat {
  private:
   void answered(Turn& turn, const wire::rpc::NodeHeard& heard);
   void failed(Turn& turn, const CallFailure& failure);
-  Duration retry_after(Turn& turn, wire::rpc::FailureCode code) const;
+  Duration retry_after(Turn& turn, const CallFailure& failure) const;
 
   const Config& config_;
   NodeIdentity& identity_;

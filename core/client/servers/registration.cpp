@@ -128,7 +128,7 @@ void Registration::failed(Turn& turn, const CallFailure& failure) {
              {{"error", "rpc error: Permission denied"}, {"reason", failure.message.substr(denied.size())}});
   else
     turn.log(world::LogLevel::error, "error registering", {{"error", failure.message}});
-  register_at_ = turn.now.instant + (failure.retry_soon ? *failure.retry_soon : link_.backoff(turn, retry));
+  register_at_ = turn.now.instant + link_.retry_delay(turn, failure, retry);
 }
 
 }  // namespace core::client

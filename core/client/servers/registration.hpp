@@ -29,7 +29,7 @@ class Registration {
         devices_(devices),
         call_(calls, link) {}
 
-  /// The backoff after a failed registration.
+  /// The backoff after a server has rejected the registration.
   static constexpr Duration retry = 15s;
 
   using Hooks = parts::Hooks<parts::Timer, ClientStarted, ServersKnown, NodeChanged, DriverDetected, CniPluginsDetected,

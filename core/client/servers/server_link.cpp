@@ -35,6 +35,11 @@ Duration ServerLink::backoff(Turn& turn, Duration base) const {
   return config_.dev ? Duration{1s} : base + turn.rng.between(Duration{}, base);
 }
 
+Duration ServerLink::retry_delay(Turn& turn, const CallFailure& failure, Duration base) const {
+  if (failure.retry_soon) return *failure.retry_soon;
+  return failure.retry_later ? *failure.retry_later : backoff(turn, base);
+}
+
 CallFailure ServerLink::failed(Turn& turn, const Address& asked, const wire::rpc::Failure& failure, Tries& tries) {
   CallFailure out{failure.message, wire::rpc::code_of(failure)};
   if (std::exchange(tries.list_version, list_version_) != list_version_) tries.count = 0;
@@ -50,6 +55,7 @@ CallFailure ServerLink::failed(Turn& turn, const Address& asked, const wire::rpc
       tries.count = 0;
       servers_.all_failed();
       turn.effects.no_server_answers = true;
+      if (!config_.dev) out.retry_later = outage_.next(turn.now.instant, turn.rng);
     }
   }
   return out;
@@ -64,6 +70,7 @@ void ServerCall::open(Turn& turn, wire::rpc::Body body, parts::Wait wait, OnFail
                if (const auto* const failure = base::get_if<wire::rpc::Failure>(&answer))
                  return on_failure(next, link_.failed(next, asked, *failure, tries_));
                tries_.count = 0;
+               link_.succeeded();
                if (!take(next, answer))
                  on_failure(next, link_.failed(next, asked, {"rpc error: unexpected response"}, tries_));
              });

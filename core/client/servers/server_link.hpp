@@ -10,6 +10,7 @@
 
 #include "core/client/calls.hpp"
 #include "core/client/node/node_identity.hpp"
+#include "core/client/servers/outage_backoff.hpp"
 #include "core/client/servers/server_list.hpp"
 
 namespace core::client {
@@ -17,8 +18,10 @@ namespace core::client {
 struct CallFailure {
   std::string message;  // human-readable
   wire::rpc::FailureCode code{};
-  /// Retry delay if another server or credential may succeed. If unset, the caller uses its normal backoff.
+  /// Retry delay if another server or credential may succeed.
   std::optional<Duration> retry_soon{};
+  /// Retry delay if no server could serve the call. If neither is set, a working server has rejected it.
+  std::optional<Duration> retry_later{};
 };
 
 class ServerLink {
@@ -39,6 +42,8 @@ class ServerLink {
 
   /// Returns a random delay between `base` and twice `base`, or 1 s in dev mode.
   Duration backoff(Turn& turn, Duration base) const;
+  /// Returns the delay before a failed call is repeated. `base` is for backoff(), if a server has rejected the call.
+  Duration retry_delay(Turn& turn, const CallFailure& failure, Duration base) const;
   const std::string& node_id() const { return node_.get().id; }
   const std::string& credential() const { return identity_.credential(); }
   const std::vector<Address>& servers() const { return servers_.all(); }
@@ -52,12 +57,15 @@ class ServerLink {
   /// Handles a failed call. `asked` is the address of the server that was called. Switches to the next server if the
   /// call may succeed there.
   CallFailure failed(Turn& turn, const Address& asked, const wire::rpc::Failure& failure, Tries& tries);
+  /// Call when a server has served a call.
+  void succeeded() { outage_.end(); }
 
  private:
   const Config& config_;
   const LocalNode& node_;
   NodeIdentity& identity_;
   ServerList servers_;
+  OutageBackoff outage_;
   std::uint32_t list_version_ = 0;  // incremented on each ServersSet
 };
 

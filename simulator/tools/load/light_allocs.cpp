@@ -11,7 +11,6 @@ namespace {
 
 // As in core/client/servers.
 constexpr core::Duration light_report_delay = std::chrono::milliseconds(200);
-constexpr core::Duration light_report_retry = std::chrono::seconds(5);
 constexpr std::size_t allocs_in_a_pull = 128;
 constexpr std::size_t allocs_in_a_report = 256;
 constexpr std::uint64_t first_own_call = std::uint64_t{1} << 40U;  // above the agent's call IDs
@@ -56,6 +55,11 @@ void LightAllocs::registered(std::uint64_t index) {
   reports_ = 0;
 }
 
+void LightAllocs::heartbeat_answered() {
+  outage_.end();
+  if (!unreported_.empty()) report_at_ = {};
+}
+
 void LightAllocs::disconnected() {
   is_connected_ = false;
   watch_ = pull_ = report_ = {};
@@ -86,9 +90,11 @@ bool LightAllocs::take(core::Now now, const Envelope& reply, Out& out) {
     const bool is_stored = core::base::holds_alternative<rpc::Done>(reply.body);
     if (!is_stored) unreported_.insert(in_report_.begin(), in_report_.end());
     in_report_.clear();
-    if (!unreported_.empty())
-      report_at_ =
-          is_stored ? std::min(report_at_, now.instant + light_report_delay) : now.instant + light_report_retry;
+    if (is_stored) outage_.end();
+    if (!is_stored)
+      report_at_ = now.instant + outage_.next(now.instant, rng_);
+    else if (!unreported_.empty() && (report_at_ <= now.instant || report_at_ == core::Instant::never()))
+      report_at_ = now.instant + light_report_delay;
   } else {
     return reply.call.value > first_own_call;
   }

@@ -13,7 +13,9 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/rng.hpp"
 #include "core/base/time.hpp"
+#include "core/client/servers/outage_backoff.hpp"
 #include "core/model/allocation.hpp"
 #include "core/wire/rpc/messages.hpp"
 #include "simulator/tools/load/tally.hpp"
@@ -37,11 +39,13 @@ class LightAllocs {
     std::vector<Envelope> to_agent;   // from that connection
   };
 
-  LightAllocs(Groups& groups, Tally& tally) : groups_(groups), tally_(tally) {}
+  LightAllocs(Groups& groups, Tally& tally, std::uint64_t seed = 0) : groups_(groups), tally_(tally), rng_(seed) {}
 
   /// Adapts the agent's watch, which is about to be sent.
   void watch(core::wire::rpc::CallId call, core::wire::rpc::NodeAllocsWanted& wanted);
   void registered(std::uint64_t index);
+  /// A server has answered a heartbeat, so a report that is waiting goes at once.
+  void heartbeat_answered();
   /// Returns false if the reply is for the agent.
   bool take(core::Now now, const Envelope& reply, Out& out);
   /// The connection of the last watch has closed, or the next watch uses another one.
@@ -67,6 +71,8 @@ class LightAllocs {
 
   Groups& groups_;
   Tally& tally_;
+  core::Rng rng_;
+  core::client::OutageBackoff outage_;
   std::string node_id_;
   std::string credential_;
   std::map<std::string, Held> held_;

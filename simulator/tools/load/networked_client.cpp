@@ -112,6 +112,7 @@ void NetworkedClient::note_received(Connection& connection, const rpc::Envelope&
   }
   if (reply.call != connection.heartbeat) return;
   connection.heartbeat = {};
+  if (heard != nullptr && light_) light_->heartbeat_answered();
   if (heard != nullptr)
     around_.tally.heartbeats.push_back(std::max(arrived - connection.heartbeat_sent, core::Duration{}));
   else

@@ -34,7 +34,7 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
  public:
   NetworkedClient(Surroundings& around, io_sim::NodeId node, core::agent::Config config, std::uint64_t seed)
       : around_(around), node_(node), agent_(std::move(config), seed) {
-    if (around.light_groups) light_.emplace(*around.light_groups, around.tally);
+    if (around.light_groups) light_.emplace(*around.light_groups, around.tally, seed);
   }
   ~NetworkedClient() override;
 
