@@ -107,7 +107,7 @@ using ClientParts = parts::Parts<
     Wired<Heartbeat, Config, Calls, NodeIdentity, ServerLink, Registration>,
     Wired<Disconnect, Calls, Store, Allocations, Heartbeat>,
     Wired<AllocWatch, Calls, ServerLink, Registration, Allocations>,
-    Wired<AllocReports, Calls, ServerLink, Registration, AllocWatch, Allocations>,
+    Wired<AllocReports, Config, Calls, ServerLink, Registration, AllocWatch, Allocations>,
     Wired<Deregistrations, Allocations, ConsulSync, AllocReports>,
     // DNS
     Wired<DnsListeners, Config, Calls, LocalNode, Allocations>,
@@ -215,7 +215,7 @@ class Client::Machine {
     if (is_ending_) return end_plugins(turn, event);
     if (!std::exchange(has_begun_, true)) get<Startup>().begin(turn);
     base::visit([&](const auto& what) { dispatch(turn, what); }, event);
-    // DNS queries are frequent and change only these deadlines, so they must not cost a visit to every allocation.
+    // DNS queries are frequent and change only these deadlines, so they need not wake every part.
     if (base::holds_alternative<world::DnsQueried>(event)) {
       deadline_ = std::min({deadline_, get<DnsCatalog>().deadline(), get<DnsServer>().deadline(), calls_.deadline()});
       if (deadline_ > now.instant) return;

@@ -111,8 +111,21 @@ void Allocations::on(Turn& turn, const ClientStarted& started) {
 }
 
 void Allocations::add(const std::string& id, std::unique_ptr<AllocRunner> runner) {
-  active_.emplace(id, runner.get());
-  runners_.emplace(id, std::move(runner));
+  reindex(*runners_.emplace(id, std::move(runner)).first->second);
+}
+
+void Allocations::reindex(AllocRunner& runner) {
+  const std::string& id = runner.alloc().id;
+  const auto list = [&](std::map<std::string, AllocRunner*>& in, bool belongs) {
+    if (belongs)
+      in.try_emplace(id, &runner);
+    else
+      in.erase(id);
+  };
+  list(active_, !runner.ended() || !runner.durable());
+  list(waiting_, runner.is_waiting());
+  deadlines_.set(id, runner.deadline());
+  holdings_.update(runner);
 }
 
 void Allocations::put(Turn& turn, const model::Allocation& alloc) {
@@ -130,7 +143,7 @@ void Allocations::put(Turn& turn, const model::Allocation& alloc) {
 void Allocations::admit(Turn& turn, const wire::rpc::NodeAllocs& list) {
   const auto held_before = std::exchange(held_back_, std::set<std::string>(list.waiting.begin(), list.waiting.end()));
   admitted_.clear();
-  for (const auto& [id, runner] : active_) {
+  for (const auto& [id, runner] : waiting_) {
     if (!runner->is_waiting() || (list.unchanged == 0 && !list.alloc_modify_indexes.contains(id))) continue;
     if (!held_back_.contains(id))
       admitted_.insert(id);
@@ -159,7 +172,7 @@ void Allocations::close(Turn& turn) {
 
 void Allocations::forget_removed(Turn& turn) {
   std::erase_if(to_remove_, [&](const std::string& id) {
-    const AllocRunner& runner = *runners_.at(id);
+    AllocRunner& runner = *runners_.at(id);
     // Wait until the terminal state is persisted, so a restarted agent does not start tasks without a directory.
     if (!runner.ended() || !runner.durable()) return false;
     turn.log(world::LogLevel::info, "garbage collecting allocation",
@@ -168,7 +181,8 @@ void Allocations::forget_removed(Turn& turn) {
     turn.out.emplace_back(world::RemoveAllocDir{id});
     const Store& store = facilities_.store;
     if (store.keeps()) store.write(turn, calls_, store.forget_alloc(id), [](Turn&, const std::string&) {});
-    active_.erase(id);
+    reindex(runner);
+    deadlines_.erase(id);
     runners_.erase(id);
     turn.tell(AllocRemoved{id});
     return true;
@@ -193,40 +207,41 @@ std::vector<std::string> Allocations::predecessors_of(const model::Allocation& a
 // Returns true if `alloc` must wait for stopping allocations to free their resources. Returns false if none is
 // stopping, because waiting would not free anything.
 bool Allocations::lacks_room(const model::Allocation& alloc) const {
-  const auto holds_room = [](const AllocRunner& runner) { return !runner.ended() && !runner.is_waiting(); };
-  const auto is_ending = [&](const auto& entry) {
-    return holds_room(*entry.second) && (entry.second->is_told_to_stop() || entry.second->alloc().client_terminal());
-  };
-  if (std::ranges::none_of(active_, is_ending)) return false;
-  model::Capacity used = model::used_by(alloc.allocated_resources);
-  for (const auto& [id, other] : active_)
-    if (holds_room(*other)) used += model::used_by(other->alloc().allocated_resources);
+  if (!holdings_.is_any_ending()) return false;
+  model::Capacity used = holdings_.used();
+  used += model::used_by(alloc.allocated_resources);
   // Ignore disk usage. A terminal allocation keeps its directory, so waiting would not free any disk space.
   used.disk_mb = 0;
   return model::exhausted_dimension(model::capacity_of(facilities_.node.get()), used) != nullptr;
 }
 
-// Starts a waiting allocation unless another allocation blocks it. The servers assign a core, a device or an unshared
-// port to one allocation at a time, so an allocation that still holds it is about to stop.
+// The servers assign a core, a device or an unshared port to one allocation at a time, so an allocation that still
+// holds it is about to stop.
+bool Allocations::is_blocked(const model::Allocation& alloc, const std::vector<std::string>& predecessors) const {
+  for (const std::string& id : predecessors)
+    if (const AllocRunner* const other = find(id); other != nullptr && id != alloc.id && !other->ended()) return true;
+  for (const std::string& id : alloc.preempted_allocations)
+    if (const AllocRunner* const other = find(id); other != nullptr && !other->is_waiting() && !other->ended())
+      return true;
+  const model::VolumeUses volumes = model::volume_uses(alloc, "host");
+  for (const std::string& id : holdings_.rivals_of(alloc)) {
+    const AllocRunner& other = *runners_.at(id);
+    // Until its end is persisted, a restarted agent could run the other allocation again.
+    if (model::share_a_device(alloc.allocated_resources, other.alloc().allocated_resources)) return true;
+    if (other.ended()) continue;
+    if (share_a_port(alloc, other.alloc()) || share_a_core(alloc, other.alloc())) return true;
+    if (!volumes.empty() &&
+        model::writers_conflict(facilities_.node.get(), volumes, model::volume_uses(other.alloc(), "host")))
+      return true;
+  }
+  return lacks_room(alloc);
+}
+
+// Starts a waiting allocation unless another allocation blocks it.
 void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
   if (!runner.is_waiting() || !admitted_.contains(runner.alloc().id)) return;
-  const model::Allocation& alloc = runner.alloc();
-  const model::VolumeUses volumes = model::volume_uses(alloc, "host");
-  const std::vector<std::string> before = predecessors_of(alloc);
-  for (const auto& [id, other] : active_) {
-    // Until its end is persisted, a restarted agent could run the other allocation again.
-    const bool holds_devices = !other->is_waiting() && !(other->ended() && other->durable());
-    if (holds_devices && model::share_a_device(alloc.allocated_resources, other->alloc().allocated_resources)) return;
-    if (other == &runner || other->ended()) continue;
-    if (std::ranges::find(before, id) != before.end()) return;
-    if (other->is_waiting()) continue;
-    if (share_a_port(alloc, other->alloc())) return;
-    if (!volumes.empty() &&
-        model::writers_conflict(facilities_.node.get(), volumes, model::volume_uses(other->alloc(), "host")))
-      return;
-    if (share_a_core(alloc, other->alloc()) || std::ranges::count(alloc.preempted_allocations, id) != 0) return;
-  }
-  if (lacks_room(alloc)) return;
+  const std::vector<std::string> before = predecessors_of(runner.alloc());
+  if (is_blocked(runner.alloc(), before)) return;
   if (before.empty()) return runner.release(turn, {});
   const AllocRunner* const last = find(before.back());
   runner.release(turn, {before.back(), last != nullptr,
@@ -234,24 +249,24 @@ void Allocations::release_if_free(Turn& turn, AllocRunner& runner) {
 }
 
 void Allocations::wake(Turn& turn) {
-  std::erase_if(active_, [](const auto& entry) {
-    return entry.second->ended() && entry.second->durable() && entry.second->deadline() == Instant::never();
-  });
-  for (const auto& [id, runner] : active_)
-    if (runner->deadline() <= turn.now.instant) runner->wake(turn);
-  for (const auto& [id, runner] : active_) {
-    release_if_free(turn, *runner);
-    if (runner->is_waiting() && (admitted_.contains(id) || held_back_.contains(id))) runner->prefetch(turn);
+  // Each runner is indexed again at once, because the next one must see what it holds now.
+  for (const std::string& id : deadlines_.due(turn.now.instant)) {
+    AllocRunner& runner = *runners_.at(id);
+    if (runner.deadline() <= turn.now.instant) runner.wake(turn);
+    reindex(runner);
+  }
+  for (auto next = waiting_.begin(); next != waiting_.end();) {
+    AllocRunner& runner = *(next++)->second;
+    const std::string& id = runner.alloc().id;
+    release_if_free(turn, runner);
+    if (runner.is_waiting() && (admitted_.contains(id) || held_back_.contains(id))) runner.prefetch(turn);
+    reindex(runner);
   }
   forget_removed(turn);
   facilities_.volumes.release_mounts([&](const std::string& id) { return find(id) == nullptr || find(id)->ended(); });
 }
 
-Instant Allocations::deadline() const {
-  Instant earliest = Instant::never();
-  for (const auto& [id, runner] : active_) earliest = std::min(earliest, runner->deadline());
-  return earliest;
-}
+Instant Allocations::deadline() const { return deadlines_.earliest(); }
 
 // ---- events for the runners
 
@@ -274,8 +289,9 @@ void Allocations::on(Turn& turn, const AllocProgressed& progressed) {
 
 void Allocations::on(Turn& turn, const AllocChanged& changed) {
   AllocRunner* const runner = find(changed.alloc_id);
-  if (runner != nullptr) active_.try_emplace(changed.alloc_id, runner);
-  if (runner == nullptr || !shared_cores_.update(runner->alloc(), !runner->is_waiting() && !runner->ended())) return;
+  if (runner == nullptr) return;
+  reindex(*runner);
+  if (!shared_cores_.update(runner->alloc(), !runner->is_waiting() && !runner->ended())) return;
   for (const auto& [id, other] : active_) other->shared_cores_changed(turn);
 }
 

@@ -9,6 +9,9 @@
 // - while the node lacks the resources for it and some other allocation is stopping.
 // Meanwhile it fetches its images and artifacts. In a model::Handover with overlap, it does not wait for the old
 // allocation.
+//
+// An event visits only the allocations that it concerns and those that wait. Runners announce each change with
+// AllocChanged, which keeps the timer queue and the indexes up to date.
 #pragma once
 
 #include <map>
@@ -18,7 +21,9 @@
 #include <vector>
 
 #include "core/client/alloc/alloc_runner.hpp"
+#include "core/client/alloc/holdings.hpp"
 #include "core/client/alloc/shared_cores.hpp"
+#include "core/client/deadlines.hpp"
 #include "core/client/network/cni_host.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/servers/queries.hpp"
@@ -78,7 +83,7 @@ class Allocations {
 
   /// Returns all allocation runners, keyed by allocation ID.
   const std::map<std::string, std::unique_ptr<AllocRunner>>& all() const { return runners_; }
-  /// The same without most of those that have ended. Whatever runs after each event uses this.
+  /// The same without those that have ended and have persisted that.
   const std::map<std::string, AllocRunner*>& active() const { return active_; }
   /// Returns null if the allocation is not on this client.
   AllocRunner* find(const std::string& id) const;
@@ -92,9 +97,11 @@ class Allocations {
 
  private:
   void add(const std::string& id, std::unique_ptr<AllocRunner> runner);
+  void reindex(AllocRunner& runner);
   void tell_task(Turn& turn, const world::TaskKey& key, const TaskRunner::Event& event);
   void advance_all(Turn& turn);
   void release_if_free(Turn& turn, AllocRunner& runner);
+  bool is_blocked(const model::Allocation& alloc, const std::vector<std::string>& predecessors) const;
   bool lacks_room(const model::Allocation& alloc) const;
   std::vector<std::string> predecessors_of(const model::Allocation& alloc) const;
   void forget_removed(Turn& turn);
@@ -107,8 +114,10 @@ class Allocations {
   Facilities facilities_;
   Calls::Owner calls_;
   std::map<std::string, std::unique_ptr<AllocRunner>> runners_;
-  /// A runner leaves when it has ended, has persisted that, and has no deadline. It returns with each AllocChanged.
   std::map<std::string, AllocRunner*> active_;
+  std::map<std::string, AllocRunner*> waiting_;
+  Deadlines deadlines_;
+  Holdings holdings_;
   std::set<std::string> to_remove_;
   std::set<std::string> admitted_;   // waiting allocations that may start, according to the servers
   std::set<std::string> held_back_;  // allocations that must wait for a previous allocation on another node

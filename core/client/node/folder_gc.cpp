@@ -8,55 +8,64 @@ namespace core::client {
 namespace {
 
 constexpr Duration remeasure_delay = 5s;     // delay before disk usage is measured again
-constexpr Duration min_count_interval = 1s;  // rate limit, because a count visits every allocation
+constexpr Duration min_count_interval = 1s;  // directories are collected in batches
 
 double percent(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : 100.0 * static_cast<double>(part) / static_cast<double>(whole);
 }
 
-void collect_folder(Turn& turn, AllocRunner& of, const std::string& reason) {
-  turn.log(world::LogLevel::info, "garbage collecting allocation", {{"alloc_id", of.alloc().id}, {"reason", reason}});
-  of.remove_folder(turn);
-}
-
 }  // namespace
 
-std::vector<AllocRunner*> FolderGc::candidates() const {
+void FolderGc::follow(const std::string& alloc_id) {
+  if (const auto known = counted_.find(alloc_id); known != counted_.end()) removable_.erase({known->second, alloc_id});
+  const AllocRunner* const runner = allocs_.find(alloc_id);
+  if (runner == nullptr || (runner->ended() && !runner->folder().is_present())) {
+    counted_.erase(alloc_id);
+    return;
+  }
+  WallTime& ended_at = counted_[alloc_id];
+  if (!runner->may_remove_folder()) return;
+  ended_at = runner->ended_at();
+  removable_.emplace(ended_at, alloc_id);
+}
+
+void FolderGc::collect(Turn& turn, AllocRunner& runner, const std::string& reason) {
+  const std::string& id = runner.alloc().id;
+  turn.log(world::LogLevel::info, "garbage collecting allocation", {{"alloc_id", id}, {"reason", reason}});
+  runner.remove_folder(turn);
+  follow(id);
+}
+
+std::vector<AllocRunner*> FolderGc::candidates(std::size_t limit) const {
   std::vector<AllocRunner*> out;
-  for (const auto& [id, runner] : allocs_.all())
-    if (runner->may_remove_folder() && !reports_.is_unreported(id)) out.push_back(runner.get());
-  std::ranges::stable_sort(out, {}, &AllocRunner::ended_at);
+  for (auto one = removable_.begin(); one != removable_.end() && out.size() < limit; ++one) {
+    // The notice of the runner's last change may still be queued.
+    AllocRunner* const runner = allocs_.find(one->second);
+    if (runner != nullptr && runner->may_remove_folder() && !reports_.is_unreported(one->second)) out.push_back(runner);
+  }
   return out;
 }
 
 void FolderGc::on(Turn& turn, const CollectionRequested& request) {
   for (const auto& [id, runner] : allocs_.all())
     if ((request.alloc_id.empty() || request.alloc_id == id) && runner->may_remove_folder())
-      collect_folder(turn, *runner, "forced collection");
+      collect(turn, *runner, "forced collection");
 }
 
-void FolderGc::on(Turn& turn, const AllocChanged&) {
+void FolderGc::on(Turn& turn, const AllocChanged& changed) {
+  follow(changed.alloc_id);
   count_at_ = std::min(count_at_, turn.now.instant + min_count_interval);
 }
 
 // Enforces `gc_max_allocs`. As in Nomad, running allocations count toward the limit.
 void FolderGc::count(Turn& turn) {
   count_at_ = Instant::never();
-  std::ptrdiff_t too_many = -std::max<std::ptrdiff_t>(config_.gc_max_allocs, 0);
-  bool awaits_report = false;
-  std::size_t removable = 0;
-  for (const auto& [id, runner] : allocs_.all()) {
-    if (!runner->ended() || runner->folder().is_present()) ++too_many;
-    if (runner->may_remove_folder()) ++removable;
-    awaits_report = awaits_report || (runner->may_remove_folder() && reports_.is_unreported(id));
-  }
-  if (awaits_report && too_many > 0) count_at_ = turn.now.instant + min_count_interval;
-  for (AllocRunner* const runner : too_many > 0 ? candidates() : std::vector<AllocRunner*>{}) {
-    if (too_many-- <= 0) break;
-    collect_folder(turn, *runner, "number of allocations is over gc_max_allocs");
-    --removable;
-  }
-  if (removable == 0)
+  const auto allowed = static_cast<std::size_t>(std::max<std::ptrdiff_t>(config_.gc_max_allocs, 0));
+  for (AllocRunner* const runner : candidates(counted_.size() - std::min(counted_.size(), allowed)))
+    collect(turn, *runner, "number of allocations is over gc_max_allocs");
+  // Those that are left have not been reported yet.
+  if (counted_.size() > allowed && !removable_.empty()) count_at_ = turn.now.instant + min_count_interval;
+  if (removable_.empty())
     measure_at_ = Instant::never();
   else if (measure_at_ == Instant::never() && config_.gc_interval > Duration{})
     measure_at_ = turn.now.instant + config_.gc_interval;
@@ -81,12 +90,12 @@ void FolderGc::disk_measured(Turn& turn, const world::DiskUse& disk) {
   else if (inodes > config_.gc_inode_usage_threshold)
     reason =
         fmt::format("inode usage of {:.0f} is over gc threshold of {:.0f}", inodes, config_.gc_inode_usage_threshold);
-  const std::vector<AllocRunner*> ended = candidates();
+  const std::vector<AllocRunner*> ended = candidates(1);
   // count() restarts the timer if some terminal allocations have not been reported yet.
   if (ended.empty()) return count(turn);
   measure_at_ = turn.now.instant + (reason.empty() ? config_.gc_interval : remeasure_delay);
   // Collect one directory at a time. The next measurement shows how much space was freed.
-  if (!reason.empty()) collect_folder(turn, *ended.front(), reason);
+  if (!reason.empty()) collect(turn, *ended.front(), reason);
 }
 
 }  // namespace core::client

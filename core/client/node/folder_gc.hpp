@@ -4,7 +4,11 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
+#include <map>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/client/alloc/allocations.hpp"
@@ -17,15 +21,18 @@ class FolderGc {
   FolderGc(const Config& config, Calls& calls, Allocations& allocs, const AllocReports& reports)
       : config_(config), calls_(calls), allocs_(allocs), reports_(reports) {}
 
-  using Hooks = parts::Hooks<parts::Timer, AllocChanged, CollectionRequested>;
-  void on(Turn& turn, const AllocChanged&);
+  using Hooks = parts::Hooks<parts::Timer, AllocChanged, AllocRemoved, CollectionRequested>;
+  void on(Turn& turn, const AllocChanged& changed);
+  void on(Turn&, const AllocRemoved& removed) { follow(removed.alloc_id); }
   void on(Turn& turn, const CollectionRequested& request);
   void wake(Turn& turn);
   Instant deadline() const { return std::min(measure_at_, count_at_); }
 
  private:
-  /// Returns the allocations whose directories can be collected, oldest first.
-  std::vector<AllocRunner*> candidates() const;
+  /// Returns at most `limit` allocations whose directories can be collected, oldest first.
+  std::vector<AllocRunner*> candidates(std::size_t limit) const;
+  void follow(const std::string& alloc_id);
+  void collect(Turn& turn, AllocRunner& runner, const std::string& reason);
   void count(Turn& turn);
   void disk_measured(Turn& turn, const world::DiskUse& disk);
 
@@ -33,6 +40,9 @@ class FolderGc {
   Calls::Owner calls_;
   Allocations& allocs_;
   const AllocReports& reports_;
+  /// The allocations that count toward `gc_max_allocs`, each with the time under which `removable_` may list it.
+  std::map<std::string, WallTime> counted_;
+  std::set<std::pair<WallTime, std::string>> removable_;  // by the time at which they ended
   Instant count_at_ = Instant::never();
   Instant measure_at_ = Instant::never();
 };

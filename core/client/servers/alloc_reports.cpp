@@ -38,6 +38,8 @@ model::Allocation report_of(const AllocRunner& runner) {
 void AllocReports::on(Turn& turn, const AllocChanged& changed) {
   unreported_.insert(changed.alloc_id);
   if (report_at_ == Instant::never()) report_at_ = turn.now.instant + report_delay_for_batching;
+  // When the last allocation has ended, there is nothing to wait for. A dev agent's user is waiting for that report.
+  if (is_dev_ && allocs_.active().empty()) report_at_ = std::min(report_at_, turn.now.instant);
 }
 
 void AllocReports::on(Turn&, const AllocRemoved& removed) {
@@ -123,7 +125,7 @@ void AllocReports::send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const 
       [this, sent](Turn& next, const CallFailure& failure) {
         next.log(world::LogLevel::error, "error updating allocations", {{"error", failure.message}});
         for (const auto& [id, hash] : sent) unreported_.insert(id);
-        report_at_ = next.now.instant + (failure.retry_soon ? *failure.retry_soon : link_.backoff(next, update_retry));
+        report_at_ = next.now.instant + link_.retry_delay(next, failure, update_retry);
       });
 }
 

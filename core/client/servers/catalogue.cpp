@@ -59,6 +59,21 @@ std::string default_identity_in(const json::value& response) {
   return token != nullptr && token->is_string() ? std::string(token->get_string()) : "";
 }
 
+Catalogue::Answer Catalogue::ask(const std::string& question, const world::TaskKey& who) {
+  if (!questions_.contains(question)) deadline_.reset();
+  return HeldQuestions::ask(question, who);
+}
+
+void Catalogue::forget(const std::string& question, const world::TaskKey& who) {
+  deadline_.reset();
+  HeldQuestions::forget(question, who);
+}
+
+void Catalogue::forget(const world::TaskKey& who) {
+  deadline_.reset();
+  HeldQuestions::forget(who);
+}
+
 Catalogue::Answer Catalogue::identities(const world::TaskKey& who) {
   const std::string question = identities_question(who);
   asked_as_[question] = who;
@@ -67,6 +82,7 @@ Catalogue::Answer Catalogue::identities(const world::TaskKey& who) {
 
 void Catalogue::renew_identities_by(const world::TaskKey& who, Instant when) {
   Question& tokens = questions_.at(identities_question(who));
+  deadline_.reset();
   if (!tokens.call) tokens.due = std::min(tokens.due, when);
 }
 
@@ -93,6 +109,7 @@ std::string Catalogue::token_of(const world::TaskKey& who) const {
 
 std::optional<std::pair<std::string, wire::rpc::ApiForward>> Catalogue::take_due(Now now,
                                                                                  const std::string& node_secret) {
+  deadline_.reset();
   std::erase_if(asked_as_, [&](const auto& entry) { return !questions_.contains(entry.first); });
   std::erase_if(signed_at_, [&](const auto& entry) { return !questions_.contains(entry.first); });
   for (auto& [text, question] : questions_) {
@@ -125,6 +142,7 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
   const auto found = answered_by(call);
   if (found == questions_.end()) return {};
   auto& [text, question] = *found;
+  deadline_.reset();
   question.call.reset();
   const bool is_tokens = text.starts_with(identities_prefix);
   const auto owner = asked_as_.find(text);
@@ -163,8 +181,10 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
 }
 
 Instant Catalogue::deadline() const {
+  if (deadline_) return *deadline_;
   Instant out = Instant::never();
   for (const auto& [text, question] : questions_) out = std::min(out, question.due);
+  deadline_ = out;
   return out;
 }
 

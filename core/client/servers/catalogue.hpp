@@ -27,6 +27,11 @@ class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
   /// A query with no response is retried after this timeout.
   static constexpr Duration timeout = 90s;
 
+  /// These hide the functions of the base class, because they can change deadline().
+  Answer ask(const std::string& question, const world::TaskKey& who);
+  void forget(const std::string& question, const world::TaskKey& who);
+  void forget(const world::TaskKey& who);
+
   /// Returns the task's tokens by identity name: {"Tokens": {"default": "..."}}. Tokens are renewed before they expire.
   Answer identities(const world::TaskKey& who);
   /// Schedules a renewal of the task's tokens no later than `when`. Requires an earlier identities() call for the task.
@@ -49,6 +54,7 @@ class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
 
   std::map<std::string, world::TaskKey> asked_as_;  // queries that use a task's token
   std::map<std::string, Instant> signed_at_;        // when the tokens arrived, by identity query
+  mutable std::optional<Instant> deadline_;         // cached, because the client asks after every event
 };
 
 }  // namespace core::client

@@ -23,24 +23,23 @@ void Disconnect::heard(Turn& turn) {
   due_to_persist_ = turn.now.wall + ttl_;
 }
 
-Instant Disconnect::stop_at(const AllocRunner& runner) const {
-  const std::optional<Duration> longest = runner.longest_disconnect();
-  if (!longest) return Instant::never();
-  // Wait at least one heartbeat TTL plus the call timeout, so that allocations are not stopped between two regular
-  // heartbeats or before a restarted agent can reach a server.
-  return last_contact_at_ + std::max(*longest - overdue_at_start_, ttl_ + Heartbeat::timeout);
+void Disconnect::follow(const std::string& alloc_id) {
+  const AllocRunner* const runner = allocs_.find(alloc_id);
+  const std::optional<Duration> longest = runner != nullptr ? runner->longest_disconnect() : std::nullopt;
+  limits_.set(alloc_id, longest ? Instant{} + *longest : Instant::never());
 }
 
 void Disconnect::wake(Turn& turn) {
-  bool has_limits = false;
-  for (const auto& [id, runner] : allocs_.active()) {
-    const Instant limit = stop_at(*runner);
-    has_limits = has_limits || limit != Instant::never();
-    if (limit > turn.now.instant) continue;
-    turn.log(world::LogLevel::warn, "stopping allocation: no server contact within stop_on_client_after",
-             {{"alloc_id", id}});
-    runner->stop_for_disconnect(turn);
-  }
+  const bool has_limits = !limits_.empty();
+  if (deadline() <= turn.now.instant)
+    for (const std::string& id : limits_.due(Instant{} + (turn.now.instant - last_contact_at_) + overdue_at_start_)) {
+      limits_.erase(id);
+      AllocRunner* const runner = allocs_.find(id);
+      if (runner == nullptr || !runner->longest_disconnect()) continue;  // its notice is still queued
+      turn.log(world::LogLevel::warn, "stopping allocation: no server contact within stop_on_client_after",
+               {{"alloc_id", id}});
+      runner->stop_for_disconnect(turn);
+    }
   if (!has_limits || !due_to_persist_.is_set() || !store_.keeps() || calls_.has_open()) return;
   // A failed write leaves the previous due time on disk. This is safe, because a restarted agent would then stop the
   // tasks earlier, not later.
@@ -49,9 +48,10 @@ void Disconnect::wake(Turn& turn) {
 }
 
 Instant Disconnect::deadline() const {
-  Instant earliest = Instant::never();
-  for (const auto& [id, runner] : allocs_.active()) earliest = std::min(earliest, stop_at(*runner));
-  return earliest;
+  if (limits_.empty()) return Instant::never();
+  // Wait at least one heartbeat TTL plus the call timeout, so that allocations are not stopped between two regular
+  // heartbeats or before a restarted agent can reach a server.
+  return last_contact_at_ + std::max(limits_.earliest() - Instant{} - overdue_at_start_, ttl_ + Heartbeat::timeout);
 }
 
 }  // namespace core::client

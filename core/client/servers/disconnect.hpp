@@ -7,6 +7,7 @@
 #pragma once
 
 #include "core/client/alloc/allocations.hpp"
+#include "core/client/deadlines.hpp"
 #include "core/client/servers/heartbeat.hpp"
 #include "core/client/store.hpp"
 
@@ -17,21 +18,24 @@ class Disconnect {
   Disconnect(Calls& calls, const Store& store, Allocations& allocs, const Heartbeat& heartbeat)
       : store_(store), allocs_(allocs), heartbeat_(heartbeat), calls_(calls) {}
 
-  using Hooks = parts::Hooks<parts::Timer, ClientStarted, Registered, HeartbeatAnswered>;
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted, Registered, HeartbeatAnswered, AllocChanged, AllocRemoved>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const Registered& registered);
   void on(Turn& turn, const HeartbeatAnswered&) { heard(turn); }
+  void on(Turn&, const AllocChanged& changed) { follow(changed.alloc_id); }
+  void on(Turn&, const AllocRemoved& removed) { limits_.erase(removed.alloc_id); }
   void wake(Turn& turn);
   Instant deadline() const;
 
  private:
   void heard(Turn& turn);
-  Instant stop_at(const AllocRunner& runner) const;
+  void follow(const std::string& alloc_id);
 
   const Store& store_;
   Allocations& allocs_;
   const Heartbeat& heartbeat_;
   Calls::Owner calls_;
+  Deadlines limits_;             // each `stop_on_client_after`, counted from Instant{}
   Instant last_contact_at_;      // time of the last server contact; initially the agent's start time
   Duration ttl_{};               // heartbeat TTL received at the last contact
   Duration overdue_at_start_{};  // how long the heartbeat was overdue at startup; zero after contact

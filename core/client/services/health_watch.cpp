@@ -22,10 +22,7 @@ void HealthWatch::wake(Turn& turn) {
     to_judge.insert(outcome.alloc_id);
   }
   if (std::exchange(has_consul_news_, false)) read_consul(turn, to_judge);
-  for (const auto& [id, health] : undecided_)
-    if (health.deadline() <= turn.now.instant) to_judge.insert(id);
-  for (const auto& [id, due] : recovering_)
-    if (due <= turn.now.instant) to_judge.insert(id);
+  for (std::string& id : deadlines_.due(turn.now.instant)) to_judge.insert(std::move(id));
   for (const std::string& id : to_judge) {
     judge_health(turn, id);
     report_checks(turn, id);
@@ -126,19 +123,16 @@ void HealthWatch::report_checks(Turn& turn, const std::string& alloc_id) {
   AllocRunner* const runner = allocs_.find(alloc_id);
   ServingChecks& checks = serving_[alloc_id];
   checks.recover_until(turn.now.instant);
-  recovering_.erase(alloc_id);
-  if (runner != nullptr) {
-    if (checks.deadline() != Instant::never()) recovering_[alloc_id] = checks.deadline();
-    runner->set_unhealthy_checks(turn, checks.unhealthy());
-  }
+  Instant deadline = runner != nullptr ? checks.deadline() : Instant::never();
+  if (const auto health = undecided_.find(alloc_id); health != undecided_.end())
+    deadline = std::min(deadline, health->second.deadline());
+  deadlines_.set(alloc_id, deadline);
+  if (runner != nullptr) runner->set_unhealthy_checks(turn, checks.unhealthy());
   if (runner == nullptr || checks.empty()) serving_.erase(alloc_id);
 }
 
 Instant HealthWatch::deadline() const {
-  Instant earliest = changed_.empty() && !has_consul_news_ ? checks_.deadline() : at_once;
-  for (const auto& [id, health] : undecided_) earliest = std::min(earliest, health.deadline());
-  for (const auto& [id, due] : recovering_) earliest = std::min(earliest, due);
-  return earliest;
+  return std::min(changed_.empty() && !has_consul_news_ ? checks_.deadline() : at_once, deadlines_.earliest());
 }
 
 std::vector<CheckResult> HealthWatch::results(const std::string& alloc_id) const {

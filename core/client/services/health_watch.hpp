@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/client/alloc/allocations.hpp"
+#include "core/client/deadlines.hpp"
 #include "core/client/services/checks.hpp"
 #include "core/client/services/consul_sync.hpp"
 #include "core/client/services/failure_count.hpp"
@@ -56,7 +57,7 @@ class HealthWatch {
   std::map<std::string, Health> undecided_;                          // the allocations whose health is not known yet
   std::set<std::string> changed_;                                    // allocations whose checks may have changed
   std::map<std::string, ServingChecks> serving_;                     // the allocations that have checks
-  std::map<std::string, Instant> recovering_;                        // the deadlines in `serving_`
+  Deadlines deadlines_;  // the earlier of those in `undecided_` and `serving_`
   bool had_consul_ = false;
   bool has_consul_news_ = false;
 };

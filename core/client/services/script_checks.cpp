@@ -1,6 +1,6 @@
 #include "core/client/services/script_checks.hpp"
 
-#include <algorithm>
+#include <utility>
 
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
@@ -24,37 +24,42 @@ void ScriptChecks::set(Now now, const std::string& alloc_id, std::vector<Script>
   for (Script& script : scripts) {
     const std::string id = script.check_id;
     wanted.insert(id);
-    if (const auto found = all_.find(id); found != all_.end())
-      found->second.script = std::move(script);
-    else
-      all_.emplace(id, One{.alloc_id = alloc_id, .script = std::move(script), .due = now.instant});
+    if (!all_.contains(id)) due_.set(id, now.instant);
+    all_[id].script = std::move(script);
   }
-  std::erase_if(all_,
-                [&](const auto& entry) { return entry.second.alloc_id == alloc_id && !wanted.contains(entry.first); });
+  if (const auto before = by_alloc_.extract(alloc_id))
+    for (const std::string& id : before.mapped()) {
+      if (wanted.contains(id)) continue;
+      if (const auto gone = all_.extract(id); gone && gone.mapped().running) running_.erase(*gone.mapped().running);
+      due_.erase(id);
+    }
+  if (!wanted.empty()) by_alloc_.emplace(alloc_id, std::move(wanted));
 }
 
 std::vector<world::RunProgram> ScriptChecks::take_due(Now now) {
   std::vector<world::RunProgram> out;
-  for (auto& [id, one] : all_) {
-    if (one.running || one.due > now.instant) continue;
+  for (const std::string& id : due_.due(now.instant)) {
+    One& one = all_.at(id);
+    due_.erase(id);
     world::RunProgram program = one.script.program;
     program.token = ++last_run_;
     program.output_limit = longest_output;
     one.running = program.token;
+    running_.emplace(program.token, id);
     out.push_back(std::move(program));
   }
   return out;
 }
 
 std::optional<std::string> ScriptChecks::ran(Now now, const world::ProgramRan& answer) {
-  const auto found = std::ranges::find_if(all_, [&](const auto& one) { return one.second.running == answer.token; });
-  if (found == all_.end()) return std::nullopt;  // the check was removed while its script ran
-  One& one = found->second;
+  const auto run = running_.extract(answer.token);
+  if (!run) return std::nullopt;  // the check was removed while its script ran
+  One& one = all_.at(run.mapped());
   one.running.reset();
-  one.due = now.instant + one.script.interval;
+  due_.set(run.mapped(), now.instant + one.script.interval);
   one.status = status_by(answer);
   one.output = (answer.error.empty() ? answer.output + answer.errors : answer.error).substr(0, longest_output);
-  return found->first;
+  return run.mapped();
 }
 
 void ScriptChecks::report_again(const std::set<std::string>& services, consul::Connection& connection,
@@ -78,11 +83,6 @@ CheckStatus ScriptChecks::status_of(const std::string& check_id) const {
   return found == all_.end() ? CheckStatus::unknown : found->second.status;
 }
 
-Instant ScriptChecks::deadline() const {
-  Instant out = Instant::never();
-  for (const auto& [id, one] : all_)
-    if (!one.running) out = std::min(out, one.due);
-  return out;
-}
+Instant ScriptChecks::deadline() const { return due_.earliest(); }
 
 }  // namespace core::client

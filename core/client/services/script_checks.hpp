@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/client/deadlines.hpp"
 #include "core/client/services/watched_check.hpp"
 #include "core/consul/connection.hpp"
 #include "core/world/work.hpp"
@@ -40,15 +41,16 @@ class ScriptChecks {
 
  private:
   struct One {
-    std::string alloc_id;
     Script script;
-    Instant due{};
     std::optional<world::WorkToken> running{};
     CheckStatus status = CheckStatus::unknown;  // result of the last run
     std::string output{};
   };
 
-  std::map<std::string, One> all_;  // by check ID
+  std::map<std::string, One> all_;                         // by check ID
+  std::map<std::string, std::set<std::string>> by_alloc_;  // check IDs
+  std::map<world::WorkToken, std::string> running_;        // check IDs
+  Deadlines due_;                                          // of the checks that are not running
   world::WorkToken last_run_;
 };
 
