@@ -221,6 +221,7 @@ std::expected<Host::Config, std::string> prepare_host(const AgentConfig& config,
   Host::Config out;
   out.alloc_dir = folders.alloc;
   out.state_dir = folders.state;
+  out.is_state_temporary = !folders.temporary.empty() && config.client.state_dir.empty();
   out.env_denylist = core::client::denied_variables(config.client.options).value_or(out.env_denylist);
   out.network_interface = config.client.network_interface;
   out.cgroup_parent = config.client.cgroup_parent;

@@ -1,10 +1,10 @@
 # The host for real: fingerprints, allocation directories, and tasks under supervisors that outlive the agent.
 pkg_check_modules(cap REQUIRED IMPORTED_TARGET libcap)
 
-# What a supervisor is made of. It must call nothing but the C and C++ libraries and libcap.
+# What a supervisor is made of. It must call nothing but the C and C++ libraries and libcap, and not libm.
 add_library(io_real_supervisor STATIC)
 target_sources(io_real_supervisor
-  PRIVATE cgroups/cgroup.cpp cgroups/limits.cpp
+  PRIVATE cgroups/apply_limits.cpp cgroups/cgroup.cpp
           supervisor/guardian.cpp supervisor/host_view.cpp supervisor/rotated_log.cpp supervisor/shutdown_watch.cpp
           supervisor/supervise_task.cpp supervisor/supervisor_spec.cpp supervisor/task_process.cpp
           supervisor/own_resolver.cpp supervisor/supervise_plugin_task.cpp supervisor/task_command.cpp supervisor/task_root.cpp
@@ -44,7 +44,7 @@ add_library(io_real_host STATIC)
 target_sources(io_real_host
   PRIVATE alloc/alloc_access.cpp alloc/alloc_changes.cpp alloc/alloc_dir.cpp alloc/alloc_files.cpp
           alloc/network_namespaces.cpp alloc/secrets_folder.cpp alloc/task_files.cpp alloc/task_socket.cpp
-          cgroups/adjust.cpp cgroups/task_scope.cpp cgroups/usage.cpp
+          cgroups/adjust.cpp cgroups/limits.cpp cgroups/task_scope.cpp cgroups/usage.cpp
           fingerprint/cpu_fingerprint.cpp fingerprint/fingerprint.cpp fingerprint/network_fingerprint.cpp
           host.cpp prepare_host.cpp
           plugins/plugin_tasks.cpp plugins/task_mounts.cpp plugins/task_setup.cpp

@@ -52,6 +52,8 @@ class Host {
                                           "VAULT_LICENSE",
                                           "VAULT_LICENSE_PATH",
                                           "VAULT_TOKEN"};
+    /// Whether no later agent will read `state_dir`, so that records need not survive a power loss.
+    bool is_state_temporary = false;
   };
   /// Called on the loop's thread, never from within carry_out.
   using Deliver = std::function<void(core::world::Event)>;

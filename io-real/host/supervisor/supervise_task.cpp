@@ -110,6 +110,7 @@ int Supervisor::run() {
   ::dup2(null.get(), spec_fd);
   ::dup2(null.get(), report_fd);
   const std::string record_path = std::move(spec_.record_path);
+  const auto store = spec_.is_record_temporary ? &store_end_unsynced : &store_end;
   spec_ = {};
   spec_.record_path = record_path;
   ::malloc_trim(0);
@@ -118,7 +119,7 @@ int Supervisor::run() {
   const auto there = read_record(spec_.record_path);
   // Retry, because an unrecorded exit makes the task run again. The agent sees the exit only after these attempts.
   if (!there || !*there || (*there)->supervisor == record_.supervisor)
-    with_retries([this] { return store_end(spec_.record_path, record_); });
+    with_retries([&] { return store(spec_.record_path, record_); });
   remove_cgroups(record_.groups());
   return 0;
 }

@@ -75,8 +75,9 @@ struct SupervisorSpec {
   std::string log_name;  // "<task>", to which ".stdout.N" and ".stderr.N" are added
   std::uint64_t log_max_files = 0;
   std::uint64_t log_max_file_bytes = 0;
-  std::string resolv_conf{};   // for a task without `isolation`: the file to use instead of the host's
-  bool is_for_plugin = false;  // start no task (supervise_plugin_task.hpp)
+  std::string resolv_conf{};         // for a task without `isolation`: the file to use instead of the host's
+  bool is_for_plugin = false;        // start no task (supervise_plugin_task.hpp)
+  bool is_record_temporary = false;  // the task's exit need not be synced
 };
 
 inline constexpr std::size_t max_spec_bytes = 8 * 1024 * 1024;  // four times execve's default size limit
@@ -107,7 +108,7 @@ BOOST_DESCRIBE_STRUCT(SupervisorSpec, (),
                       (command, args, env, directory, record_path, boot_id, cgroups, limits, may_lack_limits,
                        own_cgroup, stop, guards, oom_score_adj, open_files, user, isolation, network_namespace,
                        hostname, logs_disabled, log_folder, log_name, log_max_files, log_max_file_bytes, resolv_conf,
-                       is_for_plugin))
+                       is_for_plugin, is_record_temporary))
 BOOST_DESCRIBE_STRUCT(StartReport, (), (pid, start_ticks, failed, error, warnings))
 
 }  // namespace io_real::host

@@ -32,6 +32,12 @@ const std::string& or_here(const std::string& path) {
   return path.empty() ? here : path;
 }
 
+// Whether `path` passes Folder::within_bounds, provided that it contains no link.
+bool is_plainly_within(const std::string& task, std::string_view path) {
+  const std::string_view first = path.substr(0, path.find('/'));
+  return task.empty() || ((first == task || first == "alloc") && !path.contains(".."));
+}
+
 // Removes a directory tree. Each level needs a descriptor and a stack frame, and a task can nest without limit, so
 // directories that are too deep are first moved to the top of the tree.
 class Removal {
@@ -160,9 +166,16 @@ Fd Folder::open_as_root(const std::string& path, int flags) const {
   return fd_ ? open_within(get(), or_here(path), flags, 0, RESOLVE_IN_ROOT) : Fd();
 }
 
-Folder Folder::folder(const std::string& path) const { return Folder(open(path, folder_flags)); }
+Folder Folder::folder(const std::string& path) const {
+  // A path without links needs no lookups in /proc to tell where it leads.
+  if (is_plainly_within(task_, path))
+    if (Folder plain = exact_folder(path); plain || errno != ELOOP) return plain;
+  return Folder(open(path, folder_flags));
+}
 
 Folder Folder::exact_folder(const std::string& path) const {
+  if (fd_ && is_plainly_within(task_, path))
+    return Folder(open_within(get(), or_here(path), folder_flags, 0, RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS));
   const Fd place = open_exact(path);
   return Folder(place ? Fd(::openat(place.get(), ".", folder_flags | O_CLOEXEC)) : Fd());
 }

@@ -145,6 +145,7 @@ std::expected<SupervisorSpec, LaunchError> make_spec(const LaunchPad& pad, const
   for (const auto& [name, value] : env) spec.env.push_back(name + '=' + value);
   spec.directory = !start.work_dir.empty() ? start.work_dir : start.isolation ? "/" : task_dir.string();
   spec.record_path = record_path(pad.state_dir, start.key).string();
+  spec.is_record_temporary = pad.is_state_temporary;
   spec.boot_id = boot_id();
   if (pad.use_cgroups) {
     spec.cgroups = cgroup_candidates(pad.cgroup_mounts, place.parent, start.key);

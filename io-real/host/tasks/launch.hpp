@@ -30,6 +30,7 @@ struct LaunchPad {
   CgroupMounts cgroup_mounts;
   std::uint64_t open_files = 0;  // Host::Config::task_open_files
   Fd supervisor{};               // open_supervisor_program()
+  bool is_state_temporary = false;
 };
 
 struct LaunchError {

@@ -226,6 +226,12 @@ bool store_end(const std::filesystem::path& path, const TaskRecord& record) {
   return sync_folder(alloc) && sync_folder(alloc.parent_path()) && sync_folder(alloc.parent_path().parent_path());
 }
 
+// The new text is longer than the old one, so it replaces all of it.
+bool store_end_unsynced(const std::filesystem::path& path, const TaskRecord& record) {
+  const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+  return file && write_all(file.get(), format_record(record));
+}
+
 std::string check_records(const std::filesystem::path& state_dir) {
   const auto look = [](const std::filesystem::path& task) -> std::string {
     const auto path = task / "record";

@@ -60,6 +60,8 @@ std::expected<std::optional<TaskRecord>, int> read_record(const std::filesystem:
 
 /// Durably replaces the record with one that includes the task's exit. Returns false and sets errno on failure.
 bool store_end(const std::filesystem::path& path, const TaskRecord& record);
+/// The same for a record that need not survive a power loss.
+bool store_end_unsynced(const std::filesystem::path& path, const TaskRecord& record);
 
 /// Checks all task records before recovery. Returns an error if one is unreadable or was copied from another agent, and
 /// "" otherwise.

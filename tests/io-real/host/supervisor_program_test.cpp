@@ -21,6 +21,7 @@ TEST_F(SupervisorProgram, LoadsOnlyTheCLibraryAndLeavesTheTaskNoDescriptor) {
   const bool is_built = !supervisor_program_bytes().empty();
   EXPECT_EQ(maps.contains("/memfd:nomad-supervise"), is_built) << maps;
   EXPECT_EQ(maps.contains("libstdc++"), !is_built) << maps;
+  EXPECT_EQ(maps.contains("/libm.so"), !is_built) << maps;
 }
 
 TEST_F(SupervisorProgram, ThatCannotBeExecutedIsReplacedByOurOwn) {
