@@ -23,6 +23,8 @@ from table import Row
 
 COMMAND = "scripts/benchmarks tasks"
 BATCH_JOBS = 200
+GROWTH_JOBS = 300
+GROWTH_ROUNDS = 7
 RUNNING_TASKS = 40
 ENDED_JOBS = 1_000
 IDLE_SECONDS = 5
@@ -31,6 +33,8 @@ MNT_DETACH = 2
 IDLE = Figure(f"`agent -dev`: resident memory after {IDLE_SECONDS} s idle", "MiB")
 RATE = Figure(f"{BATCH_JOBS} batch jobs through `agent -dev`: jobs a second", "/s", False)
 CPU = Figure("... processor time, with all helper processes", "s")
+GROWTH = Figure(f"CPU time of `agent -dev` for a batch job after {(GROWTH_ROUNDS - 1) * GROWTH_JOBS:,} have ended, "
+                f"against the first {GROWTH_JOBS}", "×")
 TASK = Figure(f"memory for each of {RUNNING_TASKS} running tasks, with their helper processes", "MiB")
 ENDED = Figure("memory that an ended batch job keeps in a server", "KiB")
 
@@ -77,19 +81,19 @@ def family_mebibytes(pid: int) -> float:
     return total / 1024
 
 
-def run_batch_jobs(agent: agents.Agent, numbers: range) -> float:
-    """Runs batch jobs and returns the seconds from the first registration until all jobs have ended."""
+def run_batch_jobs(agent: agents.Agent, numbers: range, prefix: str = "batch") -> float:
+    """Runs batch jobs and returns the seconds from the first registration until all jobs with the prefix have ended."""
     def some(part: range) -> None:
         own = Connection(agent.http)
         for number in part:
-            own.ask("PUT", "/v1/jobs", beside.job(f"batch-{number:05}", "batch", 1, ["/bin/true"]))
+            own.ask("PUT", "/v1/jobs", beside.job(f"{prefix}-{number:05}", "batch", 1, ["/bin/true"]))
 
     connection = Connection(agent.http)
     began = time.monotonic()
     with ThreadPoolExecutor(4) as pool:
         list(pool.map(some, [numbers[first::4] for first in range(4)]))
     # Poll rarely, so that the requests add little load to either agent.
-    while connection.get("/v1/jobs?per_page=1&filter=Status+!%3D+dead"):
+    while connection.get(f"/v1/jobs?prefix={prefix}-&per_page=1&filter=Status+!%3D+dead"):
         if time.monotonic() - began > 240:
             raise Failed("waited 240 s for the batch jobs to end")
         time.sleep(max(0.02, (time.monotonic() - began) / 50))
@@ -110,6 +114,19 @@ def batch(program: str, folder: str) -> Figures:
         used = family_cpu_seconds(pid) - before
         require_complete(agent, BATCH_JOBS)
         return {RATE: BATCH_JOBS / took, CPU: used, IDLE: idle}
+
+
+def growth(program: str, folder: str) -> Figures:
+    """Counts only the agent's own process, because the constant cost of its helper processes would hide the growth."""
+    with beside.ready_agent(program, folder) as (agent, pid):
+        used = []
+        for number in range(GROWTH_ROUNDS):
+            before = dev_agent.cpu_seconds(pid)
+            # Each round has its own prefix, so that waiting for its end does not list the earlier jobs.
+            run_batch_jobs(agent, range(GROWTH_JOBS), f"round-{number}")
+            used.append(dev_agent.cpu_seconds(pid) - before)
+        require_complete(agent, GROWTH_ROUNDS * GROWTH_JOBS)
+        return {GROWTH: used[-1] / used[0]}
 
 
 def running(program: str, folder: str) -> Figures:
@@ -180,5 +197,7 @@ def ended(program: str, folder: str, ours: str) -> Figures:
 
 def measure(nomad: str, folder: str, other: str | None) -> list[Row]:
     return (beside.compared("batch jobs", COMMAND, lambda program: batch(program, folder), nomad, other)
+            # HashiCorp's Nomad would need four minutes for these jobs.
+            + beside.compared(GROWTH.what, COMMAND, lambda program: growth(program, folder), nomad, None)
             + beside.compared(TASK.what, COMMAND, lambda program: running(program, folder), nomad, other)
             + beside.compared(ENDED.what, COMMAND, lambda program: ended(program, folder, nomad), nomad, other))
