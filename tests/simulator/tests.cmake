@@ -1,4 +1,4 @@
-nomad_test(tests_simulator simulator LINK simulator)
+nomad_test(tests_simulator simulator LINK simulator simulator_load)
 add_dependencies(tests_simulator nomad-sim)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -13,6 +13,8 @@ namespace {
 constexpr core::Duration light_report_delay = std::chrono::milliseconds(200);
 constexpr std::size_t allocs_in_a_pull = 128;
 constexpr std::size_t allocs_in_a_report = 256;
+// The agent waits 10 s longer for a watch than the server holds it.
+constexpr core::Duration repeat_watch_for = std::chrono::seconds(6);
 constexpr std::uint64_t first_own_call = std::uint64_t{1} << 40U;  // above the agent's call IDs
 
 core::model::TaskState light_task(core::WallTime started, core::WallTime stopped, core::Duration kill_timeout) {
@@ -38,15 +40,15 @@ core::model::TaskState light_task(core::WallTime started, core::WallTime stopped
 
 namespace rpc = core::wire::rpc;
 
-void LightAllocs::watch(rpc::CallId call, rpc::NodeAllocsWanted& wanted) {
-  node_id_ = wanted.node_id;
-  credential_ = wanted.secret_id;
+void LightAllocs::watch(core::Instant now, rpc::CallId call, rpc::NodeAllocsWanted& wanted) {
+  watched_at_ = now;
   watch_ = call;
   pull_ = {};
   is_connected_ = true;
   wanted.listed = held_.size();
   wanted.takes_changes = is_in_step_;
-  if (!is_in_step_) wanted.min_index = 0;
+  if (wanted.min_index != 0) wanted.min_index = is_in_step_ ? empty_list_.index : 0;
+  wanted_ = wanted;
 }
 
 void LightAllocs::registered(std::uint64_t index) {
@@ -76,12 +78,12 @@ rpc::CallId LightAllocs::send(rpc::Body body, Out& out) {
 bool LightAllocs::take(core::Now now, const Envelope& reply, Out& out) {
   if (!reply.reply || reply.call == rpc::CallId{}) return false;
   if (const auto* const list = core::base::get_if<rpc::NodeAllocs>(&reply.body)) {
-    if (reply.call == watch_) listed(*list, out);
+    if (reply.call == watch_) listed(now.instant, *list, out);
   } else if (reply.call == pull_) {
     pull_ = {};
     if (const auto* const pulled = core::base::get_if<rpc::Allocs>(&reply.body)) {
       for (const core::model::Allocation& alloc : pulled->allocs) put(now, alloc);
-      pull(out);
+      pull(now.instant, out);
     } else {
       out.to_agent.push_back({watch_, true, reply.body});
     }
@@ -101,7 +103,7 @@ bool LightAllocs::take(core::Now now, const Envelope& reply, Out& out) {
   return true;
 }
 
-void LightAllocs::listed(const rpc::NodeAllocs& list, Out& out) {
+void LightAllocs::listed(core::Instant now, const rpc::NodeAllocs& list, Out& out) {
   if (list.unchanged == 0)
     std::erase_if(held_, [&](const auto& entry) {
       if (list.alloc_modify_indexes.contains(entry.first)) return false;
@@ -116,15 +118,22 @@ void LightAllocs::listed(const rpc::NodeAllocs& list, Out& out) {
   empty_list_ = {.index = list.index,
                  .state_index = list.state_index,
                  .unchanged = list.unchanged + list.alloc_modify_indexes.size()};
-  pull(out);
+  pull(now, out);
 }
 
-void LightAllocs::pull(Out& out) {
-  if (to_pull_.empty()) {
-    is_in_step_ = std::exchange(empty_list_.unchanged, 0) == held_.size();
-    out.to_agent.push_back({std::exchange(watch_, {}), true, empty_list_});
-    return;
-  }
+// Repeats the watch as the agent would. Answering the agent's call costs more, so that is done only before it could
+// time out.
+void LightAllocs::end_watch(core::Instant now, Out& out) {
+  is_in_step_ = std::exchange(empty_list_.unchanged, 0) == held_.size();
+  if (!is_in_step_ || wanted_.min_index == 0 || now - watched_at_ > repeat_watch_for)
+    return out.to_agent.push_back({std::exchange(watch_, {}), true, empty_list_});
+  wanted_.min_index = empty_list_.index;
+  wanted_.listed = held_.size();
+  out.to_server.push_back({watch_, false, wanted_});
+}
+
+void LightAllocs::pull(core::Instant now, Out& out) {
+  if (to_pull_.empty()) return end_watch(now, out);
   rpc::AllocsWanted wanted{.min_index = empty_list_.index};
   for (; !to_pull_.empty() && wanted.ids.size() < allocs_in_a_pull; to_pull_.pop_back())
     wanted.ids.push_back(std::move(to_pull_.back()));
@@ -168,7 +177,7 @@ void LightAllocs::note_change(core::Now now, const std::string& id) {
 core::model::Allocation LightAllocs::report_of(const std::string& id, const Held& held) const {
   const auto& [key, group] = *held.group;
   core::model::Allocation out{.id = id, .namespace_ = group.namespace_, .eval_id = key.first};
-  out.node_id = node_id_;
+  out.node_id = wanted_.node_id;
   out.job_id = group.job_id;
   out.task_group = key.second;
   const bool has_ended = held.stopped_at.is_set();
@@ -191,7 +200,7 @@ void LightAllocs::wake(core::Now now, Out& out) {
   }
   if (!is_connected_ || report_ != rpc::CallId{} || report_at_ > now.instant) return;
   report_at_ = core::Instant::never();
-  rpc::AllocsUpdate update{node_id_, credential_, {}, life_, ++reports_};
+  rpc::AllocsUpdate update{wanted_.node_id, wanted_.secret_id, {}, life_, ++reports_};
   while (!unreported_.empty() && update.allocs.size() < allocs_in_a_report) {
     std::string id = std::move(unreported_.extract(unreported_.begin()).value());
     const auto found = held_.find(id);

@@ -42,7 +42,7 @@ class LightAllocs {
   LightAllocs(Groups& groups, Tally& tally, std::uint64_t seed = 0) : groups_(groups), tally_(tally), rng_(seed) {}
 
   /// Adapts the agent's watch, which is about to be sent.
-  void watch(core::wire::rpc::CallId call, core::wire::rpc::NodeAllocsWanted& wanted);
+  void watch(core::Instant now, core::wire::rpc::CallId call, core::wire::rpc::NodeAllocsWanted& wanted);
   void registered(std::uint64_t index);
   /// A server has answered a heartbeat, so a report that is waiting goes at once.
   void heartbeat_answered();
@@ -63,8 +63,9 @@ class LightAllocs {
   };
 
   core::wire::rpc::CallId send(core::wire::rpc::Body body, Out& out);
-  void listed(const core::wire::rpc::NodeAllocs& list, Out& out);
-  void pull(Out& out);
+  void listed(core::Instant now, const core::wire::rpc::NodeAllocs& list, Out& out);
+  void pull(core::Instant now, Out& out);
+  void end_watch(core::Instant now, Out& out);
   void put(core::Now now, const core::model::Allocation& alloc);
   void note_change(core::Now now, const std::string& id);
   core::model::Allocation report_of(const std::string& id, const Held& held) const;
@@ -73,8 +74,6 @@ class LightAllocs {
   Tally& tally_;
   core::Rng rng_;
   core::client::OutageBackoff outage_;
-  std::string node_id_;
-  std::string credential_;
   std::map<std::string, Held> held_;
   std::multimap<core::Instant, std::string> healthy_by_;
   bool is_connected_ = false;
@@ -82,6 +81,8 @@ class LightAllocs {
   std::uint64_t calls_ = 0;
 
   core::wire::rpc::CallId watch_{};
+  core::wire::rpc::NodeAllocsWanted wanted_;  // as last sent
+  core::Instant watched_at_;                  // when the agent made that call
   core::wire::rpc::CallId pull_{};
   core::wire::rpc::NodeAllocs empty_list_;  // answers the watch once all is fetched
   std::vector<std::string> to_pull_;

@@ -17,17 +17,20 @@ void NetworkedClient::handle(core::Now now, const world::Event& event, world::Ef
   world::Effects said;
   const bool is_only_for_sockets = core::base::holds_alternative<world::Woken>(event) &&
                                    (!arrived_.empty() || (light_ && !connections_.empty())) &&
-                                   agent_.deadline() > now.instant;
+                                   agent_deadline_ > now.instant;
+  now_ = now.instant;
   if (light_) run_light(now);
+  if (is_only_for_sockets && arrived_.empty()) return;
   for (const world::Event& one : std::exchange(arrived_, {})) agent_.handle(now, one, said);
   if (!is_only_for_sockets) agent_.handle(now, event, said);
+  agent_deadline_ = agent_.deadline();
   for (world::Effect& effect : said)
     if (!carry_out(effect)) effects.push_back(std::move(effect));
 }
 
 core::Instant NetworkedClient::deadline() const {
   if (!arrived_.empty() || !unsorted_.empty()) return {};
-  return light_ ? std::min(agent_.deadline(), light_->deadline()) : agent_.deadline();
+  return light_ ? std::min(agent_deadline_, light_->deadline()) : agent_deadline_;
 }
 
 void NetworkedClient::run_light(core::Now now) {
@@ -39,7 +42,10 @@ void NetworkedClient::run_light(core::Now now) {
   light_->wake(now, out);
   const auto connection = find(light_stream_);
   if (connection == connections_.end()) return;
-  for (const rpc::Envelope& call : out.to_server) around_.sockets.send(connection->first, rpc::encode_frame(call));
+  for (const rpc::Envelope& call : out.to_server) {
+    note_sent(connection->second, call);
+    around_.sockets.send(connection->first, rpc::encode_frame(call));
+  }
   for (const rpc::Envelope& reply : out.to_agent)
     arrived_.emplace_back(world::StreamReceived{light_stream_, rpc::encode_frame(reply)});
 }
@@ -86,7 +92,7 @@ void NetworkedClient::send(Sockets::Socket socket, Connection& connection, std::
   for (rpc::Envelope& call : calls) {
     if (auto* const wanted = core::base::get_if<rpc::NodeAllocsWanted>(&call.body)) {
       if (std::exchange(light_stream_, connection.stream) != connection.stream) light_->disconnected();
-      light_->watch(call.call, *wanted);
+      light_->watch(now_, call.call, *wanted);
     }
     adapted += rpc::encode_frame(call);
   }

@@ -77,6 +77,8 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
   Surroundings& around_;
   io_sim::NodeId node_;
   core::agent::Agent agent_;
+  core::Instant agent_deadline_ = agent_.deadline();  // cached, because most events of a light client bypass the agent
+  core::Instant now_;
   Connections connections_;
   std::optional<LightAllocs> light_;
   core::world::StreamId light_stream_{};  // of the agent's last watch
