@@ -211,8 +211,9 @@ void Host::Impl::start(const world::StartTask& effect) {
   if (tasks_.contains(effect.key)) return refuse("the task is already running");
 
   Task& task = add(effect.key);
+  // A plain capture would be const, so each move on the way to the worker would copy the task's environment.
   aside(
-      effect.key.alloc_id, [this, effect] { return launch(pad_, scope_, effect); },
+      effect.key.alloc_id, [this, effect = effect] { return launch(pad_, scope_, effect); },
       [key = effect.key, life = task.life](Impl& self, std::expected<Launched, LaunchError> launched) {
         if (self.find(key, life) == nullptr) return;
         if (!launched) return self.fail(key, std::move(launched.error()));
@@ -415,7 +416,7 @@ void Host::carry_out(const world::FingerprintHost& effect) { impl_->look(effect)
 
 void Host::carry_out(const world::MakeAllocDir& effect) {
   impl_->forget_removal(effect.alloc_id);
-  impl_->aside_and_tell(effect.alloc_id, [alloc_dir = impl_->config().alloc_dir, effect] {
+  impl_->aside_and_tell(effect.alloc_id, [alloc_dir = impl_->config().alloc_dir, effect = effect] {
     const std::string path = alloc_dir / effect.alloc_id;
     const int error = ::access(path.c_str(), F_OK) == 0 ? 0 : errno;
     if (may_pass(error)) return world::AllocDirMade{effect.alloc_id, errno_text("access " + path, error)};

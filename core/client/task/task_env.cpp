@@ -26,10 +26,14 @@ std::string upper(std::string text) {
 
 // Replaces characters that are invalid in shell variable names, such as the "-" in "my-port", with "_". As in Nomad,
 // this applies only to names with these five prefixes, and dots are kept.
-std::string clean_name(std::string name) {
+bool has_label_in_name(std::string_view name) {
   static constexpr std::array<std::string_view, 5> prefixes{"NOMAD_ADDR_", "NOMAD_IP_", "NOMAD_PORT_",
                                                             "NOMAD_HOST_PORT_", "NOMAD_META_"};
-  if (std::ranges::any_of(prefixes, [&](std::string_view prefix) { return name.starts_with(prefix); }))
+  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return name.starts_with(prefix); });
+}
+
+std::string clean_name(std::string name) {
+  if (has_label_in_name(name))
     std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '.'; }, '_');
   return name;
 }
@@ -271,8 +275,13 @@ void TaskEnv::add_meta(const TaskPlace& place) {
 
 void TaskEnv::clean_names() {
   Variables cleaned;
-  for (auto& [name, value] : variables_) cleaned.insert_or_assign(clean_name(name), std::move(value));
-  variables_ = std::move(cleaned);
+  for (auto next = variables_.begin(); next != variables_.end();) {
+    const auto one = next++;
+    if (!has_label_in_name(one->first)) continue;
+    cleaned.insert_or_assign(clean_name(one->first), std::move(one->second));
+    variables_.erase(one);
+  }
+  variables_.merge(cleaned);
 }
 
 const std::string* TaskEnv::find(std::string_view reference, Secrets secrets) const {
