@@ -197,15 +197,15 @@ TEST(ClientRegistration, AFullDiskAtTheFirstStartIsTriedAgainAndNothingIsPromise
   EXPECT_EQ(rig.calls<rpc::NodeRegister>().size(), 1u);
 }
 
-TEST(ClientRegistration, AFailedServerIsFollowedByTheNextThenByALongWait) {
+TEST(ClientRegistration, AFailedServerIsFollowedByTheNextThenByAWait) {
   Rig rig;
   rig.server_failure_ = "rpc error: connect: connection refused";
   rig.run(1s);
   EXPECT_EQ(rig.calls<rpc::NodeRegister>().size(), 2u) << "both servers of the list within a second";
-  rig.run(13s);
-  EXPECT_EQ(rig.calls<rpc::NodeRegister>().size(), 2u) << "then at least 15 s of patience";
-  rig.run(20s);
-  EXPECT_GT(rig.calls<rpc::NodeRegister>().size(), 2u);
+  rig.run(3900ms);
+  EXPECT_EQ(rig.calls<rpc::NodeRegister>().size(), 2u) << "then a wait of at least 5 s";
+  rig.run(6s);
+  EXPECT_GT(rig.calls<rpc::NodeRegister>().size(), 2u) << "and at most 10 s";
 }
 
 TEST(ClientRegistration, DevModeRegistersAndHeartbeatsAtOnceAndKeepsNothing) {
@@ -289,9 +289,10 @@ TEST(ClientHeartbeat, WithoutALeaderItWaitsAsLongAsForRegistering) {
   Rig rig;
   rig.run(30s);
   rig.server_failure_ = "No cluster leader";
-  rig.run(20s);  // the next heartbeat has failed with both servers
-  const auto failed = rig.calls<rpc::NodeHeartbeat>().back().first;
-  EXPECT_GE(rig.client_->deadline() - failed, 15s - 5s);
+  const auto due = rig.client_->deadline();
+  const auto before = rig.calls<rpc::NodeHeartbeat>().size();
+  rig.run(due - rig.now_.instant + 4900ms);
+  EXPECT_EQ(rig.calls<rpc::NodeHeartbeat>().size(), before + 2) << "one for each server, then a wait of at least 5 s";
 }
 
 TEST(ClientHeartbeat, ASilentServerIsGivenUp) {
