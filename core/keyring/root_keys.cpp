@@ -8,6 +8,7 @@
 #include "core/crypto/signature.hpp"
 #include "core/keyring/wrapping.hpp"
 #include "core/state/holds.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::keyring {
 
@@ -102,10 +103,9 @@ bool seals_variables(const state::State& state, std::string_view key_id) {
 bool is_in_use(const state::State& state, const model::RootKey& key) {
   if (seals_variables(state, key.key_id)) return true;
   if (key.state == model::RootKeyState::deprecated || key.state == model::RootKeyState::prepublished) return false;
-  bool out = false;
-  state.hot_allocs([&](const auto& alloc) {
-    const bool may_run = !alloc->client_terminal() || state::may_run_elsewhere(state, *alloc);
-    out = may_run && alloc->create_index < key.modify_index;
+  bool out = state.shortlists().oldest_live_alloc().value_or(key.modify_index) < key.modify_index;
+  state::for_each_prefixed(state.shortlists().unmoved_allocs(), "", [&](const auto& alloc) {
+    out = out || (alloc->create_index < key.modify_index && state::may_run_elsewhere(state, *alloc));
     return !out;
   });
   return out;

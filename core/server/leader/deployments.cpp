@@ -9,11 +9,16 @@
 #include "core/scheduler/reschedule.hpp"
 #include "core/server/leader/rollback.hpp"
 #include "core/state/holds.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
 
 namespace text = model::deployment_text;
+
+/// A check reads all allocations of a job, and a new leader checks every active deployment. Other events are handled
+/// between two wake-ups.
+constexpr std::size_t max_deployments_a_wake = 16;
 
 // Returns the allocation's deployment health. A failed allocation without a health status counts as unhealthy, because
 // clients report no health for an allocation that fails during an in-place update.
@@ -29,6 +34,7 @@ bool has_restarted(const model::Allocation& alloc) {
 /// Returns the groups that are complete or whose canaries are ready for promotion.
 std::set<std::string> done_groups(const state::State& state, const model::Deployment& deployment,
                                   const model::Job& job) {
+  if (std::ranges::none_of(deployment.task_groups, [](const auto& group) { return group.second.is_done(); })) return {};
   std::map<std::string_view, std::vector<const model::Allocation*>> by_group;
   state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
     by_group[alloc->task_group].push_back(alloc.get());
@@ -57,10 +63,8 @@ struct Deployments::Sight {
 };
 
 void Deployments::begin(Now now, Effects&) {
-  leader_.state().deployments("", [&](const state::Ref<model::Deployment>& deployment) {
-    if (deployment->active()) look_at(deployment->id, now.instant);
-    return true;
-  });
+  for (auto it = leader_.state().shortlists().active_deployments().begin(); !it.at_end(); ++it)
+    look_at(it->key, now.instant);
 }
 
 void Deployments::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
@@ -87,21 +91,19 @@ void Deployments::note_release(Now now, const state::HoldJob& release) {
 
 void Deployments::look_at(const std::string& id, Instant when) {
   const auto [place, fresh] = due_.emplace(id, when);
-  if (!fresh) place->second = std::min(place->second, when);
+  if (!fresh && when < place->second) queue_.erase({std::exchange(place->second, when), id});
+  if (!proposing_.contains(id)) queue_.emplace(place->second, id);
 }
 
-Instant Deployments::deadline() const {
-  Instant next = Instant::never();
-  for (const auto& [id, when] : due_)
-    if (!proposing_.contains(id)) next = std::min(next, when);
-  return next;
-}
+Instant Deployments::deadline() const { return queue_.empty() ? Instant::never() : queue_.begin()->first; }
 
 void Deployments::wake(Now now, Effects& effects) {
   std::vector<std::string> due;
-  for (const auto& [id, when] : due_)
-    if (when <= now.instant && !proposing_.contains(id)) due.push_back(id);
+  while (due.size() < max_deployments_a_wake && deadline() <= now.instant)
+    due.push_back(std::move(queue_.extract(queue_.begin()).value().second));
+  std::ranges::sort(due);
   for (const std::string& id : due) {
+    queue_.erase({due_.at(id), id});  // an earlier check may have queued it again
     due_.erase(id);
     const auto deployment = leader_.state().deployment(id);
     if (deployment != nullptr && deployment->active()) {
@@ -244,6 +246,7 @@ void Deployments::fail(Now now, const model::Deployment& deployment, std::string
 void Deployments::propose(Now now, const std::string& id, state::Command command, Effects& effects) {
   if (!leader_.knows(level_of_deployments)) return look_at(id, now.instant + longest_wait);
   proposing_.insert(id);
+  if (const auto due = due_.find(id); due != due_.end()) queue_.erase({due->second, id});
   const auto then = [this, id](Now at, const Outcome& outcome, Effects&) {
     proposing_.erase(id);
     look_at(id, at.instant + (outcome.is_applied() ? gathering_window : 1s));

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/server/leader/duty.hpp"
@@ -38,7 +39,8 @@ class Deployments : public Duty {
   /// The new progress deadlines of groups that had enough healthy allocations and then lost some, keyed by deployment
   /// ID and group name.
   std::map<std::string, std::map<std::string, WallTime>> setbacks_;
-  std::map<std::string, WallTime> released_at_;  // when each active deployment's job was last released from a hold
+  std::map<std::string, WallTime> released_at_;      // when each active deployment's job was last released from a hold
+  std::set<std::pair<Instant, std::string>> queue_;  // `due_` by time, without `proposing_`
 };
 
 }  // namespace core::server

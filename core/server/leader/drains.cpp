@@ -5,6 +5,8 @@
 #include "core/scheduler/pacing.hpp"
 #include "core/server/leader/drain_order.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/server/leader/touched_job.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
@@ -30,15 +32,15 @@ void Drains::move(const model::Allocation& alloc, bool late, Moves& moves) {
 }
 
 void Drains::begin(Now now, Effects&) {
-  leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
-    if (node->drain_strategy) draining_.insert(node->id);
-    return true;
-  });
+  for (auto it = leader_.state().shortlists().draining_nodes().begin(); !it.at_end(); ++it) draining_.insert(it->key);
   if (!draining_.empty()) look_at_ = now.instant;
 }
 
 void Drains::applied(Now now, const state::Command&, const state::Applied& result, Effects&) {
   for (const state::Touched& row : result.touched) {
+    if (row.table == state::Table::nodes) waiting_.clear();
+    if (!waiting_.empty())
+      visit_touched_jobs(leader_.state(), row, [&](std::string_view key) { waiting_.erase(std::string(key)); });
     if (row.table == state::Table::nodes) {
       const auto node = leader_.state().node(row.key);
       if (node != nullptr && node->drain_strategy)
@@ -63,7 +65,12 @@ void Drains::wake(Now now, Effects& effects) {
   for (const std::string& id : draining_)
     if (auto node = leader_.state().node(id); node && node->drain_strategy && look(now, *node, moves, services))
       drained.push_back(std::move(node));
-  for (const JobKey& job : services) move_some(job, moves);
+  for (const JobKey& job : services) {
+    std::string key = state::job_key(job.first, job.second);
+    if (waiting_.contains(key)) continue;
+    move_some(job, moves);
+    if (!moves.jobs.contains(job)) waiting_.insert(std::move(key));
+  }
   // A rolling restart or a rebalance may have a proposal in flight. Neither exists below their level, and a drain that
   // ends now could not repeat a move that was passed over.
   if (leader_.state().level().level >= level_of_restart_turns && leader_.knows(level_of_restart_turns) &&

@@ -43,6 +43,8 @@ class Drains : public Duty {
   std::set<std::string> forced_;    // allocations forced off at the deadline
   Instant look_at_ = Instant::never();
   int proposing_ = 0;  // number of pending proposals; the next check waits for them
+  /// The keys of services that had nothing to move, and have not changed since. No node has changed either.
+  std::set<std::string> waiting_;
 };
 
 }  // namespace core::server

@@ -36,6 +36,14 @@ class DutyBench final : public core::server::Leader {
   void refuse() {
     for (auto& [command, proposal] : std::exchange(proposed, {})) proposal.then(now(), {.error = "refused"}, effects_);
   }
+  /// Runs the computations that the duty has asked for, and tells it of each.
+  void finish_computations() {
+    for (const auto& effect : std::exchange(world_effects_, {}))
+      if (const auto* const compute = core::base::get_if<core::world::Compute>(&effect)) {
+        compute->work->run();
+        duty.computed(now(), compute->token, effects_);
+      }
+  }
   /// Advances time and wakes the duty if its deadline has passed.
   void wait(core::Duration time) {
     instant_ = instant_ + time;
