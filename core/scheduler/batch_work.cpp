@@ -30,7 +30,9 @@ bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group) {
     if (has_leader ? !task.leader : task.lifecycle.has_value()) return false;
     const auto state = alloc.task_states.find(task.name);
     return state != alloc.task_states.end() &&
-           std::ranges::any_of(state->second.events, [](const auto& event) { return event.type == "Killing"; });
+           std::ranges::any_of(
+               model::CompactList<model::TaskEvent>(state->second.events).write(),  // unpacks only a copy
+               [](const auto& event) { return event.type == "Killing"; });
   });
 }
 

@@ -12,8 +12,11 @@ constexpr Duration default_kill_timeout = std::chrono::seconds(5);
 
 double score_of(const model::Allocation& alloc) {
   if (alloc.metrics == nullptr) return 0;
-  const auto found = std::ranges::find(alloc.metrics->score_meta_data, alloc.node_id, &model::NodeScore::node_id);
-  return found == alloc.metrics->score_meta_data.end() ? 0 : found->norm_score;
+  const void* at = &alloc.metrics;
+  const auto unpacked = describe::unpack_for_reading(describe::type_of<decltype(alloc.metrics)>(), at);
+  const auto& scores = (*static_cast<const decltype(alloc.metrics)*>(at))->score_meta_data;
+  const auto found = std::ranges::find(scores, alloc.node_id, &model::NodeScore::node_id);
+  return found == scores.end() ? 0 : found->norm_score;
 }
 
 /// Returns the earliest start time of the allocation's running tasks. The later it is, the less work is lost by
