@@ -21,20 +21,30 @@ Publisher::Publisher(Config config, Instant now) : config_(std::move(config)), i
 Instant Publisher::deadline() const { return std::min(push_at_, interval_ends_); }
 
 std::vector<world::SendMetrics> Publisher::publish(Now now, const std::vector<base::Metric>& metrics) {
-  if (interval_ends_ <= now.instant) finish_interval(now, metrics);
-  if (push_at_ > now.instant) return {};
+  Collected collected = collect(now, {{}, {}, metrics});
+  if (collected.interval) keep(std::move(*collected.interval));
+  return std::move(collected.packets);
+}
+
+Publisher::Collected Publisher::collect(Now now, const Summary& current) {
+  Collected out;
+  if (interval_ends_ <= now.instant) {
+    interval_ends_ = next_tick(interval_ends_, now.instant, config_.in_memory_interval);
+    const Duration span = now.instant - std::exchange(interval_began_, now.instant);
+    out.interval = Summary{now.wall + -span, span, summarised_.since_last(current.metrics), current.table,
+                           current.gauges_before_table};
+  }
+  if (push_at_ > now.instant) return out;
   push_at_ = next_tick(push_at_, now.instant, config_.collection_interval);
-  const std::vector<base::Metric> deltas = pushed_.since_last(metrics);
-  std::vector<world::SendMetrics> out;
+  const std::vector<base::Metric> deltas =
+      all_metrics({{}, {}, pushed_.since_last(current.metrics), current.table, current.gauges_before_table});
   if (!deltas.empty())
-    for (const Sink& sink : config_.sinks) out.push_back({sink.to, statsd_packets(deltas, sink)});
+    for (const Sink& sink : config_.sinks) out.packets.push_back({sink.to, statsd_packets(deltas, sink)});
   return out;
 }
 
-void Publisher::finish_interval(Now now, const std::vector<base::Metric>& metrics) {
-  interval_ends_ = next_tick(interval_ends_, now.instant, config_.in_memory_interval);
-  const Duration span = now.instant - std::exchange(interval_began_, now.instant);
-  intervals_.push_back({now.wall + -span, span, summarised_.since_last(metrics)});
+void Publisher::keep(Summary interval) {
+  intervals_.push_back(std::move(interval));
   const auto retained = static_cast<std::size_t>(config_.in_memory_retention / config_.in_memory_interval);
   if (intervals_.size() > std::clamp<std::size_t>(retained, 1, max_intervals)) intervals_.pop_front();
 }

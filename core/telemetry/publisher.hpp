@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <optional>
 #include <vector>
 
 #include "core/telemetry/config.hpp"
@@ -27,12 +28,20 @@ class Publisher {
   /// Accepts the current metrics, as returned by named(). Returns the packets for the sinks if a push is due, and
   /// stores a summary if an interval has ended. Missed intervals are skipped.
   std::vector<world::SendMetrics> publish(Now now, const std::vector<base::Metric>& metrics);
+
+  /// The two halves of publish(). collect() does the work, and may run on another thread while only intervals() is
+  /// called. Pass its interval to keep().
+  struct Collected {
+    std::vector<world::SendMetrics> packets;
+    std::optional<Summary> interval;
+  };
+  Collected collect(Now now, const Summary& current);
+  void keep(Summary interval);
+
   /// Returns the finished intervals within the retention period, oldest first.
   const std::deque<Summary>& intervals() const { return intervals_; }
 
  private:
-  void finish_interval(Now now, const std::vector<base::Metric>& metrics);
-
   Config config_;
   Instant push_at_ = Instant::never();
   Deltas pushed_;

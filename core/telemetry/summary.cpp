@@ -3,9 +3,13 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <map>
+#include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 
+#include "core/describe/json_text.hpp"
 #include "core/describe/text.hpp"
 #include "core/telemetry/naming.hpp"
 
@@ -44,12 +48,120 @@ std::string timestamp(WallTime time) {
   return text + " +0000 UTC";
 }
 
+/// Returns the position in `summary.metrics` before which the table belongs.
+std::size_t table_position(const Summary& summary) {
+  std::size_t gauges = 0;
+  for (std::size_t at = 0; at < summary.metrics.size(); ++at)
+    if (summary.metrics[at].kind == Kind::gauge && gauges++ == summary.gauges_before_table) return at;
+  return summary.metrics.size();
+}
+
+/// Writes the same text as a describe::JsonWriter, but formats each name, value and set of labels of the table once.
+class SummaryWriter {
+ public:
+  explicit SummaryWriter(bool pretty) : pretty_(pretty) {}
+
+  std::string write(const Summary& summary) && {
+    out_ = '{' + key(1, "Timestamp") + text(1, json::string(timestamp(summary.at)));
+    list("Gauges", summary, Kind::gauge);
+    out_ += ',' + key(1, "PrecisionGauges") + "[]," + key(1, "Points") + "[]";
+    list("Counters", summary, Kind::counter);
+    list("Samples", summary, Kind::sample);
+    out_ += line(0) + '}' + line(0);
+    return std::move(out_);
+  }
+
+ private:
+  std::string line(std::size_t depth) const { return pretty_ ? '\n' + std::string(4 * depth, ' ') : ""; }
+  std::string key(std::size_t depth, std::string_view name) const {
+    return fmt::format("{}\"{}\":{}", line(depth), name, pretty_ ? " " : "");
+  }
+  std::string text(std::size_t depth, const json::value& value) const {
+    describe::JsonWriter writer(pretty_);
+    writer.write(describe::view_of(value));
+    std::string written = writer.finish();
+    if (!pretty_) return written;
+    written.pop_back();
+    std::string indented;
+    for (const char c : written) indented += c == '\n' ? line(depth) : std::string(1, c);
+    return indented;
+  }
+
+  // Each item is followed by a comma, and the last comma is removed.
+  void list(std::string_view name, const Summary& summary, Kind kind) {
+    out_ += ',' + key(1, name) + '[';
+    const std::size_t position = table_position(summary);
+    for (std::size_t at = 0; at <= summary.metrics.size(); ++at) {
+      if (at == position && kind == Kind::gauge && summary.table != nullptr) table(summary);
+      if (at < summary.metrics.size() && summary.metrics[at].kind == kind)
+        out_.append(line(2)).append(text(2, metric_json(summary.metrics[at], summary.span))).append(",");
+    }
+    if (out_.ends_with(',')) out_.replace(out_.size() - 1, 1, line(1));
+    out_ += ']';
+  }
+
+  void table(const Summary& summary) {
+    const GaugeTable& gauges = *summary.table;
+    std::vector<std::string> heads;
+    for (const std::string& name : gauges.names())
+      heads.push_back(line(2) + '{' + key(3, "Name") + text(3, json::string(name)) + ',' + key(3, "Value"));
+    std::map<std::int32_t, std::string> values;
+    const std::string labels_key = ',' + key(3, "Labels");
+    const std::string end = line(3) + '}' + line(2) + "},";
+    std::string tail;
+    for (std::size_t row = 0; row < gauges.rows(); ++row) {
+      tail = labels_key;
+      add_labels(gauges, row, tail);
+      tail += end;
+      // Growing by doubling would copy megabytes. Memory that is not written costs nothing.
+      if (row == 0)
+        out_.reserve(out_.size() + 400 * summary.metrics.size() +
+                     gauges.rows() * heads.size() *
+                         (heads.front().size() + std::min<std::size_t>(tail.size(), 512) + 64));
+      for (std::size_t column = 0; column < heads.size(); ++column) {
+        const auto [value, is_new] = values.try_emplace(gauges.value(row, column));
+        if (is_new) value->second = text(3, static_cast<double>(value->first));
+        out_.append(heads[column]).append(value->second).append(tail);
+      }
+    }
+  }
+
+  void add_labels(const GaugeTable& gauges, std::size_t row, std::string& out) const {
+    const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+    char separator = '{';
+    gauges.each_label(row, [&](const GaugeTable::Label& label) {
+      out += std::exchange(separator, ',');
+      if (pretty_) out += line(4);
+      out.append(1, '"').append(label.name).append(pretty_ ? "\": " : "\":");
+      if (std::ranges::all_of(label.value, is_plain))
+        out.append(1, '"').append(label.value).append(1, '"');
+      else
+        out += text(4, json::string(label.value));
+    });
+  }
+
+  bool pretty_;
+  std::string out_;
+};
+
 }  // namespace
 
+std::vector<base::Metric> all_metrics(const Summary& summary) {
+  if (summary.table == nullptr) return summary.metrics;
+  std::vector<base::Metric> out = summary.table->metrics();
+  const auto position = summary.metrics.begin() + static_cast<std::ptrdiff_t>(table_position(summary));
+  out.insert(out.begin(), summary.metrics.begin(), position);
+  out.insert(out.end(), position, summary.metrics.end());
+  return out;
+}
+
+std::string summary_json_text(const Summary& summary, bool pretty) { return SummaryWriter(pretty).write(summary); }
+
 json::value summary_json(const Summary& summary) {
+  const std::vector<base::Metric> metrics = all_metrics(summary);
   const auto all = [&](Kind kind) {
     json::array out;
-    for (const base::Metric& metric : summary.metrics)
+    for (const base::Metric& metric : metrics)
       if (metric.kind == kind) out.push_back(metric_json(metric, summary.span));
     return out;
   };
@@ -61,7 +173,7 @@ json::value summary_json(const Summary& summary) {
 std::string summary_text(const Summary& summary) {
   const std::string at = timestamp(summary.at);
   std::string out;
-  for (const base::Metric& metric : summary.metrics) {
+  for (const base::Metric& metric : all_metrics(summary)) {
     const base::Tally& value = metric.value;
     std::string name = flat_name(metric);
     std::ranges::replace_if(name, [](unsigned char c) { return c <= ' '; }, '_');

@@ -4,7 +4,6 @@
 
 #include <functional>
 #include <memory>
-#include <vector>
 
 #include "core/agent/telemetry/usage.hpp"
 #include "core/telemetry/publisher.hpp"
@@ -13,7 +12,8 @@ namespace core::agent {
 
 class Publishing {
  public:
-  Publishing(const Config& config, Usage& usage) : config_(config.telemetry), usage_(usage) {}
+  Publishing(const Config& config, Usage& usage)
+      : config_(config.telemetry), usage_(usage), calls_(usage.call_table()) {}
 
   /// The agent's uptime, which is the period that the counters cover.
   Duration age(Instant now) const { return now - began_; }
@@ -27,12 +27,16 @@ class Publishing {
   Instant deadline() const { return publish_at_; }
 
  private:
-  void read(Turn& turn, std::function<void(Turn&, const std::vector<base::Metric>&)> then);
+  using Format = std::function<telemetry::Publisher::Collected(Now, const telemetry::Summary&)>;
+  using Then = std::function<void(Turn&, telemetry::Publisher::Collected)>;
+  /// Reads the metrics and calls `format`, off the event loop if there are many. Then calls `then` on the loop.
+  void read(Turn& turn, Format format, Then then);
 
   const telemetry::Config& config_;
   Usage& usage_;
+  Calls::Owner calls_;
   Instant began_;
-  std::unique_ptr<telemetry::Publisher> publisher_;
+  std::shared_ptr<telemetry::Publisher> publisher_;
   Instant publish_at_ = Instant::never();  // never() while metrics are being collected, so collections never overlap
 };
 

@@ -21,6 +21,7 @@ class Usage {
   using Then = std::function<void(Turn&, const api::Usage&)>;
 
   Usage(Calls& calls, ClientHalf& client, Replies& replies) : table_(calls), client_(client), replies_(replies) {}
+  Calls& call_table() const { return table_; }
 
   /// Calls `then` with the usage, possibly immediately, unless the caller disconnects first. Internal requests pass an
   /// empty Caller.

@@ -34,13 +34,26 @@ base::Metric::Labels node_state_labels(const model::Node& node, bool eligible) {
   return out;
 }
 
+void group_labels(const model::Job& job, std::string_view group, std::vector<telemetry::GaugeTable::Label>& out) {
+  const auto add_child_id = [&](const char* label, std::string_view kind) {
+    if (job.parent_id.empty() || !job.id.starts_with(job.parent_id)) return;
+    const std::string_view rest = std::string_view(job.id).substr(job.parent_id.size());
+    if (rest.starts_with(kind)) out.push_back({label, rest.substr(kind.size())});
+  };
+  out.clear();
+  add_child_id("dispatch_id", "/dispatch-");
+  out.push_back({"job", job.id});
+  out.push_back({"namespace", job.namespace_});
+  if (!job.parent_id.empty()) out.push_back({"parent_id", job.parent_id});
+  add_child_id("periodic_id", "/periodic-");
+  out.push_back({"task_group", group});
+}
+
 base::Metric::Labels group_labels(const model::Job& job, const std::string& group) {
-  base::Metric::Labels out{{"job", job.id}, {"task_group", group}, {"namespace", job.namespace_}};
-  if (job.parent_id.empty()) return out;
-  out["parent_id"] = job.parent_id;
-  for (const std::string kind : {"dispatch", "periodic"})
-    if (const std::string start = job.parent_id + "/" + kind + "-"; job.id.starts_with(start))
-      out[kind + "_id"] = job.id.substr(start.size());
+  std::vector<telemetry::GaugeTable::Label> labels;
+  group_labels(job, group, labels);
+  base::Metric::Labels out;
+  for (const auto& [name, value] : labels) out.emplace(name, value);
   return out;
 }
 

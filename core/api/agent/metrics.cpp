@@ -1,12 +1,16 @@
 #include "core/api/agent/metrics.hpp"
 
+#include <algorithm>
+#include <array>
 #include <charconv>
+#include <iterator>
 #include <map>
 #include <optional>
 
 #include "core/api/agent/metric_labels.hpp"
 #include "core/api/costs.hpp"
 #include "core/api/nodes/usage.hpp"
+#include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/text.hpp"
 #include "core/model/serving.hpp"
@@ -15,6 +19,8 @@
 
 namespace core::api {
 namespace {
+
+constexpr std::size_t max_rows_gauged_on_loop = 100;
 
 // Parses a number or a duration. Durations are converted to milliseconds, as in Nomad.
 std::optional<double> number_of(const std::string& text) {
@@ -50,42 +56,50 @@ std::map<std::string, std::uint64_t> unreachable_by_group(const state::State& st
   return out;
 }
 
-void add_job_gauges(const state::State& state, const telemetry::Config& config, std::vector<Metric>& out) {
-  std::map<std::string, double> by_status{{"pending", 0}, {"running", 0}, {"dead", 0}};
+/// Returns the gauges of the task groups, and adds the number of jobs of each status to `out`.
+std::shared_ptr<const telemetry::GaugeTable> job_gauges(const state::State& state, const telemetry::Config& config,
+                                                        const std::string& node_name, std::vector<Metric>& out) {
+  static constexpr auto names = std::to_array<std::string_view>(
+      {"nomad.job_summary.queued", "nomad.job_summary.complete", "nomad.job_summary.failed",
+       "nomad.job_summary.running", "nomad.job_summary.starting", "nomad.job_summary.lost", "nomad.job_summary.unknown",
+       "nomad.job_summary.serving"});
+  const auto table = std::make_shared<telemetry::GaugeTable>(names, config, node_name);
   const auto unreachable = unreachable_by_group(state);
-  state.scan_jobs("*", "", [&](const model::Job& job, const auto& /*owner*/) {
-    ++by_status[describe::text_of(job.status)];
+  const auto serving = [&](const model::Job& job, const std::string& group) -> std::uint64_t {
+    const std::uint64_t all = state.serving_if_reachable(job.namespace_, job.id, group);
+    if (all == 0 || unreachable.empty()) return all;
+    const auto lost = unreachable.find(state::pair_key(state::job_key(job.namespace_, job.id), group));
+    return all - (lost == unreachable.end() ? 0 : lost->second);
+  };
+  std::map<model::JobStatus, double> by_status;
+  std::vector<telemetry::GaugeTable::Label> labels;
+  const auto add = [&](const model::Job& job, const state::Ref<model::Job>& /*owner*/) {
+    ++by_status[job.status];
     const auto summary = state.job_summary(job.namespace_, job.id);
     if (summary == nullptr || (job.dispatched && !config.dispatched_job_summaries)) return true;
     for (const auto& [group, count] : summary->summary) {
-      const Metric::Labels labels = group_labels(job, group);
-      const auto add = [&](const std::string& name, std::int32_t value) {
-        out.push_back(Metric::gauge_of("nomad.job_summary." + name, value, labels));
-      };
-      add("queued", count.queued);
-      add("complete", count.complete);
-      add("failed", count.failed);
-      add("running", count.running);
-      add("starting", count.starting);
-      add("lost", count.lost);
-      add("unknown", count.unknown);
-      const auto lost = unreachable.find(state::pair_key(state::job_key(job.namespace_, job.id), group));
-      add("serving", static_cast<std::int32_t>(state.serving_if_reachable(job.namespace_, job.id, group) -
-                                               (lost == unreachable.end() ? 0 : lost->second)));
+      group_labels(job, group, labels);
+      table->add_row(labels, std::array{count.queued, count.complete, count.failed, count.running, count.starting,
+                                        count.lost, count.unknown, static_cast<std::int32_t>(serving(job, group))});
     }
     return true;
-  });
-  for (const auto& [status, count] : by_status) out.push_back(Metric::gauge_of("nomad.job_status." + status, count));
+  };
+  read_ahead<model::Job>([&](const auto& offer) { state.scan_jobs("*", "", offer); }, add);
+  for (const auto status : {model::JobStatus::dead, model::JobStatus::pending, model::JobStatus::running})
+    out.push_back(Metric::gauge_of("nomad.job_status." + describe::text_of(status), by_status[status]));
+  return table;
 }
 
 bool spend_on_job_gauges(Call& call) {
-  constexpr base::Cost of_a_group{.steps = 4'000, .bytes = 4'096};  // the cost of one task group's gauges
-  bool goes_on = true;
-  if (call.view.state() != nullptr && call.view.is_leader())
-    call.state().scan_jobs("*", "", [&](const model::Job& job, const auto& /*owner*/) {
-      const std::size_t groups = job.task_groups.size();
-      return goes_on = call.budget.spend(groups * of_a_group.steps, groups * of_a_group.bytes);
-    });
+  constexpr base::Cost of_a_group{.steps = 300, .bytes = 2'048};  // the cost of one task group's gauges
+  if (call.view.state() == nullptr || !call.view.is_leader()) return true;
+  // Charge for one group a job first, so that a request that needs a larger budget learns so at once.
+  const std::size_t jobs = call.state().job_count();
+  bool goes_on = call.budget.spend(jobs * of_a_group.steps, jobs * of_a_group.bytes);
+  call.state().rows<state::JobSummaries>("", [&](const state::Ref<model::JobSummary>& summary) {
+    const std::size_t more = std::max<std::size_t>(summary->summary.size(), 1) - 1;
+    return goes_on = call.budget.spend(more * of_a_group.steps, more * of_a_group.bytes);
+  });
   return goes_on;
 }
 
@@ -112,12 +126,51 @@ void add_runtime_gauges(const Usage& usage, std::vector<Metric>& out) {
       out.push_back(Metric::gauge_of(name, found->second));
 }
 
-Answer prometheus_answer(std::vector<Metric> all, const Usage& usage) {
+Answer prometheus_answer(telemetry::Summary all, const Usage& usage) {
   for (const auto& [name, value] : usage.process) {
-    all.push_back(Metric::gauge_of(name, value));
-    if (name.ends_with("_total")) all.back().kind = Metric::Kind::counter;
+    all.metrics.push_back(Metric::gauge_of(name, value));
+    if (name.ends_with("_total")) all.metrics.back().kind = Metric::Kind::counter;
   }
-  return {200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}}, telemetry::prometheus_text(all)};
+  return {200,
+          {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}},
+          telemetry::prometheus_text(all.metrics, all.table.get())};
+}
+
+Answer summary_answer(const telemetry::Summary& summary, bool pretty) {
+  return {200, {{"Content-Type", "application/json"}}, telemetry::summary_json_text(summary, pretty)};
+}
+
+/// What an agent knows of its metrics before the measurements.
+struct KnownMetrics {
+  std::vector<Metric> counted;
+  std::optional<state::State> jobs;
+  model::Node node;
+  bool is_eligible;
+  telemetry::Config config;
+  std::string node_name;
+
+  telemetry::Summary with(const Usage& usage) const {
+    telemetry::Summary out{{}, {}, telemetry::named(counted, config, node_name)};
+    out.gauges_before_table =
+        static_cast<std::size_t>(std::ranges::count(out.metrics, Metric::Kind::gauge, &Metric::kind));
+    std::vector<Metric> rest;
+    if (jobs) out.table = job_gauges(*jobs, config, node_name, rest);
+    if (usage.host) add_host_metrics(*usage.host, node, node_state_labels(node, is_eligible), rest);
+    for (const TaskUsage& task : usage.tasks)
+      add_task_metrics(task, node, task_labels(*task.alloc, task.task, config), rest);
+    add_runtime_gauges(usage, rest);
+    std::ranges::move(telemetry::named(std::move(rest), config, node_name), std::back_inserter(out.metrics));
+    return out;
+  }
+};
+
+Outcome interval_answer(const Call& call, const telemetry::Summary& interval) {
+  if (interval.table == nullptr || interval.table->rows() <= max_rows_gauged_on_loop)
+    return summary_answer(interval, call.query.pretty());
+  Measure later;
+  later.answer = [kept = std::make_shared<const telemetry::Summary>(interval),
+                  pretty = call.query.pretty()](const Usage& /*usage*/) { return summary_answer(*kept, pretty); };
+  return later;
 }
 
 }  // namespace
@@ -134,17 +187,13 @@ MetricsReading read_metrics(const View& view) {
   out.needs.all_tasks = is_client && view.published().allocations;
   out.needs.process = view.telemetry().process;
   // As in Nomad, only the leader reports jobs: otherwise each would be counted once per server.
-  const auto jobs = view.state() != nullptr && view.is_leader() ? std::optional(*view.state()) : std::nullopt;
-  out.finish = [counted = counted_metrics(view), jobs, node = is_client ? *view.node() : model::Node{},
-                eligible = view.is_eligible(), config = view.telemetry(), name = view.node_name()](const Usage& usage) {
-    std::vector<Metric> all = counted;
-    if (jobs) add_job_gauges(*jobs, config, all);
-    if (usage.host) add_host_metrics(*usage.host, node, node_state_labels(node, eligible), all);
-    for (const TaskUsage& task : usage.tasks)
-      add_task_metrics(task, node, task_labels(*task.alloc, task.task, config), all);
-    add_runtime_gauges(usage, all);
-    return telemetry::named(std::move(all), config, name);
-  };
+  const bool has_jobs = view.state() != nullptr && view.is_leader();
+  out.is_large = has_jobs && view.state()->job_count() + view.state()->node_count() > max_rows_gauged_on_loop;
+  const auto known = std::make_shared<const KnownMetrics>(
+      KnownMetrics{counted_metrics(view), has_jobs ? std::optional(*view.state()) : std::nullopt,
+                   is_client ? *view.node() : model::Node{}, view.is_eligible(), view.telemetry(), view.node_name()});
+  out.summarize = [known](const Usage& usage) { return known->with(usage); };
+  out.finish = [known](const Usage& usage) { return telemetry::all_metrics(known->with(usage)); };
   return out;
 }
 
@@ -168,15 +217,18 @@ Outcome metrics(Call& call) {
   const bool for_prometheus = call.query.get("format") == "prometheus";
   if (for_prometheus && !call.view.telemetry().prometheus) return failure(415, "Prometheus is not enabled");
   if (const telemetry::Summary* const interval = call.view.last_interval(); interval != nullptr && !for_prometheus)
-    return json_answer(call, telemetry::summary_json(*interval));
+    return interval_answer(call, *interval);
   MetricsReading reading = read_metrics(call.view);
   Measure measure = std::move(reading.needs);
-  measure.answer = [finish = std::move(reading.finish), for_prometheus, pretty = call.query.pretty(),
+  measure.answer = [summarize = std::move(reading.summarize), for_prometheus, pretty = call.query.pretty(),
                     age = call.view.age(), at = call.now.wall](const Usage& usage) {
-    if (for_prometheus) return prometheus_answer(finish(usage), usage);
-    return json_answer(telemetry::summary_json({at, age, finish(usage)}), pretty);
+    telemetry::Summary summary = summarize(usage);
+    if (for_prometheus) return prometheus_answer(std::move(summary), usage);
+    summary.at = at;
+    summary.span = age;
+    return summary_answer(summary, pretty);
   };
-  if (!measure.host && !measure.all_tasks && !measure.process) return measure.answer({});
+  if (!measure.host && !measure.all_tasks && !measure.process && !reading.is_large) return measure.answer({});
   return measure;
 }
 

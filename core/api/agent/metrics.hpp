@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/api/api.hpp"
+#include "core/telemetry/summary.hpp"
 
 namespace core::api {
 
@@ -14,6 +15,10 @@ struct MetricsReading {
   Measure needs;
   /// Returns the metrics under their published names. Holds no reference to the view.
   std::function<std::vector<Metric>(const Usage& usage)> finish;
+  /// The same with the gauges of task groups in a table, which is much cheaper. The summary has no time and no span.
+  std::function<telemetry::Summary(const Usage& usage)> summarize{};
+  /// Whether there are so many jobs or nodes that these functions must run off the event loop.
+  bool is_large = false;
 };
 MetricsReading read_metrics(const View& view);
 

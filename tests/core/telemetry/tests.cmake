@@ -1,1 +1,1 @@
-nomad_test(tests_core_telemetry core/telemetry LINK core_telemetry Boost::json)
+nomad_test(tests_core_telemetry core/telemetry LINK core_describe core_telemetry Boost::json)
