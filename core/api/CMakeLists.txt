@@ -2,10 +2,10 @@
 add_library(core_api STATIC)
 target_sources(core_api
   PRIVATE
-    call.cpp computation.cpp costs.cpp cross_site.cpp needs.cpp page.cpp query.cpp router.cpp shapes.cpp table.cpp
+    call.cpp computation.cpp costs.cpp creation_order.cpp cross_site.cpp needs.cpp page.cpp query.cpp router.cpp shapes.cpp table.cpp
     acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/client_assertion.cpp acl/identity.cpp acl/login.cpp
     agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
-    allocs/alloc_health.cpp allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp
+    allocs/alloc_health.cpp allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp allocs/task_events.cpp
     jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
     jobs/equivalent_job.cpp jobs/gateway_entries.cpp jobs/job_holds.cpp jobs/job_text.cpp jobs/payload.cpp
     jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/parsed_job.cpp jobs/scaling.cpp jobs/services.cpp jobs/spec.cpp
@@ -20,10 +20,10 @@ target_sources(core_api
     search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/row_order.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp cross_site.hpp limits.hpp needs.hpp query.hpp read_ahead.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
+    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp creation_order.hpp cross_site.hpp limits.hpp needs.hpp query.hpp read_ahead.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
     acl/acl_settings.hpp acl/acl_shapes.hpp acl/client_assertion.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
-    allocs/alloc_health.hpp allocs/content_type.hpp allocs/purged.hpp
+    allocs/alloc_health.hpp allocs/content_type.hpp allocs/purged.hpp allocs/task_events.hpp
     jobs/equivalent_job.hpp jobs/gateway_entries.hpp jobs/job_holds.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/job_text.hpp jobs/parsed_job.hpp jobs/payload.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/node_address.hpp nodes/usage.hpp

@@ -3,6 +3,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include "core/api/allocs/task_events.hpp"
 #include "core/api/nodes/node_address.hpp"
 #include "core/api/shape_builder.hpp"
 #include "core/describe/json.hpp"
@@ -211,6 +212,7 @@ JsonShape make_alloc_stub_shape(bool with_resources, bool with_task_states) {
   if (with_resources) pick_members(out, alloc, {"AllocatedResources"});
   pick_members(out, alloc,
                {"DesiredStatus", "DesiredDescription", "ClientStatus", "ClientDescription", "DesiredTransition"});
+  alloc.member("TaskStates").member("Events") = reused_events_member();
   out.add(with_task_states ? alloc.member("TaskStates") : null_member("TaskStates"));
   pick_members(out, alloc,
                {"DeploymentStatus", "FollowupEvalID", "NextAllocation", "RescheduleTracker", "PreemptedAllocations",

@@ -124,8 +124,7 @@ JsonView member_view(const JsonShape& member, const void* object, JsonScratch& s
       member.get != nullptr ? member.get(object, scratch) : static_cast<const char*>(object) + member.offset;
   const bool has_rule = member.get == nullptr && (member.omit_empty || member.null_when_empty);
   if (at == nullptr || (has_rule && is_zero(*member.type, at))) return member.omit_empty ? JsonView{} : null_view();
-  // A packed list stays unpacked once it is read, because long answers that have it for each row are asked for again.
-  if (member.get == nullptr && member.form == JsonShape::Form::held && member.type->packing != nullptr)
+  if (member.get == nullptr && member.type != nullptr && member.type->packing != nullptr)
     scratch.unpacked = unpack_for_reading(*member.type, at);
   return unwrapped({&member, at});
 }

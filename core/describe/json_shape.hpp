@@ -27,6 +27,8 @@ struct JsonScratch {
   boost::json::value tree{};
   std::vector<const void*> items{};
   std::shared_ptr<const void> unpacked{};  // a copy of a member that is stored packed
+  /// Where getters may keep memory from one row to the next. Null unless a JsonWriter calls them.
+  std::shared_ptr<void>* reused = nullptr;
 
   /// Stores the result of a tree_shape() getter and returns its address.
   const void* hold(boost::json::value value) {

@@ -12,7 +12,7 @@
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/scalar.hpp"
-#include "core/describe/text.hpp"
+#include "core/describe/time_text.hpp"
 
 namespace core::describe {
 namespace {
@@ -119,7 +119,10 @@ void JsonWriter::write_scalar(const Type& type, const void* at) {
   if (type.kind == Kind::integer) return write_number(read_integer(type, at));
   if (type.kind == Kind::natural) return write_number(read_natural(type, at));
   if (type.kind == Kind::boolean) return put(*static_cast<const bool*>(at) ? "true" : "false");
-  if (type.kind == Kind::wall_time) return write_string(wall_time_text(*static_cast<const WallTime*>(at)));
+  if (type.kind == Kind::wall_time) {
+    WallTimeText room;
+    return write_string(wall_time_text(*static_cast<const WallTime*>(at), room));
+  }
   if (const std::string* const name = enumerator_name(type, at)) return write_string(*name);
   write_tree(to_json(type, at));
 }
@@ -139,7 +142,7 @@ void JsonWriter::write_map(JsonView map) {
 }
 
 void JsonWriter::write_object(JsonView object) {
-  JsonScratch scratch{context_};
+  JsonScratch scratch{.context = context_, .reused = &reused_};
   open('{');
   for (const JsonShape& member : object.shape->parts) {
     const JsonView inner = member_view(member, object.at, scratch);

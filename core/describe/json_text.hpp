@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -49,7 +50,8 @@ class JsonWriter {
   std::size_t depth_ = 0;
   const void* context_;
   bool pretty_;
-  bool is_empty_ = false;  // the innermost list or object is still empty
+  bool is_empty_ = false;         // the innermost list or object is still empty
+  std::shared_ptr<void> reused_;  // for JsonScratch
 };
 
 }  // namespace core::describe

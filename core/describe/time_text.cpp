@@ -1,8 +1,10 @@
+#include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <cmath>
 
 #include "core/describe/text.hpp"
+#include "core/describe/time_text.hpp"
 
 namespace core::describe {
 namespace {
@@ -93,16 +95,20 @@ std::optional<Duration> parse_duration(std::string_view text) {
 }
 
 std::string wall_time_text(WallTime time) {
+  WallTimeText room;
+  return std::string(wall_time_text(time, room));
+}
+
+std::string_view wall_time_text(WallTime time, WallTimeText& room) {
   if (!time.is_set()) return "0001-01-01T00:00:00Z";
   using namespace std::chrono;
   const sys_time<nanoseconds> moment{nanoseconds{time.unix_ns}};
   const auto day = floor<days>(moment);
   const year_month_day date{day};
   const hh_mm_ss clock{moment - day};
-  // Lists have thousands of these, so the digits are put in place.
-  std::string out = "0000-00-00T00:00:00.000000000Z";
-  const auto put = [&out](std::size_t end, std::int64_t number) {
-    for (; number > 0; number /= 10) out[--end] = static_cast<char>('0' + number % 10);
+  std::ranges::copy(std::string_view("0000-00-00T00:00:00.000000000Z"), room.begin());
+  const auto put = [&room](std::size_t end, std::int64_t number) {
+    for (; number > 0; number /= 10) room[--end] = static_cast<char>('0' + number % 10);
   };
   put(4, static_cast<int>(date.year()));
   put(7, static_cast<unsigned>(date.month()));
@@ -111,10 +117,10 @@ std::string wall_time_text(WallTime time) {
   put(16, clock.minutes().count());
   put(19, clock.seconds().count());
   put(29, clock.subseconds().count());
-  const std::size_t last = out.find_last_not_of('0', 28);
-  out.resize(out[last] == '.' ? last : last + 1);
-  out += 'Z';
-  return out;
+  const std::size_t last = std::string_view(room.data(), room.size()).find_last_not_of('0', 28);
+  const std::size_t end = room[last] == '.' ? last : last + 1;
+  room[end] = 'Z';
+  return {room.data(), end + 1};
 }
 
 std::optional<WallTime> parse_wall_time(std::string_view text) {

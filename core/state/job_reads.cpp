@@ -1,6 +1,8 @@
 // Reads jobs, evaluations and allocations from both the hot tables and the packed cold tables.
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "core/state/dispatch.hpp"
 #include "core/state/state.hpp"
 
@@ -9,6 +11,22 @@ namespace {
 
 /// Returns the second part of a pair key, such as the job ID in a job key.
 std::string_view second_of(std::string_view key) { return key.substr(key.find('\0') + 1); }
+
+/// A job's key, and the prefix of its rows in an index. It needs no heap memory unless the ID is very long.
+class JobRowsKey {
+ public:
+  JobRowsKey(std::string_view namespace_, std::string_view id) {
+    for (const std::string_view part : {namespace_, id}) {
+      bytes_.append(part);
+      bytes_.push_back('\0');
+    }
+  }
+  std::string_view job() const { return {bytes_.data(), bytes_.size() - 1}; }
+  std::string_view prefix() const { return {bytes_.data(), bytes_.size()}; }
+
+ private:
+  fmt::memory_buffer bytes_;
+};
 
 template <class T>
 void visit_by_id(std::vector<Ref<T>>& rows, const State::Visit<T>& visit) {
@@ -150,9 +168,9 @@ void State::hot_evals(const Visit<model::Evaluation>& visit) const {
 
 void State::evals_of_job(std::string_view namespace_, std::string_view job_id,
                          const Visit<model::Evaluation>& visit) const {
-  const std::string key = job_key(namespace_, job_id);
-  const auto* const cold = tables_.cold().jobs().find(key);
-  if (cold == nullptr) return for_each_prefixed(tables_.evals_by_job(), pair_key(key, ""), visit);
+  const JobRowsKey key(namespace_, job_id);
+  const auto* const cold = tables_.cold().jobs().find(key.job());
+  if (cold == nullptr) return for_each_prefixed(tables_.evals_by_job(), key.prefix(), visit);
   for (auto [row, end] = (*cold)->evals(); row < end; ++row)
     if (!visit(unpacked_.eval_at(**cold, row))) return;
 }
@@ -212,9 +230,9 @@ void State::allocs_of_node(std::string_view node_id, const Visit<model::Allocati
 
 void State::allocs_of_job(std::string_view namespace_, std::string_view job_id,
                           const Visit<model::Allocation>& visit) const {
-  const std::string key = job_key(namespace_, job_id);
-  const auto* const cold = tables_.cold().jobs().find(key);
-  if (cold == nullptr) return for_each_prefixed(tables_.allocs_by_job(), pair_key(key, ""), visit);
+  const JobRowsKey key(namespace_, job_id);
+  const auto* const cold = tables_.cold().jobs().find(key.job());
+  if (cold == nullptr) return for_each_prefixed(tables_.allocs_by_job(), key.prefix(), visit);
   for (auto [row, end] = (*cold)->allocs(); row < end; ++row)
     if (!visit(unpacked_.alloc_at(**cold, row))) return;
 }

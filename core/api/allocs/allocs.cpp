@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "core/api/allocs/alloc_health.hpp"
+#include "core/api/creation_order.hpp"
 #include "core/api/jobs/payload.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
@@ -30,6 +31,18 @@ Outcome allocations_list(Call& call) {
   const std::uint64_t newest = health.index(call.state().table_index(Table::allocs));
   return read_from_zero(call, newest, health.watched({prefix(watch::alloc(wanted))}), [&] {
     const Page::Shapes shapes{health.stub(resources, *task_states), health.whole()};
+    if (wants_page_by_creation(call)) {
+      const auto offer = [&](const state::State& state, std::string_view namespace_, std::string_view job_id) {
+        std::int64_t rows = 0;
+        state.allocs_of_job(namespace_, job_id, [&](const state::Ref<model::Allocation>& alloc) {
+          ++rows;
+          return page->add(*alloc, alloc->id, alloc->create_index, shapes, alloc);
+        });
+        return rows;
+      };
+      offer_jobs_by_creation(call, call.state().shortlists().allocs_by_creation(), *page, offer);
+      return page->answer(call);
+    }
     const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
     const auto scan = [&](const auto& offer) { call.state().scan_allocs(wanted, wants, offer); };
     read_ahead<model::Allocation>(scan, [&](const model::Allocation& alloc, state::Ref<model::Allocation> owner) {

@@ -10,6 +10,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/api/allocs/alloc_health.hpp"
+#include "core/api/creation_order.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/describe/json.hpp"
@@ -106,9 +107,18 @@ Outcome deployments_list(Call& call) {
   if (!page) return page.error();
   const std::string wanted = id_prefix(call);
   return read(call, call.state().table_index(Table::deployments), {prefix(watch::deployment(wanted))}, [&] {
-    call.state().deployments(wanted, [&](const auto& deployment) {
+    const auto add = [&](const state::Ref<model::Deployment>& deployment) {
       return page->add(*deployment, deployment->id, deployment->create_index, {deployment_shape(), deployment_shape()});
-    });
+    };
+    const auto offer = [&](const state::State& state, std::string_view namespace_, std::string_view job_id) {
+      std::int64_t rows = 0;
+      state.deployments_of_job(namespace_, job_id, [&](const auto& deployment) { return ++rows, add(deployment); });
+      return rows;
+    };
+    if (wants_page_by_creation(call))
+      offer_jobs_by_creation(call, call.state().shortlists().deployments_by_creation(), *page, offer);
+    else
+      call.state().deployments(wanted, add);
     return page->answer(call);
   });
 }

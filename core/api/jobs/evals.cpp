@@ -5,6 +5,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/api/allocs/alloc_health.hpp"
+#include "core/api/creation_order.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
@@ -59,6 +60,10 @@ void for_each_eval(const Call& call, const state::State::WantsCold& wants,
   });
 }
 
+bool selects_all_evals(const Call& call) {
+  return call.query.get("job").empty() && call.query.get("status").empty() && call.query.get("prefix").empty();
+}
+
 }  // namespace
 
 Outcome evaluations_list(Call& call) {
@@ -66,6 +71,18 @@ Outcome evaluations_list(Call& call) {
   if (!page) return page.error();
   return read_from_zero(call, call.state().table_index(Table::evals), {prefix(watch::eval(id_prefix(call)))}, [&] {
     const Page::Shapes shapes{eval_shape(), eval_shape()};
+    if (wants_page_by_creation(call) && selects_all_evals(call)) {
+      const auto offer = [&](const state::State& state, std::string_view namespace_, std::string_view job_id) {
+        std::int64_t rows = 0;
+        state.evals_of_job(namespace_, job_id, [&](const state::Ref<model::Evaluation>& eval) {
+          ++rows;
+          return page->add(*eval, eval->id, eval->create_index, shapes, eval);
+        });
+        return rows;
+      };
+      offer_jobs_by_creation(call, call.state().shortlists().evals_by_creation(), *page, offer);
+      return page->answer(call);
+    }
     const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
     for_each_eval(call, wants, [&](const model::Evaluation& eval, state::Ref<model::Evaluation> owner) {
       return page->add(eval, eval.id, eval.create_index, shapes, std::move(owner));
@@ -80,13 +97,18 @@ Outcome evaluations_count(Call& call) {
   return read_from_zero(call, call.state().table_index(Table::evals), {everything(Table::evals)}, [&] {
     std::uint64_t count = 0;
     std::optional<Answer> wrong;
-    for_each_eval(call, state::every_cold_row, [&](const model::Evaluation& eval, const auto& /*owner*/) {
+    const auto count_one = [&](const model::Evaluation& eval, const auto& /*owner*/) {
       if (!call.is_listed(eval.namespace_)) return true;
       const auto said = *filter ? (*filter)->matches({&eval_shape(), &eval}, nullptr, call.budget) : true;
       if (!said) wrong = failure(400, "failed to read result page: " + said.error());
       count += said && *said ? 1 : 0;
       return true;
-    });
+    };
+    if (*filter || !selects_all_evals(call))
+      for_each_eval(call, state::every_cold_row, count_one);
+    else
+      for (auto it = call.state().shortlists().evals_by_namespace().begin(); !it.at_end(); ++it)
+        count += call.is_listed(it->key) ? static_cast<std::uint64_t>(it->value) : 0;
     if (wrong) return std::move(*wrong);
     return json_answer(call, json::object{{"Count", count},
                                           {"Index", call.state().table_index(Table::evals)},

@@ -1,5 +1,6 @@
 // Implements /v1/jobs/statuses, which returns jobs with their allocations and latest deployment in one response.
 #include <algorithm>
+#include <array>
 #include <set>
 #include <utility>
 
@@ -111,8 +112,9 @@ const void* child_statuses(const void* row, describe::JsonScratch& scratch) {
   const auto& parent = *static_cast<const model::Job*>(row);
   if (!parent.is_periodic() && !parent.is_parameterized()) return nullptr;
   scratch.items.clear();
-  state_in(scratch).jobs(parent.namespace_, parent.id, [&](const state::Ref<model::Job>& job) {
-    if (job->parent_id == parent.id) scratch.items.push_back(&job->status);
+  static constexpr std::array statuses{model::JobStatus::pending, model::JobStatus::running, model::JobStatus::dead};
+  state_in(scratch).scan_jobs(parent.namespace_, parent.id, [&](const model::Job& job, const state::Ref<model::Job>&) {
+    if (job.parent_id == parent.id) scratch.items.push_back(std::ranges::find(statuses, job.status));
     return true;
   });
   return &scratch.items;

@@ -71,8 +71,11 @@ std::string uses_of(const Call& call, const std::string& name) {
   call.state().hot_jobs(name, "", [&](const auto& job) { return !(found = job->status != model::JobStatus::dead); });
   if (found) add("non-terminal jobs");
   found = false;
-  call.state().hot_allocs([&](const auto& alloc) {
-    found = alloc->namespace_ == name && !alloc->client_terminal() && !is_of_purged_job(call.state(), *alloc);
+  call.state().hot_jobs(name, "", [&](const auto& job) {
+    call.state().allocs_of_job(name, job->id, [&](const auto& alloc) {
+      found = !alloc->client_terminal() && !is_of_purged_job(call.state(), *alloc);
+      return !found;
+    });
     return !found;
   });
   if (found) add("non-terminal allocations");

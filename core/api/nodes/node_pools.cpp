@@ -8,6 +8,7 @@
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
+#include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -54,18 +55,11 @@ Outcome delete_pool_here(Call& call) {
     if (!why.empty()) why += '\n';
     why += fmt::format("node pool \"{}\" has {} in regions: [{}]", call.id, by, call.view.region());
   };
-  bool found = false;
-  call.state().hot_jobs("*", "", [&](const auto& job) {
-    found = job->node_pool == call.id && job->status != model::JobStatus::dead;
-    return !found;
-  });
-  if (found) used("non-terminal jobs");
-  found = false;
-  call.state().nodes("", [&](const auto& node) {
-    found = node->node_pool == call.id;
-    return !found;
-  });
-  if (found) used("nodes");
+  const state::Shortlists& lists = call.state().shortlists();
+  if (lists.live_jobs_by_pool().contains(call.id)) used("non-terminal jobs");
+  const std::string of_pool = state::pair_key(call.id, "");
+  if (const auto first = lists.nodes_by_pool().lower_bound(of_pool); !first.at_end() && first->key.starts_with(of_pool))
+    used("nodes");
   if (!why.empty()) return failure(500, why);
   return Write{state::DeleteNodePool{call.id, call.now.wall}, done()};
 }

@@ -20,29 +20,44 @@ constexpr Duration burst_gap = 2min;
 
 }  // namespace
 
-void ActivityFeed::insert(Entry entry) {
-  const auto place = std::ranges::upper_bound(entries_, entry.time, std::greater<>(), &Entry::time);
-  entries_.insert(place, std::move(entry));
-  if (entries_.size() > most_entries) entries_.pop_back();
+void ActivityFeed::insert(std::vector<Entry>& entries, Entry entry) {
+  const auto comes_first = [](const Entry& a, const Entry& b) {
+    return a.time != b.time ? a.time > b.time : a.order < b.order;
+  };
+  const auto place = std::ranges::upper_bound(entries, entry, comes_first);
+  if (place == entries.end() && entries.size() == most_entries) return;
+  entries.insert(place, std::move(entry));
+  if (entries.size() > most_entries) entries.pop_back();
 }
 
-void ActivityFeed::add(const model::Job& job) {
+void ActivityFeed::add_versions() {
+  for (const Entry& newest : std::exchange(submitted_, {})) {
+    const model::Job& job = *newest.job;
+    call_.state().job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& version) {
+      Entry entry = newest;
+      entry.time = version->submit_time;
+      entry.text = fmt::format("Version {} was submitted", version->version);
+      if (version->stop) entry.text = "The job was stopped";
+      if (!version->stop && !job.parent_id.empty()) entry.text = "The job was launched";
+      insert(entries_, std::move(entry));
+      return spend_on_row(call_.budget);
+    });
+  }
+}
+
+void ActivityFeed::add(const model::Job& job, const state::Ref<model::Job>& owner) {
   const state::State& state = call_.state();
-  state.job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& version) {
-    if (!is_recent(version->submit_time)) return false;
-    std::string text = fmt::format("Version {} was submitted", version->version);
-    if (version->stop) text = "The job was stopped";
-    if (!version->stop && !job.parent_id.empty()) text = "The job was launched";
-    insert({version->submit_time, "info", std::move(text), &job});
-    return spend_on_row(call_.budget);
-  });
+  const std::size_t order = 2 * jobs_++;  // a job's versions come before its other entries
+  const auto add_entry = [&](std::int64_t time, std::string_view level, std::string text) {
+    insert(entries_, {time, level, std::move(text), &job, nullptr, 1, owner, order + 1});
+  };
+  insert(submitted_, {job.submit_time, "info", "", &job, nullptr, 1, owner, order});
   state.deployments_of_job(job.namespace_, job.id, [&](const state::Ref<model::Deployment>& deployment) {
     const bool failed = deployment->status == model::DeploymentStatus::failed;
     if ((failed || deployment->status == model::DeploymentStatus::successful) && is_recent(deployment->modify_time))
-      insert({deployment->modify_time, failed ? "error" : "success",
-              failed ? fmt::format("Version {}: {}", deployment->job_version, deployment->status_description)
-                     : fmt::format("Version {} was deployed", deployment->job_version),
-              &job});
+      add_entry(deployment->modify_time, failed ? "error" : "success",
+                failed ? fmt::format("Version {}: {}", deployment->job_version, deployment->status_description)
+                       : fmt::format("Version {} was deployed", deployment->job_version));
     return spend_on_row(call_.budget);
   });
   // Report all of a job's failures in one entry, so that a crash loop does not fill the feed. Lost allocations are
@@ -59,7 +74,7 @@ void ActivityFeed::add(const model::Job& job) {
     }
     return spend_on_row(call_.budget);
   });
-  if (failures > 0 && is_recent(last)) insert({last, "error", counted(failures, "allocation") + " failed", &job});
+  if (failures > 0 && is_recent(last)) add_entry(last, "error", counted(failures, "allocation") + " failed");
 }
 
 void ActivityFeed::add(const model::Node& node) {

@@ -20,7 +20,10 @@ class ActivityFeed {
   explicit ActivityFeed(const Call& call) : call_(call) {}
 
   /// Adds the object's recent activity. Pass only objects that the API caller may see.
-  void add(const model::Job& job);
+  /// Add all jobs, then call add_versions(), then add the nodes. `owner` keeps a scanned job alive.
+  void add(const model::Job& job, const state::Ref<model::Job>& owner = nullptr);
+  /// Adds the versions of the jobs that were submitted last. Those of the other jobs are not read.
+  void add_versions();
   void add(const model::Node& node);
   /// Returns the entries as JSON, newest first.
   boost::json::value json() const;
@@ -33,16 +36,20 @@ class ActivityFeed {
     const model::Job* job = nullptr;
     const model::Node* node = nullptr;
     std::size_t nodes = 1;  // how many had this event at about the same time; `node` is the last of them
+    state::Ref<model::Job> owner{};
+    std::size_t order = 0;  // decides between entries of jobs that have the same time
   };
   static constexpr std::size_t most_entries = 30;
 
   bool is_recent(std::int64_t time) const { return entries_.size() < most_entries || time > entries_.back().time; }
-  void insert(Entry entry);
+  static void insert(std::vector<Entry>& entries, Entry entry);
   std::vector<Entry> node_entries() const;
 
   const Call& call_;
   std::vector<Entry> entries_;                                                                        // of jobs
   std::map<std::string_view, std::vector<std::pair<std::int64_t, const model::Node*>>> node_events_;  // by message
+  std::vector<Entry> submitted_;  // the jobs for add_versions()
+  std::size_t jobs_ = 0;          // how many were added
 };
 
 }  // namespace core::api

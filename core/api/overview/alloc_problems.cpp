@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/api/allocs/task_events.hpp"
 #include "core/describe/text.hpp"
 
 namespace core::api {
@@ -88,7 +89,7 @@ TaskCause unhealthy_cause(const model::Allocation& alloc) {
   TaskCause out{"unhealthy",       "Not healthy",     "", "The allocation was marked unhealthy.",
                 alloc.modify_time, check_facts(alloc)};
   for (const auto& [name, task] : alloc.task_states)
-    for (const model::TaskEvent& event : task.events) {
+    for (const model::TaskEvent& event : events_of(task)) {
       if (event.type != "Alloc Unhealthy") continue;
       out.text = event.display_message;
       if (waited_for_checks(alloc)) out.facts.reason = "check";
@@ -195,11 +196,12 @@ std::optional<Problem> AllocJudge::slow_start(const model::Allocation& alloc) co
                   alloc.create_time};
   std::int64_t latest = 0;
   for (const auto& [name, task] : alloc.task_states) {
-    if (task.events.empty() || task.events.back().time <= latest) continue;
-    latest = task.events.back().time;
+    const std::vector<model::TaskEvent> events = events_of(task);
+    if (events.empty() || events.back().time <= latest) continue;
+    latest = events.back().time;
     cause.task = name;
     cause.text =
-        fmt::format("Task \"{}\" has not started yet. Its last event: {}", name, task.events.back().display_message);
+        fmt::format("Task \"{}\" has not started yet. Its last event: {}", name, events.back().display_message);
   }
   return as_warning(alloc_problem(alloc, std::move(cause)));
 }

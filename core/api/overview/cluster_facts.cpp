@@ -7,6 +7,7 @@
 #include "core/api/overview/causes.hpp"
 #include "core/model/serving.hpp"
 #include "core/scheduler/cluster.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::api {
 namespace {
@@ -90,10 +91,8 @@ void ClusterFacts::measure_rooms() {
     Room& room = (*rooms_)[{node->node_pool, node->datacenter}];
     model::Capacity left = model::capacity_of(*node);
     raise_to(room.largest, left);
-    call_.state().live_allocs_of_node(node->id, [&](const state::Ref<model::Allocation>& alloc) {
-      if (!alloc->terminal()) left -= model::used_by(alloc->allocated_resources);
-      return spend_on_row(call_.budget);
-    });
+    const state::NodeUse use = call_.state().shortlists().use_of(node->id);
+    (left += use.stopping) -= use.used;
     raise_to(room.most_free, left);
     ready_nodes_[{node->node_pool, node->datacenter}].push_back({node.get(), left});
     return spend_on_row(call_.budget);
@@ -130,6 +129,21 @@ std::string ClusterFacts::outage_text(const model::Allocation& alloc) {
   const std::int64_t others = outage != nullptr ? std::ssize(outage->nodes) - 1 : 0;
   return fmt::format("Node \"{}\"{} stopped sending heartbeats.", alloc.node_name,
                      others > 0 ? " and " + counted(others, "other node") : "");
+}
+
+bool ClusterFacts::has_unreachable_allocs(const model::Job& job) {
+  if (!unreachable_jobs_) {
+    auto& jobs = unreachable_jobs_.emplace();
+    const state::State& state = call_.state();
+    for (auto it = state.shortlists().node_uses().begin(); !it.at_end() && spend_on_row(call_.budget); ++it) {
+      if (model::is_reachable(state.node(it->key).get())) continue;
+      state.live_allocs_of_node(it->key, [&](const state::Ref<model::Allocation>& alloc) {
+        jobs.emplace(alloc->namespace_, alloc->job_id);
+        return spend_on_row(call_.budget);
+      });
+    }
+  }
+  return unreachable_jobs_->contains({job.namespace_, job.id});
 }
 
 std::optional<ClusterFacts::Room> ClusterFacts::room_for(const model::Job& job) {

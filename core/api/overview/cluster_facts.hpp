@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -59,6 +60,8 @@ class ClusterFacts {
   std::vector<const model::Node*> withdrawn_nodes_for(const model::Job& job);
   /// Says that the allocation's node stopped sending heartbeats, and how many others did so with it.
   std::string outage_text(const model::Allocation& alloc);
+  /// Whether an allocation of the job has not ended, and its node is down, disconnected or gone.
+  bool has_unreachable_allocs(const model::Job& job);
 
  private:
   using Place = std::pair<std::string_view, std::string_view>;  // node pool and datacenter
@@ -75,6 +78,7 @@ class ClusterFacts {
   std::map<Place, std::vector<ReadyNode>> ready_nodes_;               // filled with `rooms_`
   std::map<Place, std::vector<const model::Node*>> withdrawn_nodes_;  // filled with `rooms_`
   std::size_t nodes_returned_ = 0;
+  std::optional<std::set<std::pair<std::string_view, std::string_view>>> unreachable_jobs_;  // namespace and ID
 };
 
 }  // namespace core::api

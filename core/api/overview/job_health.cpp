@@ -9,6 +9,7 @@
 #include "core/api/overview/deployment_problems.hpp"
 #include "core/api/overview/unplaced.hpp"
 #include "core/state/holds.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::api {
 namespace {
@@ -34,7 +35,7 @@ class Diagnosis {
       : call_(call), job_(job), cluster_(cluster), deployment_(own_deployment()), judge_(call, cluster, deployment_) {}
 
   JobHealth run() && {
-    count_allocs();
+    if (!count_from_totals()) count_allocs();
     find_unplaced();
     if (deployment_ != nullptr)
       if (auto problem = deployment_state_problem(job_, *deployment_)) out_.problems.push_back(std::move(*problem));
@@ -62,6 +63,34 @@ class Diagnosis {
   const model::Deployment* own_deployment() const {
     const auto latest = call_.state().latest_deployment(job_.namespace_, job_.id);
     return latest != nullptr && latest->job_create_index == job_.create_index ? latest.get() : nullptr;
+  }
+
+  // Counts without reading an allocation if none can have a problem. Returns false if one may, or if there are so few
+  // that reading them costs less than looking at the nodes.
+  bool count_from_totals() {
+    constexpr std::int64_t min_allocs = 16;
+    const std::string prefix = state::pair_key(state::job_key(job_.namespace_, job_.id), "");
+    std::map<std::string_view, GroupCounts> groups;
+    std::int64_t steady = 0;
+    for (auto it = call_.state().shortlists().group_totals().lower_bound(prefix);
+         !it.at_end() && it->key.starts_with(prefix); ++it) {
+      if (it->value.others != 0 || !spend_on_row(call_.budget)) return false;
+      const std::string_view rest = std::string_view(it->key).substr(prefix.size());
+      if (state::sorted_number(rest) != job_.create_index) continue;
+      groups[rest.substr(sizeof job_.create_index)] = {.counted = it->value.steady, .serving = it->value.steady};
+      steady += it->value.steady;
+    }
+    if (steady < min_allocs) return false;
+    // To explain a shortage, find_unplaced() needs the index of the newest allocation.
+    const auto summary = call_.state().job_summary(job_.namespace_, job_.id);
+    const auto has_queued = [](const auto& group) { return group.second.queued > 0; };
+    if ((summary != nullptr && std::ranges::any_of(summary->summary, has_queued)) ||
+        (deployment_ != nullptr && deployment_->status == model::DeploymentStatus::failed) ||
+        cluster_.has_unreachable_allocs(job_))
+      return false;
+    groups_ = std::move(groups);
+    out_.running = out_.serving = steady;
+    return true;
   }
 
   void count_allocs() {
@@ -238,19 +267,23 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
     out.failed_runs += its.label == "failed" ? 1 : its.failed_runs;
     return its.label;
   };
-  const model::Job* last_ended = nullptr;
-  call.state().jobs(parent.namespace_, parent.id + "/", [&](const state::Ref<model::Job>& child) {
-    if (child->parent_id != parent.id) return spend_on_row(call.budget);
-    const model::Job* other = child.get();
-    if (child->status != model::JobStatus::dead) {
-      add_child(*child);
+  struct Child {
+    const model::Job* job = nullptr;
+    state::Ref<model::Job> owner{};
+  } last;
+  const auto look_at = [&](const model::Job& child, state::Ref<model::Job> owner) {
+    if (child.parent_id != parent.id) return spend_on_row(call.budget);
+    if (child.status != model::JobStatus::dead) {
+      add_child(child);
       return spend_on_row(call.budget);
     }
-    if (last_ended == nullptr || child->create_index > last_ended->create_index) std::swap(last_ended, other);
-    if (other != nullptr && parent.is_parameterized() && has_failed_allocs(call, *other)) add_child(*other);
+    Child other{&child, std::move(owner)};
+    if (last.job == nullptr || child.create_index > last.job->create_index) std::swap(last, other);
+    if (other.job != nullptr && parent.is_parameterized() && has_failed_allocs(call, *other.job)) add_child(*other.job);
     return spend_on_row(call.budget);
-  });
-  if (last_ended != nullptr) out.last_run = {last_ended->id, add_child(*last_ended), last_ended->submit_time};
+  };
+  call.state().scan_jobs(parent.namespace_, parent.id + "/", look_at);
+  if (last.job != nullptr) out.last_run = {last.job->id, add_child(*last.job), last.job->submit_time};
   out.desired = out.running + out.starting + out.failing + out.unplaced;
   out.label = out.health = out.problems.empty() ? "scheduled" : "degraded";
   if (parent.is_parameterized() && out.problems.empty()) out.label = out.desired > 0 ? "running" : "ready";
@@ -274,6 +307,17 @@ JobHealth job_health(const Call& call, const model::Job& job, ClusterFacts& clus
                                      "No allocations or child jobs start until the job is released.", job.submit_time));
   out.problems.back().is_critical = false;
   return out;
+}
+
+bool has_completed_cleanly(const Call& call, const model::Job& job) {
+  if (job.status != model::JobStatus::dead || job.type != "batch" || job.stop || has_children(job)) return false;
+  const auto summary = call.state().job_summary(job.namespace_, job.id);
+  const auto is_clean = [](const auto& group) {
+    const model::TaskGroupSummary& count = group.second;
+    return (count.queued | count.failed | count.running | count.starting | count.lost | count.unknown) == 0;
+  };
+  return summary != nullptr && !summary->held && std::ranges::all_of(summary->summary, is_clean) &&
+         call.state().latest_deployment(job.namespace_, job.id) == nullptr;
 }
 
 int urgency_rank(const JobHealth& health) {

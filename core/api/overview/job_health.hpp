@@ -43,6 +43,9 @@ JobHealth job_health(const Call& call, const model::Job& job);
 /// The same, for a request that judges many jobs.
 JobHealth job_health(const Call& call, const model::Job& job, ClusterFacts& cluster);
 
+/// Whether the job's summary alone shows that its health is "complete", without a problem.
+bool has_completed_cleanly(const Call& call, const model::Job& job);
+
 /// Returns 0 for a failing job, and higher numbers for less urgent states.
 int urgency_rank(const JobHealth& health);
 

@@ -52,12 +52,15 @@ Answer overview_answer(const Call& call) {
   std::map<std::string_view, std::int64_t> jobs;
   std::map<std::string_view, std::int64_t> allocs;
   std::map<std::string_view, std::int64_t> nodes;
-  call.state().jobs(call.namespace_(), "", [&](const state::Ref<model::Job>& job) {
-    if (!call.is_listed(job->namespace_)) return !call.budget.is_used_up();
-    activity.add(*job);
-    if (!is_listed_itself(call, *job)) return true;
-    JobHealth health = job_health(call, *job, cluster);
-    causes.add(*job, health);
+  std::vector<state::Ref<model::Job>> owners;  // of the cold jobs that `causes` points to
+  call.state().scan_jobs(call.namespace_(), "", [&](const model::Job& job, state::Ref<model::Job> owner) {
+    if (!call.is_listed(job.namespace_)) return !call.budget.is_used_up();
+    activity.add(job, owner);
+    if (!is_listed_itself(call, job)) return true;
+    JobHealth health =
+        has_completed_cleanly(call, job) ? JobHealth{.health = "complete"} : job_health(call, job, cluster);
+    if (!health.problems.empty()) owners.push_back(std::move(owner));
+    causes.add(job, health);
     ++jobs[health.health];
     allocs["running"] += health.running;
     allocs["starting"] += health.starting;
@@ -66,6 +69,7 @@ Answer overview_answer(const Call& call) {
     std::ranges::move(health.problems, std::back_inserter(problems));
     return true;
   });
+  activity.add_versions();
   // Do not sort by time, because the list would keep reordering on screen.
   std::ranges::stable_partition(problems, &Problem::is_critical);
   const bool sees_nodes = cluster.may_read_nodes();

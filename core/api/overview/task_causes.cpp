@@ -1,11 +1,14 @@
 // Finds the cause of a task's failure in its events.
 #include <algorithm>
+#include <optional>
 #include <ranges>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "core/api/allocs/task_events.hpp"
 #include "core/api/overview/causes.hpp"
 #include "core/model/event_details.hpp"
 
@@ -18,7 +21,12 @@ struct TaskView {
   const std::string* name;
   const model::TaskState* state;
   const model::Task* spec;  // null if the allocation has no job
+  mutable std::optional<std::vector<model::TaskEvent>> unpacked{};
 
+  const std::vector<model::TaskEvent>& events() const {
+    if (!unpacked) unpacked = events_of(*state);
+    return *unpacked;
+  }
   bool has_hook(std::string_view hook) const {
     return spec != nullptr && spec->lifecycle && spec->lifecycle->hook == hook;
   }
@@ -57,7 +65,7 @@ struct Ending {
 };
 
 Ending ending_at(const TaskView& task, std::size_t exit_at) {
-  const std::span<const model::TaskEvent> events = task.state->events;
+  const std::span<const model::TaskEvent> events = task.events();
   for (const model::TaskEvent& event : events.first(exit_at) | std::views::reverse) {
     if (event.type == "Started") break;
     if (event.type == "Killing" && event.fails_task) return {true, &event};
@@ -95,7 +103,7 @@ std::string describe_exit(const model::TaskEvent& exit, const model::TaskEvent* 
 std::optional<TaskCause> exit_cause(const TaskView& task, std::size_t exit_at) {
   const Ending ending = ending_at(task, exit_at);
   if (!ending.is_failure) return std::nullopt;
-  const model::TaskEvent& exit = task.state->events[exit_at];
+  const model::TaskEvent& exit = task.events()[exit_at];
   TaskCause out{"task-failed", "Task failed", *task.name, "", exit.time};
   if (ending.trigger != nullptr && ending.trigger->fails_task) {
     out.facts.reason = "killed";
@@ -164,7 +172,7 @@ TaskCause template_wait(const TaskView& task, const model::TaskEvent& event) {
 /// Explains why the task's last run ended, or why its next run has not begun. With `past`, runs that ended on request
 /// are skipped.
 std::optional<TaskCause> cause_in_events(const TaskView& task, bool past) {
-  const std::vector<model::TaskEvent>& events = task.state->events;
+  const std::vector<model::TaskEvent>& events = task.events();
   bool has_started = false;
   bool has_rendered = false;  // a later step than the templates has begun
   for (std::size_t at = events.size(); at-- > 0;) {
@@ -193,7 +201,7 @@ TaskCause with_waiting_task(TaskCause cause, const TaskView& task, std::span<con
 }
 
 bool was_stopped_for_sibling(const TaskView& task) {
-  return std::ranges::any_of(task.state->events, [](const auto& event) { return !event.failed_sibling.empty(); });
+  return std::ranges::any_of(task.events(), [](const auto& event) { return !event.failed_sibling.empty(); });
 }
 
 bool may_be_in_trouble(const TaskView& task, WallTime now) {
@@ -215,7 +223,7 @@ std::optional<TaskCause> task_cause(const model::Allocation& alloc, WallTime now
   for (const TaskView& task : tasks) {
     if (!may_be_in_trouble(task, now) || was_stopped_for_sibling(task)) continue;
     if (auto cause = cause_in_events(task, false)) return with_waiting_task(std::move(*cause), task, tasks);
-    for (const model::TaskEvent& event : task.state->events | std::views::reverse)
+    for (const model::TaskEvent& event : task.events() | std::views::reverse)
       if (task.state->failed && event.fails_task)
         return TaskCause{"task-failed", "Task failed", *task.name,
                          fmt::format("{} failed: {}", task_subject(task), event.display_message), event.time};
@@ -238,9 +246,9 @@ std::vector<WallTime> failure_times(const model::Allocation& alloc) {
   for (const TaskView& task : tasks_in_start_order(alloc)) {
     // A task that has finished its work in the end cannot fail again.
     if (task.state->state == model::TaskRunState::dead) continue;
-    for (std::size_t at = 0; at < task.state->events.size(); ++at)
-      if (task.state->events[at].type == "Terminated" && ending_at(task, at).is_failure)
-        out.push_back(WallTime{task.state->events[at].time});
+    for (std::size_t at = 0; at < task.events().size(); ++at)
+      if (task.events()[at].type == "Terminated" && ending_at(task, at).is_failure)
+        out.push_back(WallTime{task.events()[at].time});
   }
   return out;
 }

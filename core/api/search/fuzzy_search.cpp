@@ -2,10 +2,11 @@
 // commands.
 #include <algorithm>
 #include <array>
+#include <initializer_list>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -14,9 +15,11 @@
 #include <boost/json/array.hpp>
 
 #include "core/api/jobs/scaling.hpp"
+#include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/variables/variable_access.hpp"
 #include "core/api/volumes/search.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::api {
 namespace {
@@ -27,56 +30,79 @@ using state::Table;
 constexpr std::size_t shortest_text = 2;
 constexpr std::size_t max_found = 100;  // maximum number of results per context
 
-char in_lower_case(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
-struct Match {
+template <class Text, class Scope>
+struct MatchOf {
   std::size_t at = 0;  // offset of the match in the name
-  std::string name;
-  std::vector<std::string> scope;  // identifies the object, for example by namespace and job ID
+  Text name;
+  Scope scope;  // identifies the object, for example by namespace and job ID
+};
+using Match = MatchOf<std::string, std::vector<std::string>>;
+using MatchView = MatchOf<std::string_view, std::span<const std::string_view>>;
 
-  // Earlier matches sort first, then shorter names.
-  using Order = std::tuple<std::size_t, std::size_t, const std::string&, const std::vector<std::string>&>;
-  Order order() const { return {at, name.size(), name, scope}; }
+// Earlier matches sort first, then shorter names.
+template <class Other>
+bool ranks_before(const Other& a, const Match& b) {
+  if (a.at != b.at) return a.at < b.at;
+  if (a.name.size() != b.name.size()) return a.name.size() < b.name.size();
+  if (const int order = a.name.compare(b.name); order != 0) return order < 0;
+  return std::lexicographical_compare(a.scope.begin(), a.scope.end(), b.scope.begin(), b.scope.end());
+}
+
+/// The matches of one context that the response shows.
+struct BestMatches {
+  std::vector<Match> heap;  // its top ranks last
+  bool is_truncated = false;
+
+  void add(const MatchView& match) {
+    if (heap.size() < max_found) {
+      heap.emplace_back();
+    } else {
+      is_truncated = true;
+      if (!ranks_before(match, heap.front())) return;
+      std::ranges::pop_heap(heap, ranks_before<Match>);
+    }
+    heap.back().at = match.at;
+    heap.back().name = match.name;
+    heap.back().scope.assign(match.scope.begin(), match.scope.end());
+    std::ranges::push_heap(heap, ranks_before<Match>);
+  }
 };
 
 class FuzzySearch {
  public:
-  FuzzySearch(const Call& call, std::string text) : call_(call), text_(std::move(text)) {
-    std::ranges::transform(text_, text_.begin(), in_lower_case);
-  }
+  FuzzySearch(const Call& call, std::string_view text) : call_(call) { state::fold_case(text, text_); }
 
   // Every searched context appears in the response, even without matches.
   void look_for(std::string_view kind, Table table) {
     truncated_.emplace(kind, false);
     index_ = std::max(index_, call_.state().table_index(table));
   }
-  void consider(std::string_view kind, const std::string& name, std::vector<std::string> scope) {
+  void consider(std::string_view kind, std::string_view name, std::initializer_list<std::string_view> scope) {
     if (name.size() < text_.size()) return;
     if (!call_.budget.spend(1 + (name.size() - text_.size() + 1) * text_.size() / 8)) return;
-    const auto found = std::ranges::search(name, text_, {}, in_lower_case);
-    if (found.empty()) return;
-    if (!call_.budget.spend(100, 256 + name.size())) return;
-    const auto at = static_cast<std::size_t>(found.begin() - name.begin());
-    found_[std::string(kind)].push_back({at, name, std::move(scope)});
+    state::fold_case(name, folded_);
+    if (const std::size_t at = folded_.find(text_); at != std::string::npos)
+      add(found_[kind], {at, name, {scope.begin(), scope.size()}});
   }
-  void consider_job(const model::Job& job) {
-    consider("jobs", job.name, {job.namespace_, job.id});
-    for (const model::TaskGroup& group : job.task_groups) {
-      consider("groups", group.name, {job.namespace_, job.id});
-      for (const model::Service& service : group.services)
-        consider("services", service.name, {job.namespace_, job.id, group.name});
-      for (const model::Task& task : group.tasks) {
-        const std::vector<std::string> in_task{job.namespace_, job.id, group.name, task.name};
-        consider("tasks", task.name, {job.namespace_, job.id, group.name});
-        for (const model::Service& service : task.services) consider("services", service.name, in_task);
-        consider_program(task, in_task);
-      }
-    }
+  void consider_jobs() {
+    // In the order of JobNames::Kind.
+    static constexpr auto contexts = std::to_array<std::string_view>(
+        {"jobs", "groups", "services", "tasks", "services", "images", "commands", "classes"});
+    std::array<BestMatches*, contexts.size()> lists{};
+    std::string_view seen;  // the last namespace checked
+    bool is_listed = false;
+    call_.state().shortlists().job_names().find(text_, call_.budget, [&](const state::JobNames::Found& found) {
+      if (std::exchange(seen, found.scope.front()) != found.scope.front()) is_listed = call_.is_listed(seen);
+      if (!is_listed) return;
+      const auto kind = static_cast<std::size_t>(static_cast<unsigned char>(found.kind));
+      if (lists[kind] == nullptr) lists[kind] = &found_[contexts[kind]];
+      add(*lists[kind], {found.at, found.name, found.scope});
+    });
   }
   // Adds the results of an ID prefix search. The context gets a list in the response even if `ids` is empty.
-  void take_ids(std::string_view kind, std::vector<std::string> ids) {
-    std::vector<Match>& found = found_[std::string(kind)];
-    for (std::string& id : ids) found.push_back({0, std::move(id), {}});
+  void take_ids(std::string_view kind, const std::vector<std::string>& ids) {
+    BestMatches& found = found_[kind];
+    for (const std::string& id : ids) found.add({0, id, {}});
   }
 
   Answer answer() {
@@ -84,11 +110,10 @@ class FuzzySearch {
     json::object truncations;
     for (const auto& [kind, truncated] : truncated_) truncations[kind] = truncated;
     for (auto& [kind, found] : found_) {
-      std::ranges::sort(found, {}, &Match::order);
-      if (found.size() > max_found) truncations[kind] = true;
+      std::ranges::sort_heap(found.heap, ranks_before<Match>);
+      if (found.is_truncated) truncations[kind] = true;
       json::array& out = matches[kind].emplace_array();
-      for (const Match& match : found) {
-        if (out.size() == max_found) break;
+      for (const Match& match : found.heap) {
         json::object one{{"ID", match.name}};
         if (!match.scope.empty()) one["Scope"] = json::array(match.scope.begin(), match.scope.end());
         out.push_back(std::move(one));
@@ -104,23 +129,17 @@ class FuzzySearch {
   }
 
  private:
-  void consider_program(const model::Task& task, const std::vector<std::string>& scope) {
-    struct Key {
-      std::string_view driver, key, kind;
-    };
-    static constexpr std::array keys{Key{"docker", "image", "images"}, Key{"exec", "command", "commands"},
-                                     Key{"raw_exec", "command", "commands"}, Key{"java", "class", "classes"}};
-    const auto row = std::ranges::find(keys, task.driver, &Key::driver);
-    if (row == keys.end() || !task.config.is_object()) return;
-    const json::value* const value = task.config.get_object().if_contains(row->key);
-    if (value != nullptr && value->is_string()) consider(row->kind, std::string(value->get_string()), scope);
+  void add(BestMatches& found, const MatchView& match) const {
+    const bool grows = found.heap.size() < max_found;
+    if (call_.budget.spend(grows ? 100 : 10, grows ? 256 + match.name.size() : 0)) found.add(match);
   }
 
   const Call& call_;
   std::string text_;
+  std::string folded_;  // of the name that is being considered
   std::uint64_t index_ = 0;
   std::map<std::string, bool, std::less<>> truncated_;
-  std::map<std::string, std::vector<Match>> found_;
+  std::map<std::string_view, BestMatches> found_;  // the keys are literals
 };
 
 // Objects without names are matched by ID prefix.
@@ -134,16 +153,12 @@ std::vector<std::string> ids_with(const Call& call, const std::string& prefix) {
   return out;
 }
 
-void look_at_jobs(Call& call, const std::string&, FuzzySearch& search) {
-  call.state().scan_jobs(call.namespace_(), "", [&](const model::Job& job, const auto& /*owner*/) {
-    if (call.is_listed(job.namespace_)) search.consider_job(job);
-    return true;
-  });
-}
+void look_at_jobs(Call& /*call*/, const std::string&, FuzzySearch& search) { search.consider_jobs(); }
 void look_at_allocs(Call& call, const std::string&, FuzzySearch& search) {
-  call.state().scan_allocs("", state::every_cold_row, [&](const model::Allocation& alloc, const auto& /*owner*/) {
+  const auto scan = [&](const auto& offer) { call.state().scan_allocs("", state::every_cold_row, offer); };
+  read_ahead<model::Allocation>(scan, [&](const model::Allocation& alloc, const auto& /*owner*/) {
     if (call.is_listed(alloc.namespace_)) search.consider("allocs", alloc.name, {alloc.namespace_, alloc.id});
-    return true;
+    return call.budget.spend(0);
   });
 }
 void look_at_nodes(Call& call, const std::string&, FuzzySearch& search) {
@@ -189,7 +204,7 @@ void look_at_csi_volumes(Call& call, const std::string& text, FuzzySearch& searc
   std::vector<std::string> ids;
   for (const volumes::Found& one : volumes::find_csi_volumes(call))
     if (one.id.starts_with(text)) ids.push_back(one.id);
-  search.take_ids("volumes", std::move(ids));
+  search.take_ids("volumes", ids);
 }
 
 void look_at_plugins(Call& call, const std::string&, FuzzySearch& search) {

@@ -1,6 +1,7 @@
 // Prefix search, which the CLI uses to resolve short IDs.
 #include <algorithm>
 #include <array>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -35,9 +36,29 @@ void each_row(const Call& call, const std::string& prefix, const std::function<b
   });
 }
 
+// A scan does not hold the cold rows that it skips.
+template <auto scan_rows>
+void each_scanned(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
+  (call.state().*scan_rows)(stored_id(prefix), state::every_cold_row, [&](const auto& row, const auto& /*owner*/) {
+    return call.is_listed(row.namespace_) ? visit(row.id) : call.budget.spend(0);
+  });
+}
+
 void each_job(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
-  call.state().jobs(call.namespace_(), prefix,
-                    [&](const auto& job) { return !call.is_listed(job->namespace_) || visit(job->id); });
+  bool goes_on = true;
+  const auto search_in = [&](const std::string& namespace_) {
+    if (!call.is_listed(namespace_)) return;
+    call.state().jobs(namespace_, prefix, [&](const auto& job) { return goes_on = visit(job->id); });
+  };
+  if (call.namespace_() != "*") return search_in(call.namespace_());
+  // Dead jobs outlive their namespace, so the names come from the jobs.
+  for (std::string from; goes_on && call.budget.spend(0);) {
+    std::optional<std::string> next;
+    call.state().jobs_from("*", "", [&](const auto& job) { return next = job->namespace_, false; }, from);
+    if (!next) return;
+    search_in(*next);
+    from = *next + '\1';  // after all keys of this namespace
+  }
 }
 
 void each_namespace(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
@@ -72,9 +93,9 @@ void each_found(const Call& call, const std::string& prefix, const std::function
 }
 
 constexpr std::array contexts{
-    Context{"allocs", Table::allocs, each_row<&state::State::allocs>},
+    Context{"allocs", Table::allocs, each_scanned<&state::State::scan_allocs>},
     Context{"deployment", Table::deployments, each_row<&state::State::deployments>},
-    Context{"evals", Table::evals, each_row<&state::State::evals>},
+    Context{"evals", Table::evals, each_scanned<&state::State::scan_evals>},
     Context{"host_volumes", Table::host_volumes, each_found<volumes::find_host_volumes>},
     Context{"jobs", Table::jobs, each_job},
     Context{"namespaces", Table::namespaces, each_namespace},

@@ -1,0 +1,156 @@
+// Reads cost the same with ten times as many rows, and leave packed rows packed. The work is counted in steps of the
+// request's budget, which every visit to a row is charged to, and in heap allocations.
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "core/api/admission.hpp"
+#include "core/api/agent/metrics.hpp"
+#include "core/api/limits.hpp"
+#include "tests/core/api/fixture.hpp"
+#include "tests/support/allocation_count.hpp"
+
+namespace core::api::tests {
+namespace {
+
+class ReadGrowth : public Api {
+ protected:
+  void SetUp() override { fill(); }
+
+  /// Adds jobs with `count` running allocations each.
+  void add_jobs(std::size_t jobs, std::size_t count) {
+    for (std::size_t added = 0; added < jobs; ++added) {
+      const std::string id = fmt::format("app-{:04}", jobs_++);
+      const std::string body = fmt::format(R"({{"Job": {{"ID": "{}", "TaskGroups": [{{"Name": "g", "Count": {},
+          "Tasks": [{{"Name": "t", "Driver": "raw_exec", "Config": {{"command": "/bin/true"}}}}]}}]}}}})",
+                                           id, count);
+      ASSERT_EQ(write("PUT", "/v1/jobs", body).status, 200);
+      add_allocs(id, count);
+    }
+  }
+  void add_allocs(const std::string& job_id, std::size_t count) {
+    state::ApplyPlanResult plan{.job = view.held.job("default", job_id), .time = now.wall};
+    for (std::size_t number = 0; number < count; ++number) {
+      model::Allocation& alloc = plan.placements.emplace_back();
+      alloc.id = last_alloc = rng.uuid();
+      alloc.name = fmt::format("{}.g[{}]", job_id, number);
+      alloc.task_group = "g";
+      alloc.node_id = view.own_node->id;
+      alloc.allocated_resources.shared.disk_mb = 1;
+      alloc.client_status = model::ClientStatus::running;
+      model::TaskState& task = alloc.task_states["t"];
+      task.state = model::TaskRunState::running;
+      task.started_at = now.wall;
+      task.events = {{.type = "Task Setup", .details = {{"message", "Building Task Directory"}}}, {.type = "Started"}};
+    }
+    ASSERT_EQ(apply(plan).error, "");
+    ASSERT_EQ(apply(state::UpdateAllocsFromClient{plan.placements, {}, now.wall}).error, "");
+  }
+
+  std::uint64_t steps_of(const std::string& target, const std::string& body = "") {
+    const Request request{body.empty() ? "GET" : "POST", target, {}, body};
+    Computation work(view, request, *admit(view, request, now, now.instant), {now, now.instant}, rng.fork(),
+                     request_budget);
+    work.run();
+    EXPECT_EQ(answer_of(*work.take_outcome(0), target).status, 200) << target;
+    return work.steps();
+  }
+  boost::json::value read(const std::string& target) { return boost::json::parse(get(target).body); }
+
+  std::string last_alloc;
+
+ private:
+  std::size_t jobs_ = 0;
+};
+
+TEST_F(ReadGrowth, APageInCreationOrderAndASearchReadNoOtherJobs) {
+  const std::pair<std::string, std::string> requests[] = {
+      {"/v1/allocations?per_page=20", ""}, {"/v1/allocations?per_page=20&reverse=true", ""},
+      {"/v1/evaluations?per_page=5", ""},  {"/v1/evaluations?per_page=5&reverse=true", ""},
+      {"/v1/evaluations/count", ""},       {"/v1/search?namespace=*", R"({"Prefix": "app-001", "Context": "all"})"},
+  };
+  add_jobs(20, 5);
+  std::vector<std::uint64_t> of_few;
+  for (const auto& [target, body] : requests) of_few.push_back(steps_of(target, body));
+  add_jobs(180, 5);
+  for (std::size_t at = 0; at < of_few.size(); ++at)
+    EXPECT_LE(steps_of(requests[at].first, requests[at].second), of_few[at] * 6 / 5) << requests[at].first;
+}
+
+TEST_F(ReadGrowth, PagesInCreationOrderAddUpToTheList) {
+  add_jobs(12, 3);
+  add_allocs("app-0002", 4);
+  for (const std::string list :
+       {"/v1/allocations?", "/v1/allocations?reverse=true&", "/v1/evaluations?", "/v1/evaluations?reverse=true&"}) {
+    boost::json::array all;
+    for (std::optional<std::string> token = ""; token;) {
+      const Answer page = get(list + "per_page=2&next_token=" + *token);
+      const boost::json::value rows = boost::json::parse(page.body);
+      all.insert(all.end(), rows.as_array().begin(), rows.as_array().end());
+      const auto next = page.headers.find("X-Nomad-NextToken");
+      token = next != page.headers.end() ? std::optional(next->second) : std::nullopt;
+    }
+    EXPECT_EQ(all, read(list).as_array()) << list;
+  }
+}
+
+TEST_F(ReadGrowth, TheOverviewReadsNoAllocationOfAHealthyJob) {
+  add_jobs(3, 20);
+  const std::uint64_t of_few = steps_of("/v1/overview");
+  const std::int64_t running = read("/v1/overview").at("Allocations").at("running").as_int64();
+  for (const std::string job : {"app-0000", "app-0001", "app-0002"}) add_allocs(job, 180);
+  EXPECT_LE(steps_of("/v1/overview"), of_few * 6 / 5);
+  EXPECT_EQ(read("/v1/overview").at("Allocations").at("running"), running + 540);
+
+  model::Allocation sick = *view.held.alloc(last_alloc);
+  sick.unhealthy_checks = {{"api", "alive", false}};
+  apply(state::UpdateAllocsFromClient{{sick}, {}, now.wall});
+  EXPECT_EQ(read("/v1/jobs/health?job=app-0002").at(0).at("Failing"), 1);
+  apply(state::UpdateNodeStatus{view.own_node->id, model::NodeStatus::down, std::nullopt, {}, now.wall});
+  EXPECT_EQ(read("/v1/jobs/health?job=app-0000").at(0).at("Failing"), 200);
+}
+
+TEST_F(ReadGrowth, GaugesAndTheFuzzySearchBuildNothingForEachJob) {
+  const auto allocations_of = [](const auto& work) {
+    const ::tests::AllocationCount before = ::tests::allocations_so_far();
+    work();
+    return (::tests::allocations_so_far() - before).allocations;
+  };
+  const auto on_loop = [&] { read_metrics(view); };
+  const auto gauges = [&] { telemetry::summary_json_text(read_metrics(view).summarize({}), false); };
+  const auto fuzzy = [&] { ask("POST", "/v1/search/fuzzy", R"({"Text": "P-001", "Context": "jobs"})"); };
+  add_jobs(20, 1);
+  const std::uint64_t of_few[] = {allocations_of(on_loop), allocations_of(gauges), allocations_of(fuzzy)};
+  add_jobs(180, 1);
+  EXPECT_TRUE(read_metrics(view).is_large);
+  EXPECT_LE(allocations_of(on_loop), of_few[0]);
+  EXPECT_LE(allocations_of(gauges), of_few[1] + std::uint64_t{180} * 3);  // the keys of three lookups
+  EXPECT_LE(allocations_of(fuzzy), of_few[2] + 10);
+}
+
+TEST_F(ReadGrowth, NoReadLeavesEventsUnpacked) {
+  add_jobs(1, 2);
+  model::Allocation failed = *view.held.alloc(last_alloc);
+  failed.client_status = model::ClientStatus::failed;
+  failed.task_states["t"].failed = true;
+  failed.task_states["t"].state = model::TaskRunState::dead;
+  apply(state::UpdateAllocsFromClient{{failed}, {}, now.wall});
+  const auto& events = view.held.alloc(last_alloc)->task_states.at("t").events;
+  for (const std::string& target :
+       {std::string("/v1/allocations"), std::string("/v1/job/app-0000/allocations"), "/v1/allocation/" + last_alloc,
+        std::string("/v1/allocations?filter=any+TaskStates.t.Events+as+e+{e.Type==none}"), std::string("/v1/overview"),
+        std::string("/v1/jobs/health"), std::string("/v1/job/app-0000/instances")}) {
+    EXPECT_EQ(get(target).status, 200) << target;
+    // There is a temporary to read only while the stored value is packed.
+    EXPECT_NE(model::CompactList<model::TaskEvent>::packing()->unpacked(&events), nullptr) << target;
+  }
+  EXPECT_EQ(read("/v1/allocations?prefix=" + last_alloc).at(0).at("TaskStates"),
+            read("/v1/allocation/" + last_alloc).at("TaskStates"));
+}
+
+}  // namespace
+}  // namespace core::api::tests
