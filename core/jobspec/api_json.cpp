@@ -96,43 +96,52 @@ void complete_task(json::object& task, const json::value& restart) {
   complete_services(task);
 }
 
-// Values that a job of one type gives its groups.
-struct Inherited {
-  json::value update;      // null: none
-  json::value migrate;     // null: only what a group has itself
-  json::value reschedule;  // null: none
+// The default policies of a job type as JSON.
+struct DefaultPolicies {
+  explicit DefaultPolicies(std::string_view type) : restart(describe::to_json(default_restart(type))) {
+    if (const auto policy = default_reschedule(type)) reschedule = describe::to_json(*policy);
+  }
+
+  json::value update = describe::to_json(default_update());
+  json::value migrate = describe::to_json(default_migrate());
   json::value restart;
-  json::value migrate_defaults;
-  json::value update_defaults;
+  json::value reschedule;  // null: none
+};
+
+// They are made once, because that takes as long as reading a small job. An unknown type has those of a system job.
+const DefaultPolicies& default_policies_of(std::string_view type) {
+  static const DefaultPolicies service("service"), batch("batch"), sysbatch("sysbatch"), system("system");
+  if (type == "service") return service;
+  if (type == "batch") return batch;
+  return type == "sysbatch" ? sysbatch : system;
+}
+
+// Values that a job gives its groups.
+struct Inherited {
+  const DefaultPolicies& defaults;
+  const json::value* update = nullptr;      // null: none
+  const json::value* migrate = nullptr;     // null: only what a group has itself
+  const json::value* reschedule = nullptr;  // null: none
 };
 
 void complete_group(json::object& group, const Inherited& job) {
-  if (job.update.is_object())
-    complete_block(group, "Update", job.update, true);
-  else
-    complete_block(group, "Update", job.update_defaults, false);
-  if (job.migrate.is_object())
-    complete_block(group, "Migrate", job.migrate, true);
-  else
-    complete_block(group, "Migrate", job.migrate_defaults, false);
-  if (job.reschedule.is_object()) complete_block(group, "ReschedulePolicy", job.reschedule, true);
-  complete_block(group, "RestartPolicy", job.restart, true);
-  const json::value restart = *member(group, "RestartPolicy");
+  const bool updates = job.update != nullptr && job.update->is_object();
+  complete_block(group, "Update", updates ? *job.update : job.defaults.update, updates);
+  complete_block(group, "Migrate", job.migrate != nullptr ? *job.migrate : job.defaults.migrate,
+                 job.migrate != nullptr);
+  if (job.reschedule != nullptr) complete_block(group, "ReschedulePolicy", *job.reschedule, true);
+  complete_block(group, "RestartPolicy", job.defaults.restart, true);
+  const json::value& restart = *member(group, "RestartPolicy");
   for_each_object(group, "Tasks", [&](json::object& task) { complete_task(task, restart); });
   complete_services(group);
 }
 
 // `Reschedule` and `Migrate` of the job are the API client's; a Job keeps them in its groups.
-json::value take_policy(json::object& job, std::string_view name, const json::value& defaults, bool create) {
-  json::value out;
+const json::value* take_policy(json::object& job, std::string_view name, const json::value& defaults, bool create) {
   json::value* found = member(job, name);
-  if (found && found->is_object()) {
-    complete(found->get_object(), defaults.is_object() ? defaults.get_object() : json::object{});
-    out = *found;
-  } else if (create) {
-    out = defaults;
-  }
-  return out;
+  if (found == nullptr || !found->is_object()) return create && defaults.is_object() ? &defaults : nullptr;
+  if (defaults.is_object()) complete(found->get_object(), defaults.get_object());
+  return found;
 }
 
 // A block that says nothing: what GET shows of a job without one, and clients send back (Go's UpdateStrategy.Empty).
@@ -147,10 +156,7 @@ bool says_nothing(const json::object& block) {
 void complete_job(json::object& job) {
   const std::string type = text_at(job, "Type", "service");
   const bool service = type == "service";
-  Inherited inherited;
-  inherited.update_defaults = describe::to_json(default_update());
-  inherited.migrate_defaults = describe::to_json(default_migrate());
-  inherited.restart = describe::to_json(default_restart(type));
+  Inherited inherited{default_policies_of(type)};
   json::object* update = object_at(job, "Update");
   // GET shows a block of zeros for a job that has none. A system job's `MaxParallel: 0` alone turns deployments off.
   const bool system = type == "system";
@@ -159,13 +165,12 @@ void complete_job(json::object& job) {
     update = nullptr;
   }
   if (update || service || system) {
-    complete_block(job, "Update", inherited.update_defaults, true);
-    inherited.update = *member(job, "Update");
+    complete_block(job, "Update", inherited.defaults.update, true);
+    inherited.update = member(job, "Update");
   }
-  inherited.migrate = take_policy(job, "Migrate", inherited.migrate_defaults, service);
-  const auto reschedule = default_reschedule(type);
-  inherited.reschedule =
-      take_policy(job, "Reschedule", reschedule ? describe::to_json(*reschedule) : json::value(), true);
+  // The job gets no more members from here on, so pointers to them stay valid.
+  inherited.migrate = take_policy(job, "Migrate", inherited.defaults.migrate, service);
+  inherited.reschedule = take_policy(job, "Reschedule", inherited.defaults.reschedule, true);
   for_each_object(job, "TaskGroups", [&](json::object& group) { complete_group(group, inherited); });
 }
 

@@ -1,6 +1,7 @@
 #include "core/state/cooling.hpp"
 
 #include <concepts>
+#include <utility>
 #include <variant>
 
 #include "core/state/shortlists.hpp"
@@ -8,9 +9,10 @@
 namespace core::state {
 namespace {
 
-constexpr std::size_t min_rows_packed = 64;         // minimum packing budget per command
-constexpr std::size_t max_rows_of_a_packed = 4096;  // larger jobs stay hot, because a job is packed as a whole
-constexpr std::string_view view_of_a_job = "job:";  // prefix of a job's watch key (watch.hpp)
+constexpr std::size_t min_rows_packed = 128;         // minimum packing budget per command
+constexpr std::uint64_t entries_packed_early = 100;  // how much younger the jobs may be that go with one that is due
+constexpr std::size_t max_rows_of_a_packed = 4096;   // larger jobs stay hot, because a job is packed as a whole
+constexpr std::string_view view_of_a_job = "job:";   // prefix of a job's watch key (watch.hpp)
 
 /// Finds the cold jobs whose rows a command reads or writes. Commands that use only non-terminal rows need none.
 class ColdJobsNamed {
@@ -108,6 +110,11 @@ class ColdJobsNamed {
   std::vector<std::string> keys_;
 };
 
+bool is_in_a_hot_list(const Shortlists& lists, const std::string& job_key) {
+  return lists.per_node_jobs().contains(job_key) || lists.periodic_jobs().contains(job_key) ||
+         lists.csi_plugin_jobs().contains(job_key);
+}
+
 }  // namespace
 
 void Cooling::before(const Command& command, std::uint64_t log_index, Tables& tables) {
@@ -126,10 +133,14 @@ void Cooling::after(const std::vector<Touched>& touched, std::uint64_t log_index
       note(std::string_view(key).substr(view_of_a_job.size()), log_index, tables);
   }
   if (dead_.empty() || log_index < entries_until_packed) return;
-  const std::string due = sortable(log_index - entries_until_packed);
+  const auto oldest_is_up_to = [&](const std::string& index) {
+    return !dead_.empty() && dead_.begin()->key.compare(0, index.size(), index) <= 0;
+  };
+  if (!oldest_is_up_to(sortable(log_index - entries_until_packed))) return;
+  // Jobs that are packed together change the same tree nodes, which are then copied and loaded once for all of them.
+  const std::string due = sortable(log_index - entries_until_packed + entries_packed_early);
   // Pack more rows after a larger command, so that jobs are packed as fast as they end.
-  for (std::size_t rows = 0; rows < min_rows_packed + touched.size() && !dead_.empty(); ++rows) {
-    if (dead_.begin()->key.compare(0, due.size(), due) > 0) return;
+  for (std::size_t rows = 0; rows < min_rows_packed + touched.size() && oldest_is_up_to(due); ++rows) {
     const std::string entry = dead_.begin()->key;
     dead_.erase(entry);
     rows += tables.pack_job(entry.substr(due.size()));
@@ -157,13 +168,24 @@ std::size_t Tables::pack_job(const std::string& key) {
   const std::size_t looked_at = all.versions.size() + all.evals.size() + all.allocs.size();
   if (!ColdTables::can_hold(all)) return looked_at;
   cold_.add(all);
-  writable_shortlists().count_cold(all, 1);
   const auto sum = sum_;
-  erase<Jobs>(key);
-  writable_shortlists().keep_cold(*all.job);
-  for (const auto& version : all.versions) erase<JobVersions>(JobVersions::key(*version));
-  for (const auto& eval : all.evals) erase<Evals>(eval->id);
+  // The rows leave their tables directly, because the shortlists with ended jobs and evaluations include cold ones.
+  // Only a job in a list of hot rows is taken out of all lists and put back.
+  if (is_in_a_hot_list(shortlists(), key)) {
+    erase<Jobs>(key);
+    writable_shortlists().keep_cold(*all.job);
+  } else {
+    static_cast<Kept<Jobs>&>(plain_).rows.erase(key);
+  }
+  for (const auto& version : all.versions)
+    static_cast<Kept<JobVersions>&>(plain_).rows.erase(JobVersions::key(*version));
+  for (const auto& eval : std::exchange(all.evals, {})) {
+    evals_by_job_.erase(prefix + eval->id);
+    static_cast<Kept<Evals>&>(plain_).rows.erase(eval->id);
+  }
+  writable_shortlists().count_cold(all, 1);
   for (const auto& alloc : all.allocs) erase_alloc(alloc->id);
+  job_use_.erase(key);
   sum_ = sum;
   return looked_at;
 }

@@ -10,8 +10,17 @@
 namespace core::state::detail {
 namespace {
 
+// Most keys of jobs begin with the default namespace and a NUL, which would fill their whole hint. Those get theirs
+// from what follows. The top two bits keep them in order with the keys below and above that prefix.
+std::uint64_t key_hint(std::string_view key) {
+  constexpr std::string_view common("default\0", 8);
+  const std::uint64_t front = hint_of(key);
+  if (front != hint_of(common)) return (front < hint_of(common) ? 0 : std::uint64_t{2} << 62U) | front >> 2U;
+  return std::uint64_t{1} << 62U | hint_of(key.substr(std::min(key.size(), common.size()))) >> 2U;
+}
+
 struct SoughtKey {
-  explicit SoughtKey(std::string_view key) : text(key), hint(hint_of(key)) {}
+  explicit SoughtKey(std::string_view key) : text(key), hint(key_hint(key)) {}
   std::string_view text;
   std::uint64_t hint;
 };
@@ -52,7 +61,7 @@ std::string separator_between(const std::string& left, const std::string& right)
 }
 
 void insert_separator(Node& inner, std::size_t at, std::string separator) {
-  void* const room = inner.open(at, hint_of(separator));
+  void* const room = inner.open(at, key_hint(separator));
   ::new (room) std::string(std::move(separator));
 }
 
@@ -172,7 +181,7 @@ std::size_t check_node(const Node& node, bool is_root, const std::string* low, c
   check(is_root || node.size() >= min_entries, "a node is at least half full");
   check(node.size() <= max_entries, "a node is not overfull");
   for (std::size_t i = 0; i < node.items; ++i) {
-    check(node.hints[i] == hint_of(node.key(i)), "each hint matches its key");
+    check(node.hints[i] == key_hint(node.key(i)), "each hint matches its key");
     check(i == 0 || node.key(i - 1) < node.key(i), "keys are in ascending order");
     check(low == nullptr || node.key(i) >= *low, "no key is below its separator");
     check(high == nullptr || node.key(i) < *high, "every key is below the next separator");

@@ -83,7 +83,9 @@ std::string Restore::on(const SnapshotHead& record) {
 std::string Restore::on(const JobVersionRecord& record) {
   if (record.job == nullptr) return absent;
   const auto current = state_.job(record.job->namespace_, record.job->id);
-  state_.tables_.put<JobVersions>(current != nullptr && describe::equal(*current, *record.job) ? current : record.job);
+  const bool is_same =
+      current != nullptr && current->modify_index == record.job->modify_index && describe::equal(*current, *record.job);
+  state_.tables_.put<JobVersions>(is_same ? current : record.job);
   return {};
 }
 

@@ -1,6 +1,7 @@
 #include "core/agent/streams/event_follows.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <utility>
 #include <variant>
 
@@ -13,6 +14,12 @@ namespace {
 constexpr Duration event_heartbeat = 30s;
 // Nomad's message, sent after the last event.
 constexpr const char* closed_by_server = "subscription closed by server, client should resubscribe\n";
+
+/// Whether the log has dropped the rows of a command after `index`, because later commands changed too many.
+bool lost_rows_after(const std::deque<server::Changes>& log, std::uint64_t index) {
+  const auto next = std::ranges::upper_bound(log, index, {}, &server::Changes::index);
+  return next != log.end() && next->rows.empty();
+}
 
 /// Whether these changes can affect any token's rights.
 bool changes_rights(const server::Changes& changes) {
@@ -39,7 +46,8 @@ void EventFollows::on(Turn& turn, const Routed<api::FollowEvents>& routed) {
 void EventFollows::on(Turn& turn, const RowsChanged& changed) {
   const auto& log = server_->event_log().changes();
   const bool is_replaced = std::ranges::count(changed.rows, state::watch::any_row(state::Table::nodes)) > 0;
-  const bool has_overflowed = log.size() == server::EventLog::max_kept && log.front().index > last_buffered_;
+  const bool has_overflowed = (log.size() == server::EventLog::max_kept && log.front().index > last_buffered_) ||
+                              lost_rows_after(log, last_buffered_);
   if (!log.empty()) last_buffered_ = log.back().index;
   if (!is_replaced && !has_overflowed) return send_events(turn);
   if (is_replaced) complete_from_ = last_buffered_ + 1;

@@ -65,10 +65,28 @@ void add_volume(std::vector<Change>& to, const state::State& state, const state:
            deleted});
 }
 
+// A command can change thousands of rows, and the log keeps each of them alive after the state has replaced it. Beyond
+// this number, the oldest commands lose their rows. They stay in the log, empty, so that a reader can tell the gap.
+constexpr std::size_t max_rows_kept = 32'768;
+
 void keep(std::deque<Changes>& log, Changes changes) {
   if (changes.rows.empty()) return;
+  std::size_t rows = changes.rows.size();
+  for (auto older = log.rbegin(); older != log.rend() && !older->rows.empty(); ++older) {
+    rows += older->rows.size();
+    if (rows > max_rows_kept) older->rows = std::vector<Change>();
+  }
   log.push_back(std::move(changes));
   if (log.size() > EventLog::max_kept) log.pop_front();
+}
+
+bool has_any_service(const state::State& state) {
+  bool found = false;
+  state.allocs_with_services("*", [&](const state::Ref<model::Allocation>&) {
+    found = true;
+    return false;
+  });
+  return found;
 }
 
 void add_garbage(std::vector<Change>& to, const state::DeleteEvals& garbage, const state::State& state) {
@@ -117,9 +135,9 @@ void EventLog::before(const state::Command& command, const state::State& state) 
     if (auto alloc = state.alloc(id); alloc != nullptr && alloc->lists_services() && !alloc->services.empty())
       offering_.emplace(id, std::move(alloc));
   };
-  if (const auto* reported = base::get_if<state::UpdateAllocsFromClient>(&command))
+  if (const auto* reported = base::get_if<state::UpdateAllocsFromClient>(&command); reported && has_any_service(state))
     for (const model::Allocation& alloc : reported->allocs) remember(alloc.id);
-  if (const auto* plan = base::get_if<state::ApplyPlanResult>(&command)) {
+  if (const auto* plan = base::get_if<state::ApplyPlanResult>(&command); plan && has_any_service(state)) {
     for (const model::AllocStop& stop : plan->stops) remember(stop.alloc_id);
     for (const model::Allocation& alloc : plan->placements) remember(alloc.id);
   }
@@ -228,8 +246,10 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
     } else if (touched.table == state::Table::evals) {
       add(state.eval(key));
     } else if (touched.table == state::Table::allocs) {
-      add(state.alloc(key));
-      add_services(changes, key, state);
+      auto alloc = state.alloc(key);
+      const bool has_services = (alloc != nullptr && !alloc->services.empty()) || offering_.contains(key);
+      add(std::move(alloc));
+      if (has_services) add_services(changes, key, state);
     } else if (touched.table == state::Table::deployments) {
       add(state.deployment(key));
     }

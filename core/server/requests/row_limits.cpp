@@ -70,7 +70,17 @@ std::string refusal_of_rows(const state::Command& command) {
 }
 
 std::string refusal_of_row(const model::Node& node) { return why_unreadable("the node", node); }
-std::string refusal_of_row(const model::Allocation& alloc) { return why_unreadable("the allocation", alloc); }
+
+std::string refusal_of_row(const model::Allocation& alloc) {
+  // Without its job an allocation has no JSON, so only its size can make it unreadable. An item takes at least a byte,
+  // one that is a struct at least two, and no part of an allocation is as large as `max_struct_bytes`.
+  constexpr std::size_t always_readable_bytes = 4096;
+  constexpr std::size_t max_struct_bytes = 4096;
+  static_assert(always_readable_bytes <= state::max_row_items &&
+                always_readable_bytes / 2 * max_struct_bytes <= state::max_row_memory);
+  if (alloc.job == nullptr && protobuf::encode(alloc).size() <= always_readable_bytes) return "";
+  return why_unreadable("the allocation", alloc);
+}
 
 std::string refusal_of_event(const model::ScalingEvent& event) {
   const std::size_t bytes = notes_bytes(event);

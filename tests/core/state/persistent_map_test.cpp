@@ -35,6 +35,20 @@ Model content(const Map& map) {
   return out;
 }
 
+TEST(PersistentMapOrder, HoldsAroundThePrefixOfTheDefaultNamespace) {
+  using namespace std::string_literals;
+  Map map;
+  Model model;
+  for (const std::string& front :
+       {"default\0"s, "\xff"s, "default"s, "defauls\xff"s, "default\1"s, "d"s, "default\0\0"s})
+    for (const std::string& rest : {"job-0002"s, ""s, "job-0001x"s, "job-0001"s, "\0"s, "\1"s, "\xff\xff"s, "a"s}) {
+      const int value = static_cast<int>(model.size());
+      EXPECT_EQ(map.insert_or_assign(front + rest, value), model.insert_or_assign(front + rest, value).second);
+    }
+  EXPECT_EQ(content(map), model);
+  for (const auto& [key, value] : model) EXPECT_TRUE(map.contains(key));
+}
+
 /// A run of neighbouring keys put in or taken out: runs, so that trees grow deep in few steps.
 struct Step {
   enum Kind { insert, erase, snapshot } kind;

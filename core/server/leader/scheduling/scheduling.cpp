@@ -228,7 +228,7 @@ void Scheduling::schedule(Now now, Effects& effects) {
   for (const std::uint64_t run : std::exchange(held_runs_, {}))
     if (runs_.contains(run)) compute_plan(now, run, effects);
   if (leader_.state().scheduler_config().pause_eval_broker) return;
-  while (runs_.size() < leader_.config().schedulers.count + held_runs_.size()) {
+  while (runs_.size() < leader_.config().schedulers.count + held_runs_.size() && !results_.is_full()) {
     auto delivery = broker_.dequeue(now, leader_.config().schedulers);
     if (!delivery) return;
     if (leader_.state().eval(delivery->eval.id) == nullptr) {  // an operator deleted it
@@ -296,11 +296,7 @@ void Scheduling::take_step(Now now, std::uint64_t run, scheduler::Step step, Eff
   }
   // This server applies before it answers, so its own state is always new enough to plan again.
   if (base::holds_alternative<scheduler::Replan>(step)) return compute_plan(now, run, effects);
-  auto& finish = base::get<scheduler::Finish>(step);
-  const auto then = [this, run](Now at, const Outcome& outcome, Effects& out) {
-    outcome.is_applied() ? finished(at, run, out) : abandon(at, run, out);
-  };
-  leader_.propose(now, state::UpdateEvals{std::move(finish.evals), now.wall}, {.then = then}, effects);
+  finish(now, run, std::move(base::get<scheduler::Finish>(step).evals), effects);
 }
 
 void Scheduling::give_up(Now now, const std::string& node_id, Effects& effects) {
@@ -393,19 +389,22 @@ void Scheduling::plan_done(Now now, std::uint64_t run, const model::PlanResult& 
   apply_next_plan(now, effects);
 }
 
-void Scheduling::finished(Now now, std::uint64_t run, Effects& effects) {
-  const auto ended = runs_.extract(run);
-  if (!ended) return;
-  const EvalBroker::Delivery& delivery = ended.mapped().delivery;
-  times_.acknowledged(now.instant, delivery);
-  cancel(now, broker_.ack(now, delivery.eval.id, delivery.token), superseded, effects);
-  schedule(now, effects);
+void Scheduling::finish(Now now, std::uint64_t run, std::vector<model::Evaluation> result, Effects& effects) {
+  auto ended = runs_.extract(run);
+  auto then = [this, delivery = std::move(ended.mapped().delivery)](Now at, const Outcome& outcome, Effects& out) {
+    if (!outcome.is_applied()) return nack(at, delivery, out);
+    times_.acknowledged(at.instant, delivery);
+    cancel(at, broker_.ack(at, delivery.eval.id, delivery.token), superseded, out);
+    schedule(at, out);
+  };
+  results_.store(now, std::move(result), std::move(then), effects);
 }
 
 void Scheduling::abandon(Now now, std::uint64_t run, Effects& effects) {
-  const auto ended = runs_.extract(run);
-  if (!ended) return;
-  const EvalBroker::Delivery& delivery = ended.mapped().delivery;
+  if (const auto ended = runs_.extract(run)) nack(now, ended.mapped().delivery, effects);
+}
+
+void Scheduling::nack(Now now, const EvalBroker::Delivery& delivery, Effects& effects) {
   if (broker_.nack(now, delivery.eval.id, delivery.token)) failed(now, {delivery.eval}, effects);
 }
 

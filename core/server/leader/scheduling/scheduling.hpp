@@ -16,6 +16,7 @@
 #include "core/server/leader/duty.hpp"
 #include "core/server/leader/scheduling/blocked_evals.hpp"
 #include "core/server/leader/scheduling/eval_broker.hpp"
+#include "core/server/leader/scheduling/eval_results.hpp"
 #include "core/server/leader/scheduling/rejections.hpp"
 #include "core/server/leader/scheduling/scheduling_metrics.hpp"
 
@@ -40,7 +41,7 @@ class Scheduling : public Duty {
   void add_metrics(std::vector<base::Metric>& out) const;
 
  private:
-  // An evaluation in progress. It ends with an ack, a nack or the loss of leadership.
+  // An evaluation in progress. It ends with its result, a nack or the loss of leadership.
   struct Run {
     EvalBroker::Delivery delivery;
     std::optional<scheduler::Attempt> attempt;
@@ -63,8 +64,10 @@ class Scheduling : public Duty {
   void compute_plan(Now now, std::uint64_t run, Effects& effects);
   void take_step(Now now, std::uint64_t run, scheduler::Step step, Effects& effects);
   bool is_overdue(std::uint64_t run);
-  void finished(Now now, std::uint64_t run, Effects& effects);
+  /// Frees the run's worker, and acknowledges its evaluation once the result is committed.
+  void finish(Now now, std::uint64_t run, std::vector<model::Evaluation> result, Effects& effects);
   void abandon(Now now, std::uint64_t run, Effects& effects);
+  void nack(Now now, const EvalBroker::Delivery& delivery, Effects& effects);
   void failed(Now now, const std::vector<model::Evaluation>& evals, Effects& effects);
   void cancel(Now now, std::vector<model::Evaluation> evals, const std::string& why, Effects& effects);
 
@@ -75,6 +78,7 @@ class Scheduling : public Duty {
 
   Leader& leader_;
   EvalBroker broker_;
+  EvalResults results_{leader_};
   BlockedEvals blocked_;
   Rejections rejections_;
   SchedulingTimes times_;

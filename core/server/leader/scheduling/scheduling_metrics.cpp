@@ -50,14 +50,19 @@ std::set<base::Metric::Labels> exhausted_places(const model::Evaluation& eval, c
 void SchedulingTimes::acknowledged(Instant now, const EvalBroker::Delivery& delivery) {
   const model::Evaluation& eval = delivery.eval;
   const std::size_t parent_ends = std::min(eval.job_id.find("/dispatch-"), eval.job_id.find("/periodic-"));
-  Series& series = series_[{eval.job_id.substr(0, parent_ends), eval.namespace_, eval.type, eval.triggered_by}];
+  Key key{eval.job_id.substr(0, parent_ends), eval.namespace_, eval.type, eval.triggered_by};
+  const auto [place, is_new] = series_.try_emplace(key);
+  Series& series = place->second;
+  if (!is_new) by_use_.erase({series.used, key});
   series.used = now;
+  by_use_.emplace(now, std::move(key));
   series.wait.add(delivery.dequeued - delivery.enqueued);
   series.process.add(now - delivery.dequeued);
   series.response.add(now - delivery.enqueued);
   by_scheduler_[eval.type].add(now - delivery.dequeued);
-  if (series_.size() > max_series)
-    series_.erase(std::ranges::min_element(series_, {}, [](const auto& entry) { return entry.second.used; }));
+  if (series_.size() <= max_series) return;
+  series_.erase(by_use_.begin()->second);
+  by_use_.erase(by_use_.begin());
 }
 
 void SchedulingTimes::add_metrics(std::vector<base::Metric>& out) const {

@@ -3,8 +3,10 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "core/base/metric.hpp"
@@ -36,6 +38,7 @@ class SchedulingTimes {
     base::Samples wait, process, response;
   };
   std::map<Key, Series> series_;
+  std::set<std::pair<Instant, Key>> by_use_;  // the keys of `series_`, least recently used first
   std::map<std::string, base::Samples> by_scheduler_;
   base::Samples submit_, apply_;
 };
