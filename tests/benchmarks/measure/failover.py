@@ -2,16 +2,19 @@
 and whether all that was acknowledged is there at the end."""
 import statistics
 import sys
+import tempfile
 import threading
 import time
 
 import agents
+import beside
 import cluster
 from programs import Failed
 from table import Row
 
 COMMAND = "scripts/benchmarks failover"
 KILLS = 50
+OTHER_KILLS = 7  # each takes HashiCorp's Nomad several seconds
 WRITERS = 4
 BETWEEN_SECONDS = 0.5  # of writes with all servers there, before the next kill
 LEVEL = 500            # entries: who is further behind than that still catches up after its restart
@@ -86,8 +89,9 @@ def missing(servers, names):
     return out
 
 
-def measure(nomad, folder):
-    servers = cluster.make(nomad, folder)
+def gaps_after_kills(nomad, folder, kills):
+    """The sorted milliseconds without a write after each kill, and the number of acknowledged writes."""
+    servers = cluster.make(nomad, tempfile.mkdtemp(dir=folder))
     stop = threading.Event()
     writers = [Writer(number, servers, stop) for number in range(WRITERS)]
     try:
@@ -98,21 +102,35 @@ def measure(nomad, folder):
             writer.start()
         time.sleep(BETWEEN_SECONDS)
         gaps = []
-        for kill in range(KILLS):
+        for kill in range(kills):
             gaps.append(kill_leader(servers, writers))
-            print(f"failover: {kill + 1} of {KILLS} kills, {gaps[-1]:.0f} ms", file=sys.stderr, flush=True)  # it takes minutes
+            print(f"failover: {kill + 1} of {kills} kills, {gaps[-1]:.0f} ms", file=sys.stderr, flush=True)  # it takes minutes
         gaps.sort()
         stop.set()
         for writer in writers:
             writer.join()
         names = [name for writer in writers for _, _, name in writer.acknowledged]
         agents.wait_until(servers, "every acknowledged write on every server", lambda: not missing(servers, names))
-    except (Failed, OSError) as failure:
-        return [Row(WHAT, COMMAND, note=str(failure))]
+        return gaps, len(names)
     finally:
         stop.set()
         for server in servers:
             server.kill()
-    note = (f"99 % {gaps[int(len(gaps) * 0.99)]:.0f} ms, least {gaps[0]:.0f} ms; all of {len(names):,} acknowledged writes "
+
+
+def measure(nomad, folder, other=None):
+    try:
+        gaps, writes = gaps_after_kills(nomad, folder, KILLS)
+    except (Failed, OSError) as failure:
+        return [Row(WHAT, COMMAND, note=str(failure))]
+    note = (f"99 % {gaps[int(len(gaps) * 0.99)]:.0f} ms, least {gaps[0]:.0f} ms; all of {writes:,} acknowledged writes "
             "are on every server")
-    return [Row(WHAT, COMMAND, value=statistics.median(gaps), unit="ms", less_is_better=True, note=note)]
+    ours = Row(WHAT, COMMAND, value=statistics.median(gaps), unit="ms", less_is_better=True, note=note)
+    if not other:
+        return [ours]
+    figure = beside.Figure(f"... against the median of {OTHER_KILLS} kills", "ms")
+    try:
+        theirs = statistics.median(gaps_after_kills(other, folder, OTHER_KILLS)[0])
+    except (Failed, OSError) as failure:
+        return [ours, Row(figure.what, COMMAND, note=str(failure))]
+    return [ours, beside.row_of(figure, COMMAND, ours.value, theirs)]

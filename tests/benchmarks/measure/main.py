@@ -36,7 +36,7 @@ def arguments():
     parser.add_argument("--json", metavar="FILE", help="also write the numbers to FILE")
     parser.add_argument("--bin", metavar="FOLDER", default=str(ROOT / "build/release/bin"), help="where the programs are")
     parser.add_argument("--other", metavar="PROGRAM",
-                        help="another Nomad, measured beside this one (checks, lists, watchers, tasks)")
+                        help="another Nomad, measured beside this one (failover, checks, lists, watchers, tasks)")
     parser.add_argument("--other-sim", metavar="PROGRAM", help="the bench_sim of another commit, run beside ours (sim)")
     parser.add_argument("--other-scheduler", metavar="PROGRAM",
                         help="the test program of Nomad's package scheduler/benchmarks, run beside ours (scheduler)")
@@ -80,7 +80,7 @@ def measure(group, binaries, folder, given):
     if group == "replicas":
         return replicas.measure(os.path.join(binaries, "raft_replicas"), folder)
     if group == "failover":
-        return failover.measure(nomad, folder)
+        return failover.measure(nomad, folder, given.other)
     if group == "stopped":
         return stopped.measure(nomad, folder)
     if group == "tls":
