@@ -6,7 +6,7 @@
 
 The phases are: clients register; service jobs are placed and become healthy; the cluster idles; the leader is killed
 and restarted; all servers are killed and restarted. At the end, every node must be ready, every allocation must be
-running, and no task may have started twice. Otherwise the exit code is 1.
+running, no task may have started twice, and no node may have missed a heartbeat. Otherwise the exit code is 1.
 """
 import argparse
 import contextlib
@@ -125,6 +125,20 @@ class Bench:
     def allocs_running(self):
         return sum(one["JobSummary"]["Summary"]["g"]["Running"] for one in self.read("/v1/jobs") or [])
 
+    def nodes_marked_down(self):
+        count = 0
+        for server in self.servers:
+            with open(server.log, errors="replace") as log:
+                count += sum("node TTL expired" in line for line in log)
+        return count
+
+    def write(self):
+        """Waits until a write is committed, and returns that moment."""
+        body = json.dumps({"Name": "written", "Description": str(time.time())})
+        self.wait("a write", lambda: any(server.ask("PUT", "/v1/namespace/written", body, timeout=1)[0] == 200
+                                         for server in self.servers if server.alive()), pause=0.01)
+        return time.monotonic()
+
     def applied_index(self, server):
         found = server.ask("GET", "/v1/agent/self")[1]
         return int(found["stats"]["raft"]["applied_index"]) if found and "raft" in found["stats"] else 0
@@ -149,8 +163,6 @@ class Bench:
         allocs, count = self.arguments.allocs, self.arguments.count
         began = time.monotonic()
         for number in range(self.jobs):
-            # One process simulates all clients. With more tasks starting at once, it would fall behind and miss
-            # heartbeats.
             self.wait("tasks", lambda: number * count - self.load.last["tasks_running"] <= self.arguments.window, pause=0.02)
             body = job(f"job-{number}", min(count, allocs - number * count), allocs / self.arguments.clients)
             self.wait("a job's registration", lambda: self.servers[0].ask("PUT", "/v1/jobs", body, timeout=30)[0] == 200)
@@ -159,7 +171,9 @@ class Bench:
         running = time.monotonic()
         self.wait("deployments", lambda: sum(one["Status"] == "successful" for one in self.read("/v1/deployments") or [])
                   == self.jobs, pause=1)
-        return f"all run after {running - began:.0f} s"
+        most = max(usage_of(server.process)[2] for server in self.servers)
+        return (f"all run after {running - began:.0f} s: {allocs / (running - began):,.0f} a second; "
+                f"at most {most * 1024 / allocs:.2f} KiB each")
 
     def idle(self):
         time.sleep(self.arguments.idle)
@@ -170,17 +184,17 @@ class Bench:
         index = self.applied_index(leader)
         began = time.monotonic()
         self.kill(leader)
-        self.wait("another leader", self.leader, pause=0.01)
-        elected = time.monotonic()
+        elected = self.write()
         leader.start()
-        return f"a new leader answers after {elected - began:.2f} s; all caught up after {self.recover(index) - began:.0f} s"
+        return f"a write is answered after {elected - began:.2f} s; all caught up after {self.recover(index) - began:.0f} s"
 
     def restart_all(self):
         index = max(map(self.applied_index, self.servers))
         for server in self.servers:
             self.kill(server)
         began = min([server.start() for server in self.servers])
-        return f"all caught up after {self.recover(index) - began:.0f} s"
+        written = self.write()
+        return f"a write is answered after {written - began:.1f} s; all caught up after {self.recover(index) - began:.0f} s"
 
     def cpu(self):
         return [self.cpu_of_killed[server.name] + usage_of(server.process)[0] for server in self.servers]
@@ -210,7 +224,8 @@ class Bench:
             self.measure(name, phase)
         found = {"ready nodes": (self.nodes_ready(), self.arguments.clients),
                  "running allocations": (self.allocs_running(), self.arguments.allocs),
-                 "task starts": (self.load.last["tasks_started"], self.arguments.allocs)}
+                 "task starts": (self.load.last["tasks_started"], self.arguments.allocs),
+                 "nodes marked down": (self.nodes_marked_down(), 0)}
         self.load.stop()
         print("\n" + json.dumps(self.load.last))
         for what, (count, wanted) in found.items():
@@ -224,7 +239,7 @@ def main(bench=Bench, description=__doc__, **defaults):
     parser.add_argument("--allocs", type=int, help="default: 20 for each client")
     parser.add_argument("--light", action="store_true", help="clients only report on their allocations: nomad-sim load -light")
     parser.add_argument("--count", type=int, default=1000, help="allocations of one job")
-    parser.add_argument("--window", type=int, default=2000, help="the next job waits while more allocations are starting")
+    parser.add_argument("--window", type=int, default=20_000, help="the next job waits while more allocations are starting")
     parser.add_argument("--heartbeats", type=int, default=50, help="the servers' max_heartbeats_per_second")
     parser.add_argument("--idle", type=float, default=30, help="seconds of the phase in which nothing happens")
     parser.add_argument("--patience", type=float, default=PATIENCE_SECONDS, help="seconds that each wait may take")

@@ -2,16 +2,19 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "core/base/rng.hpp"
 #include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/json_shape.hpp"
+#include "core/state/dump.hpp"
 #include "core/state/restore.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "tests/core/state/builders.hpp"
@@ -104,6 +107,56 @@ TEST(CompactAllocs, AGroupSharesItsResourcesAlsoAfterASnapshot) {
       return true;
     });
   }
+}
+
+RC_GTEST_PROP(AllocIndex, AgreesWithAMapAndItsCopiesNeverChange, ()) {
+  using Model = std::map<std::pair<std::string, std::string>, std::uint64_t>;
+  const auto listed = [](const AllocIndex& index) {
+    Model out;
+    for_each_prefixed(index, "", [&](const Ref<model::Allocation>& one) {
+      RC_ASSERT(out.empty() || out.rbegin()->first < std::pair(one->node_id, one->id));
+      return out.emplace(std::pair(one->node_id, one->id), one->alloc_modify_index).second;
+    });
+    return out;
+  };
+  Rng rng(*rc::gen::arbitrary<std::uint64_t>());
+  std::vector<std::pair<AllocIndex, Model>> versions(1);
+  for (std::uint64_t step = 1; step <= 1000; ++step) {
+    if (rng.below(100) == 0) versions.push_back(versions.back());
+    auto& [index, expected] = versions.back();
+    const std::string id = fmt::format("long-prefix-{}", rng.below(150));
+    model::Allocation one = alloc(id, fmt::format("n{}", rng.below(2)), "e");
+    one.alloc_modify_index = step;
+    if (rng.below(1000) < step) {
+      index.erase(one.node_id, id);
+      expected.erase({one.node_id, id});
+    } else {
+      const bool is_new = expected.insert_or_assign({one.node_id, id}, step).second;
+      RC_ASSERT(index.put(one.node_id, std::make_shared<const model::Allocation>(one)) == is_new);
+    }
+  }
+  for (const auto& [index, expected] : versions) RC_ASSERT(listed(index) == expected);
+}
+
+TEST(Dump, PausesChangeNoRecord) {
+  Store store;
+  store.ok(RegisterNode{.node = node("n1")});
+  store.running_job("hot", {"a1", "a3"});
+  store.running_job("cold", {"a2", "a4"});
+  store.ok(DeregisterJob{.namespace_ = "default", .job_id = "cold"});
+  store.ok(UpdateAllocsFromClient{
+      .allocs = {report("a2", model::ClientStatus::complete), report("a4", model::ClientStatus::complete)}});
+  const State state = store.state.with_dead_jobs_cold(true);
+  std::vector<std::uint64_t> whole;
+  std::vector<std::uint64_t> paused;
+  state.dump([&](const Record& record) { return whole.push_back(describe::hash_of(SnapshotEntry{record})), true; });
+  Dump dump(state);
+  std::size_t pauses = 0;
+  while (!dump.resume(
+      [&](const Record& record) { return paused.push_back(describe::hash_of(SnapshotEntry{record})), false; }))
+    ++pauses;
+  EXPECT_EQ(paused, whole);
+  EXPECT_GE(pauses, 12U);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <functional>
 #include <memory>
+#include <span>
 #include <sstream>
 #include <string>
 #include <thread>
@@ -51,7 +52,9 @@ class Toy : public world::Machine {
     inside_ = false;
   }
   core::Instant deadline() const override { return std::min(wake_at, last_resort_); }
+  std::span<const world::StreamId> urgent_streams() const override { return urgent; }
 
+  std::vector<world::StreamId> urgent;
   core::Instant wake_at = core::Instant::never();
 
  private:
@@ -408,6 +411,32 @@ TEST(Loop, PeersWaitWhileTooManyEventsDo) {
   });
   EXPECT_EQ(loop->run(toy, nullptr, nullptr), 0);
   EXPECT_EQ(received, peers * bytes_each);
+}
+
+TEST(Loop, AnUrgentStreamIsReadBeforeACrowdThatSentEarlier) {
+  constexpr std::uint64_t peers = 450;  // the last one is urgent
+  auto config = quiet();
+  config.rpc = loopback;
+  config.stream_limits.connections_per_ip = peers;
+  const auto loop = open(std::move(config));
+  std::uint64_t received = 0;
+  bool has_opened = false;
+  Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
+    const auto send_on_all = [&] {
+      for (std::uint64_t i = 1; i <= peers; ++i) effects.push_back(world::SendStream{{2 * i}, i == peers ? "!" : "."});
+    };
+    if (!std::exchange(has_opened, true)) {
+      for (std::uint64_t i = 1; i <= peers; ++i) effects.push_back(world::OpenStream{{2 * i}, *loop->rpc_address()});
+      send_on_all();
+    }
+    const auto* bytes = core::base::get_if<world::StreamReceived>(&event);
+    if (bytes == nullptr) return;
+    if (bytes->bytes == "!" && !toy.urgent.empty()) return effects.push_back(world::Exited{0, ""});
+    if (bytes->bytes == "!") toy.urgent.push_back(bytes->stream);
+    if (++received == peers) send_on_all();
+  });
+  EXPECT_EQ(loop->run(toy, nullptr, nullptr), 0);
+  EXPECT_LT(received - peers, peers * 2 / 3);
 }
 
 TEST(Loop, EventsOfOneSourceKeepTheirOrder) {

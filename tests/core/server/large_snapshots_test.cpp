@@ -1,0 +1,179 @@
+// Large snapshots are built, verified and written in parts. They and large log entries are compressed.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/base/rng.hpp"
+#include "core/describe/compare.hpp"
+#include "core/server/consensus/entries.hpp"
+#include "core/server/consensus/snapshotting.hpp"
+#include "core/storage/snapshots.hpp"
+
+namespace core::server::large_snapshots {
+namespace {
+
+constexpr std::size_t chunk_bytes = 32 << 10;
+
+raft::SnapshotMeta meta() { return {{10}, {1}, {1}, {{{"id", "127.0.0.1:4647", {}}}}}; }
+
+state::ApplyPlanResult plan_of(std::size_t allocs) {
+  Rng rng(1);
+  state::ApplyPlanResult plan;
+  plan.job = std::make_shared<const model::Job>(model::Job{.namespace_ = "default", .id = "web"});
+  for (std::size_t i = 0; i < allocs; ++i) {
+    model::Allocation& alloc = plan.placements.emplace_back();
+    alloc.id = rng.uuid();
+    alloc.node_id = rng.uuid();
+    alloc.desired_description = std::string(500, 'd');
+  }
+  return plan;
+}
+
+state::State state_of(std::size_t allocs, std::uint32_t level) {
+  state::State state;
+  state.raise_level({level, "test"});
+  EXPECT_EQ(state.apply(1, plan_of(allocs)).error, "");
+  return state;
+}
+
+/// Plays the disk and the workers.
+struct Shell {
+  Shell() { EXPECT_TRUE(snapshots.recover(Instant{}, world::DirectoryRead{})); }
+
+  void compute(const world::Compute& work) {
+    work.work->run();
+    ++parts;
+    snapshots.computed(Instant{}, {work.token}, said);
+  }
+  void write(const std::string& error = "") {
+    const world::DiskBatch batch = snapshots.take_batch({++token});
+    for (const world::DiskOp& op : batch.ops) {
+      if (const auto* one = base::get_if<world::WriteAt>(&op)) {
+        files[one->path].replace(one->offset, one->bytes.size(), one->bytes);
+        written += one->bytes.size();
+      }
+      if (const auto* one = base::get_if<world::Rename>(&op)) files[one->to] = files.extract(one->from).mapped();
+      if (const auto* one = base::get_if<world::Remove>(&op)) files.erase(one->path);
+    }
+    snapshots.disk_done(Instant{}, {batch.token, error}, said);
+  }
+  void begin(const state::State& state) {
+    snapshots.applied(meta().index, 1);
+    compute(snapshots.build(Instant{}, state, meta(), {++token}));
+  }
+  void finish() {
+    while (snapshots.wants_batch() || snapshots.wants_next_part())
+      snapshots.wants_batch() ? write() : compute(snapshots.next_part({++token}));
+  }
+
+  Snapshotting snapshots{{.directory = "snapshots", .interval = 1h, .chunk_bytes = chunk_bytes}, Rng(1)};
+  std::map<std::string, std::string> files;
+  std::vector<Snapshotting::Output> said;
+  std::uint64_t token = 0;
+  std::size_t parts = 0;
+  std::size_t written = 0;
+};
+
+TEST(LargeSnapshots, APartIsWrittenBeforeTheNextIsBuilt) {
+  const state::State state = state_of(3000, 1);
+  Shell shell;
+  shell.begin(state);
+  EXPECT_FALSE(shell.snapshots.wants_next_part());
+  while (shell.snapshots.wants_batch()) shell.write();
+  EXPECT_LE(shell.written, 9 * chunk_bytes);
+  EXPECT_TRUE(shell.said.empty());
+  shell.finish();
+
+  EXPECT_GE(shell.parts, 6U);
+  ASSERT_EQ(shell.said.size(), 1U);
+  EXPECT_TRUE(base::holds_alternative<Snapshotting::Taken>(shell.said[0]));
+  const raft::SnapshotRef whole = snapshot_of(state, meta(), chunk_bytes);
+  std::string expected = storage::encode_header(*whole);
+  for (const raft::Payload& chunk : whole->chunks) expected += *chunk;
+  ASSERT_EQ(shell.files.size(), 1U);
+  EXPECT_TRUE(shell.files.begin()->second == expected) << "older releases read this format";
+}
+
+TEST(LargeSnapshots, AtLevelFourTheyAreCompressedAndOlderServersAreToldTheLevel) {
+  const state::State state = state_of(10'000, 4);
+  Shell shell;
+  shell.begin(state);
+  shell.finish();
+  const std::string& file = shell.files.begin()->second;
+  EXPECT_LT(file.size(), snapshot_of(state, meta(), chunk_bytes)->bytes() / 5);
+  const raft::Snapshot read = storage::decode_snapshot(file).value();
+  EXPECT_EQ(open_snapshot(read).value().hash(), state.hash());
+  EXPECT_TRUE(open_snapshot(read, 3).error().starts_with("it requires feature level 4"));
+}
+
+TEST(LargeSnapshots, AFailedWriteEndsTheBuildAndLeavesNoFile) {
+  const state::State state = state_of(3000, 1);
+  for (const bool is_building : {false, true}) {
+    Shell shell;
+    shell.begin(state);
+    shell.write();
+    if (is_building) {
+      const world::DiskBatch last = shell.snapshots.take_batch({++shell.token});
+      ASSERT_TRUE(shell.snapshots.wants_next_part());
+      const world::Compute next = shell.snapshots.next_part({++shell.token});
+      shell.snapshots.disk_done(Instant{}, {last.token, "No space left on device"}, shell.said);
+      shell.compute(next);
+    } else {
+      shell.write("No space left on device");
+    }
+    shell.finish();
+    ASSERT_EQ(shell.said.size(), 1U);
+    EXPECT_TRUE(base::holds_alternative<Snapshotting::Failed>(shell.said[0]));
+    EXPECT_TRUE(shell.files.empty());
+    shell.begin(state);
+    shell.finish();
+    EXPECT_EQ(shell.snapshots.stats().taken, 1U);
+  }
+}
+
+TEST(LargeSnapshots, OneThatFailsItsVerificationNeverGetsItsName) {
+  state::State state = state_of(3000, 1);
+  ASSERT_EQ(state.apply(meta().index.value + 1, state::DeleteEvals{}).error, "");  // newer than the snapshot says
+  Shell shell;
+  shell.begin(state);
+  shell.finish();
+  ASSERT_EQ(shell.said.size(), 1U);
+  EXPECT_TRUE(base::holds_alternative<Snapshotting::Failed>(shell.said[0]));
+  EXPECT_GT(shell.written, 0U);
+  EXPECT_TRUE(shell.files.empty());
+}
+
+TEST(LargeSnapshots, OneIsTakenWhenManyWritesPause) {
+  Shell shell;
+  Instant now;
+  for (std::uint64_t index = 1; index <= 8; ++index, now = now + 1s) {
+    shell.snapshots.applied({index}, 100 << 10);
+    shell.snapshots.decoded(now, 1 << 20);
+    EXPECT_FALSE(shell.snapshots.wants_build(now));
+  }
+  EXPECT_EQ(shell.snapshots.deadline(), now + 4s);
+  EXPECT_TRUE(shell.snapshots.wants_build(now + 4s));
+}
+
+TEST(LargeEntries, CompressionPreventsADowngradeOnlyForVeryLargePlans) {
+  const auto level = [](std::size_t allocs, std::uint32_t known, std::uint32_t in_use) {
+    const state::LogEntry command{plan_of(allocs)};
+    const EncodedCommand encoded = encode_command(command, known, Wish::of_a_server, "test", in_use).value();
+    const raft::Entry entry{{1}, {1}, encoded.kind, encoded.payload};
+    EXPECT_TRUE(describe::equal(*decode_command(entry).value().command, command.command));
+    EXPECT_EQ(encoded.payload->size() < encoded.plain_bytes / 5, level_of(entry) == 4);
+    return level_of(entry);
+  };
+  EXPECT_EQ(level(100, 4, 3), 1U);
+  EXPECT_EQ(level(100, 4, 4), 4U);
+  EXPECT_EQ(level(1000, 4, 3), 4U);
+  EXPECT_EQ(level(1000, 3, 3), 1U);
+}
+
+}  // namespace
+}  // namespace core::server::large_snapshots
