@@ -90,7 +90,16 @@ Key read_private(std::string_view der) {
 Key read_public(std::string_view der) {
   if (const auto* const raw = ed25519_after(ed25519_public_head, der))
     return Key(EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, raw, ed25519_bytes));
+  // OpenSSL's general decoder takes several times as long as a verification, and each returning client needs one.
+  using namespace std::string_view_literals;
+  constexpr auto rsa_2048_head =
+      "\x30\x82\x01\x22\x30\x0d\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01\x05\x00\x03\x82\x01\x0f\x00"sv;
+  constexpr std::size_t rsa_2048_bytes = 270;
   const unsigned char* at = octets(der);
+  if (der.starts_with(rsa_2048_head) && der.size() == rsa_2048_head.size() + rsa_2048_bytes) {
+    at += rsa_2048_head.size();
+    return Key(d2i_PublicKey(EVP_PKEY_RSA, nullptr, &at, rsa_2048_bytes));
+  }
   return Key(d2i_PUBKEY(nullptr, &at, static_cast<long>(der.size())));
 }
 

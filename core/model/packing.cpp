@@ -58,6 +58,24 @@ constexpr std::size_t uuid_length = 36;
 constexpr std::array<std::uint8_t, 16> uuid_pairs{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
 constexpr std::string_view hex_digits = "0123456789abcdef";
 
+constexpr std::size_t phrase_slots = 512;
+constexpr std::size_t slot_of(std::string_view text) {
+  return (text.size() * 3 + static_cast<unsigned char>(text.front()) * std::size_t{5} +
+          static_cast<unsigned char>(text.back())) %
+         phrase_slots;
+}
+constexpr auto phrase_by_slot = [] {
+  std::array<std::uint8_t, phrase_slots> slots{};
+  for (std::size_t i = 0; i < common_phrases.size(); ++i)
+    slots[slot_of(common_phrases[i])] = static_cast<std::uint8_t>(i);
+  return slots;
+}();
+static_assert(std::ranges::all_of(common_phrases,
+                                  [](std::string_view text) {
+                                    return common_phrases[phrase_by_slot[slot_of(text)]] == text;
+                                  }),
+              "each phrase has a slot of its own");
+
 constexpr auto hex_values = [] {
   std::array<std::uint8_t, 256> values{};
   values.fill(0xff);
@@ -241,8 +259,8 @@ std::uint64_t unpack_number(std::string_view& in) {
 
 char* pack_string(char* out, std::string_view text) {
   if (pack_uuid(out + 1, text)) return write_number(out, uuid_mark) + uuid_pairs.size();
-  if (const auto* const found = std::ranges::find(common_phrases, text); found != common_phrases.end())
-    return write_number(out, static_cast<std::uint64_t>(found - common_phrases.begin()));
+  if (const std::size_t phrase = text.empty() ? 0 : phrase_by_slot[slot_of(text)]; common_phrases[phrase] == text)
+    return write_number(out, phrase);
   return std::ranges::copy(text, write_number(out, uuid_mark + 1 + text.size())).out;
 }
 

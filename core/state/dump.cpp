@@ -1,5 +1,6 @@
 #include "core/state/dump.hpp"
 
+#include <algorithm>
 #include <concepts>
 #include <memory>
 
@@ -85,21 +86,61 @@ std::uint64_t Dump::job_number(const PackedJob& packed, std::size_t row) {
   return ++jobs_;
 }
 
-bool Dump::allocs() {
-  const auto dump_hot = [&](const auto& hot) {
-    auto alloc = std::make_shared<model::Allocation>(*hot.value.value);
-    const std::uint64_t job = std::exchange(alloc->job, nullptr) == nullptr ? 0 : job_number(hot.value);
-    emit(AllocRecord{std::move(alloc), job});
-    return passed(hot.key);
-  };
-  const auto dump_cold = [&](const auto& cold) {
-    const PackedJob& packed = *cold.value.job;
-    const auto job_row = packed.job_of_alloc(cold.value.row);
+std::vector<std::string> Dump::jobs_with_allocs() const {
+  std::vector<std::string> keys;
+  const model::Allocation* last = nullptr;
+  for_each_prefixed(state_.tables_.allocs_by_job(), "", [&](const Ref<model::Allocation>& alloc) {
+    if (last == nullptr || last->job_id != alloc->job_id || last->namespace_ != alloc->namespace_)
+      keys.push_back(job_key(alloc->namespace_, alloc->job_id));
+    last = alloc.get();
+    return true;
+  });
+  const auto hot = std::ssize(keys);
+  for (auto cold = state_.tables_.cold().jobs().begin(); !cold.at_end(); ++cold)
+    if (cold->value->allocs().begin != cold->value->allocs().end) keys.push_back(cold->key);
+  std::ranges::inplace_merge(keys, keys.begin() + hot);
+  keys.erase(std::ranges::unique(keys).begin(), keys.end());
+  return keys;
+}
+
+void Dump::cold_allocs(const PackedJob& packed) {
+  for (auto [row, end] = packed.allocs(); row < end; ++row) {
+    const auto job_row = packed.job_of_alloc(row);
     const std::uint64_t job = job_row ? job_number(packed, *job_row) : 0;
-    emit(AllocRecord{packed.alloc_at(cold.value.row), job});
-    return passed(cold.key);
-  };
-  return for_each_of_both(state_.tables_.allocs(), state_.tables_.cold().allocs(), "", dump_hot, dump_cold, from_);
+    emit(AllocRecord{packed.alloc_at(row), job});
+  }
+}
+
+bool Dump::hot_allocs(const std::string& job_key) {
+  std::size_t seen = 0;
+  bool is_whole = true;
+  const model::Job* numbered = nullptr;
+  std::uint64_t number = 0;
+  state_.tables_.allocs_by_job().for_each(job_key, [&](const AllocIndex::Entry& entry) {
+    if (seen++ < allocs_done_) return true;
+    is_whole = !is_paused_;
+    if (is_paused_) return false;
+    auto alloc = std::make_shared<model::Allocation>(*entry.alloc);
+    if (const Ref<model::Job> job = std::exchange(alloc->job, nullptr); job.get() != numbered) {
+      numbered = job.get();
+      number = job == nullptr ? 0 : job_number(*state_.tables_.allocs().find(alloc->id));
+    }
+    emit(AllocRecord{std::move(alloc), number});
+    ++allocs_done_;
+    return true;
+  });
+  return is_whole;
+}
+
+// A job's allocations are alike. Side by side they compress well, and a restore finds their totals in the cache.
+bool Dump::allocs() {
+  if (alloc_jobs_.empty()) alloc_jobs_ = jobs_with_allocs();
+  for (; alloc_jobs_done_ < alloc_jobs_.size(); ++alloc_jobs_done_, allocs_done_ = 0) {
+    const std::string& key = alloc_jobs_[alloc_jobs_done_];
+    if (is_paused_ || !hot_allocs(key)) return false;
+    if (const auto* const cold = state_.tables_.cold().jobs().find(key)) cold_allocs(**cold);
+  }
+  return true;
 }
 
 bool Dump::tail() {

@@ -16,7 +16,7 @@ namespace core::state {
 
 class Dump {
  public:
-  /// Returns false to ask for a pause. The records that belong to the same row still follow.
+  /// Returns false to ask for a pause. The records that belong to the same row or cold job still follow.
   using Visit = base::FunctionRef<bool(const Record&)>;
 
   /// The state must outlive the dump, and must not change.
@@ -34,6 +34,10 @@ class Dump {
   bool head();
   template <class Of>
   bool rows();
+  std::vector<std::string> jobs_with_allocs() const;
+  void cold_allocs(const PackedJob& packed);
+  /// Returns false if it has paused before the job's last allocation.
+  bool hot_allocs(const std::string& job_key);
   bool allocs();
   bool tail();
   /// Return the number of an allocation's job, and emit the job the first time.
@@ -45,7 +49,10 @@ class Dump {
   bool is_paused_ = false;
   std::size_t step_ = 0;  // during resume()
   std::size_t steps_done_ = 0;
-  std::string from_;  // the lowest key that the unfinished step has not visited
+  std::string from_;                     // the lowest key that the unfinished step has not visited
+  std::vector<std::string> alloc_jobs_;  // the keys of the jobs that have allocations
+  std::size_t alloc_jobs_done_ = 0;
+  std::size_t allocs_done_ = 0;  // of the next job
 
   std::map<std::pair<const PackedJob*, std::size_t>, std::uint64_t> cold_jobs_;  // looked up, never walked
   std::map<std::uint64_t, std::vector<std::pair<Ref<model::Job>, std::uint64_t>>> jobs_by_hash_;

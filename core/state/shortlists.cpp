@@ -61,12 +61,8 @@ std::uint64_t job_create_index(const model::Allocation& alloc) {
   return alloc.job != nullptr ? alloc.job->create_index : 0;
 }
 
-void add_count(Shortlists::Counts& counts, std::string key, std::int64_t more) {
-  const std::int64_t* const known = counts.find(key);
-  if (const std::int64_t count = (known != nullptr ? *known : 0) + more; count == 0)
-    counts.erase(key);
-  else
-    counts.insert_or_assign(std::move(key), count);
+void add_count(Shortlists::Counts& counts, std::string_view key, std::int64_t more) {
+  if ((counts.writable(key) += more) == 0) counts.erase(key);
 }
 
 template <class Row>
@@ -150,14 +146,10 @@ void Shortlists::add_totals(const model::Allocation& alloc, const GroupTotals& m
   key.reserve(alloc.namespace_.size() + alloc.job_id.size() + alloc.task_group.size() + 10);
   key.append(alloc.namespace_).append(1, '\0').append(alloc.job_id).append(1, '\0');
   key.append(sortable(job_create_index(alloc))).append(alloc.task_group);
-  const GroupTotals* const known = group_totals_.find(key);
-  GroupTotals totals = known != nullptr ? *known : GroupTotals{};
+  GroupTotals& totals = group_totals_.writable(key);
   totals.steady += more.steady - less.steady;
   totals.others += more.others - less.others;
-  if (totals == GroupTotals{})
-    group_totals_.erase(key);
-  else
-    group_totals_.insert_or_assign(std::move(key), totals);
+  if (totals == GroupTotals{}) group_totals_.erase(key);
 }
 
 std::optional<std::uint64_t> Shortlists::oldest_live_alloc() const {
@@ -167,15 +159,12 @@ std::optional<std::uint64_t> Shortlists::oldest_live_alloc() const {
 
 void Shortlists::add_use(const std::string& node_id, const NodeUse& more, const NodeUse& less) {
   if (more == less) return;
-  NodeUse use = use_of(node_id);
+  NodeUse& use = node_uses_.writable(node_id);
   (use.used += more.used) -= less.used;
   (use.stopping += more.stopping) -= less.stopping;
   use.exclusive += more.exclusive - less.exclusive;
   use.successors += more.successors - less.successors;
-  if (use == NodeUse{})
-    node_uses_.erase(node_id);
-  else
-    node_uses_.insert_or_assign(node_id, use);
+  if (use == NodeUse{}) node_uses_.erase(node_id);
 }
 
 void Shortlists::change(const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after) {

@@ -29,6 +29,9 @@ std::uint64_t hash_alloc(const model::Allocation& alloc, std::uint64_t job_hash)
   return row_hash(Table::allocs, alloc.id, hasher.value());
 }
 
+/// Marks a node that was not created as const.
+struct MadeByReport : std::default_delete<model::Node> {};
+
 // Each report of a client changes these fields. They are hashed apart, so that the rest of the node need not be.
 std::uint64_t report_hash(std::string_view key, const model::Node& node) {
   describe::Hasher hasher;
@@ -187,13 +190,19 @@ void Tables::note_report(std::string_view node_id, std::uint64_t index,
   auto& nodes = static_cast<Kept<Nodes>&>(plain_).rows;
   if (!nodes.contains(node_id)) return;
   Row<model::Node>& row = nodes.writable(node_id);
-  auto node = std::make_shared<model::Node>(*row.value);
+  const std::uint64_t hash_before = report_hash(node_id, *row.value);
+  // Most reports find a row that an earlier report made and that nobody else holds. That one is changed in place.
+  const Ref<model::Node> before = row.value;
+  const bool is_ours = before.use_count() == 2 && std::get_deleter<MadeByReport>(before) != nullptr;
+  const auto node = is_ours ? std::const_pointer_cast<model::Node>(before)
+                            : std::shared_ptr<model::Node>(new model::Node(*before), MadeByReport{});
   node->last_alloc_update_index = index;
   if (life_and_number) std::tie(node->report_life, node->report_number) = *life_and_number;
-  const std::uint64_t change = report_hash(node_id, *node) - report_hash(node_id, *row.value);
+  const std::uint64_t change = report_hash(node_id, *node) - hash_before;
   row.hash += change;
   sum_ += change;
-  const Ref<model::Node> before = std::exchange(row.value, std::move(node));
+  if (is_ours) return;
+  row.value = node;
   shortlist(Nodes{}, before, row.value);
 }
 

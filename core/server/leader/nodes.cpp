@@ -56,6 +56,13 @@ model::NodeEvent node_event(std::string message, std::string subsystem, Now now)
   return {std::move(message), std::move(subsystem), {}, now.wall, 0};
 }
 
+// The log needs only the allocation's ID to find the others.
+model::Allocation without_known_ids(model::Allocation report) {
+  for (std::string* id : {&report.namespace_, &report.job_id, &report.task_group, &report.eval_id, &report.node_id})
+    id->clear();
+  return report;
+}
+
 // Returns the events in a registration that the node does not have yet. A client sends them again if it got no answer.
 std::vector<model::NodeEvent> new_events_of(const model::Node& registered, const model::Node* known) {
   std::vector<model::NodeEvent> out;
@@ -346,7 +353,7 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& 
   for (const model::Allocation& alloc : body.allocs) {
     // A client speaks for its own allocations only.
     const auto known = leader_.state().alloc(alloc.id);
-    if (known && known->node_id == body.node_id) updates_.insert_or_assign(alloc.id, alloc);
+    if (known && known->node_id == body.node_id) updates_.insert_or_assign(alloc.id, without_known_ids(alloc));
   }
   update_calls_.push_back(caller);
   if (updates_.size() >= max_updates_an_entry) return flush_updates(now, effects);
@@ -357,6 +364,7 @@ void Nodes::flush_updates(Now now, Effects& effects) {
   flush_updates_at_ = Instant::never();
   state::UpdateAllocsFromClient command;
   command.time = now.wall;
+  command.allocs.reserve(updates_.size());
   for (auto& [id, alloc] : updates_) command.allocs.push_back(std::move(alloc));
   updates_.clear();
   for (const auto& [node_id, stamp] : std::exchange(update_stamps_, {}))

@@ -17,7 +17,7 @@ namespace {
 
 using Reason = DecodeError::Reason;
 
-constexpr std::size_t most_reserved_entries = 256;  // before any is charged to the limits
+constexpr std::size_t most_reserved_entries = 4096;  // before any is charged to the limits
 
 // proto3 does not write zeros, so what is read starts as zero, whatever value its type is born with.
 void zero(const MessagePlan& plan, void* at);

@@ -1,6 +1,7 @@
 #include "core/wire/protobuf/packed.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <cstring>
 #include <string>
@@ -23,22 +24,22 @@ struct Room {
   const char* end;
 };
 
-bool take_varint(std::string_view& in, std::uint64_t& value) {
+[[gnu::always_inline]] inline bool take_varint(std::string_view& in, std::uint64_t& value) {
   const char* at = in.data();
   if (!read_varint(at, in.data() + in.size(), value)) return false;
   in.remove_prefix(static_cast<std::size_t>(at - in.data()));
   return true;
 }
 
-bool take_slice(std::string_view& in, std::string_view& slice) {
+[[gnu::always_inline]] inline bool take_slice(std::string_view& in, std::string_view& slice) {
   std::uint64_t size = 0;
   if (!take_varint(in, size) || size > in.size()) return false;
-  slice = in.substr(0, size);
+  slice = {in.data(), size};
   in.remove_prefix(size);
   return true;
 }
 
-bool take_tag(std::string_view& in, std::uint32_t tag) {
+[[gnu::always_inline]] inline bool take_tag(std::string_view& in, std::uint32_t tag) {
   std::string_view rest = in;
   std::uint64_t found = 0;
   if (!take_varint(rest, found) || found != tag) return false;
@@ -54,37 +55,26 @@ class Packer {
 
   // NOLINTNEXTLINE(misc-no-recursion): as deep as the plan
   bool field(const FieldPlan& f, std::string_view& in) {
-    if (f.shape == Shape::plain) return item(f, in);
     if (f.shape == Shape::shared) {
       elements_ += 1;
       memory_ += f.item->size;
       return item(f, in);
     }
+    if (!out_.has()) return false;
+    char* const count = out_.at++;
     std::size_t items = 0;
-    std::string_view rest = in;
-    for (std::string_view skipped; items == 0 || take_tag(rest, f.tag); ++items)
-      if (!take_slice(rest, skipped)) return false;
-    if (!count(items, f.shape == Shape::map ? f.type->element().size + sizeof(std::string) : f.item->size))
-      return false;
     std::string_view last_key;
-    for (std::size_t i = 0; i < items; ++i) {
-      if (i > 0) take_tag(in, f.tag);
-      if (!(f.shape == Shape::map ? entry(*f.message, in, i == 0, last_key) : item(f, in))) return false;
-    }
-    return true;
+    for (; items == 0 || take_tag(in, f.tag); ++items)
+      if (!(f.shape == Shape::map ? entry(*f.message, in, items == 0, last_key) : item(f, in))) return false;
+    *count = static_cast<char>(items);
+    elements_ += items;
+    memory_ += items * (f.shape == Shape::map ? f.type->element().size + sizeof(std::string) : f.item->size);
+    return varint_length(items) == 1;
   }
 
   PackedField result(const char* begin, const char* read) const { return {{begin, out_.at}, read, elements_, memory_}; }
 
  private:
-  bool count(std::size_t items, std::size_t size) {
-    if (!out_.has()) return false;
-    out_.number(items);
-    elements_ += items;
-    memory_ += items * size;
-    return true;
-  }
-
   // NOLINTNEXTLINE(misc-no-recursion)
   bool message(const MessagePlan& plan, std::string_view in) {
     if (!plan.is_convertible || !out_.has()) return false;
@@ -96,8 +86,8 @@ class Packer {
       const std::size_t place = plan.slots[tag >> tag_bits].field;
       if (place == MessagePlan::none || place < next) return false;
       const FieldPlan& f = plan.fields[place];
-      if (tag != f.tag || !f.is_convertible || (f.shape == Shape::plain && is_empty(f, in)) || !field(f, in))
-        return false;
+      if (tag != f.tag || !f.is_convertible) return false;
+      if (!(f.shape == Shape::plain ? !is_empty(f, in) && item(f, in) : field(f, in))) return false;
       bitmap[place / 8] = static_cast<char>(bitmap[place / 8] | 1 << place % 8);
       next = place + 1;
     }
@@ -135,7 +125,7 @@ class Packer {
   }
 
   // NOLINTNEXTLINE(misc-no-recursion)
-  bool item(const FieldPlan& f, std::string_view& in) {
+  [[gnu::always_inline]] bool item(const FieldPlan& f, std::string_view& in) {
     if (f.code == Code::message || f.code == Code::text) {
       std::string_view slice;
       return take_slice(in, slice) && (f.code == Code::text ? text(slice) : message(*f.message, slice));
@@ -207,8 +197,11 @@ class Unpacker {
     if (!plan.is_convertible) return false;
     const std::string_view bitmap = in_.substr(0, bitmap_bytes(plan));
     in_.remove_prefix(bitmap.size());
-    for (std::size_t i = 0; i < plan.fields.size(); ++i)
-      if ((bitmap[i / 8] >> i % 8 & 1) != 0 && !(plan.fields[i].is_convertible && field(plan.fields[i]))) return false;
+    for (std::size_t byte = 0; byte < bitmap.size(); ++byte)
+      for (unsigned bits = static_cast<unsigned char>(bitmap[byte]); bits != 0; bits &= bits - 1) {
+        const FieldPlan& f = plan.fields[8 * byte + static_cast<std::size_t>(std::countr_zero(bits))];
+        if (!f.is_convertible || !field(f)) return false;
+      }
     return true;
   }
 

@@ -156,7 +156,7 @@ TEST(Dump, PausesChangeNoRecord) {
       [&](const Record& record) { return paused.push_back(describe::hash_of(SnapshotEntry{record})), false; }))
     ++pauses;
   EXPECT_EQ(paused, whole);
-  EXPECT_GE(pauses, 12U);
+  EXPECT_GE(pauses, 10U);
 }
 
 }  // namespace
