@@ -123,7 +123,8 @@ void Allocations::reindex(AllocRunner& runner) {
       in.erase(id);
   };
   list(active_, !runner.ended() || !runner.durable());
-  list(waiting_, runner.is_waiting());
+  // A migration from another node pauses between its requests without announcing that, so wake() must look at it, too.
+  list(waiting_, runner.is_waiting() || runner.folder().is_migrating());
   deadlines_.set(id, runner.deadline());
   holdings_.update(runner);
 }
