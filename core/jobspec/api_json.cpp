@@ -58,7 +58,7 @@ void complete_block(json::object& holder, std::string_view name, const json::val
     if (!create) return;
     if (!found) found = &holder[name];
     *found = defaults;
-  } else if (found->is_object()) {
+  } else if (found->is_object() && defaults.is_object()) {  // the reader refuses an outer block that is no object
     complete(found->get_object(), defaults.get_object());
   }
 }

@@ -314,6 +314,13 @@ TEST(ParseApiJson, FillsBlocksGivenInPart) {
             "Failed to parse JSON job: line 2, column 11: JSON does not allow a trailing comma");
 }
 
+TEST(ParseApiJson, RefusesAGroupsRestartPolicyThatIsNoObjectWhenATaskHasItsOwn) {
+  const auto job =
+      core::jobspec::parse_api_json(R"({"TaskGroups": [{"RestartPolicy": 5, "Tasks": [{"RestartPolicy": {}}]}]})");
+  ASSERT_FALSE(job);
+  EXPECT_TRUE(job.error().starts_with("Job.TaskGroups[0].RestartPolicy: found 5")) << job.error();
+}
+
 // Nomad's clients send null for each field that a block leaves out.
 TEST(ApiJson, NullLeavesAFieldItsDefault) {
   const auto job = core::jobspec::parse_api_json(R"({"ID": "x", "Type": "batch",
