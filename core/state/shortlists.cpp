@@ -62,7 +62,9 @@ std::uint64_t job_create_index(const model::Allocation& alloc) {
 }
 
 void add_count(Shortlists::Counts& counts, std::string_view key, std::int64_t more) {
-  if ((counts.writable(key) += more) == 0) counts.erase(key);
+  std::int64_t& count = counts.writable(key);
+  count += more;
+  if (count == 0) counts.erase(key);
 }
 
 template <class Row>
