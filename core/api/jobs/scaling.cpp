@@ -81,7 +81,7 @@ json::object event_json(const model::ScalingEvent& event) {
 }
 
 /// Returns the group's scaling events, or null if there are none.
-json::value events_of(const model::JobScalingEvents* events, const std::string& group) {
+json::value scaling_events_of(const model::JobScalingEvents* events, const std::string& group) {
   json::array out;
   if (events != nullptr)
     for (const model::ScalingEvent& event : events->events)
@@ -251,7 +251,7 @@ Outcome job_scale_status(Call& call) {
                   groups[group.name] = json::object{
                       {"Desired", group.count.value_or(1)}, {"Placed", count.placed},
                       {"Running", count.running},           {"Healthy", count.healthy},
-                      {"Unhealthy", count.unhealthy},       {"Events", events_of(events.get(), group.name)}};
+                      {"Unhealthy", count.unhealthy},       {"Events", scaling_events_of(events.get(), group.name)}};
                 }
                 return json_answer(call, json::object{{"JobID", job->id},
                                                       {"Namespace", job->namespace_},
