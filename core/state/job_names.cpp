@@ -70,9 +70,43 @@ std::size_t scope_size(NameKind kind) {
   return kind == NameKind::group_service || kind == NameKind::task ? 3 : 4;
 }
 
-/// `folded_names` has the bytes of `names` after fold_case().
-void find_in_record(std::string_view key, std::string_view names, std::string_view folded_names,
-                    std::string_view wanted, base::FunctionRef<void(const JobNames::Found&)> visit) {
+char folded_byte(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+/// Returns the first position from `at` on where `text` has `folded` in any case, or npos. It first compares only the
+/// first and the last byte, at sixteen positions at once and without the bit that tells a letter's case.
+std::size_t find_folded(std::string_view text, std::string_view folded, std::size_t at) {
+  using Lanes = unsigned char __attribute__((vector_size(16)));
+  constexpr unsigned char case_bit = 0x20;
+  const auto first = static_cast<unsigned char>(static_cast<unsigned char>(folded.front()) | case_bit);
+  const auto last = static_cast<unsigned char>(static_cast<unsigned char>(folded.back()) | case_bit);
+  const auto lanes_at = [&](std::size_t from) {
+    Lanes lanes{};
+    std::memcpy(&lanes, text.data() + from, sizeof lanes);
+    return lanes | case_bit;
+  };
+  if (text.size() < folded.size()) return std::string_view::npos;
+  for (const std::size_t end = text.size() - folded.size() + 1; at < end;) {
+    const auto is_at = [&](std::size_t from) {
+      return std::ranges::equal(text.substr(from, folded.size()), folded, {}, folded_byte);
+    };
+    if (end - at < sizeof(Lanes)) {
+      if (is_at(at)) return at;
+      ++at;
+      continue;
+    }
+    const auto both = (lanes_at(at) == first) & (lanes_at(at + folded.size() - 1) == last);
+    std::array<std::uint64_t, 2> halves{};
+    std::memcpy(halves.data(), &both, sizeof both);
+    if ((halves[0] | halves[1]) != 0)
+      for (std::size_t lane = 0; lane < sizeof(Lanes); ++lane)
+        if (both[lane] != 0 && is_at(at + lane)) return at + lane;
+    at += sizeof(Lanes);
+  }
+  return std::string_view::npos;
+}
+
+void find_in_record(std::string_view key, std::string_view names, std::string_view wanted,
+                    base::FunctionRef<void(const JobNames::Found&)> visit) {
   const std::size_t separator = key.find('\0');
   std::array<std::string_view, 4> scope{key.substr(0, separator), key.substr(separator + 1)};
   for (std::string_view rest = names; !rest.empty();) {
@@ -81,28 +115,16 @@ void find_in_record(std::string_view key, std::string_view names, std::string_vi
     const std::string_view name = take_sized(rest);
     if (kind == NameKind::group) scope[2] = name;
     if (kind == NameKind::task) scope[3] = name;
-    const std::size_t at = folded_names.substr(names.size() - rest.size() - name.size(), name.size()).find(wanted);
+    const std::size_t at = find_folded(name, wanted, 0);
     if (at != std::string_view::npos) visit({kind, name, at, std::span(scope).first(scope_size(kind))});
   }
 }
 
 }  // namespace
 
-// Handles eight bytes at a time. The two additions set the high bit of the bytes from 'A' on, and of those after 'Z'.
 void fold_case(std::string_view text, std::string& out) {
-  constexpr std::uint64_t ones = 0x0101010101010101;
   out = text;
-  char* at = out.data();
-  char* const end = at + out.size();
-  for (std::uint64_t word = 0; end - at >= 8; at += 8) {
-    std::memcpy(&word, at, sizeof word);
-    const std::uint64_t low = word & (ones * 0x7f);
-    const std::uint64_t upper = (low + ones * (0x80 - 'A')) & ~(low + ones * (0x7f - 'Z')) & ~word & (ones * 0x80);
-    word |= upper >> 2U;
-    std::memcpy(at, &word, sizeof word);
-  }
-  for (; at != end; ++at)
-    if (*at >= 'A' && *at <= 'Z') *at = static_cast<char>(*at - 'A' + 'a');
+  for (char& c : out) c = folded_byte(c);
 }
 
 void JobNames::put(const model::Job& job) { replace(job, names_in(job)); }
@@ -140,21 +162,18 @@ void JobNames::replace(const model::Job& job, std::string_view names) {
 }
 
 void JobNames::find(std::string_view folded, base::Budget& budget, base::FunctionRef<void(const Found&)> visit) const {
-  std::string copy;
   for (auto it = buckets_.begin(); !it.at_end(); ++it) {
     const std::string_view records = *it->value.records;
     if (records.size() < folded.size()) continue;
-    if (!budget.spend(5 + (records.size() - folded.size()) * (16 + folded.size()) / 256)) return;
-    fold_case(records, copy);
-    const std::string_view all = copy;
+    if (!budget.spend(5 + (records.size() - folded.size()) * (4 + folded.size()) / 64)) return;
     std::string_view rest = records;
-    for (std::size_t match = all.find(folded); match != std::string_view::npos;) {
+    for (std::size_t match = find_folded(records, folded, 0); match != std::string_view::npos;) {
       const std::string_view key = take_sized(rest);
       const std::string_view names = take_sized(rest);
       const std::size_t end = records.size() - rest.size();
       if (end <= match) continue;
-      find_in_record(key, names, all.substr(end - names.size(), names.size()), folded, visit);
-      match = all.find(folded, end);
+      find_in_record(key, names, folded, visit);
+      match = find_folded(records, folded, end);
     }
   }
 }
