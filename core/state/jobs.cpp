@@ -1,6 +1,7 @@
 // Jobs: registration, versions, status (server-internals §16).
 #include <algorithm>
 #include <iterator>
+#include <memory>
 #include <utility>
 
 #include <fmt/format.h>
@@ -242,11 +243,12 @@ void Apply::settle_job_status(const std::string& key, bool eval_deleted) {
     if (const model::JobSummary* const summary = summary_of(key); summary != nullptr && summary->held)
       status = model::JobStatus::pending;
   if (status == before->status) return;
-  model::Job job = *before;
-  job.status = status;
-  job.modify_index = index_;
-  count_child(job, before->status, status);
-  put_job(std::make_shared<const model::Job>(std::move(job)));
+  // Not make_shared: with its reference counts, a job would need the allocator's next larger block size.
+  auto job = std::make_unique<model::Job>(*before);
+  job->status = status;
+  job->modify_index = index_;
+  count_child(*job, before->status, status);
+  put_job(std::move(job));
 }
 
 }  // namespace core::state
