@@ -7,6 +7,20 @@
 #include "core/raft/raft.hpp"
 
 namespace core::raft {
+namespace {
+
+/// Whether applying the entries after `applied` would take seconds.
+bool has_long_replay(const Log& log, Index applied) {
+  constexpr std::size_t long_replay_bytes = 16 << 20;
+  std::size_t bytes = 0;
+  for (Index at = applied.next(); log.weight() >= long_replay_bytes && at <= log.last_index(); ++at) {
+    bytes += log.at(at).weight();
+    if (bytes >= long_replay_bytes) return true;
+  }
+  return false;
+}
+
+}  // namespace
 
 /// Whether a leader is there to be protected from an election: one heard within the shortest time after
 /// which anybody may start one. Judged by time, not by the leader's name being remembered.
@@ -97,6 +111,10 @@ void Raft::election_timer_fired(Step& step) {
     timer_ = electable() ? step.now + config_.election_timeout : Instant::never();
     return;
   }
+  // It has let the others go first, and none did.
+  if (const auto* own = std::get_if<Candidate>(&role_);
+      own != nullptr && own->pre && own->granted.size() >= configuration().quorum())
+    return start_election(step, false);
   if (role() == Role::follower)
     note(
         step, NoteLevel::warn, "heartbeat timeout reached, starting election",
@@ -156,6 +174,11 @@ void Raft::record_vote(Step& step, const ServerId& from) {
   if (!configuration().is_voter(from) || std::find(granted.begin(), granted.end(), from) != granted.end()) return;
   granted.push_back(from);
   if (granted.size() < configuration().quorum()) return;
+  // A leader serves nothing until it has applied its log. After a restart, a server with a newer snapshot is faster.
+  if (candidate.pre && !alone() && has_long_replay(log_, commit_index_)) {
+    if (granted.size() == configuration().quorum()) arm_timer(step.now, 2 * config_.election_timeout);
+    return;
+  }
   if (candidate.pre) return start_election(step, false);
   note(step, NoteLevel::info, "election won",
        {{"term", std::to_string(hard_.term.value)}, {"tally", std::to_string(granted.size())}});
