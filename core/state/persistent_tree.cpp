@@ -1,6 +1,7 @@
 #include "core/state/persistent_tree.hpp"
 
 #include <algorithm>
+#include <compare>
 #include <optional>
 #include <string>
 #include <utility>
@@ -38,21 +39,44 @@ std::size_t child_for(const Node& node, const SoughtKey& key) {
   return low;
 }
 
-/// Returns the number of entries in the leaf whose keys are less than `key`.
-std::size_t lower_entry(const Node& leaf, const SoughtKey& key) {
+struct Place {
+  std::size_t at = 0;  // the number of entries whose keys are less than the sought one
+  bool has_key = false;
+};
+
+Place place_in(const Node& leaf, const SoughtKey& key) {
   std::size_t low = 0;
   for (std::size_t high = leaf.items; low < high;) {
     const std::size_t middle = (low + high) / 2;
-    if (key.hint != leaf.hints[middle] ? leaf.hints[middle] < key.hint : leaf.key(middle) < key.text)
+    const auto order = key.hint != leaf.hints[middle] ? leaf.hints[middle] <=> key.hint : leaf.key(middle) <=> key.text;
+    if (order == 0) return {middle, true};
+    if (order < 0)
       low = middle + 1;
     else
       high = middle;
   }
-  return low;
+  return {low, false};
 }
 
-bool has_key_at(const Node& leaf, std::size_t at, const SoughtKey& key) {
-  return at < leaf.items && leaf.hints[at] == key.hint && leaf.key(at) == key.text;
+/// Returns a child, and loads the parts that a search reads. In a large table each of them is a cache miss, and
+/// they would otherwise come one after the other.
+const Node* fetched_child(const Node& parent, std::size_t at) {
+  constexpr std::size_t line = 64;
+  constexpr std::size_t items_bytes = max_entries * sizeof(std::string);  // of an inner node
+  const Node* const child = parent.children()[at].get();
+  const auto* const bytes = reinterpret_cast<const char*>(child);
+  for (std::size_t offset = 0; offset < sizeof(Node) + line; offset += line) __builtin_prefetch(bytes + offset);
+  if (parent.height > 1)
+    for (std::size_t offset = 0; offset <= max_entries * sizeof(NodePtr); offset += line)
+      __builtin_prefetch(bytes + sizeof(Node) + items_bytes + offset);
+  return child;
+}
+
+/// Loads the entries of a leaf, which an insertion moves.
+void fetch_entries(const Node* leaf, std::size_t entry_size) {
+  constexpr std::size_t line = 64;
+  const auto* const bytes = reinterpret_cast<const char*>(leaf + 1);
+  for (std::size_t offset = 0; offset < max_entries * entry_size; offset += line) __builtin_prefetch(bytes + offset);
 }
 
 /// Returns the shortest string above `left` and not above `right`. Most fit into a std::string without an allocation.
@@ -84,8 +108,8 @@ struct Split {
 };
 
 std::optional<Split> open_in_leaf(Node& leaf, const SoughtKey& key, Tree::Slot& slot) {
-  const std::size_t at = lower_entry(leaf, key);
-  if (has_key_at(leaf, at, key)) {
+  const auto [at, has_key] = place_in(leaf, key);
+  if (has_key) {
     slot = {leaf.item(at), false};
     return std::nullopt;
   }
@@ -106,11 +130,12 @@ void adopt(Node& inner, std::size_t at, Split split) {
   insert_separator(inner, at, std::move(split.separator));
 }
 
-std::optional<Split> open_below(NodePtr& place, const SoughtKey& key, Tree::Slot& slot) {
+std::optional<Split> open_below(NodePtr& place, const SoughtKey& key, std::size_t entry_size, Tree::Slot& slot) {
   Node& node = place.own();
   if (node.height == 0) return open_in_leaf(node, key, slot);
   const std::size_t at = child_for(node, key);
-  std::optional<Split> below = open_below(node.children()[at], key, slot);
+  if (const Node* const child = fetched_child(node, at); node.height == 1) fetch_entries(child, entry_size);
+  std::optional<Split> below = open_below(node.children()[at], key, entry_size, slot);
   if (!below) return std::nullopt;
   if (node.size() < max_entries) {
     adopt(node, at, std::move(*below));
@@ -170,7 +195,7 @@ void rebalance(Node& parent, std::size_t left) {
 /// Erases `key`, which must exist, from the subtree, and rebalances nodes that become too small.
 void erase_below(NodePtr& place, const SoughtKey& key) {
   Node& node = place.own();
-  if (node.height == 0) return node.remove(lower_entry(node, key));
+  if (node.height == 0) return node.remove(place_in(node, key).at);
   const std::size_t at = child_for(node, key);
   erase_below(node.children()[at], key);
   if (node.children()[at].get()->size() < min_entries) rebalance(node, at > 0 ? at - 1 : 0);
@@ -234,9 +259,9 @@ const void* Tree::find(std::string_view key) const {
   if (!root_) return nullptr;
   const SoughtKey sought(key);
   const Node* node = root_.get();
-  while (node->height > 0) node = node->children()[child_for(*node, sought)].get();
-  const std::size_t at = lower_entry(*node, sought);
-  return has_key_at(*node, at, sought) ? node->item(at) : nullptr;
+  while (node->height > 0) node = fetched_child(*node, child_for(*node, sought));
+  const auto [at, has_key] = place_in(*node, sought);
+  return has_key ? node->item(at) : nullptr;
 }
 
 Cursor Tree::lower_bound(std::string_view key) const {
@@ -249,7 +274,7 @@ Cursor Tree::lower_bound(std::string_view key) const {
     cursor.push(node, at);
     node = node->children()[at].get();
   }
-  const std::size_t at = lower_entry(*node, sought);
+  const std::size_t at = place_in(*node, sought).at;
   const bool is_past_the_leaf = at == node->items;
   cursor.push(node, is_past_the_leaf ? at - 1 : at);
   if (is_past_the_leaf) cursor.skip(0);
@@ -259,7 +284,7 @@ Cursor Tree::lower_bound(std::string_view key) const {
 Tree::Slot Tree::slot_for(std::string_view key, const EntryType& type) {
   if (!root_) root_ = Node::make(0, type);
   Slot slot{};
-  if (std::optional<Split> split = open_below(root_, SoughtKey(key), slot)) {
+  if (std::optional<Split> split = open_below(root_, SoughtKey(key), type.size, slot)) {
     NodePtr top = Node::make(static_cast<std::uint8_t>(root_.get()->height + 1), type);
     top.own().children()[0] = std::move(root_);
     adopt(top.own(), 0, std::move(*split));

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/describe/compare.hpp"
 #include "core/server/consensus/compression.hpp"
 #include "core/storage/little_endian.hpp"
 #include "core/storage/snapshots.hpp"
@@ -14,6 +15,7 @@ namespace {
 
 constexpr std::size_t length_bytes = 4;
 constexpr std::uint32_t block_bit = std::uint32_t{1} << 31U;
+constexpr std::uint64_t same_resources_bit = std::uint64_t{1} << 63U;
 // A block is closed at this size. Larger frames stay outside blocks, so a block has less than twice as much.
 constexpr std::size_t block_bytes = 256 << 10;
 // Bounds the memory that a small file can make its reader use.
@@ -33,11 +35,30 @@ std::size_t frame_size(std::string_view frame) {
 
 }  // namespace
 
-void RecordWriter::add(const state::Record& record) {
+void RecordWriter::encode(const state::Record& record) {
   frame_.assign(length_bytes, '\0');
   wire::protobuf::append(frame_, state::SnapshotEntry{record});
   std::ranges::copy(length_field(frame_.size() - length_bytes), frame_.begin());
+}
+
+state::Record RecordWriter::shortened(const state::Record& record) const {
+  const auto* const row = base::get_if<state::AllocRecord>(&record);
+  if (row == nullptr || row->alloc == nullptr || last_alloc_ == nullptr) return record;
+  const model::AllocatedResources& own = row->alloc->allocated_resources;
+  const model::AllocatedResources& last = last_alloc_->allocated_resources;
+  const auto are_same = [](const auto& a, const auto& b) { return a.is_shared_with(b) || describe::equal(a, b); };
+  if (!are_same(own.tasks, last.tasks) || !are_same(own.task_lifecycles, last.task_lifecycles)) return record;
+  auto alloc = std::make_shared<model::Allocation>(*row->alloc);
+  alloc->allocated_resources.tasks.clear();
+  alloc->allocated_resources.task_lifecycles.clear();
+  return state::AllocRecord{std::move(alloc), row->job | same_resources_bit};
+}
+
+void RecordWriter::add(const state::Record& record) {
   const bool is_at_start = plain_bytes_ < block_bytes;
+  encode(compresses_ && !is_at_start ? shortened(record) : record);
+  if (const auto* const row = base::get_if<state::AllocRecord>(&record); row != nullptr && row->alloc != nullptr)
+    last_alloc_ = row->alloc;
   plain_bytes_ += frame_.size();
   if (!compresses_ || is_at_start || frame_.size() >= block_bytes) {
     close_block();
@@ -109,10 +130,24 @@ std::expected<void, std::string> RecordReader::read_frames(std::string_view& byt
   return {};
 }
 
+void RecordReader::complete(state::AllocRecord& record) {
+  if (record.alloc == nullptr) return;
+  // The decoder has just created it, and not as const.
+  model::AllocatedResources& resources = std::const_pointer_cast<model::Allocation>(record.alloc)->allocated_resources;
+  const bool is_shortened = (record.job & same_resources_bit) != 0;
+  record.job &= ~same_resources_bit;
+  resources.share();
+  const model::AllocatedResources& from = is_shortened ? last_resources_ : resources;
+  model::AllocatedResources& to = is_shortened ? resources : last_resources_;
+  to.tasks = from.tasks;
+  to.task_lifecycles = from.task_lifecycles;
+}
+
 std::expected<void, std::string> RecordReader::read_record(std::string_view bytes) {
   ++records_;
   plain_bytes_ += length_bytes + bytes.size();
   auto entry = wire::protobuf::decode<state::SnapshotEntry>(bytes, record_limits);
+  if (auto* const row = entry ? base::get_if<state::AllocRecord>(&entry->record) : nullptr) complete(*row);
   const std::string error = entry ? visit_(std::move(*entry), bytes.size()) : entry.error().text();
   if (!error.empty()) return std::unexpected(fmt::format("record {}: {}", records_, error));
   return {};

@@ -3,6 +3,9 @@
 //   frame:  u32 length, then one protobuf record
 //   block:  u32 length with its highest bit set, then a zstd frame that holds whole frames (level 4)
 //
+// In a compressed stream, an allocation leaves out its tasks' resources if they are those of the allocation before it.
+// The highest bit of its job number says so.
+//
 // The start of a stream is never compressed, so that older releases can read the level that it needs.
 #pragma once
 
@@ -11,6 +14,7 @@
 #include <deque>
 #include <expected>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,6 +36,8 @@ class RecordWriter {
   std::deque<raft::Payload>& chunks() { return chunks_; }
 
  private:
+  void encode(const state::Record& record);
+  state::Record shortened(const state::Record& record) const;
   void close_block();
   void cut(std::string_view bytes);
   void close_chunk();
@@ -43,6 +49,7 @@ class RecordWriter {
   std::string frame_;              // kept for its capacity
   std::string block_;              // frames to be compressed together
   std::string chunk_;
+  std::shared_ptr<const model::Allocation> last_alloc_;
   std::uint64_t sealed_ = 0;
   std::deque<raft::Payload> chunks_;
 };
@@ -65,12 +72,14 @@ class RecordReader {
   /// Removes all whole frames from the front of `bytes`.
   std::expected<void, std::string> read_frames(std::string_view& bytes, bool is_in_block);
   std::expected<void, std::string> read_record(std::string_view bytes);
+  void complete(state::AllocRecord& record);
   std::expected<void, std::string> read_block(std::string_view bytes);
   std::unexpected<std::string> truncated() const;
 
   raft::Index snapshot_;
   Visit visit_;
-  std::string open_;  // the start of a frame
+  std::string open_;                          // the start of a frame
+  model::AllocatedResources last_resources_;  // only those of the tasks
   std::uint64_t chunks_ = 0;
   std::uint64_t records_ = 0;
   std::uint64_t plain_bytes_ = 0;

@@ -30,6 +30,7 @@ state::ApplyPlanResult plan_of(std::size_t allocs) {
     alloc.id = rng.uuid();
     alloc.node_id = rng.uuid();
     alloc.desired_description = std::string(500, 'd');
+    if (i % 11 != 0) alloc.allocated_resources.tasks["t"].memory.memory_mb = i % 7 == 0 ? 20 : 10;
   }
   return plan;
 }
