@@ -66,7 +66,9 @@ class EndedMemory : public Servers {
       config.server->trailing_logs = 200;
     });
     for (int i = 0; i < clients; ++i)
-      start_client("10.0.0.1", "global", [](Config& config) {
+      start_client("10.0.0.1", "global", [i](Config& config) {
+        // A simulated machine's seed comes from its name, so clients of one name would be one node.
+        config.node_name = config.client->node_name = fmt::format("client-{}", i);
         config.client->plugins["raw_exec"] = boost::json::object{{"enabled", true}};
         config.client->state_dir.clear();
       });

@@ -114,7 +114,7 @@ RC_GTEST_PROP(AllocIndex, AgreesWithAMapAndItsCopiesNeverChange, ()) {
   const auto listed = [](const AllocIndex& index) {
     Model out;
     for_each_prefixed(index, "", [&](const Ref<model::Allocation>& one) {
-      RC_ASSERT(out.empty() || out.rbegin()->first < std::pair(one->node_id, one->id));
+      RC_ASSERT((out.lower_bound({one->node_id, one->id}) == out.end()));
       return out.emplace(std::pair(one->node_id, one->id), one->alloc_modify_index).second;
     });
     return out;

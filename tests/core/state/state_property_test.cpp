@@ -351,20 +351,25 @@ RC_GTEST_PROP(StateProperty, ShortlistsAgreeWithTheRows, ()) {
   for (const auto& numbers : *any_commands()) store.apply(any_command(numbers, store.state));
   const State state = store.state.with_dead_jobs_cold(false);
   // Adding each row once must give what all the changes have left.
-  Shortlists expected;
-  const auto add = [&]<class Row>(const Ref<Row>& row) { return expected.change(Ref<Row>(), row), true; };
-  state.hot_allocs(add);
-  state.hot_evals(add);
-  state.hot_jobs("*", "", add);
-  state.nodes("", add);
-  state.deployments("", [&](const auto& deployment) { return expected.count(*deployment, 1), true; });
+  const auto lists_of_rows = [](const State& hot) {
+    Shortlists lists;
+    const auto add = [&]<class Row>(const Ref<Row>& row) { return lists.change(Ref<Row>(), row), true; };
+    hot.hot_allocs(add);
+    hot.hot_evals(add);
+    hot.hot_jobs("*", "", add);
+    hot.nodes("", add);
+    hot.deployments("", [&](const auto& deployment) { return lists.count(*deployment, 1), true; });
+    return lists;
+  };
+  const Shortlists expected = lists_of_rows(state);
   RC_ASSERT((state.shortlists() == expected));
   const State cold = state.with_dead_jobs_cold(true);
   RC_ASSERT((cold.shortlists().job_names() == expected.job_names()));
   RC_ASSERT((cold.shortlists().allocs_by_creation() == expected.allocs_by_creation()));
   RC_ASSERT((cold.shortlists().evals_by_creation() == expected.evals_by_creation()));
   RC_ASSERT((cold.shortlists().evals_by_namespace() == expected.evals_by_namespace()));
-  RC_ASSERT((cold.with_dead_jobs_cold(false).shortlists() == expected));
+  const State unpacked = cold.with_dead_jobs_cold(false);  // its rows are new objects, which lists compare by address
+  RC_ASSERT((unpacked.shortlists() == lists_of_rows(unpacked)));
   for (int i = 0; i < 4; ++i) {
     model::Capacity used;
     state.live_allocs_of_node(

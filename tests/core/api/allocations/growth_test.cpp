@@ -128,7 +128,8 @@ TEST_F(ReadGrowth, GaugesAndTheFuzzySearchBuildNothingForEachJob) {
   add_jobs(180, 1);
   EXPECT_TRUE(read_metrics(view).is_large);
   EXPECT_LE(allocations_of(on_loop), of_few[0]);
-  EXPECT_LE(allocations_of(gauges), of_few[1] + std::uint64_t{180} * 3);  // the keys of three lookups
+  // The keys of three lookups for each job, and buffers that double.
+  EXPECT_LE(allocations_of(gauges), of_few[1] + std::uint64_t{180} * 3 + 20);
   EXPECT_LE(allocations_of(fuzzy), of_few[2] + 10);
 }
 
