@@ -57,7 +57,7 @@ struct PartList : parts::Parts<
     parts::Wired<Inbox,           Config, ServerHalf, Rpc, NodePaths, Identities>,
     parts::Wired<ChangedRows,     ServerHalf>,
 
-    parts::Wired<EventFollows,    Config, ServerHalf, Replies, Identities>,
+    parts::Wired<EventFollows,    Config, Calls, ServerHalf, Replies, Identities>,
     parts::Wired<Monitors,        Config, Replies>,
     parts::Wired<HttpRequests,    RequestLog, Monitors>,
     parts::Wired<ClientRequests,  ClientHalf, Replies>,

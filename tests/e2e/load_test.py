@@ -1,6 +1,7 @@
 """Tests `nomad-sim load` against a real server: the simulated clients register, run jobs and reconnect after a
 restart."""
 
+import http.client
 import json
 import resource
 import signal
@@ -92,6 +93,29 @@ class LoadTest(support.TestCase):
             self.assertEqual(server.nomad("job", "stop", "-detach", pool)[0], 0)
             server.in_state(pool, "complete", 7)
         self.assertEqual(reported("light"), reported("real"))
+
+    def test_an_event_stream_has_each_allocation_of_a_large_job_in_order(self):
+        """So many events are serialized on a worker, while further commands are applied."""
+        server = self.server(0)
+        self.start("-clients", "40", "-server", f"127.0.0.1:{server.rpc}", "-time", "4m", "-light")
+        wait_until(lambda: [node["Status"] for node in server.nodes().values()] == ["ready"] * 40, "all nodes are ready")
+        connection = http.client.HTTPConnection("127.0.0.1", server.http, timeout=support.PATIENCE)
+        self.addCleanup(connection.close)
+        connection.request("GET", "/v1/event/stream?topic=Allocation")
+        stream = connection.getresponse()
+        text = support.job("web", more='node_pool = "load"', count=400)
+        code, _, errors = server.nomad("job", "run", "-detach", "-", stdin=text)
+        self.assertEqual(code, 0, errors)
+        seen = {"pending": set(), "running": set()}
+        indexes = []
+        while len(seen["running"]) < 400:
+            if batch := json.loads(stream.readline()):
+                indexes.append(batch["Index"])
+                for event in batch["Events"]:
+                    if event["Type"] in ("PlanResult", "AllocationUpdated"):
+                        seen[event["Payload"]["Allocation"]["ClientStatus"]].add(event["Key"])
+        self.assertEqual(seen["pending"], seen["running"])
+        self.assertEqual(indexes, sorted(set(indexes)))
 
     def test_it_ends_with_its_time_and_says_who_is_missing(self):
         server = self.server(0)

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <deque>
+#include <memory>
 #include <utility>
 #include <variant>
+#include <vector>
 
+#include "core/agent/world_calls.hpp"
 #include "core/api/agent/events.hpp"
 #include "core/state/watch.hpp"
 
@@ -14,6 +17,24 @@ namespace {
 constexpr Duration event_heartbeat = 30s;
 // Nomad's message, sent after the last event.
 constexpr const char* closed_by_server = "subscription closed by server, client should resubscribe\n";
+
+constexpr std::size_t max_rows_serialized_on_loop = 128;
+constexpr std::size_t rows_of_one_work = 1'000;  // a command is not split, so it may have more
+
+class EventLines final : public world::Work {
+ public:
+  EventLines(std::vector<server::Changes> changes, api::FollowEvents what)
+      : changes_(std::move(changes)), what_(std::move(what)) {}
+  void run() override {
+    for (const server::Changes& one : std::exchange(changes_, {})) lines_.push_back(api::line_of(one, what_));
+  }
+  std::vector<std::string> take() { return std::move(lines_); }
+
+ private:
+  std::vector<server::Changes> changes_;
+  api::FollowEvents what_;
+  std::vector<std::string> lines_;
+};
 
 /// Whether the log has dropped the rows of a command after `index`, because later commands changed too many.
 bool lost_rows_after(const std::deque<server::Changes>& log, std::uint64_t index) {
@@ -87,16 +108,51 @@ void EventFollows::send_events(Turn& turn) {
       }))
     end_unauthorised(turn);
   if (!log.empty()) rights_checked_at_ = log.back().index;
-  for (auto& [caller, follow] : follows_) {
-    for (const server::Changes& changes : log) {
-      if (changes.index < follow.what.index) continue;
-      follow.what.index = changes.index + 1;
-      std::string line = api::line_of(changes, follow.what);
-      if (line.empty()) continue;
-      follow.last_sent = turn.now.instant;
-      replies_.stream(turn, caller, std::move(line), true);
+  for (auto at = follows_.begin(); at != follows_.end();) {
+    if (send_events(turn, at->first, at->second)) {
+      ++at;
+      continue;
+    }
+    replies_.stream(turn, at->first, closed_by_server, false);
+    at = follows_.erase(at);
+  }
+}
+
+bool EventFollows::send_events(Turn& turn, const Caller& caller, Follow& follow) {
+  const auto& log = server_->event_log().changes();
+  auto next = std::ranges::lower_bound(log, follow.what.index, {}, &server::Changes::index);
+  if (follow.first_waiting != 0 && (next == log.end() || next->index != follow.first_waiting || next->rows.empty()))
+    return false;
+  if (!follow.is_at_a_worker) {
+    std::vector<server::Changes> taken;
+    std::size_t rows = 0;
+    for (; next != log.end() && rows < rows_of_one_work; ++next) {
+      rows += taken.emplace_back(*next).rows.size();
+      follow.what.index = next->index + 1;
+    }
+    if (rows <= max_rows_serialized_on_loop) {
+      for (const server::Changes& changes : taken) send_line(turn, caller, follow, api::line_of(changes, follow.what));
+    } else {
+      follow.is_at_a_worker = true;
+      const auto work = std::make_shared<EventLines>(std::move(taken), follow.what);
+      ask(turn, calls_, world::Compute{{}, "events", work, world::Pool::large_requests}, no_limit,
+          [this, caller, work](Turn& later, const world::Computed& /*done*/) {
+            const auto found = follows_.find(caller);
+            if (found == follows_.end()) return;
+            found->second.is_at_a_worker = false;
+            for (std::string& line : work->take()) send_line(later, caller, found->second, std::move(line));
+            send_events(later);
+          });
     }
   }
+  follow.first_waiting = next != log.end() && !next->rows.empty() ? next->index : 0;
+  return true;
+}
+
+void EventFollows::send_line(Turn& turn, const Caller& caller, Follow& follow, std::string line) {
+  if (line.empty()) return;
+  follow.last_sent = turn.now.instant;
+  replies_.stream(turn, caller, std::move(line), true);
 }
 
 void EventFollows::on(Turn&, const CallersLeft& left) {

@@ -3,10 +3,14 @@
 //
 // A subscriber's rights are checked again when tokens, policies or roles change, and when its token expires. The stream
 // closes before it would deliver an event that the subscriber may no longer see.
+//
+// Many events are serialized on a worker, so that a large deployment does not hold up Raft. A stream closes if that
+// falls so far behind that the server has dropped its next events.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <string>
 
 #include "core/agent/requests/identities.hpp"
 
@@ -14,8 +18,8 @@ namespace core::agent {
 
 class EventFollows {
  public:
-  EventFollows(const Config& config, const ServerHalf& server, Replies& replies, Identities& identities)
-      : config_(config), server_(server), replies_(replies), identities_(identities) {}
+  EventFollows(const Config& config, Calls& calls, const ServerHalf& server, Replies& replies, Identities& identities)
+      : config_(config), server_(server), replies_(replies), identities_(identities), calls_(calls) {}
 
   using Hooks = parts::Hooks<parts::Timer, Routed<api::FollowEvents>, RowsChanged, CallersLeft, Exiting>;
   void on(Turn& turn, const Routed<api::FollowEvents>& routed);
@@ -30,9 +34,14 @@ class EventFollows {
     api::FollowEvents what;  // `what.index` is the index of the next event to send
     Instant last_sent;
     Instant token_ends = Instant::never();
+    bool is_at_a_worker = false;
+    std::uint64_t first_waiting = 0;  // the index of the oldest command that came meanwhile; 0: none
   };
 
   void send_events(Turn& turn);
+  /// Returns false if events were lost.
+  bool send_events(Turn& turn, const Caller& caller, Follow& follow);
+  void send_line(Turn& turn, const Caller& caller, Follow& follow, std::string line);
   /// Reloads the token's rights. Returns false if the token is no longer valid or does not permit the subscription.
   bool refresh_rights(Now now, Follow& follow);
   void end_unauthorised(Turn& turn);
@@ -41,6 +50,7 @@ class EventFollows {
   const ServerHalf& server_;
   Replies& replies_;
   Identities& identities_;
+  Calls::Owner calls_;
   std::map<Caller, Follow> follows_;
   std::uint64_t rights_checked_at_ = 0;  // index of the last command checked
   std::uint64_t last_buffered_ = 0;      // index of the newest event at the last change
