@@ -87,10 +87,11 @@ class CostTest(advisories.TestCase):
             self.assertEqual(self.server.request("PUT", path, job).status, 413)
 
     def test_metrics_of_many_groups_are_a_large_request(self) -> None:
-        job = batch_job("wide", 0)
-        group, = job["Job"]["TaskGroups"]
-        job["Job"]["TaskGroups"] = [group | {"Name": f"g{number}"} for number in range(1200)]
-        self.put("/v1/jobs", job)
+        for name in ("wide", *(f"wide-{number}" for number in range(6))):  # a group is charged 2 KiB of a small 16 MiB
+            job = batch_job(name, 0)
+            group, = job["Job"]["TaskGroups"]
+            job["Job"]["TaskGroups"] = [group | {"Name": f"g{number}"} for number in range(1200)]
+            self.put("/v1/jobs", job)
 
         def large_requests() -> int:
             metrics = self.server.read("/v1/metrics")
