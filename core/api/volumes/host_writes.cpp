@@ -11,6 +11,7 @@
 #include "core/jobspec/validate.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/constraint.hpp"
+#include "core/state/watch.hpp"
 
 namespace core::api::volumes {
 namespace {
