@@ -51,7 +51,12 @@ def flags_for(files: Iterable[str]) -> dict[str, tuple[str, ...]]:
     subprocess.run([ROOT / "scripts/build", "release", "build.ninja"], check=True, stdout=subprocess.DEVNULL,
                    stderr=subprocess.DEVNULL)
     known = flags_by_folder()
-    return {file: flags_of(file, known) for file in files}
+    out = {file: flags_of(file, known) for file in files}
+    # These include generated tables, which the other targets of their folder do not see.
+    for file in out.keys() & {"simulator/mutants/hunts.cpp", "simulator/mutants/known_bugs.cpp"}:
+        subprocess.run([ROOT / "scripts/build", "release", "simulator_mutants_sources"], check=True, stdout=subprocess.DEVNULL)
+        out[file] += (f"-I{BUILD / 'simulator/mutants'}",)
+    return out
 
 
 @functools.cache
