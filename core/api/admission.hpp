@@ -32,6 +32,8 @@ struct Admitted {
   Duration wait{};
   /// True if the handler can be expensive, and so must run off the event loop.
   bool is_computed = false;
+  /// True for a computed read that may first be tried on the event loop, with the quick budget (limits.hpp).
+  bool is_quick = false;
 };
 
 std::expected<Admitted, Outcome> admit(const View& view, const Request& request, Now now, Instant first_asked);

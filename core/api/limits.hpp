@@ -21,5 +21,7 @@ inline constexpr std::size_t max_body_values = 500'000;
 inline constexpr base::Cost request_budget{.steps = 1'000'000'000, .bytes = std::uint64_t{512} << 20};
 /// The budget for a request's first attempt. A request that exceeds it is queued as a large request.
 inline constexpr base::Cost small_budget{.steps = 4'000'000, .bytes = std::uint64_t{16} << 20};
+/// The budget of a read on the event loop (Admitted::is_quick).
+inline constexpr base::Cost quick_budget{.steps = 20'000, .bytes = std::uint64_t{1} << 20};
 
 }  // namespace core::api

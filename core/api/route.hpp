@@ -36,6 +36,7 @@ struct Route {
   /// Whether the handler runs off the event loop on a copy of the state. This is the default for `follower`, `leader`
   /// and `authority` routes.
   bool is_computed = by == By::follower || by == By::leader || by == By::authority;
+  bool is_quick = false;
 
   /// Makes the handler run on the event loop, where it can read live agent data. The handler must be cheap for every
   /// request.
@@ -47,6 +48,12 @@ struct Route {
   constexpr Route computed() const {
     Route out = *this;
     out.is_computed = true;
+    return out;
+  }
+  /// Lets the event loop try a computed read first. Each loop of the handler must charge the budget, and stop with it.
+  constexpr Route quick() const {
+    Route out = *this;
+    out.is_quick = true;
     return out;
   }
 };

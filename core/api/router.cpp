@@ -181,6 +181,13 @@ std::size_t body_bytes_of(const Request& request) {
   return bytes;
 }
 
+// Blocking queries share their computations. Filters and sorted lists read rows that they do not return.
+bool may_be_quick(const Route& route, const Call& call) {
+  const Query& query = call.query;
+  return route.is_quick && call.min_index == 0 && call.request.body.size() <= max_shared_body_bytes &&
+         !query.has("filter") && !query.has("sort") && !query.has("sort_first") && !query.has("count_by");
+}
+
 Outcome run_handler(Call& call, const Route& route) {
   if (call.request.next != nullptr) return call.request.next->run(call, call.request.step_result);
   if (route.is_computed)
@@ -262,8 +269,9 @@ std::expected<Admitted, Outcome> admit(const View& view, const Request& request,
   if (auto there = elsewhere(call, found->route->by)) return end(std::move(*there));
   if (auto no = refused(call, found->route->needs)) return end(std::move(*no));
   if (request.body_follows) return end(Answer{100, {}, ""});
-  return Admitted{found->route,   std::move(*query), std::move(call.id),       std::move(call.identity),
-                  call.min_index, call.wait,         found->route->is_computed};
+  const bool is_quick = may_be_quick(*found->route, call);
+  return Admitted{found->route,   std::move(*query), std::move(call.id),        std::move(call.identity),
+                  call.min_index, call.wait,         found->route->is_computed, is_quick};
 }
 
 std::string answer_key(const Request& request, const Admitted& admitted) {

@@ -32,6 +32,13 @@ bool Router::is_premature_refusal(const api::Outcome& outcome) const {
 }
 
 void Router::compute(Turn& turn, ApiRequest& request, api::Admitted admitted, const api::View& view) {
+  if (!request.is_large) {
+    const api::Occasion occasion{turn.now, request.asked, request.timed_out};
+    if (auto outcome = quick_reads_.serve(view, request.request, admitted, occasion, turn.steps)) {
+      Computations::Done done{std::move(request), std::move(outcome)};
+      return carry_out(turn, done);
+    }
+  }
   const Computations::Lane lane = Computations::lane_of(request);
   if (std::string key = api::answer_key(request.request, admitted); !key.empty()) {
     // work() starts the group after all queries woken by this event have joined it.

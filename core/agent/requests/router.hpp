@@ -2,7 +2,7 @@
 // arrives and again after each wait.
 //
 // Potentially expensive handlers run off the event loop, queued by Computations. Identical blocking queries are
-// computed together (Watchers).
+// computed together (Watchers). Small reads are tried on the loop first (QuickReads).
 #pragma once
 
 #include <string>
@@ -11,6 +11,7 @@
 #include "core/agent/requests/client_requests.hpp"
 #include "core/agent/requests/computations.hpp"
 #include "core/agent/requests/held.hpp"
+#include "core/agent/requests/quick_reads.hpp"
 #include "core/agent/telemetry/request_rates.hpp"
 
 namespace core::agent {
@@ -61,6 +62,7 @@ class Router {
   Computations computations_;
   Watchers watchers_;
   RequestRates rates_;
+  QuickReads quick_reads_;
 };
 
 }  // namespace core::agent

@@ -148,15 +148,16 @@ describe::JsonShape make_job_status_shape(bool shows_health) {
 }
 
 /// Scans the jobs from the latest change back, until the page is full.
-void scan_newest_jobs(const state::State& state, std::string_view namespace_, const Page& page,
+void scan_newest_jobs(const Call& call, std::string_view namespace_, const Page& page,
                       const state::State::Scan<model::Job>& visit) {
+  const state::State& state = call.state();
   bool goes_on = true;
   const auto from = state::change_key(page.first_index());
   state.shortlists().jobs_by_change().for_each_from(from, [&](std::string_view key, bool /*listed*/) {
     if (page.is_full_above(state::index_of_change_key(key))) return false;
     key.remove_prefix(state::change_key_size);
     const std::string_view in = key.substr(0, key.find('\0'));
-    if (namespace_ != "*" && namespace_ != in) return true;
+    if (namespace_ != "*" && namespace_ != in) return call.budget.spend(2);
     const auto visit_first = [&](const model::Job& job, state::Ref<model::Job> owner) {
       goes_on = visit(job, std::move(owner));
       return false;
@@ -193,11 +194,11 @@ Outcome job_statuses(Call& call) {
         seen = job.namespace_;
         may_read = call.may("read-job", seen);
       }
-      if (!may_read || !wanted->contains(job)) return true;
+      if (!may_read || !wanted->contains(job)) return spend_on_row(call.budget);
       return page->add(job, {job.namespace_, job.id}, job.modify_index, shapes, std::move(owner));
     };
     if (page->takes_newest_first())
-      scan_newest_jobs(state, wanted->namespace_, *page, add);
+      scan_newest_jobs(call, wanted->namespace_, *page, add);
     else
       read_ahead<model::Job>([&](const auto& offer) { state.scan_jobs(wanted->namespace_, "", offer); }, add);
     return page->answer(call);

@@ -31,7 +31,7 @@ template <auto visit_rows>
 void each_row(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
   (call.state().*visit_rows)(stored_id(prefix), [&](const auto& row) {
     if constexpr (requires { row->namespace_; })
-      if (!call.is_listed(row->namespace_)) return true;
+      if (!call.is_listed(row->namespace_)) return call.budget.spend(0);
     return visit(row->id);
   });
 }
@@ -63,12 +63,16 @@ void each_job(const Call& call, const std::string& prefix, const std::function<b
 
 void each_namespace(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
   for (const auto& [name, namespace_] : call.state().namespaces())
-    if (name.starts_with(prefix) && call.identity.rights->in_namespace(name).may_anything() && !visit(name)) return;
+    if (!spend_on_row(call.budget) ||
+        (name.starts_with(prefix) && call.identity.rights->in_namespace(name).may_anything() && !visit(name)))
+      return;
 }
 
 void each_node_pool(const Call& call, const std::string& prefix, const std::function<bool(const std::string&)>& visit) {
   for (const auto& [name, pool] : call.state().node_pools())
-    if (name.starts_with(prefix) && call.identity.rights->in_node_pool(name).may("read") && !visit(name)) return;
+    if (!spend_on_row(call.budget) ||
+        (name.starts_with(prefix) && call.identity.rights->in_node_pool(name).may("read") && !visit(name)))
+      return;
 }
 
 void each_scaling_policy(const Call& call, const std::string& prefix,
