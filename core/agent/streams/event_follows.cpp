@@ -20,11 +20,13 @@ constexpr const char* closed_by_server = "subscription closed by server, client 
 
 constexpr std::size_t max_rows_serialized_on_loop = 128;
 constexpr std::size_t rows_of_one_work = 1'000;  // a command is not split, so it may have more
+constexpr std::uint64_t steps_of_an_event = 5'000;
 
 class EventLines final : public world::Work {
  public:
-  EventLines(std::vector<server::Changes> changes, api::FollowEvents what)
-      : changes_(std::move(changes)), what_(std::move(what)) {}
+  EventLines(std::vector<server::Changes> changes, std::size_t rows, api::FollowEvents what)
+      : changes_(std::move(changes)), rows_(rows), what_(std::move(what)) {}
+  std::uint64_t steps() const override { return rows_ * steps_of_an_event; }
   void run() override {
     for (const server::Changes& one : std::exchange(changes_, {})) lines_.push_back(api::line_of(one, what_));
   }
@@ -32,6 +34,7 @@ class EventLines final : public world::Work {
 
  private:
   std::vector<server::Changes> changes_;
+  std::size_t rows_;
   api::FollowEvents what_;
   std::vector<std::string> lines_;
 };
@@ -109,7 +112,8 @@ void EventFollows::send_events(Turn& turn) {
     end_unauthorised(turn);
   if (!log.empty()) rights_checked_at_ = log.back().index;
   for (auto at = follows_.begin(); at != follows_.end();) {
-    if (send_events(turn, at->first, at->second)) {
+    if (queue_events(at->second)) {
+      send_queued(turn, at->first, at->second);
       ++at;
       continue;
     }
@@ -118,35 +122,41 @@ void EventFollows::send_events(Turn& turn) {
   }
 }
 
-bool EventFollows::send_events(Turn& turn, const Caller& caller, Follow& follow) {
+bool EventFollows::queue_events(Follow& follow) const {
+  // One command may have more rows than the limit, and so may the events that a new subscriber starts with.
+  if (follow.queued_rows > max_queued_rows) return false;
   const auto& log = server_->event_log().changes();
-  auto next = std::ranges::lower_bound(log, follow.what.index, {}, &server::Changes::index);
-  if (follow.first_waiting != 0 && (next == log.end() || next->index != follow.first_waiting || next->rows.empty()))
-    return false;
-  if (!follow.is_at_a_worker) {
-    std::vector<server::Changes> taken;
-    std::size_t rows = 0;
-    for (; next != log.end() && rows < rows_of_one_work; ++next) {
-      rows += taken.emplace_back(*next).rows.size();
-      follow.what.index = next->index + 1;
-    }
-    if (rows <= max_rows_serialized_on_loop) {
-      for (const server::Changes& changes : taken) send_line(turn, caller, follow, api::line_of(changes, follow.what));
-    } else {
-      follow.is_at_a_worker = true;
-      const auto work = std::make_shared<EventLines>(std::move(taken), follow.what);
-      ask(turn, calls_, world::Compute{{}, "events", work, world::Pool::large_requests}, no_limit,
-          [this, caller, work](Turn& later, const world::Computed& /*done*/) {
-            const auto found = follows_.find(caller);
-            if (found == follows_.end()) return;
-            found->second.is_at_a_worker = false;
-            for (std::string& line : work->take()) send_line(later, caller, found->second, std::move(line));
-            send_events(later);
-          });
-    }
+  for (auto next = std::ranges::lower_bound(log, follow.what.index, {}, &server::Changes::index); next != log.end();
+       ++next) {
+    follow.queued_rows += follow.queue.emplace_back(*next).rows.size();
+    follow.what.index = next->index + 1;
   }
-  follow.first_waiting = next != log.end() && !next->rows.empty() ? next->index : 0;
   return true;
+}
+
+void EventFollows::send_queued(Turn& turn, const Caller& caller, Follow& follow) {
+  if (follow.is_at_a_worker) return;
+  if (follow.queued_rows <= max_rows_serialized_on_loop || !calls_) {
+    for (; !follow.queue.empty(); follow.queue.pop_front())
+      send_line(turn, caller, follow, api::line_of(follow.queue.front(), follow.what));
+    follow.queued_rows = 0;
+    return;
+  }
+  std::vector<server::Changes> taken;
+  std::size_t rows = 0;
+  for (; !follow.queue.empty() && rows < rows_of_one_work; follow.queue.pop_front())
+    rows += taken.emplace_back(std::move(follow.queue.front())).rows.size();
+  follow.queued_rows -= rows;
+  follow.is_at_a_worker = true;
+  const auto work = std::make_shared<EventLines>(std::move(taken), rows, follow.what);
+  ask(turn, *calls_, world::Compute{{}, "events", work, world::Pool::large_requests}, no_limit,
+      [this, caller, work](Turn& later, const world::Computed& /*done*/) {
+        const auto found = follows_.find(caller);
+        if (found == follows_.end()) return;
+        found->second.is_at_a_worker = false;
+        for (std::string& line : work->take()) send_line(later, caller, found->second, std::move(line));
+        send_queued(later, caller, found->second);
+      });
 }
 
 void EventFollows::send_line(Turn& turn, const Caller& caller, Follow& follow, std::string line) {
