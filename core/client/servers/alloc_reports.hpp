@@ -16,14 +16,14 @@ namespace core::client {
 
 class AllocReports {
  public:
+  AllocReports(Calls& calls, ServerLink& link, const Registration& registration, const AllocWatch& watch,
+               const Allocations& allocs)
+      : link_(link), registration_(registration), watch_(watch), allocs_(allocs), call_(calls, link) {}
   AllocReports(const Config& config, Calls& calls, ServerLink& link, const Registration& registration,
                const AllocWatch& watch, const Allocations& allocs)
-      : is_dev_(config.dev),
-        link_(link),
-        registration_(registration),
-        watch_(watch),
-        allocs_(allocs),
-        call_(calls, link) {}
+      : AllocReports(calls, link, registration, watch, allocs) {
+    is_dev_ = config.dev;
+  }
 
   using Hooks = parts::Hooks<parts::Timer, AllocChanged, AllocReportLost, AllocRemoved, Registered, HeartbeatAnswered,
                              NodeIdsInUse>;
@@ -49,7 +49,7 @@ class AllocReports {
 
   void send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const Hashes& sent);
 
-  bool is_dev_;
+  bool is_dev_ = false;
   ServerLink& link_;
   const Registration& registration_;
   const AllocWatch& watch_;
