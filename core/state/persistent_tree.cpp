@@ -1,7 +1,9 @@
 #include "core/state/persistent_tree.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <compare>
+#include <cstring>
 #include <optional>
 #include <string>
 #include <utility>
@@ -11,13 +13,23 @@
 namespace core::state::detail {
 namespace {
 
+/// The same as hint_of() for the eight bytes at `at`, in one load.
+std::uint64_t eight_bytes_at(const char* at) {
+  std::uint64_t bytes = 0;
+  std::memcpy(&bytes, at, sizeof bytes);
+  return std::endian::native == std::endian::little ? std::byteswap(bytes) : bytes;
+}
+
 // Most keys of jobs begin with the default namespace and a NUL, which would fill their whole hint. Those get theirs
 // from what follows. The top two bits keep them in order with the keys below and above that prefix.
 std::uint64_t key_hint(std::string_view key) {
-  constexpr std::string_view common("default\0", 8);
-  const std::uint64_t front = hint_of(key);
-  if (front != hint_of(common)) return (front < hint_of(common) ? 0 : std::uint64_t{2} << 62U) | front >> 2U;
-  return std::uint64_t{1} << 62U | hint_of(key.substr(std::min(key.size(), common.size()))) >> 2U;
+  constexpr std::size_t width = 8;
+  const std::uint64_t common = eight_bytes_at("default");
+  const std::uint64_t front = key.size() >= width ? eight_bytes_at(key.data()) : hint_of(key);
+  if (front != common) return (front < common ? 0 : std::uint64_t{2} << 62U) | front >> 2U;
+  const std::size_t rest = std::min(key.size() - std::min(key.size(), width), width);
+  const std::uint64_t behind = rest == 0 ? 0 : eight_bytes_at(key.data() + rest) << (8 * (width - rest));
+  return std::uint64_t{1} << 62U | behind >> 2U;
 }
 
 struct SoughtKey {
@@ -27,11 +39,16 @@ struct SoughtKey {
 };
 
 /// Returns the index of the child that covers `key`, which is the number of separators less than or equal to it.
+/// Like place_in(), it tries the end first, where keys that arrive in order belong.
 std::size_t child_for(const Node& node, const SoughtKey& key) {
+  const auto is_below = [&](std::size_t at) {
+    return key.hint != node.hints[at] ? key.hint < node.hints[at] : key.text < node.key(at);
+  };
+  if (node.items == 0 || !is_below(node.items - 1U)) return node.items;
   std::size_t low = 0;
-  for (std::size_t high = node.items; low < high;) {
+  for (std::size_t high = node.items - 1U; low < high;) {
     const std::size_t middle = (low + high) / 2;
-    if (key.hint != node.hints[middle] ? key.hint < node.hints[middle] : key.text < node.key(middle))
+    if (is_below(middle))
       high = middle;
     else
       low = middle + 1;
@@ -46,8 +63,7 @@ struct Place {
 
 Place place_in(const Node& leaf, const SoughtKey& key) {
   std::size_t low = 0;
-  for (std::size_t high = leaf.items; low < high;) {
-    const std::size_t middle = (low + high) / 2;
+  for (std::size_t high = leaf.items, middle = high - 1; low < high; middle = (low + high) / 2) {
     const auto order = key.hint != leaf.hints[middle] ? leaf.hints[middle] <=> key.hint : leaf.key(middle) <=> key.text;
     if (order == 0) return {middle, true};
     if (order < 0)
@@ -130,11 +146,30 @@ void adopt(Node& inner, std::size_t at, Split split) {
   insert_separator(inner, at, std::move(split.separator));
 }
 
+/// Makes room in the last leaf by filling the one before it. Keys that arrive in order, as in a restore, would
+/// otherwise leave every leaf half empty.
+void fill_left_neighbour(Node& parent, const SoughtKey& key) {
+  const std::size_t last = parent.items;
+  const Node& full = *parent.children()[last].get();
+  if (last == 0 || full.items < max_entries || key.hint <= full.hints[max_entries - 1]) return;
+  if (parent.children()[last - 1].get()->items > min_entries) return;
+  Node& left = parent.children()[last - 1].own();
+  Node& right = parent.children()[last].own();
+  right.move_items(0, max_entries - min_entries, left, left.items);
+  parent.remove(last - 1);
+  insert_separator(parent, last - 1, separator_between(left.key(left.items - 1U), right.key(0)));
+}
+
 std::optional<Split> open_below(NodePtr& place, const SoughtKey& key, std::size_t entry_size, Tree::Slot& slot) {
   Node& node = place.own();
   if (node.height == 0) return open_in_leaf(node, key, slot);
   const std::size_t at = child_for(node, key);
-  if (const Node* const child = fetched_child(node, at); node.height == 1) fetch_entries(child, entry_size);
+  // The last child is mostly in the cache already.
+  if (at < node.items) {
+    if (const Node* const child = fetched_child(node, at); node.height == 1) fetch_entries(child, entry_size);
+  } else if (node.height == 1) {
+    fill_left_neighbour(node, key);
+  }
   std::optional<Split> below = open_below(node.children()[at], key, entry_size, slot);
   if (!below) return std::nullopt;
   if (node.size() < max_entries) {

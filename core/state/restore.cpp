@@ -42,7 +42,7 @@ std::expected<void, std::string> Restore::add(const Record& record) {
 std::expected<void, std::string> Restore::add_decoded(const Record& record) {
   const auto* const row = base::get_if<AllocRecord>(&record);
   if (row == nullptr || row->alloc == nullptr || !headed_ || awaited_ > 0) return add(record);
-  if (auto error = put(std::const_pointer_cast<model::Allocation>(row->alloc), row->job); !error.empty())
+  if (auto error = put(std::const_pointer_cast<model::Allocation>(row->alloc), row->job, IsNew::yes); !error.empty())
     return std::unexpected(std::move(error));
   return {};
 }
@@ -50,6 +50,8 @@ std::expected<void, std::string> Restore::add_decoded(const Record& record) {
 std::expected<State, std::string> Restore::finish() && {
   if (!headed_) return std::unexpected("the snapshot is empty");
   if (awaited_ > 0) return std::unexpected("the snapshot is truncated inside a staged restore part");
+  if (!state_.tables_.finish_loading(std::move(loaded_)))
+    return std::unexpected("the snapshot contains an allocation twice");
   jobs_.clear();
   state_.tables_.pack_dead_jobs();
   return std::move(state_);
@@ -101,10 +103,10 @@ std::string Restore::on(const EmbeddedJob& record) {
 
 std::string Restore::on(const AllocRecord& record) {
   if (record.alloc == nullptr) return absent;
-  return put(std::make_shared<model::Allocation>(*record.alloc), record.job);
+  return put(std::make_shared<model::Allocation>(*record.alloc), record.job, IsNew::maybe);
 }
 
-std::string Restore::put(std::shared_ptr<model::Allocation> alloc, std::uint64_t job_number) {
+std::string Restore::put(std::shared_ptr<model::Allocation> alloc, std::uint64_t job_number, IsNew is_new) {
   if (job_number > jobs_.size()) return "an allocation references a job that is not in the snapshot";
   const std::uint64_t job_hash = job_number == 0 ? 0 : jobs_[job_number - 1].hash;
   if (keeps_ == Keeps::only_the_hash) {
@@ -112,8 +114,11 @@ std::string Restore::put(std::shared_ptr<model::Allocation> alloc, std::uint64_t
     return {};
   }
   alloc->job = job_number == 0 ? nullptr : jobs_[job_number - 1].value;
-  state_.tables_.compact(*alloc, nullptr);
-  state_.tables_.put(std::move(alloc), job_hash);
+  state_.tables_.compact(*alloc, loaded_.empty() ? nullptr : loaded_.back().row.value.get());
+  if (is_new == IsNew::yes)
+    loaded_.push_back(state_.tables_.load(std::move(alloc), job_hash));
+  else
+    state_.tables_.put(std::move(alloc), job_hash);
   return {};
 }
 

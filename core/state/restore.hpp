@@ -1,6 +1,7 @@
 // A State from the records of a snapshot, in the order State::dump gave them.
 #pragma once
 
+#include <deque>
 #include <expected>
 #include <memory>
 #include <string>
@@ -19,7 +20,7 @@ class Restore {
   /// An error says why the record cannot be; the snapshot is then to be thrown away.
   std::expected<void, std::string> add(const Record& record);
   /// The same for a record that a decoder has just created and nobody else reads. Its row is changed and kept, not
-  /// copied.
+  /// copied. An allocation must not come twice.
   std::expected<void, std::string> add_decoded(const Record& record);
   /// The index of the state that was saved; 0 before the head.
   std::uint64_t index() const { return state_.index(); }
@@ -39,7 +40,8 @@ class Restore {
   std::string on(const AllocRecord& record);
   std::string on(const AutopilotRecord& record);
   std::string on(const RestorePartRecord& record);
-  std::string put(std::shared_ptr<model::Allocation> alloc, std::uint64_t job_number);
+  enum class IsNew { maybe, yes };
+  std::string put(std::shared_ptr<model::Allocation> alloc, std::uint64_t job_number, IsNew is_new);
 
   Keeps keeps_;
   State state_;
@@ -47,6 +49,7 @@ class Restore {
   RestorePart part_;                           // being read
   std::uint64_t awaited_ = 0;                  // records of it
   std::vector<Tables::Row<model::Job>> jobs_;  // number 1 is at 0
+  std::deque<Tables::Loaded> loaded_;
 };
 
 /// The record as an operator's restore puts it into the tables at `index`: clients look at each allocation anew, and

@@ -1,5 +1,6 @@
 #include "core/state/tables.hpp"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -15,18 +16,34 @@ namespace {
 
 constexpr char separator = '\0';
 
-// The embedded job comes in as its hash: it is large, and many allocations share it.
-std::uint64_t hash_alloc(const model::Allocation& alloc, std::uint64_t job_hash) {
+std::uint64_t hash_tasks(const model::AllocatedResources& resources) {
   describe::Hasher hasher;
+  hasher.add(describe::hash_of(resources.tasks));
+  hasher.add(describe::hash_of(resources.task_lifecycles));
+  return hasher.value();
+}
+
+// The embedded job and the tasks' resources come in as their hashes: they are large, and many allocations share them.
+std::uint64_t hash_alloc(const model::Allocation& alloc, std::uint64_t job_hash, std::uint64_t tasks_hash) {
+  static_assert(sizeof(model::AllocatedResources) == sizeof(model::AllocatedResources::tasks) +
+                                                         sizeof(model::AllocatedResources::task_lifecycles) +
+                                                         sizeof(model::AllocatedResources::shared),
+                "each member of the resources is hashed");
+  describe::Hasher hasher;
+  hasher.add(job_hash);
+  hasher.add(tasks_hash);
   for (const auto& field : describe::type_of<model::Allocation>().fields) {
-    if (field.in(&alloc) == &alloc.job)
-      hasher.add(job_hash);
-    else if (field.type().kind == describe::Kind::text && static_cast<const std::string*>(field.in(&alloc))->empty())
-      hasher.add(std::uint64_t{0});
-    else
-      describe::hash(hasher, field.type(), field.in(&alloc));
+    const void* const at = field.in(&alloc);
+    if (field.type().kind == describe::Kind::text) {
+      const auto& text = *static_cast<const std::string*>(at);
+      text.empty() ? hasher.add(std::uint64_t{0}) : hasher.add(std::string_view(text));
+    } else if (at == &alloc.allocated_resources) {
+      describe::hash(hasher, describe::type_of<model::AllocatedSharedResources>(), &alloc.allocated_resources.shared);
+    } else if (at != &alloc.job) {
+      describe::hash(hasher, field.type(), at);
+    }
   }
-  return row_hash(Table::allocs, alloc.id, hasher.value());
+  return row_hash(Table::allocs, {}, hasher.value());
 }
 
 /// Marks a node that was not created as const.
@@ -77,11 +94,8 @@ bool is_in_same_lists(const model::Allocation& a, const model::Allocation& b) {
 }
 
 std::string pair_key(std::string_view first, std::string_view second) {
-  std::string key;
-  key.reserve(first.size() + 1 + second.size());
-  key.append(first);
-  key.push_back(separator);
-  key.append(second);
+  std::string key(first.size() + 1 + second.size(), separator);
+  std::ranges::copy(second, std::ranges::copy(first, key.begin()).out + 1);
   return key;
 }
 
@@ -153,7 +167,32 @@ void Tables::compact(model::Allocation& alloc, const model::Allocation* before) 
 void Tables::put(Ref<model::Allocation> alloc) { store(std::move(alloc), std::nullopt); }
 void Tables::put(Ref<model::Allocation> alloc, std::uint64_t job_hash) { store(std::move(alloc), job_hash); }
 void Tables::add_to_hash(const model::Allocation& alloc, std::uint64_t job_hash) {
-  sum_ += hash_alloc(alloc, job_hash);
+  sum_ += hash_alloc(alloc, job_hash, tasks_hash(alloc.allocated_resources));
+}
+
+Tables::Loaded Tables::load(Ref<model::Allocation> alloc, std::uint64_t job_hash) {
+  const std::uint64_t hash = hash_alloc(*alloc, job_hash, tasks_hash(alloc->allocated_resources));
+  sum_ += hash;
+  reindex(nullptr, alloc);
+  const std::uint64_t id_hint = detail::hint_of(alloc->id);
+  return {id_hint, {std::move(alloc), hash, job_hash}};
+}
+
+bool Tables::finish_loading(std::deque<Loaded> rows) {
+  constexpr std::size_t ahead = 8;
+  std::ranges::sort(rows, [](const Loaded& a, const Loaded& b) {
+    return a.id_hint != b.id_hint ? a.id_hint < b.id_hint : a.row.value->id < b.row.value->id;
+  });
+  for (; !rows.empty(); rows.pop_front()) {
+    if (rows.size() > 2 * ahead) {
+      __builtin_prefetch(&rows[2 * ahead].row.value->id);
+      __builtin_prefetch(rows[ahead].row.value->id.data());
+    }
+    AllocRow& stored = allocs_.writable(rows.front().row.value->id);
+    if (stored.value != nullptr) return false;
+    stored = std::move(rows.front().row);
+  }
+  return true;
 }
 
 void Tables::store(Ref<model::Allocation> alloc, std::optional<std::uint64_t> known_job_hash) {
@@ -161,8 +200,12 @@ void Tables::store(Ref<model::Allocation> alloc, std::optional<std::uint64_t> kn
   const Ref<model::Allocation> old = std::exchange(row.value, alloc);
   if (old == nullptr || old->job != alloc->job) row.job_hash = known_job_hash ? *known_job_hash : job_hash(alloc->job);
   sum_ -= row.hash;
-  row.hash = hash_alloc(*alloc, row.job_hash);
+  row.hash = hash_alloc(*alloc, row.job_hash, tasks_hash(alloc->allocated_resources));
   sum_ += row.hash;
+  reindex(old, alloc);
+}
+
+void Tables::reindex(const Ref<model::Allocation>& old, const Ref<model::Allocation>& alloc) {
   const bool stays = old != nullptr && is_in_same_lists(*old, *alloc);
   if (stays) {
     // The common case, a status: every key stays, and so do the counts unless it has ended.
@@ -305,6 +348,13 @@ std::uint64_t Tables::job_hash(const Ref<model::Job>& job) {
   return hashed_job_hash_;
 }
 
+std::uint64_t Tables::tasks_hash(const model::AllocatedResources& resources) {
+  if (!hashed_tasks_.hash || !resources.tasks.is_shared_with(hashed_tasks_.tasks) ||
+      !resources.task_lifecycles.is_shared_with(hashed_tasks_.lifecycles))
+    hashed_tasks_ = {resources.tasks, resources.task_lifecycles, hash_tasks(resources)};
+  return *hashed_tasks_.hash;
+}
+
 void Tables::put(Ref<model::AutopilotConfig> config) {
   autopilot_hash_ = describe::hash_of(*config);
   autopilot_ = std::move(config);
@@ -352,7 +402,7 @@ std::uint64_t Tables::recomputed_hash() const {
   });
   for (auto it = allocs_.begin(); !it.at_end(); ++it) {
     const auto& alloc = *it->value.value;
-    sum += hash_alloc(alloc, alloc.job ? describe::hash_of(*alloc.job) : 0);
+    sum += hash_alloc(alloc, alloc.job ? describe::hash_of(*alloc.job) : 0, hash_tasks(alloc.allocated_resources));
   }
   std::uint64_t restore = 0;
   for (const Ref<RestorePart>& part : restore_parts_) restore = part_hash(restore, *part);

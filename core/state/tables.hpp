@@ -7,10 +7,12 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -122,6 +124,16 @@ class Tables {
   void put(Ref<model::Allocation> alloc);
   /// For a caller that has the hash of the allocation's job.
   void put(Ref<model::Allocation> alloc, std::uint64_t job_hash);
+  /// An allocation that load() has indexed and hashed, and that allocs() still lacks.
+  struct Loaded {
+    std::uint64_t id_hint = 0;
+    AllocRow row;
+  };
+  /// A faster put() for many new allocations, which finish_loading() then inserts in the order of their IDs. Until
+  /// then, only other rows may be read or written.
+  Loaded load(Ref<model::Allocation> alloc, std::uint64_t job_hash);
+  /// Returns false if an ID was not new. The tables must then be discarded.
+  bool finish_loading(std::deque<Loaded> rows);
   /// Adds an allocation to hash() without storing it.
   void add_to_hash(const model::Allocation& alloc, std::uint64_t job_hash);
   /// Records in a node's row that its client has reported on allocations at `index`. Unknown nodes are ignored.
@@ -176,6 +188,8 @@ class Tables {
   void count(const model::Allocation& alloc, Direction direction);
   void count_serving(const model::Allocation& alloc, Direction direction);
   void store(Ref<model::Allocation> alloc, std::optional<std::uint64_t> known_job_hash);
+  void reindex(const Ref<model::Allocation>& old, const Ref<model::Allocation>& alloc);
+  std::uint64_t tasks_hash(const model::AllocatedResources& resources);
   Shortlists& writable_shortlists();
   void shortlist(Jobs /*table*/, const Ref<model::Job>& before, const Ref<model::Job>& after);
   void shortlist(Evals /*table*/, const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after);
@@ -215,6 +229,13 @@ class Tables {
   // The job hashed last: a plan's placements share theirs.
   Ref<model::Job> hashed_job_;
   std::uint64_t hashed_job_hash_ = 0;
+  // The same for the resources of tasks, which a group's allocations share.
+  struct HashedTasks {
+    decltype(model::AllocatedResources::tasks) tasks;
+    decltype(model::AllocatedResources::task_lifecycles) lifecycles;
+    std::optional<std::uint64_t> hash;
+  };
+  HashedTasks hashed_tasks_;
 };
 
 /// Whether two allocations are of the same node, job and evaluation.
@@ -257,7 +278,11 @@ void Tables::put(Ref<typename Of::Value> value) {
     const auto* old = rows.find(key);
     shortlist(Of{}, old != nullptr ? old->value : nullptr, value);
   }
-  const std::uint64_t hash = hash_row(Of::id, key, *value);
+  std::uint64_t hash = 0;
+  if constexpr (std::is_same_v<typename Of::Value, model::Job>)  // a new job is stored in two tables
+    hash = row_hash(Of::id, key, job_hash(value));
+  else
+    hash = hash_row(Of::id, key, *value);
   replace(rows, key, Row<typename Of::Value>{std::move(value), hash});
 }
 

@@ -109,6 +109,35 @@ TEST(CompactAllocs, AGroupSharesItsResourcesAlsoAfterASnapshot) {
   }
 }
 
+TEST(CompactAllocs, ARestoreInBulkGivesTheSameStateAndRefusesAnAllocationTwice) {
+  Store store;
+  store.ok(RegisterJob{job("j"), std::nullopt, eval("e", "j"), at(10)});
+  ApplyPlanResult plan{.eval_id = "e", .job = store.state.job("default", "j"), .time = at(11)};
+  for (int i = 0; i < 600; ++i) {  // half of the IDs share their first eight bytes
+    const std::string id = fmt::format("{}{}", i % 2 == 0 ? "a-common-prefix-" : "", i * 7'919 % 1'000);
+    plan.placements.push_back(alloc(id, fmt::format("n{}", i % 7), "e"));
+    plan.placements.back().allocated_resources.tasks["t"].memory.memory_mb = 10 + i % 3;
+  }
+  store.ok(plan);
+  const auto restored = [&](int times) {
+    Restore restore;
+    store.state.dump([&](const Record& record) {
+      const auto* const row = base::get_if<AllocRecord>(&record);
+      if (row == nullptr) return restore.add(record).has_value();
+      for (int i = 0; i < times; ++i)
+        EXPECT_TRUE(restore.add_decoded(AllocRecord{std::make_shared<model::Allocation>(*row->alloc), row->job}));
+      return true;
+    });
+    return std::move(restore).finish();
+  };
+
+  const State once = restored(1).value();
+  EXPECT_EQ(once.hash(), store.state.hash());
+  EXPECT_EQ(once.recomputed_hash(), once.hash());
+  for (const model::Allocation& placed : plan.placements) EXPECT_NE(once.alloc(placed.id), nullptr) << placed.id;
+  EXPECT_EQ(restored(2).error(), "the snapshot contains an allocation twice");
+}
+
 RC_GTEST_PROP(AllocIndex, AgreesWithAMapAndItsCopiesNeverChange, ()) {
   using Model = std::map<std::pair<std::string, std::string>, std::uint64_t>;
   const auto listed = [](const AllocIndex& index) {
