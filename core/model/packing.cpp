@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cstring>
 
 #include "core/base/check.hpp"
 #include "core/describe/scalar.hpp"
@@ -76,26 +77,33 @@ static_assert(std::ranges::all_of(common_phrases,
                                   }),
               "each phrase has a slot of its own");
 
-constexpr auto hex_values = [] {
-  std::array<std::uint8_t, 256> values{};
-  values.fill(0xff);
-  for (std::size_t i = 0; i < hex_digits.size(); ++i)
-    values[static_cast<unsigned char>(hex_digits[i])] = static_cast<std::uint8_t>(i);
-  return values;
-}();
-
 /// Writes 16 bytes, which are valid if it returns true.
 bool pack_uuid(char* out, std::string_view text) {
   if (text.size() != uuid_length || text[8] != '-' || text[13] != '-' || text[18] != '-' || text[23] != '-')
     return false;
-  unsigned all = 0;
-  for (const std::size_t at : uuid_pairs) {
-    const unsigned high = hex_values[static_cast<unsigned char>(text[at])];
-    const unsigned low = hex_values[static_cast<unsigned char>(text[at + 1])];
-    all |= high | low;
-    *out++ = static_cast<char>(high << 4U | low);
-  }
-  return all < hex_digits.size();
+  using Groups = std::uint32_t __attribute__((vector_size(16)));
+  using Lanes = unsigned char __attribute__((vector_size(16)));
+  const auto four = [&](std::size_t at) {
+    std::uint32_t digits = 0;
+    std::memcpy(&digits, text.data() + at, sizeof digits);
+    return digits;
+  };
+  Lanes wrong{};
+  const auto values_of = [&](Groups groups) {
+    const auto digits = std::bit_cast<Lanes>(groups);
+    const Lanes number = digits - '0';
+    const Lanes letter = digits - 'a';
+    wrong |= std::bit_cast<Lanes>((number > 9) & (letter > 5));
+    return number > 9 ? letter + 10 : number;
+  };
+  const Lanes a = values_of(Groups{four(0), four(4), four(9), four(14)});
+  const Lanes b = values_of(Groups{four(19), four(24), four(28), four(32)});
+  const Lanes high = __builtin_shufflevector(a, b, 0, 2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 22, 24, 26, 28, 30);
+  const Lanes low = __builtin_shufflevector(a, b, 1, 3, 5, 7, 9, 11, 13, 15, 17, 19, 21, 23, 25, 27, 29, 31);
+  const Lanes bytes = high << 4 | low;
+  std::memcpy(out, &bytes, sizeof bytes);
+  const auto halves = std::bit_cast<std::array<std::uint64_t, 2>>(wrong);
+  return (halves[0] | halves[1]) == 0;
 }
 
 char* write_number(char* out, std::uint64_t number) {

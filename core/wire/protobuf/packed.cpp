@@ -31,117 +31,151 @@ struct Room {
   return true;
 }
 
-[[gnu::always_inline]] inline bool take_slice(std::string_view& in, std::string_view& slice) {
-  std::uint64_t size = 0;
-  if (!take_varint(in, size) || size > in.size()) return false;
-  slice = {in.data(), size};
-  in.remove_prefix(size);
-  return true;
-}
-
-[[gnu::always_inline]] inline bool take_tag(std::string_view& in, std::uint32_t tag) {
-  std::string_view rest = in;
-  std::uint64_t found = 0;
-  if (!take_varint(rest, found) || found != tag) return false;
-  in = rest;
-  return true;
-}
-
 std::size_t bitmap_bytes(const MessagePlan& plan) { return (plan.fields.size() + 7) / 8; }
 
+// The positions are passed and returned by value. As members they would be loaded again after each byte that is
+// written.
 class Packer {
  public:
-  explicit Packer(ConversionBuffer& buffer) : out_(buffer) {}
+  struct At {
+    const char* in = nullptr;  // null: the input cannot be converted
+    char* out = nullptr;
+  };
+
+  explicit Packer(const ConversionBuffer& buffer) : out_end_(buffer.data() + buffer.size()) {}
 
   // NOLINTNEXTLINE(misc-no-recursion): as deep as the plan
-  bool field(const FieldPlan& f, std::string_view& in) {
+  At field(const FieldPlan& f, At at, const char* end) {
     if (f.shape == Shape::shared) {
       elements_ += 1;
       memory_ += f.item->size;
-      return item(f, in);
+      return item(f, at, end);
     }
-    if (!out_.has()) return false;
-    char* const count = out_.at++;
+    if (!has_room(at)) return {};
+    char* const count = at.out++;
     std::size_t items = 0;
     std::string_view last_key;
-    for (; items == 0 || take_tag(in, f.tag); ++items)
-      if (!(f.shape == Shape::map ? entry(*f.message, in, items == 0, last_key) : item(f, in))) return false;
+    for (; items == 0 || skip_tag(at.in, end, f.tag); ++items) {
+      at = f.shape == Shape::map ? entry(*f.message, at, end, items == 0, last_key) : item(f, at, end);
+      if (at.in == nullptr) return {};
+    }
     *count = static_cast<char>(items);
     elements_ += items;
     memory_ += items * (f.shape == Shape::map ? f.type->element().size + sizeof(std::string) : f.item->size);
-    return varint_length(items) == 1;
+    return varint_length(items) == 1 ? at : At{};
   }
 
-  PackedField result(const char* begin, const char* read) const { return {{begin, out_.at}, read, elements_, memory_}; }
+  PackedField result(const char* begin, At at) const { return {{begin, at.out}, at.in, elements_, memory_}; }
 
  private:
+  bool has_room(At at, std::size_t text = 0) const {
+    return static_cast<std::size_t>(out_end_ - at.out) >= text + room_for_numbers;
+  }
+
+  [[gnu::always_inline]] static bool read_number(const char*& in, const char* end, std::uint64_t& value) {
+    if (in < end && static_cast<unsigned char>(*in) < 0x80) [[likely]] {
+      value = static_cast<unsigned char>(*in++);
+      return true;
+    }
+    // The copies keep the caller's variables in registers.
+    const char* next = in;
+    std::uint64_t read = 0;
+    if (!read_varint(next, end, read)) return false;
+    in = next;
+    value = read;
+    return true;
+  }
+
+  /// Returns the end of the string or message whose length is at `in`, or null. Moves `in` behind the length.
+  [[gnu::always_inline]] static const char* read_length(const char*& in, const char* end) {
+    std::uint64_t size = 0;
+    return read_number(in, end, size) && size <= static_cast<std::size_t>(end - in) ? in + size : nullptr;
+  }
+
+  [[gnu::always_inline]] static bool skip_tag(const char*& in, const char* end, std::uint32_t tag) {
+    const char* next = in;
+    std::uint64_t found = 0;
+    if (next == end || !read_number(next, end, found) || found != tag) return false;
+    in = next;
+    return true;
+  }
+
+  [[gnu::always_inline]] static bool read_value(const FieldPlan& f, const char*& in, const char* end,
+                                                std::uint64_t& value) {
+    if (f.code != Code::floating) return read_number(in, end, value);
+    if (static_cast<std::size_t>(end - in) < sizeof value) return false;
+    std::memcpy(&value, in, sizeof value);
+    value = little_endian(value);
+    in += sizeof value;
+    return true;
+  }
+
   // NOLINTNEXTLINE(misc-no-recursion)
-  bool message(const MessagePlan& plan, std::string_view in) {
-    if (!plan.is_convertible || !out_.has()) return false;
-    char* const bitmap = out_.at;
-    out_.at = std::fill_n(out_.at, bitmap_bytes(plan), '\0');
-    for (std::size_t next = 0; !in.empty();) {
+  At message(const MessagePlan& plan, At at, const char* end) {
+    constexpr std::size_t max_fields = 64;
+    if (!plan.is_convertible || plan.fields.size() > max_fields || !has_room(at)) return {};
+    char* const bitmap = at.out;
+    const std::size_t bitmap_size = bitmap_bytes(plan);
+    at.out += bitmap_size;
+    std::uint64_t bits = 0;
+    while (at.in < end) {
       std::uint64_t tag = 0;
-      if (!take_varint(in, tag) || tag >> tag_bits >= plan.slots.size()) return false;
+      if (!read_number(at.in, end, tag) || tag >> tag_bits >= plan.slots.size()) return {};
       const std::size_t place = plan.slots[tag >> tag_bits].field;
-      if (place == MessagePlan::none || place < next) return false;
+      if (place == MessagePlan::none || bits >> place != 0) return {};
       const FieldPlan& f = plan.fields[place];
-      if (tag != f.tag || !f.is_convertible) return false;
-      if (!(f.shape == Shape::plain ? !is_empty(f, in) && item(f, in) : field(f, in))) return false;
-      bitmap[place / 8] = static_cast<char>(bitmap[place / 8] | 1 << place % 8);
-      next = place + 1;
+      if (tag != f.tag || !f.is_convertible) return {};
+      at = f.shape == Shape::plain ? item(f, at, end, Empty::refused) : field(f, at, end);
+      if (at.in == nullptr) return {};
+      bits |= std::uint64_t{1} << place;
     }
-    return true;
-  }
-
-  // Our encoder leaves empty fields out.
-  static bool is_empty(const FieldPlan& f, std::string_view in) {
-    std::uint64_t value = 0;
-    return !(f.code == Code::floating ? take_bits(in, value) : take_varint(in, value)) || value == 0;
-  }
-
-  static bool take_bits(std::string_view& in, std::uint64_t& bits) {
-    if (in.size() < sizeof bits) return false;
-    std::memcpy(&bits, in.data(), sizeof bits);
-    bits = little_endian(bits);
-    in.remove_prefix(sizeof bits);
-    return true;
+    for (std::size_t byte = 0; byte < bitmap_size; ++byte) bitmap[byte] = static_cast<char>(bits >> (8 * byte));
+    return at;
   }
 
   // NOLINTNEXTLINE(misc-no-recursion)
-  bool entry(const MessagePlan& plan, std::string_view& in, bool is_first, std::string_view& last_key) {
-    std::string_view parts;
-    std::string_view key;
-    if (!take_slice(in, parts) || !take_tag(parts, plan.fields[0].tag) || !take_slice(parts, key)) return false;
-    if (!is_first && key <= last_key) return false;
+  At entry(const MessagePlan& plan, At at, const char* outer_end, bool is_first, std::string_view& last_key) {
+    const char* const end = read_length(at.in, outer_end);
+    if (end == nullptr || !skip_tag(at.in, end, plan.fields[0].tag)) return {};
+    const char* const key_end = read_length(at.in, end);
+    if (key_end == nullptr) return {};
+    const std::string_view key(at.in, key_end);
+    // Most keys differ in their first byte, which saves a call.
+    const bool is_first_byte_higher = !key.empty() && !last_key.empty() &&
+                                      static_cast<unsigned char>(key[0]) > static_cast<unsigned char>(last_key[0]);
+    if (!is_first && !is_first_byte_higher && key <= last_key) return {};
     last_key = key;
-    return text(key) && take_tag(parts, plan.fields[1].tag) && item(plan.fields[1], parts) && parts.empty();
+    at = text(at, key_end);
+    if (at.in == nullptr || !skip_tag(at.in, end, plan.fields[1].tag)) return {};
+    at = item(plan.fields[1], at, end);
+    return at.in == end ? at : At{};
   }
 
-  bool text(std::string_view value) {
-    if (!out_.has(value.size())) return false;
-    out_.at = model::pack_string(out_.at, value);
-    return true;
+  [[gnu::always_inline]] At text(At at, const char* end) const {
+    const std::string_view value(at.in, end);
+    return has_room(at, value.size()) ? At{end, model::pack_string(at.out, value)} : At{};
   }
+
+  enum class Empty { taken, refused };  // our encoder leaves empty fields out
 
   // NOLINTNEXTLINE(misc-no-recursion)
-  [[gnu::always_inline]] bool item(const FieldPlan& f, std::string_view& in) {
+  [[gnu::always_inline]] At item(const FieldPlan& f, At at, const char* end, Empty empty = Empty::taken) {
     if (f.code == Code::message || f.code == Code::text) {
-      std::string_view slice;
-      return take_slice(in, slice) && (f.code == Code::text ? text(slice) : message(*f.message, slice));
+      const char* const item_end = read_length(at.in, end);
+      if (item_end == nullptr || (empty == Empty::refused && item_end == at.in)) return {};
+      return f.code == Code::text ? text(at, item_end) : message(*f.message, at, item_end);
     }
     std::uint64_t value = 0;
-    if (!(f.code == Code::floating ? take_bits(in, value) : take_varint(in, value)) || !out_.has()) return false;
-    if (f.code == Code::boolean && value > 1) return false;
+    if (!read_value(f, at.in, end, value) || (empty == Empty::refused && value == 0) || !has_room(at)) return {};
+    if (f.code == Code::boolean && value > 1) return {};
     if (f.code == Code::int32) {
-      if (static_cast<std::int64_t>(value) != static_cast<std::int32_t>(value)) return false;
+      if (static_cast<std::int64_t>(value) != static_cast<std::int32_t>(value)) return {};
       value = static_cast<std::uint32_t>(value);
     }
-    out_.number(value);
-    return true;
+    return {at.in, write_varint(at.out, value)};
   }
 
-  Room out_;
+  const char* out_end_;
   std::size_t elements_ = 0;
   std::size_t memory_ = 0;
 };
@@ -236,9 +270,11 @@ class Unpacker {
 }  // namespace
 
 std::optional<PackedField> pack_field(const FieldPlan& field, std::string_view in, ConversionBuffer& buffer) {
+  if (field.code != Code::message || in.empty()) return std::nullopt;
   Packer packer(buffer);
-  if (field.code != Code::message || !packer.field(field, in)) return std::nullopt;
-  return packer.result(buffer.data(), in.data());
+  const Packer::At end = packer.field(field, {in.data(), buffer.data()}, in.data() + in.size());
+  if (end.in == nullptr) return std::nullopt;
+  return packer.result(buffer.data(), end);
 }
 
 std::optional<std::string_view> encode_packed_field(const FieldPlan& field, std::string_view packed,

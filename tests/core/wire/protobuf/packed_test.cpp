@@ -2,12 +2,15 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include <array>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/allocation.hpp"
+#include "core/model/packing.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 #include "tests/support/arbitrary.hpp"
 
@@ -82,6 +85,22 @@ RC_GTEST_PROP(PackedFields, AlteredBytesGiveAnErrorOrTheOnePackedForm, ()) {
   for (auto& [name, task] : unpacked.task_states) task.events.write();
   RC_ASSERT(describe::hash_of(*read) == describe::hash_of(unpacked));
   RC_ASSERT(encode(*read) == encode(unpacked));
+}
+
+TEST(PackedFields, OnlyALowerCaseUuidIsShortened) {
+  const std::string uuid = "01234567-89ab-cdef-fedc-ba9876543210";
+  for (std::size_t at = 0; at < uuid.size(); ++at) {
+    for (int byte = 0; byte < 256; ++byte) {
+      std::string text = uuid;
+      text[at] = static_cast<char>(byte);
+      const bool is_uuid = uuid[at] == '-' ? byte == '-' : std::string_view("0123456789abcdef").contains(text[at]);
+      std::array<char, 64> bytes{};
+      std::string_view packed_text(bytes.data(), model::pack_string(bytes.data(), text));
+      ASSERT_EQ(packed_text.size(), is_uuid ? 17U : 37U) << at << ' ' << byte;
+      model::UuidText room{};
+      ASSERT_EQ(model::unpack_string(packed_text, room), text);
+    }
+  }
 }
 
 TEST(PackedFields, AFieldThatComesTwiceIsMerged) {
