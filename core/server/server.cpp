@@ -84,9 +84,14 @@ class Server::Machine {
     if (phase_ == Phase::broken) return;
     Turn turn{now, effects, notices_};
     base::visit([&](const auto& what) { dispatch(turn, what); }, event);
-    drain(turn);
-    calls_.flush(turn);
-    if (phase_ == Phase::starting) finish_start(turn);
+    finish_turn(turn);
+  }
+  void take_files(Now now, world::DirectoryRead read, Effects& effects) {
+    if (phase_ == Phase::broken) return;
+    Turn turn{now, effects, notices_};
+    const parts::Ticket ticket{read.token.value};
+    calls_.deliver(turn, ticket, std::move(read));
+    finish_turn(turn);
   }
 
   Instant deadline() const {
@@ -113,6 +118,12 @@ class Server::Machine {
   void dispatch(Turn& turn, const world::Woken&) {
     if (phase_ == Phase::running) return parts_.wake(turn, [&] { drain(turn); });
     if (std::exchange(phase_, Phase::starting) == Phase::created) get<Startup>().begin(turn);
+  }
+
+  void finish_turn(Turn& turn) {
+    drain(turn);
+    calls_.flush(turn);
+    if (phase_ == Phase::starting) finish_start(turn);
   }
 
   void finish_start(Turn& turn) {
@@ -166,6 +177,9 @@ Server::Server(Config config, Rng rng, parts::CallSection calls)
 Server::~Server() = default;
 Server::Server(Server&&) noexcept = default;
 void Server::handle(Now now, const Event& event, Effects& effects) { machine_->handle(now, event, effects); }
+void Server::take_files(Now now, world::DirectoryRead read, Effects& effects) {
+  machine_->take_files(now, std::move(read), effects);
+}
 Instant Server::deadline() const { return machine_->deadline(); }
 
 const EventLog& Server::event_log() const {

@@ -264,6 +264,8 @@ class Server {
   Server(Server&&) noexcept;
 
   void handle(Now now, const Event& event, Effects& effects);
+  /// The same as handle(), without copying the files, which can have hundreds of megabytes.
+  void take_files(Now now, world::DirectoryRead read, Effects& effects);
   Instant deadline() const;
 
   const state::State& state() const;

@@ -48,6 +48,14 @@ constexpr std::chrono::seconds last_answers_time{2};
 // The Serf port is one number for TCP and UDP; with port 0, TCP's choice may be taken for UDP.
 constexpr int port_attempts = 16;
 
+// A restore copies the log and the snapshot a few times before it builds the state.
+bool holds_a_large_state(const world::DirectoryRead& read) {
+  constexpr std::size_t large_bytes = std::size_t{40} << 20;
+  std::size_t bytes = 0;
+  for (const world::FileContents& file : read.files) bytes += file.bytes.size();
+  return bytes >= large_bytes;
+}
+
 }  // namespace
 
 struct Loop::Impl {
@@ -330,6 +338,9 @@ void Loop::Impl::tell(const world::Event& event) {
   now = {std::max(now.instant, read.instant), read.wall};
   slow_events.begin(read.instant);
   if (const auto* reloaded = core::base::get_if<world::Reloaded>(&event)) take_up(*reloaded);
+  if (const auto* found = core::base::get_if<world::DirectoryRead>(&event);
+      found != nullptr && holds_a_large_state(*found))
+    use_huge_pages();
   if (observer) observer->on_event(now, event);
   effects.clear();
   machine->handle(now, event, effects);

@@ -58,19 +58,26 @@ void add_arena_with_huge_pages() {
   mi_manage_os_memory(std::align(alignment, size, start, mapped), size, false, false, true, -1);
 }
 
+std::atomic<bool>& is_large() {
+  static std::atomic<bool> flag{false};
+  return flag;
+}
+
 // The allocator calls this on its slow path, so it also runs while a restore keeps the event loop busy.
 void look_at_size(bool /*force*/, unsigned long long heartbeat, void* /*unused*/) {
   constexpr unsigned long long calls_between_looks = 1024;
   constexpr long large_kib = 160 << 10;
-  static std::atomic<bool> is_large{false};
-  if (heartbeat % calls_between_looks != 0 || is_large.load(std::memory_order_relaxed)) return;
+  if (heartbeat % calls_between_looks != 0 || is_large().load(std::memory_order_relaxed)) return;
   rusage usage{};
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-union-access): the C library declares it so
-  if (::getrusage(RUSAGE_SELF, &usage) == 0 && usage.ru_maxrss >= large_kib && !is_large.exchange(true))
-    add_arena_with_huge_pages();
+  if (::getrusage(RUSAGE_SELF, &usage) == 0 && usage.ru_maxrss >= large_kib) use_huge_pages();
 }
 
 }  // namespace
+
+void use_huge_pages() {
+  if (mi_manage_os_memory != nullptr && !is_large().exchange(true)) add_arena_with_huge_pages();
+}
 
 void use_huge_pages_when_large() {
   if (mi_register_deferred_free != nullptr && mi_manage_os_memory != nullptr)

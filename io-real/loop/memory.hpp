@@ -10,6 +10,8 @@ void return_free_memory();
 /// Once the process has grown to 160 MiB, its further heap gets transparent huge pages. A large state is read
 /// at random, and with small pages most reads miss the TLB. A small agent is left alone, because it would only grow.
 void use_huge_pages_when_large();
+/// The same at once, for a process that is about to become large.
+void use_huge_pages();
 
 /// Unmaps the code and read-only pages touched so far, most of which are only needed at startup. They stay in the page
 /// cache and are faulted in again on demand.

@@ -18,10 +18,18 @@ bool ServerHalf::is_client_of(const model::Node& node, std::string_view shown, W
 }
 
 void ServerHalf::feed(Turn& turn, const server::Event& event) {
+  run(turn, [&](server::Effects& effects) { server_->handle(turn.now, event, effects); });
+}
+
+void ServerHalf::feed(Turn& turn, const world::DirectoryRead& read) {
+  run(turn, [&](server::Effects& effects) { server_->take_files(turn.now, read, effects); });
+}
+
+void ServerHalf::run(Turn& turn, base::FunctionRef<void(server::Effects&)> call) {
   check(server_.has_value(), "the agent has a server");
   const std::size_t from = turn.out.size();
   server::Effects effects{turn.out, outputs_.back_end(), touched_};
-  server_->handle(turn.now, event, effects);
+  call(effects);
   const auto note = [&]<class T>(const T& effect) {
     if constexpr (std::same_as<T, world::CloseStream>) accepted_.erase(effect.stream);
     if constexpr (requires { awaits(effect); })

@@ -13,6 +13,7 @@
 
 #include "core/agent/agent.hpp"
 #include "core/agent/turn.hpp"
+#include "core/base/function_ref.hpp"
 #include "core/base/queue.hpp"
 
 namespace core::agent {
@@ -50,6 +51,7 @@ class ServerHalf {
 
   /// Requires server mode.
   void feed(Turn& turn, const server::Event& event);
+  void feed(Turn& turn, const world::DirectoryRead& read);
   /// Feeds the server the answer to one of its calls. Returns false if it has no such call open.
   template <class Answer>
   bool deliver(Turn& turn, const Answer& answer) {
@@ -93,6 +95,7 @@ class ServerHalf {
   Instant deadline() const { return server_ ? server_->deadline() : Instant::never(); }
 
  private:
+  void run(Turn& turn, base::FunctionRef<void(server::Effects&)> call);
   bool is_gossip(world::StreamId stream) const;
 
   std::optional<server::Server> server_;
