@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cmath>
 #include <map>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -102,9 +103,15 @@ class SummaryWriter {
 
   void table(const Summary& summary) {
     const GaugeTable& gauges = *summary.table;
-    std::vector<std::string> heads;
+    // A column's text up to the labels. It is formatted again only if its value differs from that of the row before.
+    struct Column {
+      std::string head;
+      std::optional<std::int32_t> value{};
+      std::string with_value{};
+    };
+    std::vector<Column> columns;
     for (const std::string& name : gauges.names())
-      heads.push_back(line(2) + '{' + key(3, "Name") + text(3, json::string(name)) + ',' + key(3, "Value"));
+      columns.push_back({line(2) + '{' + key(3, "Name") + text(3, json::string(name)) + ',' + key(3, "Value")});
     std::map<std::int32_t, std::string> values;
     const std::string labels_key = ',' + key(3, "Labels");
     const std::string end = line(3) + '}' + line(2) + "},";
@@ -116,12 +123,16 @@ class SummaryWriter {
       // Growing by doubling would copy megabytes. Memory that is not written costs nothing.
       if (row == 0)
         out_.reserve(out_.size() + 400 * summary.metrics.size() +
-                     gauges.rows() * heads.size() *
-                         (heads.front().size() + std::min<std::size_t>(tail.size(), 512) + 64));
-      for (std::size_t column = 0; column < heads.size(); ++column) {
-        const auto [value, is_new] = values.try_emplace(gauges.value(row, column));
-        if (is_new) value->second = text(3, static_cast<double>(value->first));
-        out_.append(heads[column]).append(value->second).append(tail);
+                     gauges.rows() * columns.size() *
+                         (columns.front().head.size() + std::min<std::size_t>(tail.size(), 512) + 64));
+      for (std::size_t at = 0; at < columns.size(); ++at) {
+        Column& column = columns[at];
+        if (const std::int32_t value = gauges.value(row, at); std::exchange(column.value, value) != value) {
+          const auto [known, is_new] = values.try_emplace(value);
+          if (is_new) known->second = text(3, static_cast<double>(value));
+          column.with_value.assign(column.head).append(known->second);
+        }
+        out_.append(column.with_value).append(tail);
       }
     }
   }
@@ -132,11 +143,16 @@ class SummaryWriter {
     gauges.each_label(row, [&](const GaugeTable::Label& label) {
       out += std::exchange(separator, ',');
       if (pretty_) out += line(4);
-      out.append(1, '"').append(label.name).append(pretty_ ? "\": " : "\":");
-      if (std::ranges::all_of(label.value, is_plain))
-        out.append(1, '"').append(label.value).append(1, '"');
-      else
+      out += '"';
+      out += label.name;
+      out += pretty_ ? std::string_view("\": ") : std::string_view("\":");
+      if (!std::ranges::all_of(label.value, is_plain)) {
         out += text(4, json::string(label.value));
+        return;
+      }
+      out += '"';
+      out += label.value;
+      out += '"';
     });
   }
 

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <tuple>
 
 #include "core/api/agent/metric_labels.hpp"
 #include "core/api/costs.hpp"
@@ -56,6 +57,34 @@ std::map<std::string, std::uint64_t> unreachable_by_group(const state::State& st
   return out;
 }
 
+/// Finds the summaries of jobs that are asked for in the order of their keys, which is cheaper than a lookup for each.
+class SummariesInOrder {
+ public:
+  explicit SummariesInOrder(const state::State& state) {
+    rows_.reserve(state.job_count());
+    state.rows<state::JobSummaries>("", [&](const auto& summary) { return rows_.push_back(summary.get()), true; });
+  }
+
+  const model::JobSummary* of(const model::Job& job) {
+    constexpr std::size_t ahead = 8;
+    for (; next_ < rows_.size(); ++next_) {
+      if (next_ + 2 * ahead < rows_.size()) {
+        __builtin_prefetch(&rows_[next_ + 2 * ahead]->job_id);
+        __builtin_prefetch(&rows_[next_ + 2 * ahead]->summary);
+        if (const auto& groups = rows_[next_ + ahead]->summary; !groups.empty()) __builtin_prefetch(&*groups.begin());
+      }
+      const model::JobSummary& row = *rows_[next_];
+      const auto order = std::tie(row.namespace_, row.job_id) <=> std::tie(job.namespace_, job.id);
+      if (order >= 0) return order == 0 ? rows_[next_++] : nullptr;
+    }
+    return nullptr;
+  }
+
+ private:
+  std::vector<const model::JobSummary*> rows_;
+  std::size_t next_ = 0;
+};
+
 /// Returns the gauges of the task groups, and adds the number of jobs of each status to `out`.
 std::shared_ptr<const telemetry::GaugeTable> job_gauges(const state::State& state, const telemetry::Config& config,
                                                         const std::string& node_name, std::vector<Metric>& out) {
@@ -71,11 +100,12 @@ std::shared_ptr<const telemetry::GaugeTable> job_gauges(const state::State& stat
     const auto lost = unreachable.find(state::pair_key(state::job_key(job.namespace_, job.id), group));
     return all - (lost == unreachable.end() ? 0 : lost->second);
   };
+  SummariesInOrder summaries(state);
   std::map<model::JobStatus, double> by_status;
   std::vector<telemetry::GaugeTable::Label> labels;
   const auto add = [&](const model::Job& job, const state::Ref<model::Job>& /*owner*/) {
     ++by_status[job.status];
-    const auto summary = state.job_summary(job.namespace_, job.id);
+    const model::JobSummary* const summary = summaries.of(job);
     if (summary == nullptr || (job.dispatched && !config.dispatched_job_summaries)) return true;
     for (const auto& [group, count] : summary->summary) {
       group_labels(job, group, labels);
