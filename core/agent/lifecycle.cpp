@@ -35,7 +35,7 @@ void Lifecycle::start(Turn& turn) {
 }
 
 void Lifecycle::stood_still(Turn& turn, Duration time) {
-  turn.log(world::LogLevel::warn, "agent", "the process was paused; timeouts were extended",
+  turn.log(world::LogLevel::warn, "agent", "the process was paused or busy; timeouts were extended",
            {{"for", describe::duration_text(time)}});
   if (server_) server_.feed(turn, server::Stalled{time});
 }
