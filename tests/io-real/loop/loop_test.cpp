@@ -9,7 +9,6 @@
 #include <fstream>
 #include <functional>
 #include <memory>
-#include <span>
 #include <sstream>
 #include <string>
 #include <thread>
@@ -19,6 +18,7 @@
 
 #include "io-real/loop/loop.hpp"
 #include "io-real/net/http/http_client.hpp"
+#include "tests/io-real/loop/toy_machine.hpp"
 #include "tests/io-real/scratch_folder.hpp"
 
 namespace {
@@ -27,42 +27,10 @@ namespace world = core::world;
 using core::Address;
 using io_real::loop::Loop;
 using io_real::loop::LoopConfig;
+using tests::loop::Toy;
 using namespace std::chrono_literals;
 
 const Address loopback{std::string("\x7f\0\0\1", 4), 0};
-constexpr std::int32_t too_late = 99;
-
-/// Does what its function says. A test that waits for what never comes ends with `too_late`.
-class Toy : public world::Machine {
- public:
-  using Handle = std::function<void(core::Now, const world::Event&, world::Effects&)>;
-  explicit Toy(Handle handle) : handle_(std::move(handle)) {}
-
-  void handle(core::Now now, const world::Event& event, world::Effects& effects) override {
-    EXPECT_FALSE(inside_) << "the loop called back while the machine was at work";
-    EXPECT_GE(now.instant, last_) << "time went back";
-    inside_ = true;
-    last_ = now.instant;
-    if (last_resort_ == core::Instant::never()) {
-      EXPECT_TRUE(core::base::holds_alternative<world::Woken>(event)) << "Woken comes first";
-      last_resort_ = now.instant + 20s;
-    }
-    if (now.instant >= last_resort_) effects.push_back(world::Exited{too_late, "nothing happened"});
-    handle_(now, event, effects);
-    inside_ = false;
-  }
-  core::Instant deadline() const override { return std::min(wake_at, last_resort_); }
-  std::span<const world::StreamId> urgent_streams() const override { return urgent; }
-
-  std::vector<world::StreamId> urgent;
-  core::Instant wake_at = core::Instant::never();
-
- private:
-  Handle handle_;
-  core::Instant last_;
-  core::Instant last_resort_ = core::Instant::never();
-  bool inside_ = false;
-};
 
 LoopConfig quiet() {
   LoopConfig config;
