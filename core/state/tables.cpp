@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -63,6 +65,18 @@ std::uint64_t part_hash(std::uint64_t before, const RestorePart& part) {
   hasher.add(part.restore_id);
   for (const SnapshotEntry& entry : part.entries) hasher.add(describe::hash_of(entry));
   return hasher.value();
+}
+
+constexpr std::size_t rows_ahead = 4;
+
+/// Loads what indexing reads, for a loop that will reach `soon` and then `later`.
+void fetch_keys(const model::Allocation& soon, const model::Allocation& later) {
+  __builtin_prefetch(soon.id.data());
+  __builtin_prefetch(soon.node_id.data());
+  __builtin_prefetch(&later.id);
+  __builtin_prefetch(&later.node_id);
+  __builtin_prefetch(&later.client_status);
+  __builtin_prefetch(&later.alloc_modify_index);
 }
 
 template <class Map>
@@ -173,24 +187,38 @@ void Tables::add_to_hash(const model::Allocation& alloc, std::uint64_t job_hash)
 Tables::Loaded Tables::load(Ref<model::Allocation> alloc, std::uint64_t job_hash) {
   const std::uint64_t hash = hash_alloc(*alloc, job_hash, tasks_hash(alloc->allocated_resources));
   sum_ += hash;
-  reindex(nullptr, alloc);
+  allocs_by_job_.put(job_key(alloc->namespace_, alloc->job_id), alloc);
+  allocs_by_eval_.put(alloc->eval_id, alloc);
+  index_services(alloc);
+  count(*alloc, Direction::add);
+  count_serving(*alloc, Direction::add);
+  writable_shortlists().change(nullptr, alloc);
   const std::uint64_t id_hint = detail::hint_of(alloc->id);
   return {id_hint, {std::move(alloc), hash, job_hash}};
 }
 
 bool Tables::finish_loading(std::deque<Loaded> rows) {
-  constexpr std::size_t ahead = 8;
   std::ranges::sort(rows, [](const Loaded& a, const Loaded& b) {
     return a.id_hint != b.id_hint ? a.id_hint < b.id_hint : a.row.value->id < b.row.value->id;
   });
+  std::unordered_map<std::uint64_t, std::size_t> list_by_node_hint;
+  std::vector<std::vector<Ref<model::Allocation>>> node_lists;
   for (; !rows.empty(); rows.pop_front()) {
-    if (rows.size() > 2 * ahead) {
-      __builtin_prefetch(&rows[2 * ahead].row.value->id);
-      __builtin_prefetch(rows[ahead].row.value->id.data());
-    }
+    if (rows.size() > 2 * rows_ahead) fetch_keys(*rows[rows_ahead].row.value, *rows[2 * rows_ahead].row.value);
     AllocRow& stored = allocs_.writable(rows.front().row.value->id);
     if (stored.value != nullptr) return false;
     stored = std::move(rows.front().row);
+    const auto [list, is_new] =
+        list_by_node_hint.try_emplace(detail::hint_of(stored.value->node_id), node_lists.size());
+    (is_new ? node_lists.emplace_back() : node_lists[list->second]).push_back(stored.value);
+  }
+  // A node's index stays in the cache while its allocations are added.
+  for (std::vector<Ref<model::Allocation>>& list : node_lists) {
+    const std::vector<Ref<model::Allocation>> allocs = std::move(list);
+    for (std::size_t at = 0; at < allocs.size(); ++at) {
+      if (at + 2 * rows_ahead < allocs.size()) fetch_keys(*allocs[at + rows_ahead], *allocs[at + 2 * rows_ahead]);
+      (allocs[at]->client_terminal() ? ended_allocs_by_node_ : allocs_by_node_).put(allocs[at]->node_id, allocs[at]);
+    }
   }
   return true;
 }

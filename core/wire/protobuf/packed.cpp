@@ -56,7 +56,7 @@ class Packer {
     std::size_t items = 0;
     std::string_view last_key;
     for (; items == 0 || skip_tag(at.in, end, f.tag); ++items) {
-      at = f.shape == Shape::map ? entry(*f.message, at, end, items == 0, last_key) : item(f, at, end);
+      at = f.shape == Shape::map ? entry(*f.message, at, end, items, last_key) : item(f, at, end);
       if (at.in == nullptr) return {};
     }
     *count = static_cast<char>(items);
@@ -134,21 +134,33 @@ class Packer {
   }
 
   // NOLINTNEXTLINE(misc-no-recursion)
-  At entry(const MessagePlan& plan, At at, const char* outer_end, bool is_first, std::string_view& last_key) {
+  At entry(const MessagePlan& plan, At at, const char* outer_end, std::size_t number, std::string_view& last_key) {
     const char* const end = read_length(at.in, outer_end);
-    if (end == nullptr || !skip_tag(at.in, end, plan.fields[0].tag)) return {};
+    if (end == nullptr) return {};
+    const std::string_view bytes(at.in, end);
+    if (!skip_tag(at.in, end, plan.fields[0].tag)) return {};
     const char* const key_end = read_length(at.in, end);
     if (key_end == nullptr) return {};
     const std::string_view key(at.in, key_end);
-    // Most keys differ in their first byte, which saves a call.
-    const bool is_first_byte_higher = !key.empty() && !last_key.empty() &&
-                                      static_cast<unsigned char>(key[0]) > static_cast<unsigned char>(last_key[0]);
-    if (!is_first && !is_first_byte_higher && key <= last_key) return {};
+    if (number > 0 && !is_above(key, last_key)) return {};
     last_key = key;
+    // The nodes of an allocation mostly have the same scores. A message would have to be charged again.
+    Converted& before = last_entries_[number % last_entries_.size()];
+    if (before.plan == &plan && before.in == bytes && has_room(at, before.out.size()))
+      return {end, std::ranges::copy(before.out, at.out).out};
+    const char* const out = at.out;
     at = text(at, key_end);
     if (at.in == nullptr || !skip_tag(at.in, end, plan.fields[1].tag)) return {};
     at = item(plan.fields[1], at, end);
-    return at.in == end ? at : At{};
+    if (at.in != end) return {};
+    if (plan.fields[1].code != Code::message) before = {&plan, bytes, {out, at.out}};
+    return at;
+  }
+
+  static bool is_above(std::string_view a, std::string_view b) {
+    const auto [in_a, in_b] = std::ranges::mismatch(a, b);
+    return in_a != a.end() &&
+           (in_b == b.end() || static_cast<unsigned char>(*in_a) > static_cast<unsigned char>(*in_b));
   }
 
   [[gnu::always_inline]] At text(At at, const char* end) const {
@@ -175,7 +187,14 @@ class Packer {
     return {at.in, write_varint(at.out, value)};
   }
 
+  struct Converted {
+    const MessagePlan* plan = nullptr;
+    std::string_view in;
+    std::string_view out;
+  };
+
   const char* out_end_;
+  std::array<Converted, 4> last_entries_{};  // by their positions in their maps
   std::size_t elements_ = 0;
   std::size_t memory_ = 0;
 };
