@@ -128,7 +128,8 @@ bool EventFollows::queue_events(Follow& follow) const {
   const auto& log = server_->event_log().changes();
   for (auto next = std::ranges::lower_bound(log, follow.what.index, {}, &server::Changes::index); next != log.end();
        ++next) {
-    follow.queued_rows += follow.queue.emplace_back(*next).rows.size();
+    server::Changes wanted = api::wanted_of(*next, follow.what);
+    if (!wanted.rows.empty()) follow.queued_rows += follow.queue.emplace_back(std::move(wanted)).rows.size();
     follow.what.index = next->index + 1;
   }
   return true;

@@ -8,15 +8,15 @@
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
 
 #include "core/api/acl/acl_shapes.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/shape_builder.hpp"
 #include "core/api/shapes.hpp"
 #include "core/api/variables/variable_shape.hpp"
 #include "core/api/volumes/shapes.hpp"
-#include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
+#include "core/describe/json_text.hpp"
 #include "core/model/serving.hpp"
 
 namespace core::api {
@@ -94,25 +94,11 @@ json::value shown(const model::AclToken& token) {
 }
 json::value shown(const model::NodePool& pool) { return describe::to_json(pool); }
 json::value shown(const model::Deployment& deployment) { return describe::to_json(deployment); }
-// Omits the allocation's job, which is large.
-json::value shown(const model::Allocation& alloc) {
-  json::value out = alloc_json(alloc);
-  out.as_object()["Job"] = nullptr;
-  return out;
-}
 
 template <class Row>
 json::object event_payload(const Row& row, std::string_view topic, bool deleted) {
   json::object out{{topic == "ACLAuthMethod" ? "AuthMethod" : topic, shown(row)}};
   if (deleted && topic == "Job") out["Deleted"] = true;
-  return out;
-}
-json::object event_payload(const model::Allocation& alloc, std::string_view topic, bool) {
-  json::object out{{topic, shown(alloc)}};
-  if (alloc.client_description == "allocation exceeded max_run_duration") {
-    out["Timeout"] = true;
-    out["TimeoutReason"] = alloc.client_description;
-  }
   return out;
 }
 // Omits the variable's items, which are secret, and its lock, whose ID allows writing the variable.
@@ -130,6 +116,28 @@ json::object event_payload(const server::VolumeOfPlugin& row, std::string_view, 
 }
 json::object event_payload(const state::CsiPlugin& plugin, std::string_view, bool) {
   return {{"Plugin", volumes::plugin_json(plugin)}};
+}
+
+template <class Row>
+std::string payload_text(const Row& row, std::string_view topic, bool deleted) {
+  return json_text(event_payload(row, topic, deleted), false);
+}
+
+// Omits the allocation's job, which is large.
+describe::JsonShape make_event_alloc_shape() {
+  describe::JsonShape out = alloc_shape();
+  out.member("Job") = null_member("Job");
+  return out;
+}
+
+// Most events are of allocations, so these are written without a JSON tree.
+std::string payload_text(const model::Allocation& alloc, std::string_view /*topic*/, bool /*deleted*/) {
+  constexpr std::string_view timeout = "allocation exceeded max_run_duration";
+  describe::JsonWriter writer(false);
+  writer.write({&made_once<make_event_alloc_shape>(), &alloc});
+  return fmt::format(
+      R"({{"Allocation":{}{}}})", writer.finish(),
+      alloc.client_description == timeout ? fmt::format(R"(,"Timeout":true,"TimeoutReason":"{}")", timeout) : "");
 }
 
 /// Returns the namespace capability that a topic requires.
@@ -177,35 +185,40 @@ bool may_follow(const FollowEvents& wanted) {
   });
 }
 
+server::Changes wanted_of(const server::Changes& changes, const FollowEvents& wanted) {
+  server::Changes out{changes.index, changes.type, {}};
+  for (const server::Change& change : changes.rows)
+    if (base::visit([&](const auto& row) { return is_wanted(about(*row), wanted); }, change.row))
+      out.rows.push_back(change);
+  return out;
+}
+
 std::string line_of(const server::Changes& changes, const FollowEvents& wanted) {
-  json::array events;
+  // A single command completes an evaluation and creates its follow-up evaluations. Emit one line for each, because
+  // Nomad does and its clients expect that.
+  const std::string line_start = fmt::format(R"({{"Index":{},"Events":[)", changes.index);
+  const std::string between = changes.type == "EvaluationUpdated" ? "]}\n" + line_start : ",";
+  std::string out;
   for (const server::Change& change : changes.rows)
     base::visit(
         [&](const auto& row) {
           const Told told = about(*row);
           if (!is_wanted(told, wanted)) return;
-          json::array related;
-          for (const std::string& key : told.related) related.emplace_back(key);
-          events.push_back(json::object{{"Topic", told.topic},
+          json::value related;
+          if (!told.related.empty()) related = json::array(told.related.begin(), told.related.end());
+          out += out.empty() ? line_start : between;
+          out += json_text(json::object{{"Topic", told.topic},
                                         {"Type", change.type.empty() ? changes.type : change.type},
                                         {"Key", told.key},
                                         {"Namespace", told.namespace_},
-                                        {"FilterKeys", related.empty() ? json::value() : json::value(related)},
-                                        {"Index", changes.index},
-                                        {"Payload", event_payload(*row, told.topic, change.deleted)}});
+                                        {"FilterKeys", std::move(related)},
+                                        {"Index", changes.index}},
+                           false);
+          out.back() = ',';
+          out.append(R"("Payload":)").append(payload_text(*row, told.topic, change.deleted)).append("}");
         },
         change.row);
-  if (events.empty()) return {};
-  const auto line = [&](json::array some) {
-    return base::valid_utf8(json::serialize(json::object{{"Index", changes.index}, {"Events", std::move(some)}})) +
-           "\n";
-  };
-  if (changes.type != "EvaluationUpdated") return line(std::move(events));
-  // A single command completes an evaluation and creates its follow-up evaluations. Emit one line for each, because
-  // Nomad does and its clients expect that.
-  std::string lines;
-  for (const json::value& event : events) lines += line(json::array(1, event));
-  return lines;
+  return out.empty() ? out : std::move(out) + "]}\n";
 }
 
 // Serves the event stream. Topics are selected with query parameters, such as topic=Node&topic=Allocation:web.

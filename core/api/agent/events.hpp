@@ -12,6 +12,9 @@ namespace core::api {
 /// that the caller may read.
 bool may_follow(const FollowEvents& wanted);
 
+/// Returns the changes that the subscriber has asked for and may see.
+server::Changes wanted_of(const server::Changes& changes, const FollowEvents& wanted);
+
 /// Formats the matching changes as one line of JSON, or one line per updated evaluation. Returns an empty string if
 /// none match.
 std::string line_of(const server::Changes& changes, const FollowEvents& wanted);
