@@ -126,8 +126,9 @@ struct Carrier {
   std::string operator()(const adoption::RecordExit& step) const {
     host::TaskRecord record;
     record.boot_id = machine.boot_id;
-    // No process has started at tick 0, so these names match none.
-    record.task = record.supervisor = {::getpid(), 0};
+    // This process did not start at tick 0 or 1, so these names match none. Equal names would mean a plugin's task.
+    record.task = {::getpid(), 0};
+    record.supervisor = {::getpid(), 1};
     record.end = {step.exit.code, step.exit.signal, step.exit.oom_killed, machine.now.unix_ns};
     return write_durably(host::record_path(machine.folders.state, step.key), host::format_record(record));
   }

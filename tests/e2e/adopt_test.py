@@ -49,6 +49,19 @@ read -r _
 """, "logmon": """exec 3>>"$TASK/../alloc/logs/${TASK##*/}.stdout.0"
 while read -r line; do echo "$line" >&3; done
 """}
+# Answers the executor's Wait call on the given sockets: the task has exited with code 3.
+WAIT_SERVER = """
+import sys, grpc
+from concurrent import futures
+wait = grpc.unary_unary_rpc_method_handler(lambda request, context: bytes([0x0a, 2, 0x10, 3]))
+service = grpc.method_handlers_generic_handler("hashicorp.nomad.plugins.executor.proto.Executor", {"Wait": wait})
+server = grpc.server(futures.ThreadPoolExecutor(1), [service])
+for path in sys.argv[1:]:
+    server.add_insecure_port("unix://" + path)
+server.start()
+print("ready", flush=True)
+server.wait_for_termination()
+"""
 
 
 def files_in(folder: pathlib.Path) -> dict[str, bytes]:
@@ -148,6 +161,25 @@ class AdoptTest(SavedMachine):
         self.assertEqual({one.lives() for one in tasks}, {False})
         self.assertEqual(sorted(os.listdir(self.data / "client")), ["client-id", "secret-id", "state.db"])
         self.assert_agent_refuses()
+
+    def test_the_agent_learns_how_a_task_has_exited_while_no_agent_ran(self) -> None:
+        alloc = {"ID": self.folders["clock"].parent.name}
+        stored = self.state[b"allocations"][alloc["ID"].encode()][b"task-clock"][b"local_state"]
+        (SHOP / "oak/tmp").mkdir()
+        server = self.enterContext(subprocess.Popen(
+            ["/usr/bin/python3", "-c", WAIT_SERVER, *re.findall(rb"/run/shop/oak/tmp/plugin\d+", stored)], stdout=subprocess.PIPE))
+        self.addCleanup(server.kill)
+        assert server.stdout
+        self.assertEqual(server.stdout.readline(), b"ready\n")
+        self.start_clock()
+        self.assertRegex(self.adopt(*self.seeding), r"clock +raw_exec +has exited")
+        self.oak.start().answers()
+
+        def events() -> list[Any]:
+            found = self.task_state(self.oak, alloc, "clock")["Events"]
+            return list(itertools.dropwhile(lambda one: one["Type"] != "Started", found))[1:]
+        first = wait_until(events, "the client reports")[0]
+        self.assertEqual((first["Type"], first["ExitCode"]), ("Terminated", 3))
 
     def test_a_job_that_nomad_has_finished_and_removed_does_not_run_again(self) -> None:
         mail = self.folders["mail"].parent.name
