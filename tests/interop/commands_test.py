@@ -17,7 +17,7 @@ from unittest import mock
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "e2e"))
 import skips  # noqa: E402
 import support  # noqa: E402
-from deployments_test import CAREFUL, NO_RETRIES  # noqa: E402
+from deployments_test import CAREFUL, LONG_HEALTHY_TIME, NO_RETRIES  # noqa: E402
 from namespaces import isolate_or_skip  # noqa: E402
 from support import wait_until  # noqa: E402
 
@@ -62,6 +62,7 @@ CHANGING = [
     # Known differences that come from job sources and evaluation annotations.
     (re.compile(r"^All scaling policies for this job were disabled .*\n", re.MULTILINE), ""),
     (re.compile(r"^Plan Annotations\nTask Group .*\nwork .*\n", re.MULTILINE), ""),
+    (re.compile(r"^Problems\n(\[\w+\] .*\n( .*\n)*)+", re.MULTILINE), ""),  # an addition to `job status`
     (re.compile(r"^==> View .* Web UI: .*\n", re.MULTILINE), ""),  # printed on terminals only
     (re.compile(r" +"), " "),
     (re.compile(r"\s+$", re.MULTILINE), ""),
@@ -358,8 +359,8 @@ class CommandsTest(Comparison):
         super().setUp()
         self.sides = [Side(self, "ours", support.NOMAD), Side(self, "theirs", OTHER)]
 
-    def release(self, number: int, script: str = "exec sleep 3600") -> None:
-        self.write("web.nomad.hcl", support.job("web", f"echo release {number}; {script}", count=2, more=CAREFUL,
+    def release(self, number: int, script: str = "exec sleep 3600", update: str = CAREFUL) -> None:
+        self.write("web.nomad.hcl", support.job("web", f"echo release {number}; {script}", count=2, more=update,
                                                 group=NO_RETRIES))
 
     def test_plans_show_the_changes_of_every_block(self) -> None:
@@ -397,7 +398,7 @@ class CommandsTest(Comparison):
         self.compare("job", "history", "web")
         self.compare("job", "history", "-p", "web")
 
-        self.release(3, "exit 1")
+        self.release(3, "exit 1", LONG_HEALTHY_TIME)
         self.compare("job", "run", "-detach", "web.nomad.hcl")
         self.both(lambda side: [one["Status"] for one in side.read("/v1/job/web/deployments")].count("successful") == 3,
                   "it is given up")

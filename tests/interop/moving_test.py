@@ -73,8 +73,9 @@ class MovingTest(support.TestCase):
     def fill(self, server: support.Agent, nodes: int) -> shop.Cluster:
         old = shop.Cluster(OTHER, server, self.journal)
         self.reader = shop.fill_with_settings(old)
-        for number in range(nodes):
-            server.node_is(f"node-{number + 1}", "ready")
+        # A client of Nomad that finds no leader waits for up to 30 seconds before it registers again.
+        wait_until(lambda: [node["Status"] for node in server.nodes().values()] == ["ready"] * nodes, "all nodes are ready",
+                   3 * support.PATIENCE)
         shop.fill_with_jobs(old, self.volume_file, nodes)
         self.keys = {key["kid"]: key["n"] for key in server.read("/.well-known/jwks.json")["keys"]}
         self.allocs, self.services = self.long_running(old), self.catalog(old)
@@ -84,7 +85,8 @@ class MovingTest(support.TestCase):
     # --- the operator
 
     def type(self, steps: list[tuple[str, str]], after_each_machine: Any = lambda name: None) -> None:
-        for name, command in steps:
+        starting: list[support.Agent] = []  # the manual asks to start them at the same moment
+        for (name, command), (_, following) in zip(steps, [*steps[1:], ("", "")]):
             agent = self.machines[name]
             if command in ("dpkg -i --force-confold nomad.deb", "systemctl stop nomad"):
                 agent.signal(signal.SIGINT)
@@ -92,7 +94,9 @@ class MovingTest(support.TestCase):
             elif command == "dpkg -i --force-confold hashicorp-nomad.deb":
                 self.assertFalse(agent.runs())
             elif command == "systemctl daemon-reload && systemctl start nomad":
-                agent.start(program=OTHER).answers()
+                starting.append(agent.start(program=OTHER))
+                while starting and following != command:
+                    starting.pop().answers()
             elif found := re.fullmatch(r"sed -i s/[\w-]+/([\w-]+)/ /etc/nomad.d/nomad.hcl", command):
                 agent.configure(shop.QUIET + self.client_config(name, [self.machines[found[1]]]))
             else:
