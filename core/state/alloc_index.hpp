@@ -4,8 +4,10 @@
 // memory of one in a map from (group, ID), and copying a leaf allocates no strings.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
 
 #include "core/base/function_ref.hpp"
@@ -32,8 +34,39 @@ class AllocIndex {
   /// Visits each group for which pair_key(group, "") starts with `prefix`.
   void for_each_prefixed(std::string_view prefix, Visit visit) const;
 
+  // The rest reads like a PersistentMap from pair_key(group, ID), which the released indexes were. It is slower,
+  // because it builds each key.
+  using KeyedEntry = PersistentMap<Alloc>::Entry;
+  class Iterator {
+   public:
+    /// Valid until the iterator advances.
+    const KeyedEntry& operator*() const { return entry_; }
+    const KeyedEntry* operator->() const { return &entry_; }
+    Iterator& operator++();
+    bool at_end() const { return group_.at_end(); }
+    friend bool operator==(const Iterator& a, const Iterator& b) { return a.entry_.key == b.entry_.key; }
+
+   private:
+    friend class AllocIndex;
+    Iterator(const PersistentMap<detail::Tree>::Iterator& group, std::string_view first_id);
+    void settle();
+
+    PersistentMap<detail::Tree>::Iterator group_;
+    detail::Cursor in_group_;
+    KeyedEntry entry_;  // empty at the end
+  };
+  std::size_t size() const { return size_; }
+  bool empty() const { return size_ == 0; }
+  const Alloc* find(std::string_view key) const;
+  bool contains(std::string_view key) const { return find(key) != nullptr; }
+  Iterator begin() const { return lower_bound({}); }
+  Iterator end() const { return {groups_.end(), {}}; }
+  Iterator lower_bound(std::string_view key) const;
+  void for_each_from(std::string_view key, base::FunctionRef<bool(const std::string&, const Alloc&)> visit) const;
+
  private:
-  PersistentMap<detail::Tree> groups_;  // none is empty
+  PersistentMap<detail::Tree> groups_;  // none is empty, and no name begins with another and a zero byte
+  std::size_t size_ = 0;
 };
 
 /// Calls visit(allocation) until it returns false.

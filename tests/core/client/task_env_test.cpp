@@ -5,7 +5,6 @@
 
 #include "core/client/node/node.hpp"
 #include "core/client/task/interpolation.hpp"
-#include "core/client/task/secret_filter.hpp"
 #include "core/client/task/secret_references.hpp"
 #include "core/client/task/task_env.hpp"
 
@@ -123,9 +122,10 @@ TEST(TaskEnv, HasEveryVariableOfNomad) {
 }
 
 TEST(TaskEnv, HidesASecretThatAMessageQuotes) {
-  SecretFilter filter;
-  filter.add(R"(pass"word\1)");
-  EXPECT_EQ(filter.apply(R"(exec: "pass\"word\\1": no pass"word\1)"), R"(exec: "*****": no *****)");
+  Place place;
+  TaskEnv env(place.at());
+  env.set_secrets(place.at(), {{"secret.s.k", R"(pass"word\1)"}});
+  EXPECT_EQ(without_secret_values(env, R"(exec: "pass\"word\\1": no pass"word\1)"), R"(exec: "*****": no *****)");
 }
 
 TEST(TaskEnv, KeepsVariablesMadeOfSecretsOutOfNomadChecks) {

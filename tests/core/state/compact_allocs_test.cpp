@@ -167,6 +167,43 @@ RC_GTEST_PROP(AllocIndex, AgreesWithAMapAndItsCopiesNeverChange, ()) {
   for (const auto& [index, expected] : versions) RC_ASSERT(listed(index) == expected);
 }
 
+RC_GTEST_PROP(AllocIndex, ReadsLikeTheMapOfEarlierReleases, ()) {
+  Rng rng(*rc::gen::arbitrary<std::uint64_t>());
+  const auto word = [&] { return std::string(1 + rng.below(2), static_cast<char>('a' + rng.below(3))); };
+  const auto group = [&] {
+    const std::string namespace_ = word();
+    return job_key(namespace_, word());
+  };
+  AllocIndex index;
+  PersistentMap<AllocIndex::Alloc> map;
+  for (std::uint64_t steps = rng.below(200); steps > 0; --steps) {
+    const std::string name = group();
+    const auto one = std::make_shared<const model::Allocation>(alloc(word(), "n", "e"));
+    if (rng.below(3) == 0) {
+      index.erase(name, one->id);
+      map.erase(pair_key(name, one->id));
+    } else {
+      index.put(name, one);
+      map.insert_or_assign(pair_key(name, one->id), one);
+    }
+  }
+  const auto read = [](const auto& either, const std::string& key) {
+    std::vector<std::pair<std::string, AllocIndex::Alloc>> out;
+    out.emplace_back("found", either.contains(key) ? *either.find(key) : nullptr);
+    for (const auto& entry : either) out.emplace_back(entry.key, entry.value);
+    either.for_each_from(key, [&](const std::string& at, const AllocIndex::Alloc& one) {
+      out.emplace_back(at, one);
+      return out.size() < either.size() + 10;
+    });
+    return out;
+  };
+  RC_ASSERT(index.size() == map.size());
+  const std::string name = group();
+  const std::string key = pair_key(name, word());
+  for (std::size_t length = 0; length <= key.size(); ++length)
+    RC_ASSERT((read(index, key.substr(0, length)) == read(map, key.substr(0, length))));
+}
+
 TEST(Dump, PausesChangeNoRecord) {
   Store store;
   store.ok(RegisterNode{.node = node("n1")});
