@@ -187,12 +187,7 @@ void Tables::add_to_hash(const model::Allocation& alloc, std::uint64_t job_hash)
 Tables::Loaded Tables::load(Ref<model::Allocation> alloc, std::uint64_t job_hash) {
   const std::uint64_t hash = hash_alloc(*alloc, job_hash, tasks_hash(alloc->allocated_resources));
   sum_ += hash;
-  allocs_by_job_.put(job_key(alloc->namespace_, alloc->job_id), alloc);
-  allocs_by_eval_.put(alloc->eval_id, alloc);
-  index_services(alloc);
-  count(*alloc, Direction::add);
-  count_serving(*alloc, Direction::add);
-  writable_shortlists().change(nullptr, alloc);
+  reindex(nullptr, alloc);
   const std::uint64_t id_hint = detail::hint_of(alloc->id);
   return {id_hint, {std::move(alloc), hash, job_hash}};
 }
@@ -217,7 +212,7 @@ bool Tables::finish_loading(std::deque<Loaded> rows) {
     const std::vector<Ref<model::Allocation>> allocs = std::move(list);
     for (std::size_t at = 0; at < allocs.size(); ++at) {
       if (at + 2 * rows_ahead < allocs.size()) fetch_keys(*allocs[at + rows_ahead], *allocs[at + 2 * rows_ahead]);
-      (allocs[at]->client_terminal() ? ended_allocs_by_node_ : allocs_by_node_).put(allocs[at]->node_id, allocs[at]);
+      index_by_node(allocs[at]);
     }
   }
   return true;
@@ -231,21 +226,23 @@ void Tables::store(Ref<model::Allocation> alloc, std::optional<std::uint64_t> kn
   row.hash = hash_alloc(*alloc, row.job_hash, tasks_hash(alloc->allocated_resources));
   sum_ += row.hash;
   reindex(old, alloc);
+  index_by_node(alloc);
 }
 
 void Tables::reindex(const Ref<model::Allocation>& old, const Ref<model::Allocation>& alloc) {
   const bool stays = old != nullptr && is_in_same_lists(*old, *alloc);
   if (stays) {
     // The common case, a status: every key stays, and so do the counts unless it has ended.
-    index_rows(alloc);
     if (old->terminal() != alloc->terminal()) {
       count(*old, Direction::remove);
       count(*alloc, Direction::add);
     }
   } else {
     if (old != nullptr) unindex(*old);
-    index(alloc);
+    count(*alloc, Direction::add);
   }
+  allocs_by_job_.put(job_key(alloc->namespace_, alloc->job_id), alloc);
+  allocs_by_eval_.put(alloc->eval_id, alloc);
   if (old != nullptr) unindex_services(*old);
   index_services(alloc);
   if (!stays || old->task_group != alloc->task_group ||
@@ -308,17 +305,10 @@ void Tables::unindex(const model::Deployment& deployment) {
   writable_shortlists().count(deployment, -1);
 }
 
-void Tables::index(const Ref<model::Allocation>& alloc) {
-  index_rows(alloc);
-  count(*alloc, Direction::add);
-}
-
-void Tables::index_rows(const Ref<model::Allocation>& alloc) {
+void Tables::index_by_node(const Ref<model::Allocation>& alloc) {
   const bool is_ended = alloc->client_terminal();
   if ((is_ended ? ended_allocs_by_node_ : allocs_by_node_).put(alloc->node_id, alloc))
     (is_ended ? allocs_by_node_ : ended_allocs_by_node_).erase(alloc->node_id, alloc->id);
-  allocs_by_job_.put(job_key(alloc->namespace_, alloc->job_id), alloc);
-  allocs_by_eval_.put(alloc->eval_id, alloc);
 }
 
 void Tables::unindex(const model::Allocation& alloc) {

@@ -179,8 +179,7 @@ class Tables {
   void unindex(const model::AclToken& token) { tokens_by_secret_.erase(token.secret_id); }
   void index(const Ref<model::DynamicHostVolume>& volume);
   void unindex(const model::DynamicHostVolume& volume);
-  void index(const Ref<model::Allocation>& alloc);
-  void index_rows(const Ref<model::Allocation>& alloc);
+  void index_by_node(const Ref<model::Allocation>& alloc);
   void unindex(const model::Allocation& alloc);
   void index_services(const Ref<model::Allocation>& alloc);
   void unindex_services(const model::Allocation& alloc);
@@ -188,6 +187,7 @@ class Tables {
   void count(const model::Allocation& alloc, Direction direction);
   void count_serving(const model::Allocation& alloc, Direction direction);
   void store(Ref<model::Allocation> alloc, std::optional<std::uint64_t> known_job_hash);
+  /// Updates every index and total, except that the caller must then call index_by_node().
   void reindex(const Ref<model::Allocation>& old, const Ref<model::Allocation>& alloc);
   std::uint64_t tasks_hash(const model::AllocatedResources& resources);
   Shortlists& writable_shortlists();
