@@ -187,4 +187,27 @@ TEST(BlockedEvaluation, IsWokenWhenAnAllocationOfItsJobEndsOnAnIneligibleNode) {
   EXPECT_EQ(bench.duty.blocked(), 0U);
 }
 
+// In a busy cluster the two would be woken in turn for ever, and each would be planned again.
+TEST(BlockedEvaluation, IsCanceledIfAWokenOneOfItsJobHasYetToRun) {
+  DutyBench<core::server::Scheduling> bench;
+  World& world = bench.world;
+  world.add_nodes(1);
+  model::Job job = make_job("job", 2);
+  job.constraints.push_back({"${node.datacenter}", "1", "distinct_property"});
+  world.run(job);
+  const model::Evaluation woken = *world.evals(model::EvalStatus::blocked).at(0);
+  bench.apply(state::UpdateEvals{{woken, world.new_eval("job", EvalTrigger::job_register)}, world.now});
+  model::Allocation alloc = *world.live("job").at(0);
+  alloc.client_status = ClientStatus::complete;
+  bench.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
+  ASSERT_EQ(bench.duty.blocked(), 0U);
+
+  model::Evaluation second = woken;
+  second.id = "second";
+  bench.apply(state::UpdateEvals{{second}, world.now});
+  bench.commit();
+  EXPECT_EQ(world.state.eval("second")->status, model::EvalStatus::canceled);
+  EXPECT_EQ(world.state.eval(woken.id)->status, model::EvalStatus::blocked);
+}
+
 }  // namespace

@@ -28,6 +28,17 @@ void EvalBroker::enqueue(Now now, const model::Evaluation& eval) {
   place->second.enqueued = now.instant;
 }
 
+bool EvalBroker::has_woken_other_than(const model::Evaluation& eval) const {
+  const auto is_woken = [&](const std::string& id) {
+    const Known& known = known_.at(id);
+    return id != eval.id && known.token == 0 && known.eval.status == model::EvalStatus::blocked;
+  };
+  const auto turn = in_turn_.find(job_of(eval));
+  const auto behind = waiting_.find(job_of(eval));
+  return (turn != in_turn_.end() && is_woken(turn->second)) ||
+         (behind != waiting_.end() && std::ranges::any_of(behind->second, is_woken));
+}
+
 void EvalBroker::drop_delayed(const std::string& eval_id) {
   const auto found = known_.find(eval_id);
   if (found == known_.end() || by_wall_.erase({found->second.eval.wait_until.unix_ns, eval_id}) == 0) return;

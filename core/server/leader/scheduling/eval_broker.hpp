@@ -48,6 +48,8 @@ class EvalBroker {
   bool holds_back(Now now, const model::Evaluation& eval) const {
     return has_precedence(now) && !first_.contains(job_of(eval));
   }
+  /// Whether another blocked evaluation of the same job was woken and has yet to be handed out.
+  bool has_woken_other_than(const model::Evaluation& eval) const;
   /// Forgets an evaluation that was canceled while it waited for its time. Any other one is left as it is.
   void drop_delayed(const std::string& eval_id);
   /// The most urgent one that is ready and that these schedulers take: higher priority first, then the older.

@@ -173,7 +173,9 @@ void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effect
   if (eval->status == model::EvalStatus::pending) return enqueue(now, *eval);
   if (eval->status == model::EvalStatus::canceled) return broker_.drop_delayed(eval->id);
   if (eval->status != model::EvalStatus::blocked) return;
-  BlockedEvals::Blocked blocked = blocked_.block(eval);
+  // A woken evaluation that has yet to run will see a later state than this one saw, so it replaces this one.
+  const BlockedEvals::Blocked blocked =
+      broker_.has_woken_other_than(*eval) ? BlockedEvals::Blocked{nullptr, eval} : blocked_.block(eval);
   if (blocked.run_now) broker_.enqueue(now, *blocked.run_now);
   if (blocked.duplicate)
     cancel(now, {*blocked.duplicate},
