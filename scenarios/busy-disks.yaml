@@ -1,4 +1,4 @@
-# Disks are slow: a sync can last most of an election timeout, and a snapshot is due before the last one is stored.
+# Disks are slow: a sync can outlast an election timeout, and a snapshot is due before the last one is stored.
 name: busy-disks
 about: >
   The next term begins while a vote is still being written, and entries, votes and two snapshots queue behind each
@@ -13,6 +13,7 @@ timeline:
   - {every: 300ms..1500ms, from: 16s, to: 60s, run: jobs/fleet.nomad, id: "w*", count: 0}
   - {every: 6s..12s, from: 18s, to: 60s, crash: leader, for: 200ms..4s}
   - {every: 10s..20s, from: 20s, to: 60s, power_loss: 1 random server, for: 1s..3s}
+swarm: {draw: {disks.sync: [100ms..900ms, 600ms..1500ms]}}
 until: 65s
 settle: 6m
 expect: [{job: fleet, running: 4}]

@@ -30,7 +30,8 @@ TEST_P(Library, HoldsAndProvesSomething) {
   EXPECT_GE(scenario->about.size(), 40U) << "which incident or paper does it tell of?";
   coverage::Coverage coverage;
   checkers::PlacementTally placements;
-  const std::uint64_t seeds = scenario->cluster.most_clients() > 50 ? 2 : 5;
+  // Each seed of a generated scenario has other jobs, and only about one in four has those that a rare point needs.
+  const std::uint64_t seeds = GetParam().starts_with("generated") ? 20 : scenario->cluster.most_clients() > 50 ? 2 : 5;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const RunResult result = run_once(*scenario, {.seed = seed});
     std::string fallen = result.error;
