@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/scheduler/in_service.hpp"
+#include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/progress.hpp"
 #include "core/scheduler/reschedule.hpp"
 #include "core/server/leader/rollback.hpp"
@@ -44,7 +45,15 @@ std::set<std::string> done_groups(const state::State& state, const model::Deploy
   for (const auto& [name, group] : deployment.task_groups) {
     // scheduler::Progress counts instances by index, which system allocations lack, so use only the deployment's
     // counters for them.
-    const bool counts_nodes = job.type == "system" && (group.promoted || group.desired_canaries == 0);
+    const bool is_past_canaries = group.promoted || group.desired_canaries == 0;
+    const bool counts_nodes = job.type == "system" && is_past_canaries;
+    // The counters can be met while the scheduler still has an old allocation to replace, which keeps the deployment
+    // open.
+    const auto is_left_over = [&](const model::Allocation* alloc) {
+      return !alloc->terminal() && alloc->client_status == model::ClientStatus::running &&
+             scheduler::is_older(*alloc, job);
+    };
+    if (is_past_canaries && !counts_nodes && std::ranges::any_of(by_group[name], is_left_over)) continue;
     if (group.is_done() && (counts_nodes || scheduler::Progress(deployment.id, by_group[name]).is_done(group)))
       done.insert(name);
   }

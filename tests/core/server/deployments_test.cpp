@@ -121,6 +121,24 @@ TEST_F(DeploymentWatcher, WaitsForPromotionForEverButNotForACanaryThatHasEnded) 
   EXPECT_EQ(deployment().status, DeploymentStatus::failed);
 }
 
+// An instance that waits to be rescheduled is not counted when a deployment starts, but its replacement is.
+TEST_F(DeploymentWatcher, FailsIfEnoughAreHealthyButAnOldAllocationCannotBeReplaced) {
+  deploy(service(2, "a"));
+  submit(with_deadline(service(2, "b")));
+  for (const char* node : {"n0", "n1"})
+    world.apply(state::UpdateNodeEligibility{node, model::Eligibility::ineligible, {}, {}, world.now});
+  state::ApplyPlanResult smaller{.time = world.now};
+  smaller.deployment_sizes = {{deployment().id, deployment().task_groups.begin()->first, 1, 0}};
+  world.apply(smaller);
+  report_all_healthy();
+  touch(state::Table::deployments, deployment().id);
+  watch(9min);
+  ASSERT_EQ(of_release("a").size(), 1U);
+  EXPECT_EQ(deployment().status, DeploymentStatus::running);
+  watch(2min);
+  EXPECT_EQ(deployment().status_description, model::deployment_text::no_progress);
+}
+
 TEST_F(DeploymentWatcher, LetsTheUpdateGoOnWhenAHealthyAllocationHasRestarted) {
   deploy(service(2, "a"));
   submit(service(2, "b"));
