@@ -296,9 +296,14 @@ void Nodes::expired(Now now, const std::string& node_id, Effects& effects) {
                                   now.wall};
   command.evals = evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_update, now, leader_.rng());
   const auto then = [this, node_id, now](Now at, const Outcome& outcome, Effects&) {
+    expiring_.erase(node_id);
     invalidations_.add(at.instant - now.instant);
     if (!outcome.is_applied()) heartbeats_.look_again(at, node_id);
   };
+  // No report of the node may follow this entry in the log. The plans for its allocations would miss that report, and
+  // overwrite it.
+  if (update_stamps_.contains(node_id)) flush_updates(now, effects);
+  expiring_.insert(node_id);
   leader_.propose(now, std::move(command), {.then = then}, effects);
 }
 
@@ -333,6 +338,8 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& 
                   fmt::format("node {} is not allowed to update allocs while in status {}", body.node_id,
                               node->status == model::NodeStatus::down ? "down" : "disconnected"),
                   effects);
+  if (expiring_.contains(body.node_id))
+    return refuse(caller, FailureCode::refused, "the node has missed its heartbeat", effects);
   // Its registration must find the allocations that jobs wait for, in order to evaluate those jobs.
   if (state::is_awaited(*node))
     return refuse(caller, FailureCode::refused, "the node must register before it updates allocations", effects);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -62,7 +63,8 @@ class Nodes : public Duty {
   Heartbeats heartbeats_;
   base::Samples invalidations_;
   Twins twins_;
-  Instant signed_until_{};  // rate limiter state; each signature advances this time
+  std::set<std::string> expiring_;  // nodes whose missed heartbeat is proposed, but not yet applied
+  Instant signed_until_{};          // rate limiter state; each signature advances this time
 
   // Client updates waiting to be batched.
   std::map<std::string, model::Allocation> updates_;  // the newest update per allocation
