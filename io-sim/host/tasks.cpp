@@ -113,7 +113,12 @@ void Tasks::on(const world::RecoverTask& recover) {
   else if (found->second.ended)
     link_.tell(*found->second.ended, takes);
   else
-    link_.tell(world::TaskStarted{recover.key, found->second.handle}, takes);
+    // A real host never reports a start after the exit, which the agent would take for the start of the next run.
+    link_.after(takes, [this, key = recover.key, life = link_.life(), incarnation = found->second.incarnation] {
+      const HostTask* const task = running(key);
+      if (task != nullptr && task->incarnation == incarnation && link_.life() == life)
+        link_.tell(world::TaskStarted{key, task->handle});
+    });
 }
 
 void Tasks::on(const world::AdjustTask& adjust) {

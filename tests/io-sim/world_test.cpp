@@ -277,6 +277,20 @@ TEST_F(WorldTest, TasksOutliveTheirAgentAndNotTheirMachine) {
   EXPECT_EQ(heard<world::TaskLost>(0).size(), 2U);
 }
 
+TEST_F(WorldTest, ATaskThatExitsWhileItIsRecoveredIsNotReportedAsStarted) {
+  start();
+  const world::TaskKey key{"alloc", "task"};
+  say(0, {world::StartTask{.key = key}});
+  run(1s);
+  world_.kill(0);
+  world_.start(0);
+  run(1ms);
+  say(0, {world::RecoverTask{key, {}}, world::SignalTask{.key = key, .signal = "SIGKILL"}});
+  run(1s);
+  EXPECT_EQ(heard<world::TaskExited>(0).size(), 1U);
+  EXPECT_EQ(heard<world::TaskStarted>(0).size(), 1U);
+}
+
 TEST_F(WorldTest, TasksEndAsTheirScriptSays) {
   world_.script_task = [](NodeId, const world::StartTask& start) {
     TaskLife life;
