@@ -160,7 +160,13 @@ class DiagnosisRule final : public Rule {
     // A node that restarts takes the tasks with it, and may fail the deployment.
     const bool had_faults = allocs.size() != static_cast<std::size_t>(*job.task_groups[0].count) ||
                             !are_undisturbed(allocs, age_of("job " + job.id) + settling_time);
-    if (had_faults || (text_at(row, "Health") == "healthy" && items_at(row, "Problems").empty())) return std::nullopt;
+    // A deployment also fails while its allocations wait for a node.
+    const bool is_late = find_problem(row, "deployment-failed", boost::json::object{}) != nullptr &&
+                         std::ranges::any_of(allocs, [&](const auto& alloc) {
+                           return core::Duration{alloc->create_time - job.submit_time} > settling_time;
+                         });
+    if (had_faults || is_late || (text_at(row, "Health") == "healthy" && items_at(row, "Problems").empty()))
+      return std::nullopt;
     return "has no defect";
   }
 
