@@ -25,7 +25,9 @@ class Statuses final : public Promise {
       if (after == nullptr) continue;
       if (after->create_time == 0 || after->modify_time == 0)
         return fmt::format("evaluation {} of job {} has no create time or modify time", after->id, after->job_id);
-      if (before == nullptr && !after->wait_until.is_set() && ++evals_without_change_[after->job_id] > max_in_vain)
+      // Each request to stop a job gets an evaluation, also if the job is stopped already.
+      const bool is_expected = after->wait_until.is_set() || after->triggered_by == model::EvalTrigger::job_deregister;
+      if (before == nullptr && !is_expected && ++evals_without_change_[after->job_id] > max_in_vain)
         return fmt::format("job {} is evaluated repeatedly although nothing changes", after->job_id);
       if (before != nullptr && !before->terminal() && after->status == model::EvalStatus::complete &&
           leaves_follow_up(change.after, *after))
