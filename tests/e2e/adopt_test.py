@@ -166,8 +166,8 @@ class AdoptTest(SavedMachine):
         alloc = {"ID": self.folders["clock"].parent.name}
         stored = self.state[b"allocations"][alloc["ID"].encode()][b"task-clock"][b"local_state"]
         (SHOP / "oak/tmp").mkdir()
-        server = self.enterContext(subprocess.Popen(
-            ["/usr/bin/python3", "-c", WAIT_SERVER, *re.findall(rb"/run/shop/oak/tmp/plugin\d+", stored)], stdout=subprocess.PIPE))
+        sockets = re.findall(rb"/run/shop/oak/tmp/plugin\d+", stored)
+        server = self.enterContext(subprocess.Popen(["/usr/bin/python3", "-c", WAIT_SERVER, *sockets], stdout=subprocess.PIPE))
         self.addCleanup(server.kill)
         assert server.stdout
         self.assertEqual(server.stdout.readline(), b"ready\n")
