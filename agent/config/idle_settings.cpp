@@ -29,7 +29,7 @@ constexpr IdleSettings idle_rows[] = {
     {"the event stream is always enabled and buffers the last 100 changes",
      "server.enable_event_broker=true server.event_buffer_size=100"},
     {"six versions of a job are kept, plus tagged versions", "server.job_tracked_versions=6"},
-    {"fuzzy search is always on, with Nomad's default limits", "server.search"},
+    {"fuzzy search is always on, and returns up to 100 matches in each context", "server.search"},
     {"a node's ID is always random", "client.no_host_uuid=true"},
     {"the client does not fingerprint with dmidecode", "client.cpu_disable_dmidecode=true"},
     {"the client reads cloud metadata only if `client.cloud` is set, and then retries until it succeeds",

@@ -47,7 +47,9 @@ constexpr Setting rows[] = {
     {"server.raft_protocol", "Raft protocol version. Only 3 is supported."},
     {"server.raft_multiplier",
      "Multiplier for all Raft timeouts, from 1 to 10. Increase it for slow machines or networks."},
-    {"server.raft_snapshot_threshold", "Minimum number of log entries between snapshots. Default: 8192."},
+    {"server.raft_snapshot_threshold",
+     "Number of new log entries that make a snapshot due. Default: 8192. After several MiB of writes, a server may "
+     "take one sooner, whatever this setting and the interval say."},
     {"server.raft_snapshot_interval",
      "How often a server checks whether a snapshot is due. Default: 2m; at least 5ms."},
     {"server.raft_trailing_logs",
