@@ -14,7 +14,6 @@ template <class Duty>
 class DutyBench final : public core::server::Leader {
  public:
   World world;
-  Duty duty{*this};
   std::uint32_t level = 3;
   std::vector<std::pair<state::Command, core::server::Proposal>> proposed;
 
@@ -75,6 +74,9 @@ class DutyBench final : public core::server::Leader {
   core::server::Effects effects_{world_effects_, outputs_, touched_};
   core::server::NodeCredentials credentials_;
   Chances chances_{core::Rng{1}, core::Rng{2}, core::Rng{3}};
+
+ public:
+  Duty duty{*this};  // last, because its constructor may read the other members
 };
 
 }  // namespace tests
