@@ -43,8 +43,9 @@ std::optional<std::string> text_with(const std::string& bytes, const std::set<st
     fy_node* const entry = fy_node_sequence_get_by_index(timeline, static_cast<int>(number - 1));
     fy_node_free(fy_node_sequence_remove(timeline, entry));
   }
-  if (fy_node* const about = fy_node_mapping_remove_by_key(root, fy_node_create_scalar(document.get(), "about", 5)))
-    fy_node_free(about);
+  // Pass the mapping's own key. Whether libfyaml frees any other key depends on its version and on the result.
+  if (fy_node* const key = fy_node_mapping_lookup_key_by_string(root, "about", 5))
+    fy_node_free(fy_node_mapping_remove_by_key(root, key));
   const Text out(fy_emit_document_to_string(
       document.get(), static_cast<fy_emitter_cfg_flags>(FYECF_MODE_BLOCK | FYECF_WIDTH_INF | FYECF_INDENT_2)));
   return out ? std::optional(std::string(out.get())) : std::nullopt;
