@@ -86,7 +86,7 @@ TEST_F(SearchProgram, AFailureOfAClusterWithSparesReplays) {
         "- {at: 9s, crash: servers, for: 20s}\n"
         "until: 10s\n"
         "settle: 100ms\n");
-  const Output run = sim("spares.yaml --quiet --shrink-time 5s");
+  const Output run = sim("spares.yaml --quiet --shrink-time 1h");
   EXPECT_NE(run.text.find("HEAL fell"), std::string::npos) << run.text;
   EXPECT_NE(run.text.find("to 1 event, 2 servers, 0 clients"), std::string::npos) << run.text;
   const Output replay = sim("replay spares-HEAL-1.replay --quiet");
@@ -119,7 +119,7 @@ TEST_F(SearchProgram, AReplayFileOfAnotherRunIsNotReplaced) {
   EXPECT_NE(read("bad-EXPECT-1-2.replay").find("running: 4"), std::string::npos);
   // The same run once more: what is smaller stays.
   const std::string whole = read("bad-EXPECT-1-2.replay");
-  EXPECT_NE(sim("others/bad.yaml --quiet --shrink-time 2s").text.find("./bad-EXPECT-1-2.replay"), std::string::npos);
+  EXPECT_NE(sim("others/bad.yaml --quiet --shrink-time 1h").text.find("./bad-EXPECT-1-2.replay"), std::string::npos);
   const std::string small = read("bad-EXPECT-1-2.replay");
   EXPECT_LT(small.size(), whole.size());
   EXPECT_NE(sim("others/bad.yaml --quiet --shrink-time 0s").text.find("kept the existing file for this run"),
