@@ -10,6 +10,7 @@
 #include "core/server/requests/row_limits.hpp"
 #include "core/state/limits.hpp"
 #include "core/storage/snapshots.hpp"
+#include "core/wire/protobuf/protobuf.hpp"
 
 namespace core::server {
 namespace {
@@ -33,7 +34,7 @@ std::expected<Archive, std::string> open_archive(std::string_view bytes) {
 }
 
 void SaveArchive::run() {
-  BuildSnapshot build(std::move(state_), std::move(meta_), chunk_bytes);
+  BuildSnapshot build(std::move(state_), std::move(meta_), chunk_bytes, {.compressed = true}, nullptr, unknown_origin);
   build.run();
   packed_ = build.error().empty() ? pack_archive(*build.take(), made_) : std::unexpected(build.error());
 }
@@ -66,6 +67,8 @@ void OpenArchive::run() {
           row->events = std::make_shared<const model::JobScalingEvents>(shortened(*row->events));
           bytes = state::max_row_bytes;
         }
+        // A compressed snapshot leaves out repeated resources, but the log holds them.
+        if (base::holds_alternative<state::AllocRecord>(entry.record)) bytes = wire::protobuf::encode(entry).size();
         if (held > 0 && held + bytes > part_bytes_) close(false);
         part.entries.push_back(std::move(entry));
         held += bytes;

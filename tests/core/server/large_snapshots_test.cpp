@@ -10,9 +10,11 @@
 
 #include "core/base/rng.hpp"
 #include "core/describe/compare.hpp"
+#include "core/server/archive/archive.hpp"
 #include "core/server/consensus/entries.hpp"
 #include "core/server/consensus/snapshotting.hpp"
 #include "core/storage/snapshots.hpp"
+#include "core/wire/protobuf/protobuf.hpp"
 
 namespace core::server::large_snapshots {
 namespace {
@@ -159,6 +161,53 @@ TEST(LargeSnapshots, OneIsTakenWhenManyWritesPause) {
   }
   EXPECT_EQ(shell.snapshots.deadline(), now + 4s);
   EXPECT_TRUE(shell.snapshots.wants_build(now + 4s));
+}
+
+std::string saved_archive(const state::State& state) {
+  SaveArchive save(state, meta(), {});
+  save.run();
+  return save.take().value();
+}
+
+OpenArchive::Commands restore_commands(std::string archive) {
+  OpenArchive open(std::make_shared<const std::string>(std::move(archive)), "restore", chunk_bytes, {});
+  open.run();
+  return open.take().value();
+}
+
+TEST(LargeArchives, TheStateIsCompressedOnlyAtLevelFour) {
+  for (const std::uint32_t level : {3U, 4U}) {
+    const state::State state = state_of(10'000, level);
+    const std::uint64_t plain = snapshot_of(state, meta(), chunk_bytes)->bytes();
+    const std::string archive = saved_archive(state);
+    EXPECT_EQ(open_archive(archive).value().meta.size < plain / 5, level == 4) << "level " << level;
+
+    state::State restored;
+    for (const auto& command : restore_commands(archive))
+      ASSERT_EQ(restored.apply(restored.log_index() + 1, *command).error, "");
+    for (const model::Allocation& alloc : plan_of(10'000).placements)
+      ASSERT_TRUE(describe::equal(restored.alloc(alloc.id)->allocated_resources, alloc.allocated_resources));
+  }
+}
+
+TEST(LargeArchives, ARestoreCountsTheResourcesThatTheArchiveLeavesOut) {
+  state::ApplyPlanResult plan = plan_of(1000);
+  for (model::Allocation& alloc : plan.placements) {
+    alloc.allocated_resources.tasks.clear();
+    for (int task = 0; task < 100; ++task)
+      alloc.allocated_resources.tasks["task-" + std::to_string(task)].memory.memory_mb = 10;
+  }
+  state::State state;
+  state.raise_level({4, "test"});
+  ASSERT_EQ(state.apply(1, plan).error, "");
+  BuildSnapshot build(state, meta(), chunk_bytes, {.compressed = true}, nullptr, unknown_origin);
+  build.run();
+
+  std::size_t largest = 0;
+  for (const auto& command : restore_commands(pack_archive(*build.take(), {}).value()))
+    largest = std::max(largest, wire::protobuf::encode(state::LogEntry{*command}).size());
+  EXPECT_GT(largest, chunk_bytes / 2);
+  EXPECT_LT(largest, chunk_bytes + 1024);
 }
 
 TEST(LargeEntries, CompressionPreventsADowngradeOnlyForVeryLargePlans) {
