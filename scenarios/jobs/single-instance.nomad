@@ -3,6 +3,10 @@ variable "image" {
   default = "shop/api:1"
 }
 
+variable "update_starts_first" {
+  default = true
+}
+
 job "single" {
   update {
     max_parallel      = 1
@@ -10,7 +14,7 @@ job "single" {
     healthy_deadline  = "20s"
     progress_deadline = "30s"
     auto_revert       = true
-    start_before_stop = true
+    start_before_stop = var.update_starts_first
   }
 
   migrate {

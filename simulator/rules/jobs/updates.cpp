@@ -162,13 +162,14 @@ class Updates final : public Promise {
                        is_old ? "outdated" : "not promoted");
   }
 
-  // Its old allocation keeps running, so the plan that cancels it may begin another update instead.
+  // Its old allocation was still running, so the plan that cancels it may begin another update instead. That may be the
+  // update of the old allocation itself.
   static bool is_cancelled_handover(const State& state, const std::string& id) {
     const Alloc alloc = state.alloc(id);
     if (alloc == nullptr || !alloc->handover || !alloc->server_terminal() || !alloc->next_allocation.empty())
       return false;
     const Alloc old = state.alloc(alloc->handover->from);
-    return old != nullptr && !old->server_terminal();
+    return old != nullptr && (!old->server_terminal() || (is_stopped_for_update(*old) && old->next_allocation != id));
   }
 
   // A system job has left the allocation's node, so the update has no instance to wait for there.
