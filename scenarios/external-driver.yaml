@@ -9,6 +9,7 @@ workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 20s, run: jobs/boxed.nomad}
   - {at: 30s, operator: alloc exec -job boxed sh -c 'echo inside; exit 3', exit: 3, says: inside}
+  - {at: 30s, operator: node status -self -stats, on: client-1, says: 42 MiB/}
   - {at: 31s, plugin_fault: client-1, how: crash, for: 1s}
   - {at: 40s, restart: client-1}
   - {at: 45s, plugin_fault: client-1, how: flood, for: 5s}
@@ -17,6 +18,7 @@ timeline:
   - {at: 150s, operator: alloc exec -job boxed cat, exit: 0}
   - {at: 150s, operator: job action -job boxed -group box -task app greet, says: an action}
   - {at: 150s, operator: alloc logs -job boxed app, says: ready}
+  - {at: 150s, operator: node status -self -stats, on: client-1, says: 42 MiB/}
   - {at: 160s, stop: boxed}
 until: 170s
 expect:
