@@ -20,7 +20,8 @@ void LimitWatch::closed(core::WallTime now, const core::Address& server, core::W
   Server& of = servers_[server];
   if (was_answered) {
     of = {of.answered - 1, {}, now};
-  } else if (!of.turned_away.is_set() && now - opened < limit_window && now - of.last_loss > limit_window) {
+  } else if (of.answered > 0 && !of.turned_away.is_set() && now - opened < limit_window &&
+             now - of.last_loss > limit_window) {
     of.turned_away = now;
   }
 }

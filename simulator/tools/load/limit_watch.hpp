@@ -1,6 +1,7 @@
 // Detects that a server has reached its limit of connections from this machine. Such a server closes each new
 // connection immediately but keeps serving the existing ones. A server that is shutting down differs in that it also
-// closes the existing connections, and one that has restarted in that it answers new connections.
+// closes the existing connections, one that is still restoring its state in that it serves none, and one that has
+// restarted in that it answers new connections.
 #pragma once
 
 #include <cstdint>
