@@ -71,7 +71,8 @@ class Files(unittest.TestCase):
         for name in ("nomad", "nomad-sim"):
             program = WORK / architecture / "bin" / name
             support.tell(f"{name} for {architecture}: {program.stat().st_size} bytes")
-            self.assertLessEqual(program.stat().st_size, MAX_BYTES)
+            with self.subTest(f"size of {name}"):
+                self.assertLessEqual(program.stat().st_size, MAX_BYTES)
             self.assertIn(machine, output_of("readelf", "--file-header", program))
             needed = set(re.findall(r"\(NEEDED\).*\[(.*)\]", output_of("readelf", "--dynamic", program)))
             self.assertIn("libc.so.6", needed)
