@@ -94,9 +94,11 @@ nomad_fuzzer(plugin_output input/plugin_output_fuzz.cpp LIBRARIES io_real_plugin
 nomad_fuzzer(record input/record_fuzz.cpp LIBRARIES io_real_host
   INSTRUMENT io-real/host/tasks/task_record.cpp)
 nomad_fuzzer(archive input/archive_fuzz.cpp LIBRARIES core_server core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB
-  INSTRUMENT core/server/archive/archive.cpp core/server/archive/archive_files.cpp core/server/archive/gzip_reader.cpp core/server/consensus/entries.cpp core/server/consensus/snapshots.cpp
-    core/server/archive/tar.cpp core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp
-  BELOW core_state core_storage core_wire_protobuf Boost::json OpenSSL::Crypto ZLIB::ZLIB OPTIONS -O0)
+  INSTRUMENT core/server/archive/archive.cpp core/server/archive/archive_files.cpp core/server/archive/gzip_reader.cpp
+    core/server/archive/tar.cpp core/server/consensus/compression.cpp core/server/consensus/entries.cpp
+    core/server/consensus/record_stream.cpp core/server/consensus/snapshots.cpp
+    core/state/restore.cpp core/storage/snapshots.cpp core/wire/protobuf/decode.cpp
+  BELOW core_crypto core_state core_storage core_wire_protobuf Boost::json OpenSSL::Crypto PkgConfig::zstd ZLIB::ZLIB OPTIONS -O0)
 nomad_fuzzer(migration input/migration_fuzz.cpp LIBRARIES core_jobspec core_migration
   INSTRUMENT core/migration/*.cpp core/jobspec/nomad_form.cpp core/wire/serf/msgpack.cpp
   BELOW core_acl core_jobspec core_server core_wire_serf OPTIONS -O0)

@@ -10,14 +10,16 @@
 
 #include "core/server/archive/archive.hpp"
 #include "core/server/archive/tar.hpp"
+#include "core/server/consensus/compression.hpp"
 #include "core/server/consensus/snapshots.hpp"
+#include "core/storage/little_endian.hpp"
 #include "core/storage/snapshots.hpp"
 
 namespace {
 
 namespace server = core::server;
 
-enum class Layer : std::uint8_t { archive, tar, meta_file, state_file, records, count };
+enum class Layer : std::uint8_t { archive, tar, meta_file, state_file, records, block, count };
 
 core::raft::Snapshot snapshot_with(std::string_view records) {
   core::raft::Snapshot out;
@@ -27,6 +29,14 @@ core::raft::Snapshot snapshot_with(std::string_view records) {
   for (const std::string_view part : {records.substr(0, records.size() / 2), records.substr(records.size() / 2)})
     out.chunks.push_back(core::storage::seal_chunk(part, out.meta.index, out.chunks.size()));
   return out;
+}
+
+std::string block_with(std::string_view records) {
+  constexpr std::uint32_t block_bit = std::uint32_t{1} << 31U;
+  const std::string frame = server::compressed(records);
+  std::string out;
+  core::storage::put(out, static_cast<std::uint32_t>(frame.size()) | block_bit);
+  return out + frame;
 }
 
 std::string archive_with(std::string_view meta, std::string_view state) {
@@ -67,5 +77,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (layer == Layer::meta_file) open_file(archive_with(bytes, "NOMADSNP"));
   if (layer == Layer::state_file) open_file(archive_with(R"({"Version":1,"Index":1,"Term":1,"Size":1})", bytes));
   if (layer == Layer::records) open_state(snapshot_with(bytes));
+  if (layer == Layer::block) open_state(snapshot_with(block_with(bytes)));
   return 0;
 }

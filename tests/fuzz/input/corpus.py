@@ -58,7 +58,7 @@ def archives() -> list[bytes]:
             entry.size = len(data)
             tar.addfile(entry, io.BytesIO(data))
     stream = b"".join(part[8:] for part in split(state[-sealed_bytes:], 8))
-    layers = [gzip.compress(packed.getvalue(), mtime=0), packed.getvalue(), meta, state, stream]
+    layers = [gzip.compress(packed.getvalue(), mtime=0), packed.getvalue(), meta, state, stream, stream]
     head, *rows = split(stream, 4)
     return [bytes([number]) + data for number, data in enumerate(layers)] + [b"\x04" + head + row for row in rows]
 
