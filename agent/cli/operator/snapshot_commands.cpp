@@ -186,7 +186,9 @@ int snapshot_save(Call& call) {
   bool stale = false, redact = false;
   std::string format = "own";
   call.flags.add("format", format,
-                 "Snapshot format: `own`, or `nomad` for a file that HashiCorp's Nomad 2.0 can restore.", "format");
+                 "Snapshot format: `own`, or `nomad` for a file that HashiCorp's Nomad 2.0 can restore. The format "
+                 "`nomad` is not for backups: it marks all nodes as down and all allocations as lost.",
+                 "format");
   std::vector<std::string> keyring_paths;
   add_keyring_flag(call, keyring_paths);
   call.flags.add("redact", redact, "Omit the root keys, as `operator snapshot redact` does.");
