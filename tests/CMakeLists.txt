@@ -2,9 +2,8 @@
 # Each program's cases are found at build time and run by ctest in parallel.
 include(GoogleTest)
 
-# What is tested is optimised as it is shipped; the tests themselves run once and are compiled quickly. Sanitizers' and
-# debug builds have their own level.
-if(NOT CMAKE_CXX_FLAGS MATCHES "-O0" AND NOT NOMAD_SANITIZE)
+# What is tested is optimised as it is shipped; the tests themselves run once and are compiled quickly.
+if(NOT CMAKE_CXX_FLAGS MATCHES "-O0")
   add_compile_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:NOMAD_MEASURES>>>:-O0>)
 endif()
 
