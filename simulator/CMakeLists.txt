@@ -25,7 +25,7 @@ simulator_library(simulator_raft_rules rules/raft/safety rules/raft/steps)
 target_link_libraries(simulator_raft_rules PUBLIC core_describe core_raft)
 
 simulator_library(simulator_quick worlds/leader)
-target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server io_sim)
+target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server io_sim PRIVATE core_client)
 
 simulator_library(simulator_api drive/api rules/api)
 target_link_libraries(simulator_api PUBLIC io_sim simulator_generated Boost::json PRIVATE core_crypto)

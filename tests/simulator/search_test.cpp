@@ -85,7 +85,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"healthy-while-cancelled", "Cancelled because no node can run the job"},
         Found{"canary-beside-new-node", "started, with 1 canary"},
         Found{"ended-before-restore", "the state is restored from a snapshot"},
-        Found{"handle-not-kept", "client-2 starts again"},
+        Found{"held-job-loses-node", "client-3 is down"}, Found{"handle-not-kept", "client-2 starts again"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(

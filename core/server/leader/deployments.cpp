@@ -11,6 +11,7 @@
 #include "core/server/leader/rollback.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/shortlists.hpp"
+#include "core/state/watch.hpp"
 
 namespace core::server {
 namespace {
@@ -60,6 +61,22 @@ std::set<std::string> done_groups(const state::State& state, const model::Deploy
   return done;
 }
 
+/// Whether a group that is past its canaries has fewer allocations than its count. A failed one still counts.
+bool has_empty_instance(const state::State& state, const model::Deployment& deployment, const model::Job& job) {
+  if (job.type == "system" || deployment.status != model::DeploymentStatus::running) return false;
+  std::map<std::string_view, std::int32_t> held;
+  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (!alloc->server_terminal() && alloc->next_allocation.empty()) ++held[alloc->task_group];
+    return true;
+  });
+  return std::ranges::any_of(job.task_groups, [&](const model::TaskGroup& group) {
+    const auto part = deployment.task_groups.find(group.name);
+    const bool rolls =
+        part != deployment.task_groups.end() && (part->second.promoted || part->second.desired_canaries == 0);
+    return rolls && held[group.name] < group.count.value_or(1);
+  });
+}
+
 }  // namespace
 
 /// The actions that a deployment's allocations require.
@@ -67,19 +84,22 @@ struct Deployments::Sight {
   bool fails = false;
   bool rolls_back = false;
   std::vector<std::string> to_replace;  // unhealthy allocations that may be rescheduled
-  // the latest index at which an allocation became healthy or recovered from a restart
+  // the latest index at which an allocation became healthy, recovered from a restart or left its instance empty
   std::uint64_t healthy_since = 0;
 };
 
 void Deployments::begin(Now now, Effects&) {
   for (auto it = leader_.state().shortlists().active_deployments().begin(); !it.at_end(); ++it)
     look_at(it->key, now.instant);
+  // The previous leader may have lost leadership right after a collection.
+  for (const auto& [id, when] : due_) collected_at_[id] = leader_.state().table_index(state::Table::allocs);
 }
 
 void Deployments::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
   // Releasing a job that was not held changes no rows, and must not restart its progress deadline.
   const auto* const hold = base::get_if<state::HoldJob>(&command);
   if (hold != nullptr && !hold->held && result.error.empty() && !result.touched.empty()) note_release(now, *hold);
+  if (base::holds_alternative<state::DeleteEvals>(command)) note_collection(now, result);
   for (const state::Touched& row : result.touched) {
     if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);
     if (row.table != state::Table::allocs || setbacks_.empty()) continue;
@@ -96,6 +116,18 @@ void Deployments::note_release(Now now, const state::HoldJob& release) {
   if (deployment == nullptr || !deployment->active()) return;
   released_at_[deployment->id] = now.wall;
   look_at(deployment->id, now.instant + gathering_window);
+}
+
+void Deployments::note_collection(Now now, const state::Applied& result) {
+  const state::State& state = leader_.state();
+  for (auto it = state.shortlists().active_deployments().begin(); !it.at_end(); ++it) {
+    const auto deployment = state.deployment(it->key);
+    if (!std::ranges::binary_search(result.touched,
+                                    state::watch::job_allocs(deployment->namespace_, deployment->job_id)))
+      continue;
+    collected_at_[it->key] = state.index();
+    look_at(it->key, now.instant + gathering_window);
+  }
 }
 
 void Deployments::look_at(const std::string& id, Instant when) {
@@ -120,6 +152,7 @@ void Deployments::wake(Now now, Effects& effects) {
     } else {
       setbacks_.erase(id);
       released_at_.erase(id);
+      collected_at_.erase(id);
     }
   }
 }
@@ -219,6 +252,10 @@ Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deplo
     }
     return true;
   });
+  // An update may wait for an instance whose allocation has failed. Once that is collected, the instance can be filled.
+  if (const auto collected = collected_at_.find(deployment.id);
+      collected != collected_at_.end() && has_empty_instance(leader_.state(), deployment, job))
+    sight.healthy_since = std::max(sight.healthy_since, collected->second);
   return sight;
 }
 

@@ -24,6 +24,7 @@ class Deployments : public Duty {
  private:
   struct Sight;
   void note_release(Now now, const state::HoldJob& release);
+  void note_collection(Now now, const state::Applied& result);
   void look_at(const std::string& id, Instant when);
   void look(Now now, const model::Deployment& deployment, Effects& effects);
   Sight sight_of(Now now, const model::Deployment& deployment, const model::Job& job) const;
@@ -39,6 +40,8 @@ class Deployments : public Duty {
   /// The new progress deadlines of groups that had enough healthy allocations and then lost some, keyed by deployment
   /// ID and group name.
   std::map<std::string, std::map<std::string, WallTime>> setbacks_;
+  /// The index at which allocations of each active deployment's job may last have been garbage collected.
+  std::map<std::string, std::uint64_t> collected_at_;
   std::map<std::string, WallTime> released_at_;      // when each active deployment's job was last released from a hold
   std::set<std::pair<Instant, std::string>> queue_;  // `due_` by time, without `proposing_`
 };

@@ -274,7 +274,9 @@ std::optional<Duration> Nodes::patience_with(Now now, const model::Node& node) c
         alloc->client_status == model::ClientStatus::running || alloc->client_status == model::ClientStatus::unknown;
     const auto patience = group != nullptr ? scheduler::lost_after(*group) : std::nullopt;
     if (alloc->server_terminal() || !runs || !patience) return true;
-    const auto since = scheduler::away_since(*alloc);
+    // Nothing marks an allocation as unknown while its job is held or the broker is paused.
+    auto since = alloc->client_status == model::ClientStatus::unknown ? scheduler::away_since(*alloc) : std::nullopt;
+    if (!since && node.status == model::NodeStatus::disconnected) since = scheduler::silent_since(node);
     const Duration left = since ? *since + *patience - now.wall : *patience;
     if (left > Duration{} && (!most || left > *most)) most = left;
     return true;

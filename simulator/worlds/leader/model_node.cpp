@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/client/node/node.hpp"
 #include "simulator/drive/generated/placement_blocks.hpp"
 
 namespace simulator::quick {
@@ -72,12 +73,6 @@ std::string vary(core::model::Node& node, core::Rng& rng) {
   return text.substr(0, text.rfind(';'));
 }
 
-std::string class_of(const core::model::Node& node) {
-  std::string text = fmt::format("{} {} {}", node.datacenter, node.node_class, node.node_pool);
-  for (const auto& [key, value] : node.meta) text += fmt::format(" {}={}", key, value);
-  if (node.drivers.size() > 1) text += " plugin";
-  for (const core::model::NodeDeviceGroup& group : node.node_resources.devices) text += ' ' + group.name;
-  return node.attributes.contains("consul.version") ? text + " mesh" : text;
-}
+std::string class_of(const core::model::Node& node) { return core::client::computed_class(node); }
 
 }  // namespace simulator::quick

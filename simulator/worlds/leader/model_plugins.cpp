@@ -22,6 +22,17 @@ constexpr std::array device_models{
     DeviceModel{"nvidia", "gpu", "T4", 16, 70}, DeviceModel{"nvidia", "gpu", "A100", 40, 35},
     DeviceModel{"amd", "gpu", "MI50", 32, 20}, DeviceModel{"amd", "fpga", "U250", 64, 15}};
 
+// As on a real client, only a healthy driver has its attribute. The scheduler relies on that: it judges the drivers
+// once for all nodes that have the same attributes.
+void set_driver_health(model::Node& node, const std::string& driver, bool is_healthy) {
+  node.drivers[driver].detected = true;
+  node.drivers[driver].healthy = is_healthy;
+  if (is_healthy)
+    node.attributes["driver." + driver] = "1";
+  else
+    node.attributes.erase("driver." + driver);
+}
+
 // An empty ID stands for all devices of the vendor. A device that has vanished is put back.
 void set_device_health(model::Node& node, const std::vector<model::NodeDeviceGroup>& like, const std::string& vendor,
                        const std::string& id, bool is_healthy) {
@@ -42,8 +53,7 @@ std::string add_plugins(model::Node& node, core::Rng& rng) {
   generated::Dice dice(below);
   std::string text;
   if (dice.chance(80)) {
-    node.attributes[fmt::format("driver.{}", external_driver)] = "1";
-    node.drivers[external_driver].detected = node.drivers[external_driver].healthy = true;
+    set_driver_health(node, external_driver, true);
     text += "the external driver; ";
   }
   for (const DeviceModel& one : device_models) {
@@ -77,7 +87,7 @@ void play_outage(const generated::DeviceOutage& outage, ModelClient& client, Age
 void play_outage(const generated::PluginOutage& outage, ModelClient& client, Agenda& agenda) {
   const auto set_health = [&client, name = outage.fault.plugin](bool is_healthy) {
     client.edit_node([&](model::Node& node) {
-      if (node.drivers.contains(name)) node.drivers.at(name).healthy = is_healthy;
+      if (node.drivers.contains(name)) set_driver_health(node, name, is_healthy);
       set_device_health(node, client.node().node_resources.devices, name, "", is_healthy);
     });
   };

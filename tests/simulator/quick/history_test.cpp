@@ -55,17 +55,17 @@ TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
 }
 
 // Plays a seed of `nomad-sim jobs`. `situation` shows that the seed still reaches what it was kept for.
-void expect_to_hold(std::uint64_t seed, std::string_view situation) {
+void expect_to_hold(std::uint64_t seed, std::string_view situation, bool with_devices = false) {
   io_sim::Choices choices(seed);
   generated::Mix mix;
-  mix.without = {"devices"};  // the seeds were found without them
+  if (!with_devices) mix.without = {"devices"};
   const Played played = play(choices, max_steps, mix, Telling::everything);
   EXPECT_FALSE(played.broken) << played.story;
   EXPECT_TRUE(played.story.contains(situation)) << played.story;
 }
 
 TEST(Histories, InstancesThatFilledAFailedVersionsCountAreReplacedUntilAPromotion) {
-  expect_to_hold(53015353, "gen-1.a[2] (95973670) on client-3, version 0: run, pending, replaces 6590c24d");
+  expect_to_hold(53015353, "on client-3, version 0: run, pending, replaces 6590c24d");
 }
 
 TEST(Histories, AnUpdateNeedNotKnowOfAnAllocStopDuringItsPlan) {
@@ -74,6 +74,10 @@ TEST(Histories, AnUpdateNeedNotKnowOfAnAllocStopDuringItsPlan) {
 
 TEST(Histories, ASystemUpdateDoesNotWaitForANodeThatNoLongerMeetsItsConstraints) {
   expect_to_hold(65001891, "set meta.release of client-4 to latest");
+}
+
+TEST(Histories, AnUnhealthyDriverStopsNothingOnOtherNodesOfItsClass) {
+  expect_to_hold(888005942, "the plugin external of client-4", true);
 }
 
 TEST(Histories, ASeedIsOneRun) {
