@@ -49,6 +49,7 @@ namespaces namespace/shop vars var/word acl/policies acl/policy/reader acl/token
 acl/role/{role} acl/role/name/readers acl/auth-methods acl/auth-method/people acl/binding-rules acl/binding-rule/{rule}
 volumes?type=host volume/host/{volume}
 acl/capabilities agent/ui agent/waits jobs/health nodes/topology overview status/index
+job/web/instances
 """.split()
 COMMANDS = """
 job status, job status web, job history web, job deployments web, job allocs web, node status, node status {node},
@@ -56,7 +57,7 @@ alloc status {alloc}, eval list, deployment list, deployment status {deployment}
 namespace list, namespace status shop, node pool list, node pool info default, service list, service info web,
 scaling policy list, var list -out=table, var get -out=table word, acl policy list, acl token list, acl token self,
 acl role list, acl auth-method list, acl binding-rule list, volume status -type=host, volume status -type=host {volume},
-operator root keyring list
+operator root keyring list, operator problems, operator rebalance
 """.replace("\n", " ").strip().split(", ")
 
 

@@ -31,7 +31,7 @@ class KeptTest(kept.TestCase):
     def assert_answers(self, agent: Any) -> None:
         """Compares API responses with the recorded ones: ACLs, variables, keys, namespace, node pool and job source."""
         lines = [line.split("\t") for line in self.read_kept("answers.tsv").splitlines()]
-        self.assertEqual(len(lines), 9)
+        self.assertEqual(len(lines), 9 if self.release.before(releases.V0_4) else 11)
         self.assertEqual([one for path, was in lines for one in kept.differences(json.loads(was), agent.read(path), path)], [])
 
     def assert_three_servers(self, release: str) -> None:
@@ -95,7 +95,8 @@ class LaterReleaseCases:
         self.run_job(agent, "user", script="true", kind="batch", group='volume "v" {\n type = "host"\n source = "data"\n}')
         agent.in_state("user", "complete")
         self.assertTrue(os.path.isdir(volume["HostPath"]))
-        self.command(agent, "job", "stop", "-purge", "-detach", "user")
+        for job in ["user"] if self.release.before(releases.V0_4) else ["user", "careful"]:
+            self.command(agent, "job", "stop", "-purge", "-detach", job)
         wait_until(lambda: agent.nomad("volume", "delete", "-type", "host", volume["ID"])[0] == 0, "the volume is deleted")
         self.assertFalse(os.path.exists(volume["HostPath"]))
 
@@ -148,6 +149,20 @@ class LaterReleaseCases:
 
 
 releases.add_cases(globals(), LaterReleaseCases, KeptTest)
+
+
+class CarefulServiceTest(KeptTest):
+    """Only the archive of 0.4.0 has a service with a sticky volume and a failing check."""
+
+    release = releases.V0_4
+    opened = LaterReleaseCases.opened
+
+    def test_it_keeps_its_claim_and_does_not_serve(self) -> None:
+        agent = self.opened()
+        alloc, = agent.running("careful")
+        wait_until(lambda: self.events(agent, alloc, "t").count("Started") == 2, "the task that was killed runs again")
+        self.assertEqual([claim["AllocName"] for claim in agent.read("/v1/volumes/claims")], [alloc["Name"]])
+        self.assertEqual(len(agent.read(f"/v1/allocation/{alloc['ID']}")["UnhealthyChecks"]), 1)
 
 
 class FirstReleaseTest(KeptTest):

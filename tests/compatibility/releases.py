@@ -19,7 +19,8 @@ class Release(NamedTuple):
 V0_1 = Release("291b285", "0.1.0")
 V0_2 = Release("520e35f", "0.2.0")
 V0_3 = Release("2255b62", "0.3.0")
-ALL = (V0_1, V0_2, V0_3)
+V0_4 = Release("28ae62c6", "0.4.0")
+ALL = (V0_1, V0_2, V0_3, V0_4)
 # The first release had no ACLs, variables, deployments or Docker tasks, so it has fewer files and tests of its own.
 AFTER_FIRST = ALL[1:]
 
