@@ -45,12 +45,13 @@ target_link_libraries(simulator_rehearse PUBLIC agent_cli simulator
 simulator_library(simulator_try tools/try)
 target_link_libraries(simulator_try PUBLIC agent_cli simulator PRIVATE core_drivers core_jobspec core_template PkgConfig::re2)
 
-simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft package/released
+simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft
   drive/expect drive/faults drive/workload
   rules rules/cluster rules/coverage rules/gossip rules/raft rules/tasks rules/watch
   report run search tools/commands tools/debug tools/records)
+file(GLOB released_headers CONFIGURE_DEPENDS package/released/*.hpp)
 target_sources(simulator PRIVATE mutants/bench.cpp options.cpp ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
-  PUBLIC FILE_SET HEADERS FILES mutants/bench.hpp options.hpp)
+  PUBLIC FILE_SET HEADERS FILES mutants/bench.hpp options.hpp ${released_headers})
 target_link_libraries(simulator
   PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state core_wire_protobuf
     simulator_api simulator_generated simulator_mutants simulator_promises simulator_property

@@ -25,6 +25,10 @@ class Questions : public HeldQuestions<world::WorkToken> {
   std::optional<std::vector<world::TaskKey>> answered(Now now, const world::HttpAnswered& answer, Rng& rng);
   Instant deadline() const;
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  std::optional<std::vector<world::TaskKey>> answered(Now now, const world::HttpAnswered& answer, Rng& rng,
+                                                      world::Effects& effects);
+
  private:
   std::vector<world::WorkToken> abandoned_;
 };

@@ -27,17 +27,18 @@ struct ValueOperations {
   describe::TypeRef type;  // set only where values are packed, because a type's table is costly to compile
 };
 
-template <class T>
+/// `Stored` is T, or a struct whose first member is a T.
+template <class T, class Stored = T>
 struct OperationsOf {
   static void construct(void* at, const void* from) {
     if (from != nullptr)
-      ::new (at) T(*static_cast<const T*>(from));
+      ::new (at) Stored(*static_cast<const T*>(from));
     else
-      ::new (at) T();
+      ::new (at) Stored();
   }
-  static void destroy(void* at) { static_cast<T*>(at)->~T(); }
-  static constexpr ValueOperations plain{sizeof(T), &construct, &destroy, nullptr};
-  static constexpr ValueOperations described{sizeof(T), &construct, &destroy, &describe::type_of<T>};
+  static void destroy(void* at) { static_cast<Stored*>(at)->~Stored(); }
+  static constexpr ValueOperations plain{sizeof(Stored), &construct, &destroy, nullptr};
+  static constexpr ValueOperations described{sizeof(Stored), &construct, &destroy, &describe::type_of<T>};
 };
 
 class Compact {
@@ -74,15 +75,17 @@ class Compact {
     return block_ == nullptr ? std::string_view() : std::string_view(block_->tail(), block_->packed_size);
   }
   /// Returns the hooks for a container whose only member is a Compact.
-  template <class T>
+  template <class T, class Stored = T>
   static const describe::Packing* packing() {
     static constexpr describe::Packing hooks{
         .is_packed = &is_packed_at,
         .unpacked = &unpacked_copy,
         .hash = [](const void* at) { return hash_at(at, describe::type_of<T>()); },
         .bytes = [](const void* at) { return static_cast<const Compact*>(at)->packed_bytes(); },
-        .assign = [](void* at,
-                     std::string_view packed) { static_cast<Compact*>(at)->hold(OperationsOf<T>::described, packed); },
+        .assign =
+            [](void* at, std::string_view packed) {
+              static_cast<Compact*>(at)->hold(OperationsOf<T, Stored>::described, packed);
+            },
         .unpack = &unpack_at};
     return &hooks;
   }

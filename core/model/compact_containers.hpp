@@ -4,9 +4,11 @@
 // Calling a non-const member makes the value private, and invalidates references that const members have returned.
 #pragma once
 
+#include <atomic>
 #include <concepts>
 #include <cstddef>
 #include <initializer_list>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <optional>
@@ -45,15 +47,23 @@ class CompactRange {
   const_iterator cend() const { return end(); }
   auto rbegin() const { return read().rbegin(); }
   auto rend() const { return read().rend(); }
+  auto crbegin() const { return rbegin(); }
+  auto crend() const { return rend(); }
   iterator begin() { return write().begin(); }
   iterator end() { return write().end(); }
   auto rbegin() { return write().rbegin(); }
   auto rend() { return write().rend(); }
   void clear() { storage_ = {}; }
+  void swap(Plain& other) { write().swap(other); }
 
  protected:
   detail::Compact storage_;  // NOLINT(misc-non-private-member-variables-in-classes)
 };
+
+template <class Plain, class Predicate>
+std::size_t erase_if(CompactRange<Plain>& range, Predicate is_erased) {
+  return std::erase_if(range.write(), std::move(is_erased));
+}
 
 /// A std::vector that can be packed.
 template <class T>
@@ -73,6 +83,7 @@ class CompactList : public CompactRange<std::vector<T>> {
     return bytes.empty() ? this->read().size() : unpack_number(bytes);
   }
   bool empty() const { return size() == 0; }
+  std::size_t capacity() const { return this->read().capacity(); }
   const T* data() const { return this->read().data(); }
   const T& operator[](std::size_t i) const { return this->read()[i]; }
   const T& at(std::size_t i) const { return this->read().at(i); }
@@ -92,12 +103,30 @@ class CompactList : public CompactRange<std::vector<T>> {
   void pop_back() { this->write().pop_back(); }
   void reserve(std::size_t items) { this->write().reserve(items); }
   void resize(std::size_t items) { this->write().resize(items); }
+  void resize(std::size_t items, T item) { this->write().resize(items, std::move(item)); }
+  void shrink_to_fit() { this->write().shrink_to_fit(); }
+  void assign(std::size_t items, const T& item) { *this = Plain(items, item); }
+  void assign(std::initializer_list<T> items) { *this = Plain(items); }
+  template <class Iterator>
+  void assign(Iterator from, Iterator to) {
+    *this = Plain(from, to);
+  }
+  template <class... Arguments>
+  auto emplace(typename Plain::const_iterator place, Arguments&&... arguments) {
+    return insert(place, T(std::forward<Arguments>(arguments)...));
+  }
   auto insert(typename Plain::const_iterator place, T item) {
-    return this->write().insert(own(place), std::move(item));
+    place = own(place);
+    return this->write().insert(place, std::move(item));
+  }
+  auto insert(typename Plain::const_iterator place, std::size_t items, T item) {
+    place = own(place);
+    return this->write().insert(place, items, std::move(item));
   }
   template <class Iterator>
   auto insert(typename Plain::const_iterator place, Iterator from, Iterator to) {
-    return this->write().insert(own(place), from, to);
+    place = own(place);
+    return this->write().insert(place, from, to);
   }
   auto erase(typename Plain::const_iterator place) { return erase(place, place + 1); }
   auto erase(typename Plain::const_iterator from, typename Plain::const_iterator to) {
@@ -113,7 +142,7 @@ class CompactList : public CompactRange<std::vector<T>> {
   static const describe::Packing* packing() { return detail::Compact::packing<Plain>(); }
 
  private:
-  /// Makes the value private, and returns the same position in it.
+  /// Makes the value private, and returns the same position in it. Call it before write(), which moves the value.
   typename Plain::const_iterator own(typename Plain::const_iterator place) {
     const auto offset = place - this->read().begin();
     return this->write().begin() + offset;
@@ -140,12 +169,31 @@ class CompactMap : public CompactRange<std::map<std::string, V>> {
   bool contains(const std::string& key) const { return this->read().contains(key); }
   std::size_t count(const std::string& key) const { return this->read().count(key); }
   auto find(const std::string& key) const { return this->read().find(key); }
+  auto lower_bound(const std::string& key) const { return this->read().lower_bound(key); }
+  auto upper_bound(const std::string& key) const { return this->read().upper_bound(key); }
+  auto equal_range(const std::string& key) const { return this->read().equal_range(key); }
   const V& at(const std::string& key) const { return this->read().at(key); }
 
   auto find(const std::string& key) { return this->write().find(key); }
+  auto lower_bound(const std::string& key) { return this->write().lower_bound(key); }
+  auto upper_bound(const std::string& key) { return this->write().upper_bound(key); }
+  auto equal_range(const std::string& key) { return this->write().equal_range(key); }
   V& at(const std::string& key) { return this->write().at(key); }
   V& operator[](const std::string& key) { return this->write()[key]; }
   std::size_t erase(const std::string& key) { return this->write().erase(key); }
+  auto erase(typename Plain::const_iterator place) { return erase(place, std::next(place)); }
+  auto erase(typename Plain::const_iterator from, typename Plain::const_iterator to) {
+    const auto offset = std::distance(this->read().begin(), from);
+    const auto entries = std::distance(from, to);
+    const auto first = std::next(this->write().begin(), offset);
+    return this->write().erase(first, std::next(first, entries));
+  }
+  auto extract(const std::string& key) { return this->write().extract(key); }
+  void merge(Plain& other) { this->write().merge(other); }
+  template <class Iterator>
+  void insert(Iterator from, Iterator to) {
+    this->write().insert(from, to);
+  }
   auto insert(typename Plain::value_type entry) { return this->write().insert(std::move(entry)); }
   auto insert_or_assign(const std::string& key, V value) {
     return this->write().insert_or_assign(key, std::move(value));
@@ -204,6 +252,16 @@ class CompactOptional {
   const T& operator*() const { return *operator->(); }
   const T& value() const { return has_value() ? **this : throw std::bad_optional_access(); }
   T value_or(T other) const { return has_value() ? **this : std::move(other); }
+  /// These three work on a copy of the value.
+  auto transform(auto function) const {
+    std::optional<T> copy = *this;
+    return copy.transform(std::move(function));
+  }
+  auto and_then(auto function) const {
+    std::optional<T> copy = *this;
+    return copy.and_then(std::move(function));
+  }
+  std::optional<T> or_else(auto function) const { return has_value() ? std::optional<T>(**this) : function(); }
 
   T* operator->() { return static_cast<T*>(storage_.write(detail::OperationsOf<T>::plain)); }
   T& operator*() { return *operator->(); }
@@ -243,6 +301,14 @@ class CompactPointer {
     const auto owner = std::make_shared<CompactPointer>(*this);
     return {owner, owner->get()};
   }
+  /// The result expires when the last pointer to this value is destroyed, reset or packed.
+  operator std::weak_ptr<const T>() const {
+    if (!*this) return {};
+    auto& watched = static_cast<const Stored*>(storage_.read())->watched;
+    std::shared_ptr<const T> none;
+    watched.compare_exchange_strong(none, std::make_shared<const T>(**this));
+    return watched.load();
+  }
 
   explicit operator bool() const { return storage_.has_value(); }
   friend bool operator==(const CompactPointer& one, std::nullptr_t /*none*/) { return !one; }
@@ -254,7 +320,7 @@ class CompactPointer {
   const T& operator*() const { return *get(); }
   void reset() { storage_ = {}; }
 
-  void pack() { storage_.pack(detail::OperationsOf<T>::described); }
+  void pack() { storage_.pack(detail::OperationsOf<T, Stored>::described); }
 
   static describe::Type& make_table() {
     describe::Type& type = describe::detail::new_type(describe::Kind::shared, sizeof(CompactPointer));
@@ -262,15 +328,22 @@ class CompactPointer {
     type.get = [](const void* at) -> const void* { return static_cast<const CompactPointer*>(at)->get(); };
     type.emplace = [](void* at) -> void* { return &static_cast<CompactPointer*>(at)->emplace(); };
     type.reset = [](void* at) { static_cast<CompactPointer*>(at)->reset(); };
-    type.packing = detail::Compact::packing<T>();
+    type.packing = detail::Compact::packing<T, Stored>();
     return type;
   }
 
  private:
+  struct Stored {
+    Stored() = default;
+    explicit Stored(T from) : value(std::move(from)) {}
+    T value{};  // first, because the storage reads it at the struct's address
+    mutable std::atomic<std::shared_ptr<const T>> watched;  // the copy that weak pointers refer to
+  };
+
   /// The caller fills the value in before any copy is made.
   T& emplace() {
     reset();
-    T& value = *static_cast<T*>(storage_.write(detail::OperationsOf<T>::plain));
+    T& value = *static_cast<T*>(storage_.write(detail::OperationsOf<T, Stored>::plain));
     storage_.share();
     return value;
   }
@@ -279,3 +352,10 @@ class CompactPointer {
 };
 
 }  // namespace core::model
+
+// Programs of release 0.3.0 call std::erase_if on these members. See the end of core/base/variant.hpp.
+#ifndef NOMAD_OWN_BUILD
+namespace std {
+using core::model::erase_if;
+}  // namespace std
+#endif

@@ -34,8 +34,8 @@ class AllocIndex {
   /// Visits each group for which pair_key(group, "") starts with `prefix`.
   void for_each_prefixed(std::string_view prefix, Visit visit) const;
 
-  // The rest reads like a PersistentMap from pair_key(group, ID), which the released indexes were. It is slower,
-  // because it builds each key.
+  // For programs of release 0.3.0; defined in simulator/package/released. The rest reads like a PersistentMap from
+  // pair_key(group, ID). It is slower, because it builds each key.
   using KeyedEntry = PersistentMap<Alloc>::Entry;
   class Iterator {
    public:
@@ -63,6 +63,8 @@ class AllocIndex {
   Iterator end() const { return {groups_.end(), {}}; }
   Iterator lower_bound(std::string_view key) const;
   void for_each_from(std::string_view key, base::FunctionRef<bool(const std::string&, const Alloc&)> visit) const;
+  /// Copies all entries.
+  operator PersistentMap<Alloc>() const;
 
  private:
   PersistentMap<detail::Tree> groups_;  // none is empty, and no name begins with another and a zero byte

@@ -95,6 +95,9 @@ class Tasks {
   /// When a task was last removed from all().
   TrueTime removed_at() const { return removed_at_; }
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  void forget_starts();
+
  private:
   /// Ends the task with `signal` after `delay`. A `signal` of 0 means that the task exits by itself.
   void end_after(core::Duration delay, const Key& key, std::int32_t signal);

@@ -48,7 +48,7 @@ struct ExportedArchive {
   std::string notes;  // notes to print for the operator; may be empty
 };
 std::expected<ExportedArchive, std::string> export_nomad_archive(Call& call, const core::server::Archive& archive,
-                                                                 const core::migration::KeyService& keys);
+                                                                 const core::migration::KeyService& keys = {});
 
 /// Returns a heading and one line per entry, or "" if there are no entries.
 std::string format_left_behind(const std::vector<std::string>& entries);

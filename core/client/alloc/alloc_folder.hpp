@@ -55,6 +55,12 @@ class AllocFolder {
   /// True if a replacement allocation inherits the data, because the ephemeral disk has `sticky` or `migrate` set.
   bool is_inherited() const;
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  AllocFolder(const Facilities& facilities, const Placement& placement, AllocTasks& tasks, bool exists);
+  template <class = void>  // so that a braced list selects the other overload
+  void made(Turn& turn, const std::string& error);
+  void stop_migration();
+
  private:
   struct Absent {};
   struct Making {

@@ -101,6 +101,10 @@ class AllocRunner {
   std::optional<Duration> longest_disconnect() const;
   AllocCounts counts() const;
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  template <class = void>  // so that a braced list selects the other overload
+  void folder_made(Turn& turn, const std::string& error);
+
  private:
   struct Waiting {};  // waits for other allocations to end
   struct Preparing {  // writes the record, then creates the directory

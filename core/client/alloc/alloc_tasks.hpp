@@ -48,6 +48,9 @@ class AllocTasks {
   /// Sets the task states and the client status of `alloc`.
   void sum_up(model::Allocation& alloc) const;
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  bool kill_next(Turn& turn, bool poststop_too, bool skip_delay);
+
  private:
   bool may_start(const Task& task, bool is_stopping) const;
   /// Returns an error if a group service has no usable address. Always returns nullopt once a task has started.

@@ -17,6 +17,9 @@ class Queries {
   void wake(Turn& turn);
   Instant deadline() const { return link_.can_call() ? catalogue_.deadline() : Instant::never(); }
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  Queries(Calls& calls, const ServerLink& link);
+
  private:
   const ServerLink& link_;
   Calls::Owner calls_;

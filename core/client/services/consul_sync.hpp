@@ -34,6 +34,9 @@ class ConsulSync {
   /// True if Consul is reachable and may still list a service that the allocation no longer offers.
   bool is_deregistering(const std::string& alloc_id) const;
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  void read_often(Turn& turn, bool often);
+
  private:
   void offer(Turn& turn, const std::string& alloc_id);
   void add_tokens(ConsulOffer& offered) const;

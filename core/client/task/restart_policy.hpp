@@ -51,6 +51,9 @@ class RestartTracker {
     on_success_ = on_success;
   }
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  void set_policy(model::RestartPolicy policy);
+
  private:
   model::RestartPolicy policy_;
   bool on_success_;

@@ -10,7 +10,6 @@
 #include <boost/json/object.hpp>
 
 #include "core/base/utf8.hpp"
-#include "core/client/task/secret_filter.hpp"
 #include "core/describe/json.hpp"
 
 namespace core::client {
@@ -48,12 +47,6 @@ std::vector<const model::ServiceCheck*> script_checks_for(const TaskPlace& place
   return out;
 }
 
-SecretFilter filter_of_secrets(const TaskEnv& env) {
-  SecretFilter filter;
-  for (const auto& [name, value] : env.added().secrets) filter.add(value);
-  return filter;
-}
-
 }  // namespace
 
 std::string unknown_secret_in(const TaskEnv& env, const boost::json::value& written) {
@@ -88,14 +81,6 @@ Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env) {
       add(name, found->second);
   }
   return out;
-}
-
-std::string without_secret_values(const TaskEnv& env, std::string message) {
-  return filter_of_secrets(env).apply(std::move(message));
-}
-
-model::TaskEvent without_secret_values(const TaskEnv& env, model::TaskEvent event) {
-  return filter_of_secrets(env).apply(std::move(event));
 }
 
 }  // namespace core::client

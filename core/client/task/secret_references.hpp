@@ -16,7 +16,8 @@ std::string unknown_secret_in(const TaskEnv& env, const boost::json::value& writ
 /// name. A restarted agent needs them to keep the services registered until it has fetched the secrets again.
 Variables secrets_in_services(const TaskPlace& place, const TaskEnv& env);
 
-/// Applies a SecretFilter of the secrets in `env`. Only other projects use these released functions.
+/// Applies a SecretFilter of the secrets in `env`. For programs of release 0.3.0; defined in
+/// simulator/package/released.
 std::string without_secret_values(const TaskEnv& env, std::string message);
 model::TaskEvent without_secret_values(const TaskEnv& env, model::TaskEvent event);
 

@@ -76,6 +76,10 @@ class Task final : StepHost {
   /// Redacts the task's secrets from check output.
   std::string without_secrets(std::string text) const;
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  bool waits_for_network() const;
+  bool network_ready(Turn& turn);
+
  private:
   void enter(Turn& turn, Work work) override;
   void with_steps(Turn& turn, Work work);

@@ -65,6 +65,9 @@ class EngineDriver : public Driver {
   /// Returns the containers to exclude from dangling container cleanup.
   virtual std::set<std::string> tracked_containers() const { return own_containers(); }
 
+  // For programs of release 0.3.0; defined in simulator/package/released.
+  void connect(Now now, std::string endpoint, bool is_podman, Out& out);
+
  private:
   /// Forwards pending results between the components.
   void settle(Turn& turn);

@@ -59,6 +59,25 @@ struct Cap final : RetiredChecker {
 };
 struct Collected final : RetiredChecker {
   Collected() : RetiredChecker("COLLECT", "GARBAGE") {}
+
+  // GARBAGE must assume that each job and node was purged on request. But only garbage collection removes them with
+  // DeleteEvals.
+  Wrong committed(const Commit& commit) override {
+    if (Wrong wrong = RetiredChecker::committed(commit)) return wrong;
+    if (commit.command == nullptr || commit.before == nullptr) return std::nullopt;
+    const auto* const garbage = core::base::get_if<core::state::DeleteEvals>(commit.command);
+    if (garbage == nullptr) return std::nullopt;
+    const core::state::State& after = commit.sight.state;
+    for (const auto& [namespace_, id] : garbage->jobs)
+      if (const auto job = commit.before->job(namespace_, id);
+          job != nullptr && job->status != core::model::JobStatus::dead && after.job(namespace_, id) == nullptr)
+        return "job " + id + " is garbage collected before it has ended";
+    for (const std::string& id : garbage->node_ids)
+      if (const auto node = commit.before->node(id);
+          node != nullptr && node->status != core::model::NodeStatus::down && after.node(id) == nullptr)
+        return node->name + " is garbage collected but is not down";
+    return std::nullopt;
+  }
 };
 struct Drained final : RetiredChecker {
   Drained() : RetiredChecker("DRAINED", "DRAIN") {}

@@ -1,0 +1,1 @@
+nomad_test(tests_simulator_released simulator/released LINK simulator)
