@@ -1,0 +1,233 @@
+"""Lists the public declarations of C++ headers, with libclang.
+
+A declaration becomes one or more facts that a program can rely on: a function has one for each number of arguments
+that it accepts, and a variant one for each alternative. So a compatible change only adds facts.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import functools
+import lzma
+import os
+import pathlib
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from clang import cindex
+from clang.cindex import AccessSpecifier, Cursor, CursorKind as Kind
+
+CLASSES = (Kind.CLASS_DECL, Kind.STRUCT_DECL, Kind.UNION_DECL, Kind.CLASS_TEMPLATE, Kind.CLASS_TEMPLATE_PARTIAL_SPECIALIZATION)
+FUNCTIONS = (Kind.FUNCTION_DECL, Kind.CXX_METHOD, Kind.CONSTRUCTOR, Kind.CONVERSION_FUNCTION, Kind.FUNCTION_TEMPLATE)
+ALIASES = (Kind.TYPE_ALIAS_DECL, Kind.TYPEDEF_DECL)
+VARIANTS = ("std::variant<", "core::base::Variant<")
+# Templates whose list of arguments may grow.
+LISTS = (*VARIANTS, "core::base::Alternatives<", "core::parts::Hooks<", "core::server::DutyList<", "core::state::TableList<")
+# The headers of releases before 0.4.0 get their version from a compiler option.
+FLAGS = ["-xc++", "-std=c++23", "-w", "-ferror-limit=10", '-DNOMAD_VERSION=""']
+
+
+class Fact(NamedTuple):
+    name: str  # qualified
+    what: str  # the kind of declaration, and its type
+
+
+@dataclasses.dataclass
+class Declarations:
+    headers: dict[Fact, set[str]]  # the headers that declare each fact
+    symbols: dict[Fact, str]  # of the functions that a library must define
+
+
+def spelled(type_: cindex.Type) -> str:
+    text = re.sub(r"\((lambda|unnamed|anonymous)[^)]* at [^)]*\)", r"(\1)", type_.get_canonical().spelling)
+    text = re.sub(r"type-parameter-\d+-", "T", text)
+    return re.sub(r"std::basic_(string(?:_view)?)<char>", r"std::\1", text)
+
+
+def qualifier(scope: Cursor) -> str:
+    return "" if scope.kind == Kind.TRANSLATION_UNIT else f"{qualifier(scope.semantic_parent)}{scope.spelling}::"
+
+
+def words_before_name(cursor: Cursor) -> set[str]:
+    extent = cindex.SourceRange.from_locations(cursor.extent.start, cursor.location)
+    return {token.spelling for token in cursor.translation_unit.get_tokens(extent=extent)}
+
+
+def signatures(function: Cursor) -> Iterator[str]:
+    """Yields the function's type for each number of arguments that it accepts."""
+    type_ = function.type.get_canonical()
+    types = [spelled(one) for one in type_.argument_types()]
+    defaults = sum(any(token.spelling == "=" for token in one.get_tokens())
+                   for one in function.get_children() if one.kind == Kind.PARM_DECL)
+    qualifiers = " const" * function.is_const_method() + ("", " &", " &&")[type_.get_ref_qualifier().value]
+    for count in range(len(types) - defaults, len(types) + 1):
+        yield f"({', '.join(types[:count])}){qualifiers} -> {spelled(type_.get_result())}"
+
+
+def function_facts(function: Cursor) -> Iterator[str]:
+    if function.is_deleted_method():
+        return
+    abilities = {"function": True, "static": function.is_static_method(), "virtual": function.is_virtual_method(),
+                 "constexpr": function.is_definition() and "constexpr" in words_before_name(function)}
+    yield from (f"{ability} {one}" for one in signatures(function) for ability, has in abilities.items() if has)
+
+
+def type_facts(kind: str, type_: cindex.Type) -> Iterator[str]:
+    type_ = type_.get_canonical()
+    if not type_.spelling.startswith(LISTS):
+        yield f"{kind} {spelled(type_)}"
+        return
+    yield f"{kind} {type_.spelling.partition('<')[0]}"
+    arguments = (spelled(type_.get_template_argument_type(index)) for index in range(type_.get_num_template_arguments()))
+    yield from (f"with {argument}" for argument in arguments if argument)
+
+
+def data_facts(data: Cursor) -> Iterator[str]:
+    """Leaves out the length of a table, which may grow. Only a field's literal length counts."""
+    for what in type_facts("field" if data.kind == Kind.FIELD_DECL else "variable", data.type):
+        length = re.search(r"^\w+ (?:(?:const )?std::array<.*, |.*\[)(\d+)[]>]$", what)
+        if length and (data.kind == Kind.VAR_DECL or all(token.spelling != length[1] for token in data.get_tokens())):
+            what = f"{what[:length.start(1)]}N{what[-1]}"
+        yield what
+
+
+class Reader:
+    def __init__(self, folders: list[str]) -> None:
+        self.folders = folders
+        self.facts: list[tuple[Fact, str]] = []
+        self.symbols: dict[Fact, str] = {}
+        self.variants: dict[str, str] = {}  # the name of each variant, by its spelling
+
+    @functools.cache
+    def header_at(self, path: str) -> str:
+        return next((os.path.relpath(path, folder) for folder in self.folders if path.startswith(folder + "/")), "")
+
+    def header_of(self, cursor: Cursor) -> str:
+        return self.header_at(cursor.location.file.name) if cursor.location.file else ""
+
+    def add(self, name: str, what: str, header: str) -> None:
+        self.facts.append((Fact(name, what), header))
+
+    def read_namespace(self, namespace: Cursor, scope: str) -> None:
+        for cursor in namespace.get_children():
+            header = self.header_of(cursor)
+            if header and cursor.kind == Kind.NAMESPACE:
+                self.read_namespace(cursor, f"{scope}{cursor.spelling}::")
+            elif header and (cursor.semantic_parent is None or cursor.semantic_parent.kind not in CLASSES):
+                self.read(cursor, qualifier(cursor.semantic_parent) if cursor.kind in CLASSES else scope, header)
+
+    def read(self, cursor: Cursor, scope: str, header: str) -> None:
+        kind, name = cursor.kind, scope + cursor.spelling
+        is_private = cursor.access_specifier == AccessSpecifier.PRIVATE and kind != Kind.FRIEND_DECL
+        if is_private or cursor.spelling.startswith("boost_"):  # BOOST_DESCRIBE_STRUCT declares those
+            return
+        if kind in CLASSES or kind == Kind.ENUM_DECL:
+            definition = cursor.get_definition()
+            if definition is not None and (cursor.is_definition() or cursor.lexical_parent.kind in CLASSES):
+                is_specialization = kind != Kind.CLASS_TEMPLATE and "<" in cursor.displayname
+                self.read_type(definition, scope + cursor.displayname if is_specialization else name, self.header_of(definition))
+        elif kind in FUNCTIONS:
+            for what in function_facts(cursor):
+                self.add(f"{scope}(constructor)" if kind == Kind.CONSTRUCTOR else name, what, header)
+                self.note_symbol(cursor)
+        elif kind in (Kind.FIELD_DECL, Kind.VAR_DECL):
+            for what in data_facts(cursor):
+                self.add(name, what, header)
+        elif kind in ALIASES:
+            self.read_alias(cursor.underlying_typedef_type.get_canonical(), name, header)
+        elif kind == Kind.FRIEND_DECL:
+            for friend in cursor.get_children():
+                if friend.kind in FUNCTIONS:
+                    self.read(friend, scope, header)
+        elif kind == Kind.USING_DECLARATION:
+            overloads, library = cursor.referenced, cindex.conf.lib
+            for index in range(library.clang_getNumOverloadedDecls(overloads)):
+                used = library.clang_getOverloadedDecl(overloads, index)
+                if used.kind in (Kind.CLASS_DECL, Kind.STRUCT_DECL, Kind.ENUM_DECL):
+                    self.read_alias(used.type.get_canonical(), name, header)
+                else:
+                    self.read(used, scope, header)
+        elif kind.is_declaration() and cursor.spelling and not kind.name.startswith("TEMPLATE_") and kind != Kind.DESTRUCTOR:
+            self.add(name, "name", header)  # an enumerator, a concept, or the template of an alias or a variable
+
+    def note_symbol(self, function: Cursor) -> None:
+        is_inline = function.get_definition() is not None or cindex.conf.lib.clang_Cursor_isFunctionInlined(function)
+        if self.header_of(function) and not is_inline and not function.is_pure_virtual_method():
+            scope = function
+            while scope.kind != Kind.TRANSLATION_UNIT and "TEMPLATE" not in scope.kind.name:
+                scope = scope.semantic_parent
+            if scope.kind == Kind.TRANSLATION_UNIT:
+                self.symbols[self.facts[-1][0]] = function.mangled_name
+
+    def read_alias(self, type_: cindex.Type, name: str, header: str) -> None:
+        self.add(name, "type", header)
+        if type_.spelling.startswith(VARIANTS):
+            self.variants.setdefault(spelled(type_), name)
+        for what in type_facts("alias", type_):
+            self.add(name, what, header)
+
+    def read_type(self, type_: Cursor, name: str, header: str) -> None:
+        self.add(name, "type", header)
+        members = list(type_.get_children())
+        if type_.kind != Kind.ENUM_DECL and not any(one.kind == Kind.CONSTRUCTOR for one in members):
+            self.add(f"{name}::(constructor)", "function () -> void", header)
+            if all(one.access_specifier == AccessSpecifier.PUBLIC if one.kind == Kind.FIELD_DECL else not one.is_virtual_method()
+                   for one in members):
+                self.add(name, " ".join(["aggregate", *(one.spelling for one in members if one.kind == Kind.FIELD_DECL)]), header)
+        for member in members:
+            if member.is_pure_virtual_method():
+                self.add(name, f"requires {member.spelling}{[*signatures(member)][-1]}", header)
+            if member.kind == Kind.CXX_BASE_SPECIFIER and member.access_specifier == AccessSpecifier.PUBLIC:
+                for what in type_facts("base", member.type):
+                    self.add(name, what, header)
+            else:
+                self.read(member, f"{name}::", header)
+
+    def result(self) -> Declarations:
+        # A variant may gain alternatives, so other declarations refer to it by its name.
+        variants = sorted(self.variants.items(), key=lambda one: -len(one[0]))
+
+        def shortened(fact: Fact) -> Fact:
+            for spelling, name in variants if "ariant<" in fact.what else []:
+                fact = Fact(fact.name, fact.what.replace(spelling, name))
+            return fact
+
+        headers = collections.defaultdict(set)
+        for fact, header in self.facts:
+            headers[shortened(fact)].add(header)
+        return Declarations(dict(headers), {shortened(fact): symbol for fact, symbol in self.symbols.items()})
+
+
+def text_of(header: str, folders: list[str]) -> str:
+    paths = (pathlib.Path(folder, header) for folder in folders)
+    return next((path.read_text(encoding="utf-8") for path in paths if path.exists()), "")
+
+
+def read(headers: list[str], folders: list[str]) -> Declarations:
+    """Compiles `headers` as one unit, with `folders` as the include path. Exits if they do not compile."""
+    source = "".join(f"#include <{header}>\n" for header in headers)
+    unit = cindex.Index.create().parse("all.cpp", [*FLAGS, *(f"-I{folder}" for folder in folders)], [("all.cpp", source)])
+    if errors := [str(one) for one in unit.diagnostics if one.severity >= cindex.Diagnostic.Error]:
+        raise SystemExit("\n".join(["The headers do not compile together:", *errors]))
+    reader = Reader(folders)
+    reader.read_namespace(unit.cursor, "")
+    for header in headers:
+        text = re.sub(r"(?s)#ifdef NOMAD_OWN_BUILD.*?#e", "", text_of(header, folders))
+        for macro in re.findall(r"^#define (\w+)", text, re.MULTILINE):
+            reader.add(macro, "macro", header)
+    return reader.result()
+
+
+def save(path: pathlib.Path, facts: dict[Fact, set[str]]) -> None:
+    rows = sorted(f"{header}\t{fact.name}\t{fact.what}\n" for fact, headers in facts.items() for header in headers)
+    path.write_bytes(lzma.compress("".join(rows).encode()))
+
+
+def load(path: pathlib.Path) -> dict[Fact, set[str]]:
+    facts = collections.defaultdict(set)
+    for row in lzma.decompress(path.read_bytes()).decode().splitlines():
+        header, name, what = row.split("\t")
+        facts[Fact(name, what)].add(header)
+    return dict(facts)
