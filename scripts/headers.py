@@ -8,13 +8,13 @@ only for headers that include it anyway.
 """
 import collections
 import concurrent.futures
-import os
 import pathlib
 import re
 import subprocess
 import sys
 import tempfile
 
+import capacity
 from cpp_files import ROOT, CleanFiles, files_read_by, flags_for
 
 COMPILER = "clang++-19"  # unlike GCC, it keeps instantiated templates in a precompiled header
@@ -78,7 +78,7 @@ def main() -> int:
     groups = [(base, headers, words) for words in sorted(set(flags.values()))
               for base, headers in groups_by_base([file for file in flags if flags[file] == words and file not in clean])]
     failed = False
-    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+    with concurrent.futures.ThreadPoolExecutor(capacity.compilers()) as pool:
         for errors in pool.map(lambda group: errors_by_header(*group), groups):
             print(*errors.values(), sep="", end="", flush=True)
             failed |= any(errors.values())

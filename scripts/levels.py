@@ -10,6 +10,7 @@ import dataclasses
 import json
 import os
 import pathlib
+import random
 import re
 import subprocess
 import sys
@@ -34,6 +35,7 @@ class Group:
     level: str
     tests: list[str]
     clang: list[str] = dataclasses.field(default_factory=list)
+    sample: int = 0
 
 
 def read_groups() -> list[Group]:
@@ -83,6 +85,15 @@ def unknown_to_ctest(arguments: list[str]) -> str | None:
     return None
 
 
+def keep_samples(chosen: dict[int, Group | None], groups: list[Group], seed: str) -> None:
+    for group in groups:
+        numbers = [number for number, its in chosen.items() if its is group]
+        if 0 < group.sample < len(numbers):
+            print(f"NOMAD_SAMPLE={seed}: running {group.sample} of the {len(numbers)} tests of {group.name}", flush=True)
+            for number in random.Random(seed).sample(numbers, len(numbers) - group.sample):
+                del chosen[number]
+
+
 def run(build: pathlib.Path, wanted: list[Group] | None, groups: list[Group], arguments: list[str]) -> int:
     """Runs the tests that ctest's `arguments` select, restricted to the `wanted` groups if given."""
     chosen: dict[int, Group | None] = {}
@@ -90,6 +101,8 @@ def run(build: pathlib.Path, wanted: list[Group] | None, groups: list[Group], ar
         group, _ = find_group(test["name"], groups) or (None, "")
         if wanted is None or group in wanted:
             chosen[number] = group
+    if wanted and (seed := os.environ.get("NOMAD_SAMPLE")):
+        keep_samples(chosen, wanted, seed)
     if not chosen:
         print("No test was selected.")
         return 1

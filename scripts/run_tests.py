@@ -19,10 +19,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 import tomllib
 from collections.abc import Iterable, Sequence
 from typing import Any
 from xml.etree import ElementTree
+
+import capacity
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 ALLOWED_SKIPS = "tests/allowed_skips.toml"
@@ -34,7 +37,12 @@ COMMANDS = {"seaweedfs": "weed"}  # where the command is not named after its pac
 # ctest keeps 1 KiB of a passed test's output by default, and a skip can be reported anywhere in it.
 MAX_OUTPUT_BYTES = 1 << 28
 MAX_REPEATED_LINES = 200
+PROGRESS_SECONDS = 30
+VERBOSE = {"-V", "--verbose", "-VV", "--extra-verbose"}
 
+CTEST_START = re.compile(r" +Start +\d+: ")
+CTEST_END = re.compile(r" *(?:(?P<done>\d+)/(?P<total>\d+) )?Test +#\d+: (?P<name>.*) \.{3,}"
+                       r"[ *]*(?P<status>.*?) +(?P<time>[\d.]+) sec$")
 REPORTED_SKIP = re.compile(r"^SKIPPED \[(.*?)\] (.*)$", re.MULTILINE)  # written by tests/e2e/skips.py
 GTEST_SKIP = re.compile(r"^\S+:\d+: Skipped\n(.*)$", re.MULTILINE)
 UNITTEST_SKIP_COUNT = re.compile(r"^OK \(.*\bskipped=(\d+)", re.MULTILINE)
@@ -134,17 +142,38 @@ def result_of(case: ElementTree.Element) -> Result:
     return Result(case.attrib["name"], status, output)
 
 
+def print_briefly(lines: Iterable[str]) -> None:
+    """Prints ctest's output with a line of progress now and then, in place of its two lines for each test."""
+    began = printed_at = time.monotonic()
+    failed = tenths = 0
+    for line in lines:
+        if not (end := CTEST_END.match(line)):
+            if not CTEST_START.match(line):
+                print(line, end="", flush=True)
+            continue
+        if end["status"] not in ("Passed", "Skipped"):
+            failed += 1
+            print(f"\nFAILED: {end['name']} ({end['status']}, {end['time']} s)", flush=True)
+        elif end["done"]:
+            done, total, now = int(end["done"]), int(end["total"]), time.monotonic()
+            if 10 * done // total > tenths or now - printed_at >= PROGRESS_SECONDS:
+                tenths, printed_at = 10 * done // total, now
+                print(f"{done} of {total} tests done after {now - began:.0f} s, {failed} failed", flush=True)
+
+
 def run_ctest(build: pathlib.Path, report_name: str, arguments: list[str]) -> tuple[int, list[Result]]:
-    """Runs ctest with its output passed through. Returns its exit code and results."""
+    """Runs ctest, and returns its exit code and results."""
     report = build / "Testing" / report_name
     report.unlink(missing_ok=True)
     # Files that tests leave in testing::TempDir() must not conflict with another run or user.
     with tempfile.TemporaryDirectory(prefix="nomad-tests-") as folder:
-        code = subprocess.run(["ctest", "--test-dir", str(build), "--output-on-failure", "--no-tests=error", *arguments,
-                               "--output-junit", str(report), "--test-output-size-passed", str(MAX_OUTPUT_BYTES),
-                               "--test-output-size-failed", str(MAX_OUTPUT_BYTES)],
-                              env=os.environ | {"TEST_TMPDIR": folder + "/"}, check=False).returncode
-    return code, [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
+        command = ["ctest", "--test-dir", str(build), "--output-on-failure", "--no-tests=error", "--no-label-summary", *arguments,
+                   "--output-junit", str(report), "--test-output-size-passed", str(MAX_OUTPUT_BYTES),
+                   "--test-output-size-failed", str(MAX_OUTPUT_BYTES)]
+        with subprocess.Popen(command, env=os.environ | {"TEST_TMPDIR": folder + "/"}, text=True, errors="replace",
+                              stdout=None if VERBOSE & {*arguments} else subprocess.PIPE) as ctest:
+            print_briefly(ctest.stdout or [])
+    return ctest.returncode, [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
 
 
 def skips_of(result: Result) -> list[Skip]:
@@ -219,8 +248,9 @@ def main(build: pathlib.Path, arguments: list[str], needs_programs: bool = True)
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"  # C++ tests start Python, too, and must not write to the checkout
     if needs_programs:
         provide_programs(build.parent / "programs")
+    os.environ["CMAKE_BUILD_PARALLEL_LEVEL"] = str(capacity.compilers())  # for the tests that build a project
     # Run two tests per CPU, because many tests spend most of their time waiting for child processes.
-    code, first = run_ctest(build, "results.xml", ["-j", str(2 * len(os.sched_getaffinity(0))), *arguments])
+    code, first = run_ctest(build, "results.xml", ["-j", str(2 * capacity.processors()), *arguments])
     failures = [result for result in first if result.status is Status.FAILED]
     if code != 0 and not failures:
         return code  # ctest itself failed and has printed its error

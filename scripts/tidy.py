@@ -13,6 +13,7 @@ import subprocess
 import sys
 from typing import NamedTuple
 
+import capacity
 from cpp_files import ROOT, CleanFiles, flags_for
 
 TOOL = "clang-tidy-19"
@@ -81,7 +82,7 @@ def main() -> int:
     clean = CleanFiles("lint", TOOL, pathlib.Path(__file__).read_text() + (ROOT / ".clang-tidy").read_text(), flags)
     units = units_of({file: flags[file] for file in flags if file not in clean})
     wrong: set[str] = set()
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+    with concurrent.futures.ThreadPoolExecutor(capacity.compilers()) as pool:
         for unit, (found, text) in zip(units, pool.map(check_unit, units)):
             print(text, end="", flush=True)
             wrong |= found

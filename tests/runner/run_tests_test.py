@@ -22,7 +22,8 @@ class RunnerTest(unittest.TestCase):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         for folder in ("scripts", "tests", "build", "bin"):
             (self.root / folder).mkdir()
-        shutil.copy(ROOT / "scripts" / "run_tests.py", self.root / "scripts")
+        for script in ("run_tests.py", "capacity.py"):
+            shutil.copy(ROOT / "scripts" / script, self.root / "scripts")
         # PATH contains only these programs, so that the runner cannot find the machine's micromamba.
         for program in ("ctest", "sh", "touch", "mkdir", "seq", "id"):
             (self.root / "bin" / program).symlink_to(shutil.which(program) or program)
@@ -59,12 +60,27 @@ class RunnerTest(unittest.TestCase):
                               env=self.environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         self.assertNotIn("run_tests.py\", line", done.stdout)
         self.assertEqual(done.returncode == 0, passes, done.stdout)
+        self.output = done.stdout
         return done.stdout.rpartition("Total Test time")[2]
 
     def test_the_last_line_is_the_summary(self) -> None:
         self.add("fails", "false")
         self.assertTrue(self.run_tests("-R", "passes", passes=True).endswith("\n100% tests passed, 0 tests failed out of 1\n"))
         self.assertTrue(self.run_tests(passes=False).endswith("\n50% tests passed, 1 tests failed out of 2\n"))
+
+    def test_only_progress_and_failures_are_printed(self) -> None:
+        for number in range(200):
+            self.add(f"quiet{number}" + "x" * number, "echo noise")
+        self.add("loud", "echo the cause; false")
+        self.add("killed", "kill -SEGV $$")
+        self.run_tests(passes=False)
+        self.assertRegex(self.output, r"\nFAILED: loud \(Failed, .*\)\nthe cause\n")
+        self.assertIn("\nFAILED: killed (Exception: SegFault", self.output)
+        self.assertRegex(self.output, r"\n\d+ of 203 tests done")
+        self.assertNotRegex(self.output, "quiet|noise")
+        self.assertLess(self.output.count("\n"), 50)
+        self.run_tests("-V", "-R", "quiet0", passes=True)
+        self.assertIn("noise", self.output)
 
     def test_an_empty_selection_fails_and_a_listing_passes(self) -> None:
         self.run_tests("-R", "nothing", passes=False)

@@ -14,7 +14,7 @@ class HeadersTest(checkout.TestCase):
     def setUp(self) -> None:
         super().setUp()
         self.environment["XDG_CACHE_HOME"] = str(self.root / "build/cache")
-        self.copy("scripts/check", "scripts/last-full", "scripts/headers.py", "scripts/cpp_files.py")
+        self.copy("scripts/check", "scripts/last-full", "scripts/headers.py", "scripts/cpp_files.py", "scripts/capacity.py")
         for other in ("build", "format"):
             self.program(f"scripts/{other}", "")
         for other in ("layering", "aliases", "purity", "levels"):

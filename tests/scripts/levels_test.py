@@ -17,6 +17,7 @@ clang = ["nomad-sim"]
 name = "end-to-end"
 level = "ci"
 tests = ['e2e\\..*']
+sample = 1
 
 [[group]]
 name = "unit"
@@ -28,10 +29,11 @@ tests = ['unit\\..*']
 class LevelsTest(checkout.TestCase):
     def setUp(self) -> None:
         super().setUp()
-        self.copy("scripts/test", "scripts/levels.py", "scripts/run_tests.py", "scripts/cpp_files.py")
+        self.copy("scripts/test", "scripts/levels.py", "scripts/run_tests.py", "scripts/cpp_files.py", "scripts/capacity.py")
         for name in ("scripts/setup", "scripts/build", "bin/micromamba"):
             self.program(name, f'echo "{os.path.basename(name)} $*" >> {self.root}/calls; [ {name} != bin/micromamba ]')
-        self.environment |= {"PATH": f"{self.root}/bin:{self.environment['PATH']}", "CONSUL_BIN": "", "VAULT_BIN": ""}
+        self.environment |= {"PATH": f"{self.root}/bin:{self.environment['PATH']}", "CONSUL_BIN": "", "VAULT_BIN": "",
+                             "NOMAD_SAMPLE": ""}
         self.write("tests/levels.toml", TABLE)
         self.write("tests/allowed_skips.toml", "")
         self.write("docs/internals/building.md", "`traces` `end-to-end` `unit`")
@@ -77,6 +79,16 @@ class LevelsTest(checkout.TestCase):
         self.assertEqual(self.ran("--level", "ci", "-R", "two"), ["e2e.two"])
         self.assertEqual(self.ran("-E", "one"), ["unit.two"])
         self.assertIn("No test was selected", self.run_here("scripts/test", "--level", "ci", "-R", "unit", code=1))
+
+    def test_a_seed_draws_the_sample_of_a_group_that_has_one(self) -> None:
+        samples = []
+        for seed in "112345":
+            self.environment["NOMAD_SAMPLE"] = seed
+            sample, *others = self.ran("--level", "ci", "--level", "test")
+            self.assertEqual(others, ["unit.one", "unit.two"])
+            samples.append(sample)
+        self.assertEqual(samples[0], samples[1])
+        self.assertEqual(set(samples), {"e2e.one", "e2e.two"})
 
     def test_the_check_names_a_test_without_a_level(self) -> None:
         self.check(code=0)
