@@ -26,7 +26,6 @@ if(NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 option(NOMAD_MUTANTS "Compile the known bugs of simulator/mutants in, behind a run-time switch (tests only)" OFF)
-option(NOMAD_COVERAGE "Count the lines of core that are run (Clang only), for scripts/coverage" OFF)
 set(NOMAD_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= wants them")
 
 # A library's sources are compiled as one unit: they read their headers once and share what they instantiate. So names in
@@ -74,9 +73,6 @@ endif()
 if(NOMAD_SANITIZE)
   add_compile_options(-fsanitize=${NOMAD_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${NOMAD_SANITIZE})
-endif()
-if(NOMAD_COVERAGE)
-  add_link_options(-fprofile-instr-generate)
 endif()
 add_compile_definitions(NOMAD_OWN_BUILD)
 
@@ -138,20 +134,9 @@ if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
     target_compile_options(${target} PRIVATE -O1 ${like_the_header})
   endforeach()
 endif()
-# Library headers get no counters (profile-list), which keeps the build small and the runs quick. Paths are relative to the
-# build folder, because checkouts share the compiler cache.
-if(NOMAD_COVERAGE)
-  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/profile-list.txt CONTENT "[clang]\nsource:/usr/*=skip\ndefault:allow\n")
-  list(FILTER folders INCLUDE REGEX "^core/")
-  nomad_targets_of(targets ${folders})
-  foreach(target IN LISTS targets)
-    target_compile_options(${target} PRIVATE -fprofile-instr-generate -fcoverage-mapping -fcoverage-compilation-dir=.
-      -fprofile-list=${PROJECT_BINARY_DIR}/profile-list.txt)
-  endforeach()
-endif()
-# The Clang builds with the known bugs and for coverage are for the tests alone. What a simulated run hardly calls is not
-# optimised there, which more than halves Clang's time for it.
-if(NOMAD_PROGRAMS AND (NOMAD_MUTANTS OR NOMAD_COVERAGE) AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+# The Clang build with the known bugs is for the tests alone. What a simulated run hardly calls is not optimised there, which
+# more than halves Clang's time for it.
+if(NOMAD_PROGRAMS AND NOMAD_MUTANTS AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   nomad_targets_of(targets agent core/acl core/api core/artifact core/cloud core/consul core/cron core/drivers core/hcl core/jobspec
     core/adoption core/migration core/plugins core/telemetry core/template core/vault core/wire/csi io-real)
   list(APPEND targets simulator_scenario)
@@ -161,6 +146,9 @@ if(NOMAD_PROGRAMS AND (NOMAD_MUTANTS OR NOMAD_COVERAGE) AND CMAKE_CXX_COMPILER_I
   nomad_precompile(headers_of_libraries_unoptimised TARGETS ${targets} OPTIONS -O0)
 endif()
 nomad_precompile(headers_of_libraries TARGETS ${all_targets})
+if(NOMAD_TESTS AND NOMAD_MUTANTS AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  include(tests/coverage.cmake)
+endif()
 
 if(NOMAD_TESTS)
   enable_testing()

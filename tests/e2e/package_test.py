@@ -14,7 +14,8 @@ import unittest
 import namespaces
 import skips
 from bare_machine import BareMachine
-from support import NOMAD, ROOT, wait_until
+from debian_package import make_package
+from support import ROOT, wait_until
 
 sys.path.append(f"{ROOT}/tests/docs")
 
@@ -41,13 +42,6 @@ tls {
 }
 """
 RAW_EXEC = 'plugin "raw_exec" {\n  config { enabled = true }\n}\n'
-
-
-def make_package() -> pathlib.Path:
-    """Builds a package from the programs under test."""
-    build = pathlib.Path(NOMAD).resolve().parents[1]
-    subprocess.run([f"{ROOT}/scripts/package", "--programs", str(build)], check=True, stdout=subprocess.DEVNULL)
-    return next(pathlib.Path(ROOT, "build", "package").glob("*.deb"))
 
 
 def next_version(package: pathlib.Path, out: pathlib.Path) -> None:

@@ -15,5 +15,5 @@ if(TARGET nomad)
       ENVIRONMENT "${e2e_environment}")
   endforeach()
   set_tests_properties(e2e.adopt_test PROPERTIES TIMEOUT 900)  # it runs the command about a hundred times
-  set_tests_properties(e2e.package_test PROPERTIES TIMEOUT 900 RESOURCE_LOCK package)  # it installs a Debian first
+  set_tests_properties(e2e.package_test PROPERTIES TIMEOUT 900)  # it installs a Debian first
 endif()

@@ -1,7 +1,7 @@
 """Checks that jobs on four task drivers survive a random, seeded series of restarts, reboots and faults.
 
-MACHINE_SEED selects the series, and MACHINE_EVENTS sets its length. After each event, the test reads the state from the
-kernel instead of trusting the agent."""
+MACHINE_SEED selects the series, and MACHINE_EVENTS sets its length. With NOMAD_SAMPLE, they default to that seed and to
+one round. After each event, the test reads the state from the kernel instead of trusting the agent."""
 
 from __future__ import annotations
 
@@ -15,13 +15,14 @@ import skips
 from guest import wait_until
 from machine import ALLOCS, SECRET, SECRET_TEXT, Job
 
-SEED = int(os.environ.get("MACHINE_SEED", "1"))
-EVENTS = int(os.environ.get("MACHINE_EVENTS", "100"))
 PORTS = {"raw_exec": 8081, "exec": 8082, "docker": 8083, "podman": 8084}
 # The events of one round, which run in random order. Events that take minutes under emulation occur only once per
 # round.
 ROUND = (["restart_agent", "kill_agent", "reload_systemd"] * 3 + ["step_clock", "replace_job"] * 3
          + ["restart_docker", "restart_podman", "reboot", "reset", "fill_disk"])
+SAMPLE = os.environ.get("NOMAD_SAMPLE")
+SEED = int(os.environ.get("MACHINE_SEED", SAMPLE or 1))
+EVENTS = int(os.environ.get("MACHINE_EVENTS", len(ROUND) if SAMPLE else 100))
 MEMORY = str(32 * 2**20)
 # The accepted cgroup CPU weights for 100 MHz. Docker and Podman have two values, because container runtimes convert CPU
 # shares to weights in different ways.

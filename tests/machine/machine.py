@@ -5,9 +5,7 @@ from __future__ import annotations
 import dataclasses
 import http.client
 import json
-import os
 import pathlib
-import subprocess
 import sys
 import unittest
 from typing import Any
@@ -17,6 +15,7 @@ from guest import HERE, Guest, GuestError, wait_until
 sys.path.append(str(HERE.parent / "e2e"))
 
 import namespaces  # noqa: E402
+from debian_package import make_package  # noqa: E402
 
 ROOT = HERE.parents[1]
 IMAGE = "localhost/box:1"
@@ -49,14 +48,6 @@ FOR_EVER = "sleep 99999 & wait"
 # The template builds the secret at run time. The job is stored on disk, so it must not contain the secret's text.
 SECRET_TEXT = "hunter2"
 SECRET = 'template {\n data = "hunter{{ add 1 1 }}"\n destination = "secrets/key"\n}\nresources { memory = 32 }'
-
-
-def make_package() -> pathlib.Path:
-    if given := os.environ.get("NOMAD_PACKAGE"):
-        return pathlib.Path(given)
-    build = pathlib.Path(os.environ["NOMAD_BIN"]).resolve().parents[1]
-    subprocess.run([ROOT / "scripts/package", "--programs", build], check=True, stdout=subprocess.DEVNULL)
-    return next((ROOT / "build/package").glob("*.deb"))
 
 
 @dataclasses.dataclass

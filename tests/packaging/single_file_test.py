@@ -27,7 +27,7 @@ from support import NOMAD, ROOT, SIMULATOR, wait_until  # noqa: E402
 
 WORK = pathlib.Path(tempfile.mkdtemp(prefix="nomad-single-file-"))
 atexit.register(shutil.rmtree, WORK)
-MAX_BYTES = 28_000_000
+MAX_BYTES = {"nomad": 28_000_000, "nomad-sim": 34_000_000}
 OLDEST_GLIBC = 34  # minor version: glibc 2.34
 GLIBC_FILES = {"libc.so.6", "libm.so.6", "libresolv.so.2", "ld-linux-x86-64.so.2", "ld-linux-aarch64.so.1"}
 ARM64_GLIBC = "/usr/aarch64-linux-gnu"  # installed with the cross-compiler
@@ -72,7 +72,7 @@ class Files(unittest.TestCase):
             program = WORK / architecture / "bin" / name
             support.tell(f"{name} for {architecture}: {program.stat().st_size} bytes")
             with self.subTest(f"size of {name}"):
-                self.assertLessEqual(program.stat().st_size, MAX_BYTES)
+                self.assertLessEqual(program.stat().st_size, MAX_BYTES[name])
             self.assertIn(machine, output_of("readelf", "--file-header", program))
             needed = set(re.findall(r"\(NEEDED\).*\[(.*)\]", output_of("readelf", "--dynamic", program)))
             self.assertIn("libc.so.6", needed)

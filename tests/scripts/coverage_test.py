@@ -24,9 +24,9 @@ int main(int, char** argv) {
 }
 """
 BUILD = """\
-mkdir -p build/coverage/bin && cd build/coverage &&
+mkdir -p build/clang/bin && cd build/clang &&
 clang++-19 -std=c++23 -fprofile-instr-generate -fcoverage-mapping -fcoverage-compilation-dir=. ../../core/server/rules.cpp \\
-  ../../main.cpp -o bin/nomad-sim"""
+  ../../main.cpp -o bin/nomad-sim-coverage"""
 
 
 class CoverageTest(checkout.TestCase):

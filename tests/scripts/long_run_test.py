@@ -1,7 +1,10 @@
 """Tests that scripts/long-run selects parts by name, resumes an earlier run, and never counts a part as passed unless
 it ran."""
 
+import fnmatch
 import re
+import runpy
+import subprocess
 import tomllib
 import unittest
 
@@ -15,7 +18,7 @@ class LongRunTest(checkout.TestCase):
         for name in ("lint", "check", "test", "sanitize", "soak", "fuzz", "coverage", "build-release"):
             self.program(f"scripts/{name}", f'echo "{name} $*" >> build/calls\n[ ! -e build/{name} ] || . build/{name}')
         self.program("build/bin/go", "")
-        self.environment |= {"OTHER_NOMAD_BIN": "nomad", "OTHER_NOMAD_SOURCE": "nomad",
+        self.environment |= {"OTHER_NOMAD_BIN": "nomad", "OTHER_NOMAD_SOURCE": "nomad", "NOMAD_SAMPLE": "",
                              "PATH": f"{self.root}/build/bin:{self.environment['PATH']}"}
         self.commit()
 
@@ -52,11 +55,48 @@ class LongRunTest(checkout.TestCase):
         everything = self.calls(code=0)
         self.write(".ci/last-full/lint", "moved by a part")
         self.assertEqual(self.calls(code=0), [])
-        self.write("new.cpp", "")
+        self.write("core/new.cpp", "")
+        self.commit()
         self.calls("--status", code=3)
-        self.assertIn("the sources have changed since", self.output)
+        self.assertIn("its inputs have changed since", self.output)
         self.assertEqual(self.calls("--keep", code=0), [])
         self.assertEqual(self.calls(code=0), everything)
+
+    def test_an_edit_repeats_only_the_parts_that_read_the_file(self) -> None:
+        self.calls(code=0)
+        for name, repeated in {"docs/jobs/docker.md": [], "README.md": [], "core/raft/README.md": [],
+                               "docs/start.md": ["test --group package"],
+                               "tests/fuzz/new_fuzz.cpp": ["lint", "check", "test --group debian", "fuzz 30"]}.items():
+            self.write(name, "edited")
+            self.commit()
+            self.assertEqual(self.calls(code=0), repeated, name)
+
+    def test_each_input_exists_and_all_code_is_an_input(self) -> None:
+        listing = subprocess.check_output(["git", "ls-files", "-z"], cwd=checkout.ROOT)
+        files = set(listing.decode().split("\0")) - {""}
+        parts = runpy.run_path(str(checkout.ROOT / "scripts/long-run"))["PARTS"].values()
+        patterns = {pattern for part in parts for pattern in part.inputs.split()}
+        self.assertEqual([pattern for pattern in patterns if not fnmatch.filter(files, pattern)], [])
+        unread = files.difference(*(part.inputs_among(listing) for part in parts))
+        self.assertEqual([name for name in unread if not re.fullmatch(r"docs/.*|.*\.md|\.ci/last-full/.*|\.gitignore", name)], [])
+
+    def test_a_part_that_tests_the_commit_does_not_pass_for_other_files(self) -> None:
+        self.calls("debian", code=0)
+        self.write("core/new.cpp", "")
+        self.assertEqual(self.calls("debian", code=3), [])
+        self.assertIn("NOT RUN: it tests the last commit, and core/new.cpp is not committed", self.output)
+
+    def test_each_sample_is_new_unless_the_last_one_failed(self) -> None:
+        def sample(*arguments: str, code: int = 0) -> str:
+            self.write("build/sanitize", f'echo "$NOMAD_SAMPLE" >> build/calls; exit {code}')
+            return self.calls("sanitizers", *arguments, code=code)[1]
+
+        first, failed, repeated, last = sample(), sample(code=1), sample(), sample()
+        self.assertEqual(failed, repeated)
+        self.assertEqual(len({first, failed, last, ""}), 4)
+        self.calls("--status", "--whole", "sanitizers", code=3)
+        self.assertEqual(sample("--whole"), "")
+        self.calls("--status", "--whole", "sanitizers", code=0)
 
     def test_a_part_that_cannot_run_has_not_passed(self) -> None:
         del self.environment["OTHER_NOMAD_BIN"]
