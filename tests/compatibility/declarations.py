@@ -25,6 +25,7 @@ ALIASES = (Kind.TYPE_ALIAS_DECL, Kind.TYPEDEF_DECL)
 VARIANTS = ("std::variant<", "core::base::Variant<")
 # Templates whose list of arguments may grow.
 LISTS = (*VARIANTS, "core::base::Alternatives<", "core::parts::Hooks<", "core::server::DutyList<", "core::state::TableList<")
+PROTECTED = " (protected)"
 # The headers of releases before 0.4.0 get their version from a compiler option.
 FLAGS = ["-xc++", "-std=c++23", "-w", "-ferror-limit=10", '-DNOMAD_VERSION=""']
 
@@ -37,7 +38,14 @@ class Fact(NamedTuple):
 @dataclasses.dataclass
 class Declarations:
     headers: dict[Fact, set[str]]  # the headers that declare each fact
-    symbols: dict[Fact, str]  # of the functions that a library must define
+    symbols: dict[Fact, str]  # of the functions and variables that a library must define
+    variants: dict[str, list[str]]  # the names of each variant, by its spelling
+
+    def shortened(self, fact: Fact) -> Fact:
+        """A variant may gain alternatives, so other declarations refer to it by its first name."""
+        for spelling in sorted(self.variants, key=len, reverse=True) if "ariant<" in fact.what else []:
+            fact = Fact(fact.name, fact.what.replace(spelling, self.variants[spelling][0]))
+        return fact
 
 
 def spelled(type_: cindex.Type) -> str:
@@ -69,9 +77,11 @@ def signatures(function: Cursor) -> Iterator[str]:
 def function_facts(function: Cursor) -> Iterator[str]:
     if function.is_deleted_method():
         return
-    abilities = {"function": True, "static": function.is_static_method(), "virtual": function.is_virtual_method(),
+    abilities = {"function": True, "static": function.is_static_method(),
                  "constexpr": function.is_definition() and "constexpr" in words_before_name(function)}
     yield from (f"{ability} {one}" for one in signatures(function) for ability, has in abilities.items() if has)
+    if function.is_virtual_method():
+        yield f"virtual {[*signatures(function)][-1]}"  # an override must have all parameters
 
 
 def type_facts(kind: str, type_: cindex.Type) -> Iterator[str]:
@@ -91,6 +101,8 @@ def data_facts(data: Cursor) -> Iterator[str]:
         if length and (data.kind == Kind.VAR_DECL or all(token.spelling != length[1] for token in data.get_tokens())):
             what = f"{what[:length.start(1)]}N{what[-1]}"
         yield what
+    if data.kind == Kind.VAR_DECL and "constexpr" in words_before_name(data):
+        yield "constexpr"
 
 
 class Reader:
@@ -98,7 +110,7 @@ class Reader:
         self.folders = folders
         self.facts: list[tuple[Fact, str]] = []
         self.symbols: dict[Fact, str] = {}
-        self.variants: dict[str, str] = {}  # the name of each variant, by its spelling
+        self.variants: dict[str, list[str]] = {}
 
     @functools.cache
     def header_at(self, path: str) -> str:
@@ -128,13 +140,15 @@ class Reader:
             if definition is not None and (cursor.is_definition() or cursor.lexical_parent.kind in CLASSES):
                 is_specialization = kind != Kind.CLASS_TEMPLATE and "<" in cursor.displayname
                 self.read_type(definition, scope + cursor.displayname if is_specialization else name, self.header_of(definition))
-        elif kind in FUNCTIONS:
-            for what in function_facts(cursor):
-                self.add(f"{scope}(constructor)" if kind == Kind.CONSTRUCTOR else name, what, header)
+        elif kind in (*FUNCTIONS, Kind.FIELD_DECL, Kind.VAR_DECL):
+            if Kind.CONSTRUCTOR.value in (kind.value, cindex.conf.lib.clang_getTemplateCursorKind(cursor)):
+                name = f"{scope}(constructor)"
+            for what in function_facts(cursor) if kind in FUNCTIONS else data_facts(cursor):
+                self.add(name, what + PROTECTED * (cursor.access_specifier == AccessSpecifier.PROTECTED), header)
                 self.note_symbol(cursor)
-        elif kind in (Kind.FIELD_DECL, Kind.VAR_DECL):
-            for what in data_facts(cursor):
-                self.add(name, what, header)
+        elif kind == Kind.DESTRUCTOR:
+            self.add(scope.removesuffix("::"), "type", header)
+            self.note_symbol(cursor)
         elif kind in ALIASES:
             self.read_alias(cursor.underlying_typedef_type.get_canonical(), name, header)
         elif kind == Kind.FRIEND_DECL:
@@ -149,28 +163,30 @@ class Reader:
                     self.read_alias(used.type.get_canonical(), name, header)
                 else:
                     self.read(used, scope, header)
-        elif kind.is_declaration() and cursor.spelling and not kind.name.startswith("TEMPLATE_") and kind != Kind.DESTRUCTOR:
+        elif kind.is_declaration() and cursor.spelling and not kind.name.startswith("TEMPLATE_"):
             self.add(name, "name", header)  # an enumerator, a concept, or the template of an alias or a variable
 
-    def note_symbol(self, function: Cursor) -> None:
-        is_inline = function.get_definition() is not None or cindex.conf.lib.clang_Cursor_isFunctionInlined(function)
-        if self.header_of(function) and not is_inline and not function.is_pure_virtual_method():
-            scope = function
+    def note_symbol(self, cursor: Cursor) -> None:
+        is_inline = cursor.get_definition() is not None or cindex.conf.lib.clang_Cursor_isFunctionInlined(cursor)
+        if self.header_of(cursor) and not is_inline and not cursor.is_pure_virtual_method():
+            scope = cursor
             while scope.kind != Kind.TRANSLATION_UNIT and "TEMPLATE" not in scope.kind.name:
                 scope = scope.semantic_parent
             if scope.kind == Kind.TRANSLATION_UNIT:
-                self.symbols[self.facts[-1][0]] = function.mangled_name
+                self.symbols[self.facts[-1][0]] = cursor.mangled_name
 
     def read_alias(self, type_: cindex.Type, name: str, header: str) -> None:
         self.add(name, "type", header)
         if type_.spelling.startswith(VARIANTS):
-            self.variants.setdefault(spelled(type_), name)
+            self.variants.setdefault(spelled(type_), []).append(name)
         for what in type_facts("alias", type_):
             self.add(name, what, header)
 
     def read_type(self, type_: Cursor, name: str, header: str) -> None:
         self.add(name, "type", header)
         members = list(type_.get_children())
+        if not type_.is_scoped_enum() and all(one.kind != Kind.CXX_FINAL_ATTR for one in members):
+            self.add(name, "unscoped" if type_.kind == Kind.ENUM_DECL else "derivable", header)
         if type_.kind != Kind.ENUM_DECL and not any(one.kind == Kind.CONSTRUCTOR for one in members):
             self.add(f"{name}::(constructor)", "function () -> void", header)
             if all(one.access_specifier == AccessSpecifier.PUBLIC if one.kind == Kind.FIELD_DECL else not one.is_virtual_method()
@@ -186,18 +202,11 @@ class Reader:
                 self.read(member, f"{name}::", header)
 
     def result(self) -> Declarations:
-        # A variant may gain alternatives, so other declarations refer to it by its name.
-        variants = sorted(self.variants.items(), key=lambda one: -len(one[0]))
-
-        def shortened(fact: Fact) -> Fact:
-            for spelling, name in variants if "ariant<" in fact.what else []:
-                fact = Fact(fact.name, fact.what.replace(spelling, name))
-            return fact
-
-        headers = collections.defaultdict(set)
+        out = Declarations({}, {}, self.variants)
         for fact, header in self.facts:
-            headers[shortened(fact)].add(header)
-        return Declarations(dict(headers), {shortened(fact): symbol for fact, symbol in self.symbols.items()})
+            out.headers.setdefault(out.shortened(fact), set()).add(header)
+        out.symbols = {out.shortened(fact): symbol for fact, symbol in self.symbols.items()}
+        return out
 
 
 def text_of(header: str, folders: list[str]) -> str:

@@ -22,7 +22,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 def main(release: str, build: pathlib.Path) -> None:
     source, = re.findall(r"^CMAKE_HOME_DIRECTORY:INTERNAL=(.*)", (build / "CMakeCache.txt").read_text(encoding="utf-8"), re.M)
     exported = (build / "package/nomad-targets.cmake").read_text(encoding="utf-8")
-    targets = re.findall(r"^add_library\((\S+)", exported, re.M)
+    targets = re.findall(r'target_sources\((\S+)[^)]*FILES "', exported)  # those with an offered header
     headers = {str(pathlib.Path(path).relative_to(source))
                for line in re.findall(r"^ +FILES (.*)", exported, re.M) for path in re.findall(r'"([^"]+)"', line)}
     if not targets or not headers:

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 import declarations
-from declarations import Declarations, Fact
+from declarations import PROTECTED, Declarations, Fact
 
 
 class Break(NamedTuple):
@@ -30,9 +30,15 @@ class Library:
             self.by_name[name].append(what)
 
     @functools.cache
-    def included_by(self, header: str) -> frozenset[str]:
-        direct = re.findall(r'^#include "(.*)"', declarations.text_of(header, self.folders), re.MULTILINE)
-        return frozenset([header]).union(*map(self.included_by, direct))
+    def includes_of(self, header: str) -> list[str]:
+        return re.findall(r'^#include "(.*)"', declarations.text_of(header, self.folders), re.MULTILINE)
+
+    @functools.cache
+    def included_by(self, header: str) -> set[str]:
+        found, new = {header}, {header}
+        while new := {name for one in new for name in self.includes_of(one)} - found:
+            found |= new
+        return found
 
     def targets(self, name: str, kind: str) -> list[str]:
         return [what.removeprefix(f"{kind} ") for what in self.by_name[name] if what.startswith(f"{kind} ")]
@@ -50,7 +56,7 @@ class Library:
     def problem_with(self, old: Fact, header: str) -> str:
         now = [Fact(name, what) for name in self.meanings(old.name, old.what.startswith("base ")) for what in self.by_name[name]]
         # An aggregate may gain fields at its end, and an abstract class may gain a default.
-        same = [new for new in now if new.what == old.what or old.what.startswith("requires ")
+        same = [new for new in now if old.what in (new.what, new.what + PROTECTED) or old.what.startswith("requires ")
                 or old.what.startswith("aggregate") and new.what.startswith(old.what + " ")]
         if not now:
             return "is gone"
@@ -67,8 +73,9 @@ class Library:
         types = {name for name, what in released if what == "type"}
         classes = types - {name for name, what in released if what.startswith("alias ")}
         renamed = {name: target for name in classes for target in self.targets(name, "alias")}
-        expected = {Fact(name, re.sub(r"[\w:]+", lambda word: renamed.get(word[0], word[0]), what)): headers
-                    for (name, what), headers in released.items()}
+        renamed |= {name: names[0] for names in self.declared.variants.values() for name in names}
+        expected = {self.declared.shortened(Fact(name, re.sub(r"[\w:]+", lambda word: renamed.get(word[0], word[0]), what))):
+                    headers for (name, what), headers in released.items()}
         out = {Break(fact.name, header, problem) for fact, headers in expected.items() for header in headers
                if (problem := self.problem_with(fact, header))}
         out |= {Break(name, min(released[Fact(name, "type")]), f"has a new pure virtual function: {function}")

@@ -2,17 +2,21 @@
 // this header, a structured binding of a Violation has those two: the rule's name and the message.
 #pragma once
 
+#include <concepts>
 #include <cstddef>
 #include <string>
 #include <tuple>
+#include <type_traits>
+#include <utility>
 
 #include "simulator/rules/jobs/promises.hpp"
 
 namespace simulator::checkers {
 
-template <std::size_t index>
-const std::string& get(const Violation& violation) {
-  return index == 0 ? violation.invariant : violation.what;
+template <std::size_t index, class One>
+  requires std::same_as<std::remove_cvref_t<One>, Violation>
+auto&& get(One&& violation) {
+  return std::forward<One>(violation).*(index == 0 ? &Violation::invariant : &Violation::what);
 }
 
 }  // namespace simulator::checkers
@@ -22,5 +26,5 @@ struct std::tuple_size<simulator::checkers::Violation> : std::integral_constant<
 
 template <std::size_t index>
 struct std::tuple_element<index, simulator::checkers::Violation> {
-  using type = const std::string;
+  using type = std::string;
 };

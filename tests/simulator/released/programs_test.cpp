@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/client/alloc/alloc_runner.hpp"
 #include "simulator/checkers/collected.hpp"
 #include "simulator/promises/promises.hpp"
 #include "tests/simulator/made_up_server.hpp"
@@ -73,6 +74,16 @@ TEST(ReleasedPrograms, ReadAnIndexAsAMap) {
 TEST(ReleasedPrograms, BindTheRuleAndTheMessageOfAViolation) {
   const auto& [rule, what] = Violation{"PLACE", {}, "too full"};
   EXPECT_EQ(rule + ": " + what, "PLACE: too full");
+  auto [name, text] = Violation{"PLACE", {}, "too"};
+  EXPECT_EQ(text += " full", what);
+}
+
+// These are templates, whose definitions compatibility.library_test does not look for. This fails to link without them.
+[[gnu::used]] void report_folders(core::client::Turn& turn, core::client::AllocRunner& runner,
+                                  core::client::AllocFolder& folder) {
+  runner.folder_made(turn, std::string());
+  runner.folder_made(turn, {"id", "error"});
+  folder.made(turn, "error");
 }
 
 // Returns what Collected says of a command that turns `before` into `after`.
