@@ -40,7 +40,7 @@ MAX_REPEATED_LINES = 200
 PROGRESS_SECONDS = 30
 VERBOSE = {"-V", "--verbose", "-VV", "--extra-verbose"}
 
-CTEST_START = re.compile(r" +Start +\d+: ")
+CTEST_START = re.compile(r" +Start +\d+: (?P<name>.*)")
 CTEST_END = re.compile(r" *(?:(?P<done>\d+)/(?P<total>\d+) )?Test +#\d+: (?P<name>.*) \.{3,}"
                        r"[ *]*(?P<status>.*?) +(?P<time>[\d.]+) sec$")
 REPORTED_SKIP = re.compile(r"^SKIPPED \[(.*?)\] (.*)$", re.MULTILINE)  # written by tests/e2e/skips.py
@@ -142,14 +142,15 @@ def result_of(case: ElementTree.Element) -> Result:
     return Result(case.attrib["name"], status, output)
 
 
-def print_briefly(lines: Iterable[str]) -> None:
-    """Prints ctest's output with a line of progress now and then, in place of its two lines for each test."""
+def print_briefly(lines: Iterable[str], tests: set[str]) -> None:
+    """Prints ctest's output with a line of progress now and then, in place of its two lines for each of `tests`."""
     began = printed_at = time.monotonic()
     failed = tenths = 0
     for line in lines:
-        if not (end := CTEST_END.match(line)):
-            if not CTEST_START.match(line):
-                print(line, end="", flush=True)
+        if (start := CTEST_START.match(line)) and start["name"] in tests:
+            continue
+        if not (end := CTEST_END.match(line)) or end["name"] not in tests:
+            print(line, end="", flush=True)
             continue
         if end["status"] not in ("Passed", "Skipped"):
             failed += 1
@@ -165,6 +166,7 @@ def run_ctest(build: pathlib.Path, report_name: str, arguments: list[str]) -> tu
     """Runs ctest, and returns its exit code and results."""
     report = build / "Testing" / report_name
     report.unlink(missing_ok=True)
+    tests = {test["name"] for test in list_tests(build)}
     # Files that tests leave in testing::TempDir() must not conflict with another run or user.
     with tempfile.TemporaryDirectory(prefix="nomad-tests-") as folder:
         command = ["ctest", "--test-dir", str(build), "--output-on-failure", "--no-tests=error", "--no-label-summary", *arguments,
@@ -172,7 +174,7 @@ def run_ctest(build: pathlib.Path, report_name: str, arguments: list[str]) -> tu
                    "--test-output-size-failed", str(MAX_OUTPUT_BYTES)]
         with subprocess.Popen(command, env=os.environ | {"TEST_TMPDIR": folder + "/"}, text=True, errors="replace",
                               stdout=None if VERBOSE & {*arguments} else subprocess.PIPE) as ctest:
-            print_briefly(ctest.stdout or [])
+            print_briefly(ctest.stdout or [], tests)
     return ctest.returncode, [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
 
 

@@ -71,10 +71,10 @@ class RunnerTest(unittest.TestCase):
     def test_only_progress_and_failures_are_printed(self) -> None:
         for number in range(200):
             self.add(f"quiet{number}" + "x" * number, "echo noise")
-        self.add("loud", "echo the cause; false")
+        self.add("loud", "echo '  Start 1: the cause'; false")
         self.add("killed", "kill -SEGV $$")
         self.run_tests(passes=False)
-        self.assertRegex(self.output, r"\nFAILED: loud \(Failed, .*\)\nthe cause\n")
+        self.assertRegex(self.output, r"\nFAILED: loud \(Failed, .*\)\n  Start 1: the cause\n")
         self.assertIn("\nFAILED: killed (Exception: SegFault", self.output)
         self.assertRegex(self.output, r"\n\d+ of 203 tests done")
         self.assertNotRegex(self.output, "quiet|noise")

@@ -84,6 +84,7 @@ class LongRunTest(checkout.TestCase):
         self.calls("debian", code=0)
         self.write("core/new.cpp", "")
         self.assertEqual(self.calls("debian", code=3), [])
+        self.assertEqual(self.calls("--keep", "debian", code=3), [])
         self.assertIn("NOT RUN: it tests the last commit, and core/new.cpp is not committed", self.output)
 
     def test_each_sample_is_new_unless_the_last_one_failed(self) -> None:
