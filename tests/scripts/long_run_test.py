@@ -66,7 +66,8 @@ class LongRunTest(checkout.TestCase):
         self.calls(code=0)
         for name, repeated in {"docs/jobs/docker.md": [], "README.md": [], "core/raft/README.md": [],
                                "docs/start.md": ["test --group package"],
-                               "tests/fuzz/new_fuzz.cpp": ["lint", "check", "test --group debian", "fuzz 30"]}.items():
+                               "tests/fuzz/new_fuzz.cpp": ["lint", "check", "test --group debian", "sanitize --all",
+                                                           "fuzz --corpus", "fuzz 30"]}.items():
             self.write(name, "edited")
             self.commit()
             self.assertEqual(self.calls(code=0), repeated, name)
