@@ -14,7 +14,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
 def make_package() -> pathlib.Path:
-    """Returns NOMAD_PACKAGE, or a private copy of a new package, because other tests may use build/package next."""
+    """Returns NOMAD_PACKAGE, or a new package beside its tarball. They are copies, because other tests use build/package too."""
     if given := os.environ.get("NOMAD_PACKAGE"):
         return pathlib.Path(given)
     build = pathlib.Path(os.environ["NOMAD_BIN"]).resolve().parents[1]
@@ -23,4 +23,5 @@ def make_package() -> pathlib.Path:
     with open(ROOT / "build/package.lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         subprocess.run([ROOT / "scripts/package", "--programs", build], check=True, stdout=subprocess.DEVNULL)
-        return pathlib.Path(shutil.copy(next((ROOT / "build/package").glob("*.deb")), folder))
+        shutil.copytree(ROOT / "build/package", folder, dirs_exist_ok=True)
+    return next(pathlib.Path(folder).glob("*.deb"))
