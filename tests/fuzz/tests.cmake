@@ -14,6 +14,7 @@ function(nomad_fuzzer name entry)
   add_executable(${target} EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/${entry})
   target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
   if(NOMAD_SANITIZE)
+    set_target_properties(${target} PROPERTIES NOMAD_MEASURES ON)  # optimised like the libraries' precompiled header
     target_link_options(${target} PRIVATE -fsanitize=fuzzer)
     target_link_libraries(${target} PRIVATE ${arg_LIBRARIES} core_base fmt::fmt)
     if(NOMAD_PRECOMPILE)
