@@ -2,7 +2,7 @@
 add_library(io_sim STATIC)
 target_sources(io_sim
   PRIVATE
-    api_callers.cpp arithmetic.cpp choices.cpp disk.cpp disk_work.cpp distribution.cpp effects.cpp fault_points.cpp file_content.cpp network.cpp stream_numbers.cpp streams.cpp wakes.cpp world.cpp
+    api_callers.cpp arithmetic.cpp choices.cpp disk.cpp disk_work.cpp distribution.cpp effects.cpp fault_points.cpp file_content.cpp network.cpp stream_numbers.cpp tcp.cpp wakes.cpp world.cpp
     engine/container.cpp engine/engine.cpp engine/execs.cpp engine/http.cpp engine/images.cpp engine/libpod.cpp
     host/agent_link.cpp host/artifacts.cpp host/command.cpp host/dns_sockets.cpp host/engine_socket.cpp host/files.cpp host/host.cpp host/instruments.cpp
     host/machinery.cpp host/networks.cpp host/plugin_effects.cpp host/programs.cpp host/secret_providers.cpp host/sessions.cpp host/task_life.cpp host/tasks.cpp host/volumes.cpp
@@ -12,7 +12,7 @@ target_sources(io_sim
     plugins/plugin_host.cpp plugins/task_config.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     api_callers.hpp arithmetic.hpp choices.hpp clock.hpp consul.hpp damage_budget.hpp disk.hpp distribution.hpp engine.hpp fault_points.hpp file_content.hpp host.hpp
-    network.hpp stream_numbers.hpp vault.hpp wakes.hpp world.hpp
+    network.hpp stream_numbers.hpp tcp.hpp vault.hpp wakes.hpp world.hpp
     engine/container.hpp engine/execs.hpp engine/http.hpp engine/images.hpp engine/libpod.hpp
     host/agent_link.hpp host/artifacts.hpp host/command.hpp host/dns_sockets.hpp host/engine_socket.hpp host/files.hpp host/instruments.hpp host/machinery.hpp
     host/networks.hpp host/plugin_effects.hpp host/programs.hpp host/secret_providers.hpp host/sessions.hpp host/task_life.hpp host/tasks.hpp host/volumes.hpp

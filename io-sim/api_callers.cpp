@@ -28,7 +28,7 @@ bool ApiCallers::on(const world::ApiStreamed& streamed) {
   if (!streamed.more) {
     auto ended = open_.extract(found);
     ended.mapped().so_far.body += streamed.bytes;
-    ended.mapped().caller.done(std::move(ended.mapped().so_far));
+    ended.mapped().caller.done(streamed.is_cut ? std::nullopt : std::optional(std::move(ended.mapped().so_far)));
     return false;
   }
   if (streamed.bytes.empty()) return false;

@@ -12,7 +12,7 @@
 namespace io_sim {
 
 struct ApiCaller {
-  /// Receives the complete response, or nullopt if the agent died first.
+  /// Receives the complete response, or nullopt if it was cut off or the agent died first.
   std::function<void(std::optional<core::world::ApiAnswered>)> done;
   /// If set, receives each streamed chunk or WebSocket message as it arrives, and `done` does not get that data.
   std::function<void(const std::string&)> on_part{};

@@ -61,7 +61,29 @@ std::string Disk::carry_out(const std::vector<world::DiskOp>& ops) {
   return "";
 }
 
+std::string Disk::refusal(const world::DiskOp& op) const {
+  if (!faults_.is_read_only && !faults_.no_descriptors && faults_.capacity_bytes == DiskFaults::no_end) return "";
+  return std::visit(
+      [&]<class T>(const T& what) -> std::string {
+        if constexpr (std::same_as<T, world::Rename>) {
+          return faults_.is_read_only ? "rename " + what.from + ": Read-only file system" : "";
+        } else {
+          constexpr bool opens = !std::same_as<T, world::Remove> && !std::same_as<T, world::MakeDirectory>;
+          if (faults_.no_descriptors && opens) return "open " + what.path + ": Too many open files";
+          if (faults_.is_read_only && !std::same_as<T, world::SyncDirectory>)
+            return "open " + what.path + ": Read-only file system";
+          if (!std::same_as<T, world::WriteAt> && !std::same_as<T, world::Preallocate>) return "";
+          const auto known = names_.find(what.path);
+          const std::uint64_t size = known == names_.end() ? 0 : files_.at(known->second).size;
+          const bool fits = end_of(op) <= size || used_bytes() + end_of(op) - size <= faults_.capacity_bytes;
+          return fits ? "" : "write " + what.path + ": " + no_space;
+        }
+      },
+      op);
+}
+
 std::string Disk::carry_out_one(world::DiskOp op, const Fate* fate) {
+  if (std::string refused = refusal(op); !refused.empty()) return refused;
   return std::visit(
       [&]<class T>(T& what) -> std::string {
         if constexpr (std::same_as<T, world::MakeDirectory>) {
@@ -71,7 +93,7 @@ std::string Disk::carry_out_one(world::DiskOp op, const Fate* fate) {
           const std::string path = what.path;
           return change(path, std::move(op), fate);
         } else if constexpr (std::same_as<T, world::Truncate>) {
-          if (!names_.contains(what.path)) return "truncate " + what.path + ": no such file or directory";
+          if (!names_.contains(what.path)) return "truncate " + what.path + ": No such file or directory";
           File& file = open(what.path);
           file.size = what.size;
           file.unsynced.push_back(std::move(op));
@@ -80,7 +102,7 @@ std::string Disk::carry_out_one(world::DiskOp op, const Fate* fate) {
           return sync(what.path, fate);
         } else if constexpr (std::same_as<T, world::Rename>) {
           const auto from = names_.find(what.from);
-          if (from == names_.end()) return "rename " + what.from + ": no such file or directory";
+          if (from == names_.end()) return "rename " + what.from + ": No such file or directory";
           const std::uint64_t inode = from->second;
           const std::uint64_t group = ++last_group_;
           set_name(what.to, inode, group);
@@ -107,12 +129,6 @@ std::string Disk::carry_out_one(world::DiskOp op, const Fate* fate) {
 std::string Disk::change(const std::string& path, world::DiskOp op, const Fate* fate) {
   if (!failure_.empty()) return "write " + path + ": " + failure_;
   if (fate != nullptr && fate->chance.chance(faults_.write_error)) return "write " + path + ": " + io_error;
-  if (faults_.capacity_bytes != DiskFaults::no_end) {
-    const auto known = names_.find(path);
-    const std::uint64_t size = known == names_.end() ? 0 : files_.at(known->second).size;
-    const std::uint64_t grows = end_of(op) > size ? end_of(op) - size : 0;
-    if (grows > 0 && used_bytes() + grows > faults_.capacity_bytes) return "write " + path + ": " + no_space;
-  }
   File& file = open(path);
   file.size = std::max(file.size, end_of(op));
   file.unsynced.push_back(std::move(op));
@@ -122,7 +138,7 @@ std::string Disk::change(const std::string& path, world::DiskOp op, const Fate* 
 std::string Disk::sync(const std::string& path, const Fate* fate) {
   if (!failure_.empty()) return "fdatasync " + path + ": " + failure_;
   const auto found = names_.find(path);
-  if (found == names_.end()) return "fdatasync " + path + ": no such file or directory";
+  if (found == names_.end()) return "fdatasync " + path + ": No such file or directory";
   File& file = files_.at(found->second);
   if (fate != nullptr && fate->chance.chance(faults_.sync_error)) {
     settle(file, fate->chance);

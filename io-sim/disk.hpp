@@ -43,6 +43,9 @@ struct DiskFaults {
   double lost = 0;
   double misdirected = 0;
   double corrupt = 0;
+  bool is_read_only = false;
+  bool is_frozen = false;       // no write returns until this is false again
+  bool no_descriptors = false;  // the agent can open neither files nor sockets
 
   double lies() const { return lost + misdirected + corrupt; }
 };
@@ -74,6 +77,8 @@ class Disk {
   std::string carry_out(const std::vector<core::world::DiskOp>& ops);
   /// Without `fate` nothing goes wrong by chance.
   std::string carry_out_one(core::world::DiskOp op, const Fate* fate = nullptr);
+  /// Returns why the operation would be refused without harm (DiskBatchDone::ops_to_retry), or an empty string.
+  std::string refusal(const core::world::DiskOp& op) const;
   std::vector<core::world::FileContents> read(const std::string& directory);
   /// The same on a disk that may fail at it. The error says where: listing the folder, looking at a file, reading it.
   core::world::DirectoryRead read(const core::world::ReadDirectory& what, Stream& chance);

@@ -15,9 +15,9 @@ class World::Carrier {
 
   void operator()(world::SendDatagram& send) const { sending(send, &World::send_datagram); }
   void operator()(world::SendStream& send) const { sending(send, &World::send_stream); }
-  void operator()(world::OpenStream& open) const { world_.open_stream(id_, open, false); }
-  void operator()(world::OpenTlsStream& open) const { world_.open_stream(id_, {open.stream, open.to}, true); }
-  void operator()(world::CloseStream& close) const { world_.close_stream(id_, close.stream); }
+  void operator()(world::OpenStream& open) const { world_.tcp_.open(id_, open, false); }
+  void operator()(world::OpenTlsStream& open) const { world_.tcp_.open(id_, {open.stream, open.to}, true); }
+  void operator()(world::CloseStream& close) const { world_.tcp_.close(id_, close.stream); }
 
   void operator()(world::ResolveName& resolve) const {
     Lookup found = world_.look_up(resolve.name);
@@ -81,6 +81,27 @@ class World::Carrier {
   NodeId id_;
   Node& node_;
 };
+
+void World::send_datagram(NodeId from, world::SendDatagram& send) {
+  const auto to = node_at(send.to);
+  if (!to || send.to.port != serf_port) return;
+  const Link& link = network_.link(from, *to);
+  const std::uint64_t count = packets(send.bytes.size(), link.mtu, datagram_header_bytes);
+  if ((count > 1 && !link.fragments) || link.drops(send.bytes.size() + datagram_header_bytes)) return;
+  Chance& chance = nodes_[from]->chance;
+  if (chance.network.chance(any_lost(link.loss, count)) || !network_.reaches(from, *to)) return;
+  const std::uint64_t sent_bytes = send.bytes.size() + count * datagram_header_bytes;
+  const int copies = chance.network.chance(link.duplication) ? 2 : 1;
+  for (int i = 0; i < copies; ++i) {
+    const auto queued = network_.transmit(from, *to, link, sent_bytes, true, now_);
+    if (!queued) return;
+    core::Duration takes = link.latency.draw(chance.latency) + *queued + nodes_[from]->lag;
+    if (chance.network.chance(link.reordering)) takes += chance.network.between(core::Duration{}, link.reorder_by);
+    deliver(*to, world::DatagramReceived{address(from, serf_port), send.bytes}, now_ + takes);
+  }
+}
+
+void World::send_stream(NodeId node, world::SendStream& send) { tcp_.send(node, send); }
 
 void World::carry_out(NodeId id, world::Effects& effects) {
   const Carrier carrier(*this, id);

@@ -4,7 +4,9 @@
 // two are at; what holds everywhere.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -33,6 +35,13 @@ struct Link {
   /// when one of them is. Without `fragments` it vanishes, as behind a tunnel that eats the ICMP answers.
   std::uint32_t mtu = 0;
   bool fragments = true;
+  /// Larger packets vanish, also those of streams, as on a path whose MTU the sender cannot discover. 0: none do.
+  std::uint32_t largest_packet = 0;
+
+  /// Whether the first packet of a message of this size vanishes.
+  bool drops(std::uint64_t bytes) const {
+    return largest_packet != 0 && std::min<std::uint64_t>(bytes, mtu != 0 ? mtu : 1500) > largest_packet;
+  }
 };
 
 /// IPv4 and UDP, or IPv4 and TCP with timestamps.
@@ -45,7 +54,8 @@ class Network {
  public:
   Network() = default;
   /// `clock` must outlive the network, which reads it for cuts_changed_at().
-  explicit Network(const core::Instant* clock) : clock_(clock) {}
+  explicit Network(const core::Instant* clock, std::function<void()> on_change = {})
+      : clock_(clock), on_change_(std::move(on_change)) {}
 
   Link& everywhere() { return everywhere_; }
   const Link& link(NodeId from, NodeId to) const;
@@ -93,6 +103,7 @@ class Network {
   bool closed(NodeId from, NodeId to) const;
   void note_change() {
     if (clock_ != nullptr) cuts_changed_at_ = *clock_;
+    if (on_change_) on_change_();
   }
 
   Link everywhere_;
@@ -105,6 +116,7 @@ class Network {
   std::vector<bool> open_;                                         // by node: one of those that keep_open() named
   std::map<std::pair<NodeId, NodeId>, core::Instant> busy_until_;  // of links with limited bandwidth
   const core::Instant* clock_ = nullptr;
+  std::function<void()> on_change_;
   core::Instant cuts_changed_at_;
 };
 

@@ -51,6 +51,14 @@ std::optional<NodeId> World::node_at(const core::Address& address) const {
   return found == by_ip_.end() ? std::nullopt : std::optional(found->second);
 }
 
+void World::set_address(NodeId id, const std::string& ip) {
+  const auto address = core::Address::parse(ip, 0);
+  core::check(address.has_value() && !by_ip_.contains(address->ip), "a node's new address is a free IP address");
+  by_ip_.erase(std::exchange(nodes_[id]->ip, address->ip));
+  by_ip_.emplace(address->ip, id);
+  for (NodeId other = 0; other < nodes_.size(); ++other) tcp_.forget(id, other);
+}
+
 void World::schedule(Scheduled what) {
   queue_.push_back(what);
   std::push_heap(queue_.begin(), queue_.end(), Later{});
@@ -127,12 +135,12 @@ void World::die(NodeId id) {
 
 void World::kill(NodeId id) {
   if (!nodes_[id]->machine) return;
-  break_streams_of(id, true);
+  tcp_.process_ends(id, true);
   die(id);
 }
 
 void World::lose_power(NodeId id) {
-  break_streams_of(id, false);
+  tcp_.process_ends(id, false);
   die(id);
   switch_off(id, Engine::Ending::power_loss);
 }
@@ -293,7 +301,7 @@ bool World::step() {
   queue_.pop_back();
   now_ = next.due.when;
   if (next.kind != Scheduled::Kind::pending) {
-    move(next.number, next.kind == Scheduled::Kind::to_opener);
+    tcp_.move(next.number, next.kind == Scheduled::Kind::to_opener);
     return true;
   }
   Pending& pending = pending_[next.number];  // a deque keeps it in place

@@ -22,6 +22,7 @@
 #include "core/base/address.hpp"
 #include "core/describe/hash.hpp"
 #include "core/world/machine.hpp"
+#include "core/world/stream_options.hpp"
 #include "io-sim/api_callers.hpp"
 #include "io-sim/choices.hpp"
 #include "io-sim/clock.hpp"
@@ -36,6 +37,7 @@
 #include "io-sim/outside/troubles.hpp"
 #include "io-sim/outside/web.hpp"
 #include "io-sim/stream_numbers.hpp"
+#include "io-sim/tcp.hpp"
 #include "io-sim/vault.hpp"
 #include "io-sim/wakes.hpp"
 
@@ -49,8 +51,8 @@ struct Timings {
   core::Duration step{10};  // of the work of a request or of a template (core::base::Cost)
   Distribution task_start = Distribution::uniform(core::Duration{5'000'000}, core::Duration{50'000'000});
   core::Duration connect_timeout{10'000'000'000};
-  /// How long a stream may be cut before its ends are told that it broke.
-  core::Duration stream_timeout{15'000'000'000};
+  /// How long an end of a stream waits for an acknowledgement before it gives up (tcp.hpp).
+  core::Duration stream_timeout = core::world::unacknowledged_timeout;
 };
 
 /// Sees everything that happens: checkers, stories, traces.
@@ -121,6 +123,10 @@ class World {
   bool rot_disk(NodeId node);
   /// Cuts the way from all of `from` to all of `to` again and again, open in between, until Network::heal(cut).
   CutId flap(const std::vector<NodeId>& from, const std::vector<NodeId>& to, Distribution closed, Distribution open);
+  /// A firewall between the two loses its state: their open connections go silent, and new ones work.
+  void forget_connections(NodeId one, NodeId other) { tcp_.forget(one, other); }
+  /// The machine gets another address. Its open connections go silent, and nobody answers at the old address.
+  void set_address(NodeId node, const std::string& ip);
   /// What waits at the moments of promises.
   FaultPoints& fault_points() { return fault_points_; }
   /// Which disks may be damaged.
@@ -230,6 +236,7 @@ class World {
 
  private:
   friend class AgentLink;
+  friend class Tcp;
   class Carrier;
 
   // What is due: an event for one life of a node, or else a call.
@@ -256,6 +263,7 @@ class World {
     std::string error;
     bool begun = false;
     bool syncs = false;
+    bool may_retry = false;  // of `error`
   };
   struct Cpu {
     double factor = 1;
@@ -294,6 +302,7 @@ class World {
     std::size_t datagrams_held = 0;  // bytes
     TrueTime disk_free;              // batches are carried out one after the other
     std::list<DiskWork> disk_queue;
+    std::vector<std::function<void()>> until_thawed;
     core::Duration lag{};
     std::unique_ptr<Cpu> cpu;  // of slow machines only
     std::unique_ptr<Consul> consul;
@@ -307,29 +316,6 @@ class World {
     Chance chance;
     Node(World& world, NodeId id, std::string n, Machinery machinery)
         : name(std::move(n)), host(world, id, std::move(machinery)), chance(world.choices_, name) {}
-  };
-  struct Chunk {
-    TrueTime arrives;
-    enum class What { connect, connected, tls_wanted, secured, bytes, close } what = What::bytes;
-    std::string bytes;  // or the reason of a close
-    bool is_sent_again = false;
-  };
-  struct Connection {
-    NodeId opener;
-    NodeId acceptor;
-    std::uint64_t opener_life;
-    std::uint64_t acceptor_life;
-    std::uint64_t opener_id;
-    std::uint64_t acceptor_id = 0;
-    core::world::Listener listener = core::world::Listener::rpc;
-    core::Address to;
-    bool tls = false;
-    // What is on its way, in order, each way.
-    std::vector<Chunk> to_acceptor;
-    std::vector<Chunk> to_opener;
-    std::optional<TrueTime> stuck_to_acceptor;
-    std::optional<TrueTime> stuck_to_opener;
-    bool open = false;
   };
 
   Due due_at(TrueTime when) { return {std::max(when, now_), ++order_}; }
@@ -353,6 +339,11 @@ class World {
   void die(NodeId node);
   void switch_off(NodeId node, Engine::Ending containers);
   void write_disk(NodeId node, core::world::DiskBatch batch);
+  void carry_out_next(Node& node, DiskWork& work, const Disk::Fate& fate);
+  /// Calls `what` once the disk is not frozen, after all that waited before, unless the process ends first.
+  void when_thawed(NodeId node, std::function<void()> what);
+  void thaw(NodeId node, std::uint64_t life);
+  void start_batch(NodeId node, core::world::DiskBatch batch);
   void begin_batch(NodeId node);
   void end_batch(NodeId node);
   void abandon_batches(NodeId node);
@@ -363,21 +354,8 @@ class World {
   void sends(NodeId node, std::string_view bytes, FaultPoints::Strikes& strikes);
   void toggle(CutId cut, bool open, Distribution this_time, Distribution next_time);
 
-  // streams.cpp
-  void open_stream(NodeId node, const core::world::OpenStream& open, bool tls);
-  Connection& open_connection(std::uint64_t id);
-  void send_stream(NodeId node, core::world::SendStream& send);
-  void close_stream(NodeId node, core::world::StreamId id);
   Lookup look_up(const std::string& name) const;
-  core::Duration sent_again(Stream& chance, double loss) const;
-  void push(std::uint64_t stream, bool to_opener, Chunk chunk) {
-    push(stream, open_connection(stream), to_opener, std::move(chunk));
-  }
-  void push(std::uint64_t id, Connection& stream, bool to_opener, Chunk&& chunk);
-  void move(std::uint64_t stream, bool to_opener);
-  void arrive(std::uint64_t id, Connection& stream, bool to_opener, Chunk&& chunk);
-  void break_stream(std::uint64_t id, const std::string& reason, bool tell_opener, bool tell_acceptor);
-  void break_streams_of(NodeId node, bool peers_hear);
+  void send_stream(NodeId node, core::world::SendStream& send);
   void send_datagram(NodeId node, core::world::SendDatagram& send);
 
   TrueTime now_;
@@ -387,16 +365,16 @@ class World {
   std::unique_ptr<Choices> own_choices_;
   Choices& choices_;
   Stream flaps_;
-  Network network_{&now_};
+  Network network_{&now_, [this] { tcp_.paths_changed(); }};
   std::unique_ptr<Vault> vault_;
   FaultPoints fault_points_;
   DamageBudget damage_;
   Troubles troubles_;
   bool on_sync_ = false;  // what is carried out just now answers a sync
   std::vector<std::unique_ptr<Node>> nodes_;
-  std::unordered_map<std::string, NodeId> by_ip_;     // looked up, never walked
-  std::vector<std::unique_ptr<Connection>> streams_;  // by number, from 1; null: it has ended
-  std::vector<Scheduled> queue_;                      // a heap
+  std::unordered_map<std::string, NodeId> by_ip_;  // looked up, never walked
+  Tcp tcp_{*this};
+  std::vector<Scheduled> queue_;  // a heap
   std::deque<Pending> pending_;
   std::vector<std::uint64_t> free_pending_;
   Wakes wakes_;

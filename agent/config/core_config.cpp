@@ -119,7 +119,8 @@ core::server::Config server_config(const AgentConfig& config, const Addresses& a
   if (const auto most = config.server.job_max_count)
     out.jobs.max_count = *most > 0 ? *most : std::numeric_limits<std::int32_t>::max();
   out.heartbeats = {config.server.min_heartbeat_ttl, config.server.heartbeat_grace,
-                    config.server.failover_heartbeat_ttl, config.server.max_heartbeats_per_second};
+                    config.server.longest_failover_ttl(), config.server.max_heartbeats_per_second,
+                    config.server.failover_heartbeat_ttl == Duration{}};
   out.gossip_key = core::describe::from_base64(config.server.encrypt).value_or("");
   out.rejoin_after_leave = config.server.rejoin_after_leave;
   out.autopilot = {.cleanup_dead_servers = config.autopilot.cleanup_dead_servers,

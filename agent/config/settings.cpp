@@ -60,8 +60,8 @@ constexpr Setting rows[] = {
     {"server.min_heartbeat_ttl", "Minimum heartbeat TTL for clients. The TTL is longer in large clusters."},
     {"server.heartbeat_grace", "Extra time after the heartbeat TTL before a client is marked down."},
     {"server.failover_heartbeat_ttl",
-     "How long a new leader waits for each client's first heartbeat. Lower it to reschedule sooner after losing a "
-     "machine that was both leader and client."},
+     "How long a new leader waits for each client's first heartbeat. If not set: as long as for any heartbeat after a "
+     "quick election, a minute more after a slow one, and 5 minutes after all servers were restarted."},
     {"server.max_heartbeats_per_second",
      "Maximum total heartbeat rate. The heartbeat TTL grows with the number of clients to stay within it."},
     {"server.job_gc_interval", "Interval between garbage collections."},

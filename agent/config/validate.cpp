@@ -188,7 +188,7 @@ void check_server(const AgentConfig& config, Problems& out) {
       {"plan_rejection_tracker.node_threshold must be positive", server.plan_rejection_tracker.node_threshold <= 0},
       {"heartbeat_grace cannot be negative", server.heartbeat_grace < Duration{}},
       {"min_heartbeat_ttl must be positive", server.min_heartbeat_ttl <= Duration{}},
-      {"failover_heartbeat_ttl must be positive", server.failover_heartbeat_ttl <= Duration{}},
+      {"failover_heartbeat_ttl must be positive", server.failover_heartbeat_ttl < Duration{}},
       {"max_heartbeats_per_second must be positive", !(server.max_heartbeats_per_second > 0)},
       {"event_buffer_size cannot be negative", server.event_buffer_size < 0},
       {"job_max_priority must be between 100 and 32766",

@@ -12,7 +12,7 @@ target_sources(core_agent
       requests/quick_reads.cpp requests/request_log.cpp requests/router.cpp requests/server_requests.cpp
       requests/steps.cpp requests/view.cpp requests/watchers.cpp requests/writes.cpp
     rpc/certificate.cpp rpc/inbox.cpp rpc/known_servers.cpp rpc/node_paths.cpp rpc/peer_names.cpp rpc/regions.cpp
-      rpc/rpc.cpp rpc/transport.cpp rpc/transport_tls.cpp
+      rpc/bulk.cpp rpc/rpc.cpp rpc/transport.cpp rpc/transport_tls.cpp
     streams/event_follows.cpp streams/exec_sessions.cpp streams/inspections.cpp streams/log_follows.cpp
       streams/monitors.cpp
     telemetry/client_metrics.cpp telemetry/incidents.cpp telemetry/publishing.cpp telemetry/request_rates.cpp
@@ -27,7 +27,7 @@ target_sources(core_agent
       requests/request.hpp requests/request_log.hpp requests/router.hpp requests/server_requests.hpp requests/steps.hpp
       requests/quick_reads.hpp requests/view.hpp requests/watchers.hpp requests/writes.hpp
     rpc/certificate.hpp rpc/inbox.hpp rpc/known_servers.hpp rpc/node_paths.hpp rpc/peer_names.hpp rpc/refused_by.hpp
-      rpc/regions.hpp rpc/rpc.hpp rpc/transport.hpp
+      rpc/regions.hpp rpc/bulk.hpp rpc/rpc.hpp rpc/silence.hpp rpc/transport.hpp
     streams/event_follows.hpp streams/exec_sessions.hpp streams/inspections.hpp streams/log_follows.hpp
       streams/monitors.hpp
     telemetry/client_metrics.hpp telemetry/incidents.hpp telemetry/log_rate_limit.hpp telemetry/publishing.hpp

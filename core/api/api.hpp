@@ -49,6 +49,11 @@ struct Member {
   std::uint8_t delegate_min = 2, delegate_max = 5, delegate_cur = 4;
 };
 
+struct TroubledServer {
+  std::string name;
+  std::string impairment;  // empty: it has failed
+};
+
 struct RaftPeer {
   std::string id;
   std::string node;  // the member's name, or "(unknown)"
@@ -132,6 +137,8 @@ class View {
   /// Since the leader was last heard from; 0 on the leader.
   virtual Duration last_contact() const = 0;
   virtual std::vector<Member> members() const = 0;
+  /// The servers of this region that have failed or are impaired.
+  virtual std::vector<TroubledServer> troubled_servers() const { return {}; }
   virtual std::vector<RaftPeer> raft_peers() const = 0;
   virtual std::uint64_t raft_configuration_index() const = 0;
   virtual model::AutopilotConfig autopilot_config() const = 0;

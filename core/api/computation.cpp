@@ -22,6 +22,7 @@ class FrozenView final : public View {
         node_name_(live.node_name()),
         leader_address_(live.leader_address()),
         issuer_(live.issuer()),
+        troubled_servers_(live.troubled_servers()),
         acl_(live.acl()),
         vaults_(live.vaults()),
         consul_identities_(live.consul_identities()),
@@ -48,6 +49,7 @@ class FrozenView final : public View {
   const consul::Config* consul() const override { return consul_ ? &*consul_ : nullptr; }
   const jobspec::ConsulIdentities& consul_identities() const override { return consul_identities_; }
   server::JobLimits job_limits() const override { return job_limits_; }
+  std::vector<TroubledServer> troubled_servers() const override { return troubled_servers_; }
   Duration last_contact() const override { return last_contact_; }
   Duration root_key_rotation() const override { return root_key_rotation_; }
 
@@ -88,6 +90,7 @@ class FrozenView final : public View {
   std::string node_name_;
   std::string leader_address_;
   std::string issuer_;
+  std::vector<TroubledServer> troubled_servers_;
   AclSettings acl_;
   jobspec::VaultClusters vaults_;
   std::optional<consul::Config> consul_;

@@ -14,6 +14,7 @@
 #include "core/client/network/stray_networks.hpp"
 #include "core/client/node/cloud_attributes.hpp"
 #include "core/client/node/copied_node.hpp"
+#include "core/client/node/disk_watch.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/node/external_plugins.hpp"
 #include "core/client/node/folder_gc.hpp"
@@ -79,6 +80,7 @@ using ClientParts = parts::Parts<
     // the node
     Wired<Store, Config>,
     Wired<LocalNode>,
+    Wired<DiskWatch, Calls, Store, LocalNode>,
     Wired<NodeMetadata, Config, Calls, Store, LocalNode>,
     Wired<ServiceAttributes, Config, Calls, Store, LocalNode>,
     Wired<HardwareReload, Config, Calls, LocalNode>,
@@ -106,7 +108,8 @@ using ClientParts = parts::Parts<
           Allocations, Devices>,
     Wired<Heartbeat, Config, Calls, NodeIdentity, ServerLink, Registration>,
     Wired<Disconnect, Calls, Store, Allocations, Heartbeat>,
-    Wired<AllocWatch, Calls, ServerLink, Registration, Allocations>,
+    Wired<Origins, Calls, Store, Allocations>,
+    Wired<AllocWatch, Calls, ServerLink, Registration, Allocations, Origins>,
     Wired<AllocReports, Config, Calls, ServerLink, Registration, AllocWatch, Allocations>,
     Wired<Deregistrations, Allocations, ConsulSync, AllocReports>,
     // DNS

@@ -124,7 +124,7 @@ struct Config {
   std::int32_t max_dynamic_port = 32000;
   std::string reserved_ports;  // on all addresses
   std::map<std::string, HostNetwork> host_networks;
-  bool in_process_server = false;  // the agent is a server too: calls reach it whatever their address says
+  bool in_process_server = false;  // the agent is a server too, which gets the calls until servers are known
   std::map<std::string, std::string> options;
   std::map<std::string, boost::json::value> plugins;  // what `plugin "NAME" { config { } }` says
   std::map<std::string, std::string> chroot_env;      // empty: the drivers' own

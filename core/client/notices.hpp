@@ -99,6 +99,11 @@ struct VolumesChanged {
 /// Consul reported check statuses or stopped responding. Without Consul, this is emitted after a script check runs.
 struct ConsulChecksRead {};
 
+/// The state directory has stopped taking writes, or takes them again.
+struct ImpairmentChanged {
+  bool is_impaired = false;
+};
+
 /// All notice types, including those from drivers (drivers::News).
 struct NoticeKinds
     : base::Alternatives<HostKnown, ClientStarted, NodeChanged, NodeIdsInUse, NodeIdsReplaced, DriverDetected,
@@ -107,7 +112,8 @@ struct NoticeKinds
                          TaskDataChanged, VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said,
                          drivers::NotStarted, drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted,
                          world::TaskExited, world::TaskLost, world::ProgramRan, world::SessionOutput,
-                         world::SessionEnded, world::TaskMeasured, DevicesDetected, DevicesReserved> {};
+                         world::SessionEnded, world::TaskMeasured, DevicesDetected, DevicesReserved,
+                         ImpairmentChanged> {};
 using Notice = base::Variant<NoticeKinds>;
 
 }  // namespace core::client

@@ -21,6 +21,7 @@ constexpr const char* service_attributes_file = "service-attributes";
 constexpr const char* dns_services_file = "dns-services";
 constexpr const char* cloud_attributes_file = "cloud-attributes";
 constexpr const char* devices_file = "devices";
+constexpr const char* origins_file = "cluster-id";
 constexpr const char* heartbeat_file = "heartbeat-due";  // Unix nanoseconds, in decimal
 constexpr std::string_view unfinished = ".new";
 
@@ -71,6 +72,8 @@ StoredState load_state(const world::DirectoryRead& read) {
       out.cloud_attributes = file.bytes;
     else if (file.name == devices_file)
       out.devices = file.bytes;
+    else if (file.name == origins_file)
+      out.origins = file.bytes;
     else if (file.name == heartbeat_file)
       std::from_chars(file.bytes.data(), file.bytes.data() + file.bytes.size(), out.heartbeat_due.unix_ns);
     else if (file.name == metadata_file)
@@ -106,9 +109,15 @@ void Store::replace(std::vector<world::DiskOp>& ops, const std::string& name, st
 void Store::write(Turn& turn, Calls::Owner& owner, StoreChange change, Then then) const {
   check(keeps(), "a write requires a state directory");
   change.ops.emplace_back(world::SyncDirectory{directory_});
+  if (progress_.sent++ == progress_.done) progress_.moved_at = turn.now.instant;
   send<world::DiskBatchDone>(
       turn, owner, world::DiskBatch{{}, std::move(change.ops)}, "the disk to store " + change.what,
-      [then = std::move(then)](Turn& next, const world::DiskBatchDone& done) { then(next, done.error); });
+      [this, number = progress_.sent, then = std::move(then)](Turn& next, const world::DiskBatchDone& done) {
+        progress_.done = std::max(progress_.done, number);
+        progress_.failed += done.error.empty() ? 0 : 1;
+        progress_.moved_at = next.now.instant;
+        then(next, done.error);
+      });
 }
 
 void Store::sync_parents(std::vector<world::DiskOp>& ops) const {
@@ -180,6 +189,20 @@ StoreChange Store::put_devices(std::string devices) const {
   std::vector<world::DiskOp> ops;
   replace(ops, devices_file, std::move(devices));
   return {"the list of devices", std::move(ops)};
+}
+
+StoreChange Store::put_origins(std::string origins) const {
+  std::vector<world::DiskOp> ops;
+  replace(ops, origins_file, std::move(origins));
+  return {"the ID of the cluster", std::move(ops)};
+}
+
+// The file is larger than the records of most allocations, so that a few free blocks do not count as a working disk.
+StoreChange Store::probe() const {
+  const std::string path = directory_ + "/probe" + std::string(unfinished);
+  return {"a test file",
+          {world::Remove{path}, world::WriteAt{path, 0, std::string(256 << 10, 'p')}, world::Sync{path},
+           world::Remove{path}}};
 }
 
 StoreChange Store::put_heartbeat_due(WallTime due) const {

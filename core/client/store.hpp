@@ -35,6 +35,7 @@ struct StoredState {
   std::string dns_services{};        // encoded by DnsCatalog
   std::string devices{};             // encoded by KnownDevices
   std::string cloud_attributes{};    // encoded by CloudAttributes
+  std::string origins{};             // encoded by Origins
 };
 StoredState load_state(const world::DirectoryRead& read);
 
@@ -69,16 +70,29 @@ class Store {
   StoreChange put_dns_services(std::string services) const;
   StoreChange put_cloud_attributes(std::string attributes) const;
   StoreChange put_devices(std::string devices) const;
+  StoreChange put_origins(std::string origins) const;
+  /// Writes and removes a file, to learn whether the disk works.
+  StoreChange probe() const;
   StoreChange put_heartbeat_due(WallTime due) const;
   /// `alloc` may be null: the one on the disk stays.
   StoreChange put(const std::string& alloc_id, const model::Allocation* alloc, const StoredTasks& tasks) const;
   StoreChange forget_alloc(const std::string& alloc_id) const;
+
+  /// How the writes fare, for DiskWatch.
+  struct Progress {
+    std::uint64_t sent = 0;
+    std::uint64_t done = 0;  // the disk works in order, so this includes earlier writes whose callers have gone
+    std::uint64_t failed = 0;
+    Instant moved_at;  // when a write last ended, or found the disk idle
+  };
+  const Progress& progress() const { return progress_; }
 
  private:
   void sync_parents(std::vector<world::DiskOp>& ops) const;
   void replace(std::vector<world::DiskOp>& ops, const std::string& name, std::string bytes) const;
 
   std::string directory_;
+  mutable Progress progress_;
 };
 
 }  // namespace core::client

@@ -184,10 +184,13 @@ struct Node {
   std::map<std::string, CsiInfo> csi_node_plugins;
   bool gc_volumes_on_node_gc = false;  // its dynamic host volumes are removed from the state with it
   std::int32_t node_max_allocs = 0;    // how many allocations it may have; 0: as many as fit
+  /// Why its client cannot start tasks at present; empty: it can. Level 5.
+  std::string impairment{};
 
   /// May the scheduler place work here?
   bool ready() const {
-    return status == NodeStatus::ready && scheduling_eligibility == Eligibility::eligible && !drain_strategy;
+    return status == NodeStatus::ready && scheduling_eligibility == Eligibility::eligible && !drain_strategy &&
+           impairment.empty();
   }
 };
 BOOST_DESCRIBE_STRUCT(Node, (),
@@ -196,7 +199,7 @@ BOOST_DESCRIBE_STRUCT(Node, (),
                        scheduling_eligibility, status, status_description, status_updated_at, events, drivers,
                        host_volumes, last_missed_heartbeat_index, last_alloc_update_index, create_index, modify_index,
                        report_life, report_number, last_drain, csi_controller_plugins, csi_node_plugins,
-                       gc_volumes_on_node_gc, node_max_allocs))
+                       gc_volumes_on_node_gc, node_max_allocs, impairment))
 
 }  // namespace core::model
 
@@ -221,7 +224,8 @@ struct JsonRules<model::NodeReservedResources> {
 };
 template <>
 struct JsonRules<model::Node> {
-  static constexpr std::array rules{JsonRule{"http_addr", "HTTPAddr"}};
+  static constexpr std::array rules{JsonRule{"http_addr", "HTTPAddr"},
+                                    JsonRule{.field = "impairment", .omit_empty = true}};
 };
 }  // namespace core::describe
 

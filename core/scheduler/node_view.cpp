@@ -26,7 +26,7 @@ void prefetch(const model::Node* node) {
   if (node == nullptr) return;
   for (const void* const member : std::initializer_list<const void*>{
            &node->node_pool, &node->status, &node->drain_strategy, &node->scheduling_eligibility, &node->datacenter,
-           &node->node_resources, &node->reserved_resources, &node->computed_class})
+           &node->node_resources, &node->reserved_resources, &node->computed_class, &node->impairment})
     __builtin_prefetch(member);
 }
 

@@ -14,6 +14,7 @@
 #include "core/keyring/root_keys.hpp"
 #include "core/parts/parts.hpp"
 #include "core/server/archive/saving.hpp"
+#include "core/server/consensus/impairment.hpp"
 #include "core/server/consensus/raft_link.hpp"
 #include "core/server/keys/token_renewal.hpp"
 #include "core/server/keys/unwrapping.hpp"
@@ -39,6 +40,7 @@ using ServerParts = parts::Parts<
     Wired<Levels,          Config, Replica, GossipPool, ClusterIdentity>,
     Wired<Startup,         Config, Rng, Calls, Replica, GossipPool, Levels>,
     Wired<Bootstrap,       Config, Calls, Replica, GossipPool>,
+    Wired<Impairment,      Replica, GossipPool>,
     Wired<AllocQueries,    NodeCredentials, Replica, GossipPool>,
     Wired<LeaderRole,      Config, Rng, Calls, NodeCredentials, Replica, GossipPool, ClusterIdentity>,
     Wired<RaftLink,        Config, Replica, GossipPool, ClusterIdentity, LeaderRole>,

@@ -92,7 +92,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
 using Tag = base::Strong<struct TagTag>;
 
 // --- events ---
-/// Another agent asks over RPC. `connection` zero is this agent's own client.
+/// An agent asks over RPC.
 struct Asked {
   world::StreamId connection;
   wire::rpc::CallId call;

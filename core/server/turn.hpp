@@ -24,7 +24,15 @@ struct MembersChanged {};
 struct GossipRan {
   bool has_left = false;  // this server has just left the pool
 };
-using Notice = std::variant<Started, MembersChanged, GossipRan>;
+/// An answer of the leader has shown how far its state is.
+struct LeaderIndexSeen {
+  std::uint64_t index = 0;
+};
+/// This server has stopped keeping up with the log, or keeps up again.
+struct ImpairmentChanged {
+  bool is_impaired = false;
+};
+using Notice = std::variant<Started, MembersChanged, GossipRan, LeaderIndexSeen, ImpairmentChanged>;
 
 struct Turn {
   Now now;

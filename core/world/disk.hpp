@@ -77,6 +77,9 @@ struct DiskBatch {
 struct DiskBatchDone {
   DiskToken token;
   std::string error;
+  /// Not zero if the failure has harmed nothing: the disk is full or read-only, or there is no file descriptor. The
+  /// last so many operations, the failed one included, may then be sent again. A failed sync never allows that.
+  std::uint32_t ops_to_retry = 0;
 };
 /// Effect: read every regular file directly in `path` (not below). A directory that is not there reads as empty.
 struct ReadDirectory {
@@ -94,7 +97,7 @@ struct DirectoryRead {
   std::string error;
 };
 BOOST_DESCRIBE_STRUCT(DiskBatch, (), (token, ops))
-BOOST_DESCRIBE_STRUCT(DiskBatchDone, (), (token, error))
+BOOST_DESCRIBE_STRUCT(DiskBatchDone, (), (token, error, ops_to_retry))
 BOOST_DESCRIBE_STRUCT(ReadDirectory, (), (token, path))
 BOOST_DESCRIBE_STRUCT(FileContents, (), (name, bytes))
 BOOST_DESCRIBE_STRUCT(DirectoryRead, (), (token, files, error))

@@ -60,6 +60,7 @@ struct ApiStreamed {
   RequestId request;
   std::string bytes;
   bool more = true;
+  bool is_cut = false;  // without `more`: the body is incomplete, and the caller must be able to tell
 };
 
 enum class Signal { interrupt, terminate, hangup };
@@ -153,7 +154,7 @@ BOOST_DESCRIBE_STRUCT(ApiRequested, (), (request, method, target, headers, body,
 BOOST_DESCRIBE_STRUCT(ApiReceived, (), (request, bytes))
 BOOST_DESCRIBE_STRUCT(ApiCancelled, (), (request))
 BOOST_DESCRIBE_STRUCT(ApiAnswered, (), (request, status, headers, body, more))
-BOOST_DESCRIBE_STRUCT(ApiStreamed, (), (request, bytes, more))
+BOOST_DESCRIBE_STRUCT(ApiStreamed, (), (request, bytes, more, is_cut))
 BOOST_DESCRIBE_STRUCT(Signalled, (), (signal))
 BOOST_DESCRIBE_STRUCT(Reloaded, (),
                       (log_level, raft_snapshot_threshold, raft_snapshot_interval, raft_trailing_logs, rpc_tls, api_tls,

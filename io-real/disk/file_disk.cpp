@@ -99,9 +99,9 @@ world::Event FileDisk::answer(const Job& job) {
   if (const auto* read = core::base::get_if<world::ReadDirectory>(&job)) return files_.read(*read);
   const auto& batch = core::base::get<world::DiskBatch>(job);
   world::DiskBatchDone done{.token = batch.token, .error = {}};
-  for (const auto& op : batch.ops) {
-    done.error = files_.carry_out(op);
-    if (!done.error.empty()) break;
+  for (std::size_t at = 0; at < batch.ops.size() && done.error.empty(); ++at) {
+    done.error = files_.carry_out(batch.ops[at]);
+    if (files_.may_retry()) done.ops_to_retry = static_cast<std::uint32_t>(batch.ops.size() - at);
   }
   return done;
 }

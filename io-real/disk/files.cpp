@@ -88,7 +88,13 @@ Descriptor::~Descriptor() {
   if (fd_ >= 0) ::close(fd_);
 }
 
+std::string Files::failure(std::string_view operation, std::string_view path, int error) {
+  may_retry_ = error == ENOSPC || error == EDQUOT || error == EROFS || error == EMFILE || error == ENFILE;
+  return error_text(operation, path, error);
+}
+
 std::string Files::carry_out(const world::DiskOp& op) {
+  may_retry_ = false;
   return std::visit([this](const auto& each) { return on(each); }, op);
 }
 
@@ -98,8 +104,8 @@ std::string Files::on(const world::MakeDirectory& op) {
     at = op.path.find('/', at + 1);
     const auto name = op.path.substr(0, at);
     if (::mkdirat(root_.get(), name.c_str(), directory_mode) == 0) continue;
-    if (errno != EEXIST) return error_text("mkdir", op.path, errno);
-    if (const int error = directory_error(root_.get(), name.c_str())) return error_text("mkdir", op.path, error);
+    if (errno != EEXIST) return failure("mkdir", op.path, errno);
+    if (const int error = directory_error(root_.get(), name.c_str())) return failure("mkdir", op.path, error);
   }
   return {};
 }
@@ -107,10 +113,10 @@ std::string Files::on(const world::MakeDirectory& op) {
 std::string Files::on(const world::WriteAt& op) {
   if (auto error = path_error_text(op.path); !error.empty()) return error;
   if (op.offset > max_file_bytes || op.bytes.size() > max_file_bytes - op.offset)
-    return error_text("pwrite", op.path, EFBIG);
+    return failure("pwrite", op.path, EFBIG);
   const int fd = open(op.path, true);
-  if (fd < 0) return error_text("open", op.path, errno);
-  if (const int error = write_all(fd, op.bytes, op.offset)) return error_text("pwrite", op.path, error);
+  if (fd < 0) return failure("open", op.path, errno);
+  if (const int error = write_all(fd, op.bytes, op.offset)) return failure("pwrite", op.path, error);
   open_.front().written(op.offset, op.offset + op.bytes.size());
   return {};
 }
@@ -137,9 +143,9 @@ void Files::prepare() {
 
 std::string Files::on(const world::Preallocate& op) {
   if (auto error = path_error_text(op.path); !error.empty()) return error;
-  if (op.size > max_file_bytes) return error_text("fallocate", op.path, EFBIG);
+  if (op.size > max_file_bytes) return failure("fallocate", op.path, EFBIG);
   const int fd = open(op.path, true);
-  if (fd < 0) return error_text("open", op.path, errno);
+  if (fd < 0) return failure("open", op.path, errno);
   if (op.size == 0) return {};
   struct stat status{};
   const bool empty = ::fstat(fd, &status) == 0 && status.st_size == 0;
@@ -148,17 +154,17 @@ std::string Files::on(const world::Preallocate& op) {
   do error = ::posix_fallocate(fd, 0, static_cast<off_t>(op.size));
   while (error == EINTR);
   if (!error && empty) open_.front().reserved = op.size;
-  return error ? error_text("fallocate", op.path, error) : std::string{};
+  return error ? failure("fallocate", op.path, error) : std::string{};
 }
 
 std::string Files::on(const world::Truncate& op) {
   if (auto error = path_error_text(op.path); !error.empty()) return error;
-  if (op.size > max_file_bytes) return error_text("ftruncate", op.path, EFBIG);
+  if (op.size > max_file_bytes) return failure("ftruncate", op.path, EFBIG);
   const int fd = open(op.path, false);
-  if (fd < 0) return error_text("open", op.path, errno);
+  if (fd < 0) return failure("open", op.path, errno);
   open_.front().forget_reserve();
   const int failed = uninterrupted([&] { return ::ftruncate(fd, static_cast<off_t>(op.size)); });
-  return failed ? error_text("ftruncate", op.path, errno) : std::string{};
+  return failed ? failure("ftruncate", op.path, errno) : std::string{};
 }
 
 std::string Files::on(const world::Sync& op) {
@@ -166,7 +172,7 @@ std::string Files::on(const world::Sync& op) {
   // A descriptor opened again after an eviction still sees a write error that nobody has been told of
   // (Linux 4.16 and later), so closing an unsynced file hides nothing.
   const int fd = open(op.path, false);
-  if (fd < 0) return error_text("open", op.path, errno);
+  if (fd < 0) return failure("open", op.path, errno);
   if (uninterrupted([&] { return ::fdatasync(fd); }) == 0) return {};
   const int error = errno;
   open_.front().forget_reserve();  // nobody knows what the disk holds now: nothing more is written there unasked
@@ -179,21 +185,21 @@ std::string Files::on(const world::Rename& op) {
   forget(op.from);
   forget(op.to);
   const bool failed = ::renameat(root_.get(), name_of(op.from), root_.get(), name_of(op.to)) != 0;
-  return failed ? error_text("rename", op.from, errno) : std::string{};
+  return failed ? failure("rename", op.from, errno) : std::string{};
 }
 
 std::string Files::on(const world::Remove& op) {
   if (auto error = path_error_text(op.path); !error.empty()) return error;
-  if (op.path.empty()) return error_text("unlink", op.path, EBUSY);
+  if (op.path.empty()) return failure("unlink", op.path, EBUSY);
   forget(op.path);
   const int error = remove_tree(root_.get(), op.path.c_str());
-  return error && error != ENOTDIR ? error_text("unlink", op.path, error) : std::string{};
+  return error && error != ENOTDIR ? failure("unlink", op.path, error) : std::string{};
 }
 
 std::string Files::on(const world::SyncDirectory& op) {
   if (auto error = path_error_text(op.path); !error.empty()) return error;
   const Descriptor directory(::openat(root_.get(), name_of(op.path), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!directory.is_open()) return error_text("open", op.path, errno);
+  if (!directory.is_open()) return failure("open", op.path, errno);
   if (uninterrupted([&] { return ::fsync(directory.get()); }) == 0 || cannot_sync_folders(errno)) return {};
   return error_text("fsync", op.path, errno);
 }

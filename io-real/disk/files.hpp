@@ -47,6 +47,8 @@ class Files {
 
   /// Carries one operation out. Empty, or the error's text.
   std::string carry_out(const core::world::DiskOp& op);
+  /// Whether the last operation failed without harm (see DiskBatchDone::ops_to_retry).
+  bool may_retry() const { return may_retry_; }
   core::world::DirectoryRead read(const core::world::ReadDirectory& read);
   /// Makes what will be written next cheaper to sync; to be called when what was asked for is done and answered.
   void prepare();
@@ -81,6 +83,10 @@ class Files {
     void written(std::uint64_t from, std::uint64_t to);
     void forget_reserve() { end = zeroed = reserved = 0; }
   };
+  /// Notes a failure of any call but a sync, and returns its text.
+  std::string failure(std::string_view operation, std::string_view path, int error);
+
+  bool may_retry_ = false;
   Descriptor root_;
   std::list<OpenFile> open_;  // the most recently used first
   std::map<std::string, std::list<OpenFile>::iterator> by_path_;

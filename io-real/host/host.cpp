@@ -168,6 +168,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   void fail(const world::TaskKey& key, LaunchError error);
   void on_launched(const world::TaskKey& key, std::uint64_t life, Launched launched);
   void on_report(const world::TaskKey& key, Task& task);
+  void find_out(const world::TaskKey& key, std::uint64_t life, const std::function<Recovered()>& look);
   void on_running(Task& task);
   void watch_supervisor(const world::TaskKey& key, Task& task);
   void on_supervisor_ended(const world::TaskKey& key, Task& task);
@@ -256,17 +257,24 @@ void Host::Impl::recover_task(const world::RecoverTask& effect) {
   if (tasks_.contains(effect.key)) return;  // what is told of it stands for both
   if (!is_plain_name(effect.key.alloc_id) || !is_plain_name(effect.key.task))
     return tell(world::TaskLost{effect.key, "the allocation ID or task name is not a valid directory name"});
-  Task& task = add(effect.key);
+  find_out(effect.key, add(effect.key).life, [&pad = pad_, effect] { return recover(pad.state_dir, effect); });
+}
+
+// `look` retries for a few seconds itself, so asking it again at once is no busy loop.
+void Host::Impl::find_out(const world::TaskKey& key, std::uint64_t life, const std::function<Recovered()>& look) {
   aside(
-      effect.key.alloc_id,
-      [&pad = pad_, effect] {
-        Recovered recovered = recover(pad.state_dir, effect);
-        if (!core::base::holds_alternative<StillRuns>(recovered)) remove_gained_groups(pad, effect.key);
+      key.alloc_id,
+      [&pad = pad_, key, look] {
+        Recovered recovered = look();
+        if (!core::base::holds_alternative<StillRuns>(recovered) &&
+            !core::base::holds_alternative<NotKnownYet>(recovered))
+          remove_gained_groups(pad, key);
         return recovered;
       },
-      [key = effect.key, life = task.life](Impl& self, Recovered recovered) {
+      [key, life, look](Impl& self, Recovered recovered) {
         Task* const found = self.find(key, life);
         if (found == nullptr) return;
+        if (core::base::holds_alternative<NotKnownYet>(recovered)) return self.find_out(key, life, look);
         if (auto* const runs = core::base::get_if<StillRuns>(&recovered)) {
           found->supervisor.emplace(self.loop_, std::move(runs->supervisor));
           self.watch_supervisor(key, *found);
@@ -299,20 +307,7 @@ void Host::Impl::on_supervisor_ended(const world::TaskKey& key, Task& task) {
   task.runs = false;
   reap(ended);
   if (task.failure) return fail(key, std::move(*task.failure));
-  aside(
-      key.alloc_id,
-      [&pad = pad_, key] {
-        Recovered ended_how = ending(pad.state_dir, key);
-        remove_gained_groups(pad, key);
-        return ended_how;
-      },
-      [key, life = task.life](Impl& self, Recovered ended_how) {
-        if (self.find(key, life) == nullptr) return;
-        self.tasks_.erase(key);
-        if (auto* const exited = core::base::get_if<world::TaskExited>(&ended_how))
-          return self.deliver_(std::move(*exited));
-        self.deliver_(core::base::get<world::TaskLost>(std::move(ended_how)));
-      });
+  find_out(key, task.life, [&pad = pad_, key] { return ending(pad.state_dir, key); });
 }
 
 void Host::Impl::send(Task& task, int signal) { queue_order(task.supervisor->get(), signal); }

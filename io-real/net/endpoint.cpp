@@ -8,13 +8,12 @@
 #include <string>
 
 #include "core/base/check.hpp"
+#include "core/world/stream_options.hpp"
 
 namespace io_real::net {
 namespace {
 
 namespace asio = boost::asio;
-
-constexpr int keep_alive_seconds = 15;  // Go's default, for the first probe and between probes
 
 asio::ip::address ip_of(const core::Address& address) {
   if (address.ip.size() == 4) {
@@ -48,7 +47,7 @@ void set_stream_options(asio::ip::tcp::socket& socket) {
   boost::system::error_code ignored;  // a peer that is gone already shows at the first read
   socket.set_option(asio::ip::tcp::no_delay(true), ignored);
   socket.set_option(asio::socket_base::keep_alive(true), ignored);
-  const int seconds = keep_alive_seconds;
+  const int seconds = core::world::keep_alive_interval.count();
   ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_KEEPIDLE, &seconds, sizeof seconds);
   ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_KEEPINTVL, &seconds, sizeof seconds);
 }

@@ -2,8 +2,10 @@
 
 #include <chrono>
 
+#include <netinet/tcp.h>
 #include <boost/asio/post.hpp>
 
+#include "core/world/stream_options.hpp"
 #include "io-real/net/endpoint.hpp"
 #include "io-real/net/farewell.hpp"
 #include "io-real/net/go_error.hpp"
@@ -71,6 +73,9 @@ void Stream::begin_tls() {
 void Stream::begin(bool may_be_tls) {
   connected_ = true;
   may_be_tls_ = may_be_tls;
+  // HTTP connections do not get this option, because it also ends a connection whose reader has paused.
+  const unsigned milliseconds = std::chrono::milliseconds(world::unacknowledged_timeout).count();
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds, sizeof milliseconds);
   wait_to_read();
 }
 

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/base/time.hpp"
+#include "core/world/stream_options.hpp"
 #include "io-real/net/intake.hpp"
 #include "io-real/net/report.hpp"
 #include "io-real/net/tls_context.hpp"
@@ -16,9 +17,10 @@ namespace io_real::net {
 
 /// What an agent allows its peers (agent-config.md §7, `limits`).
 struct StreamLimits {
-  std::size_t connections_per_ip = 100;             // on the RPC port; 0: any number
-  std::size_t connections = 16384;                  // accepted, together
-  std::size_t send_queue_bytes = 64 * 1024 * 1024;  // unsent bytes of one stream; past it the stream is closed
+  std::size_t connections_per_ip = 100;  // on the RPC port; 0: any number
+  std::size_t connections = 16384;       // accepted, together
+  std::size_t send_queue_bytes =
+      core::world::max_unsent_bytes;  // unsent bytes of one stream; past it the stream is closed
   core::Duration connect_timeout = std::chrono::seconds(10);
 };
 

@@ -40,6 +40,7 @@ core::Duration AgentLink::file_time() const {
 
 bool AgentLink::is_disk_full() const {
   const Disk& disk = world_.disk(node_);
+  if (disk.faults().is_read_only || disk.faults().no_descriptors) return true;
   return disk.faults().capacity_bytes != DiskFaults::no_end && disk.used_bytes() >= disk.faults().capacity_bytes;
 }
 

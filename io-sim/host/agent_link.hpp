@@ -58,6 +58,7 @@ class AgentLink {
   core::Duration program_time() const;
   core::Duration file_time() const;
   Stream& chance() const;
+  /// Also true if files cannot be written for another reason.
   bool is_disk_full() const;
 
   /// Executes a call, subject to its service's faults.

@@ -160,7 +160,7 @@ TEST(Disk, AFolderWhoseNameIsNotSyncedMayVanishWithAllInIt) {
 
 TEST(Disk, SaysWhichOperationFailedAndStopsThere) {
   Disk disk;
-  EXPECT_EQ(disk.carry_out({world::Sync{"f"}, world::WriteAt{"f", 0, "x"}}), "fdatasync f: no such file or directory");
+  EXPECT_EQ(disk.carry_out({world::Sync{"f"}, world::WriteAt{"f", 0, "x"}}), "fdatasync f: No such file or directory");
   EXPECT_TRUE(disk.read("").empty());
   disk.fail_with("No space left on device");
   EXPECT_EQ(disk.carry_out({world::WriteAt{"f", 0, "x"}}), "write f: No space left on device");

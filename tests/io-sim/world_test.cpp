@@ -69,11 +69,13 @@ TEST_F(WorldTest, AStreamOutlivesAShortCutAndBreaksInALongOne) {
   run(2s);
   EXPECT_TRUE(heard<world::StreamReceived>(1).empty());
   world_.network().heal_all();
-  run(1s);
+  run(900ms);
+  EXPECT_TRUE(heard<world::StreamReceived>(1).empty()) << "it is sent again after 0.2, 0.6, 1.4 and 3 s";
+  run(200ms);
   EXPECT_EQ(heard<world::StreamReceived>(1).size(), 1U);
   world_.network().cut(0, 1);
   say(0, {world::SendStream{{2}, "never"}});
-  run(30s);
+  run(31s);
   EXPECT_EQ(heard<world::StreamReceived>(1).size(), 1U);
   EXPECT_EQ(heard<world::StreamClosed>(0).size(), 1U);
 }
@@ -134,7 +136,7 @@ TEST_F(WorldTest, AStreamThatLosesIsLateAndOneThatLosesAllBreaks) {
   EXPECT_GT(arrived(1300ms), 0U) << "sent again three times";
   world_.network().everywhere().loss = 1;
   say(0, {world::SendStream{{2}, "never"}});
-  run(20s);
+  run(31s);
   EXPECT_EQ(heard<world::StreamClosed>(0).size(), 1U);
 }
 
@@ -154,7 +156,7 @@ TEST_F(WorldTest, AKilledProcessBreaksItsStreamsAtOnceALostMachineDoesNot) {
   world_.kill(1);
   run(10ms);
   ASSERT_EQ(heard<world::StreamClosed>(0).size(), 1U);
-  EXPECT_EQ(heard<world::StreamClosed>(0)[0].reason, "read: connection reset by peer");
+  EXPECT_EQ(heard<world::StreamClosed>(0)[0].reason, "EOF");
   world_.start(1);
   say(0, {world::OpenStream{{6}, address(1, World::rpc_port)}});
   run(10ms);

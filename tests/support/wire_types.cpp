@@ -160,7 +160,7 @@ void add_rpc(std::vector<ValueType>& out) {
   using namespace core::wire::rpc;
   add<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted, NodeAllocs, AllocsWanted, Allocs,
       AllocsUpdate, Done, TokenWanted, TokenFound, ApiForward, ApiReply, ApiMore, Cancel, RaftPeersWanted, RaftPeers,
-      RaftCarried, NewConnectionWanted, Failure, Envelope>(out);
+      RaftCarried, NewConnectionWanted, Piece, Receipt, Failure, Envelope>(out);
 }
 void add_volumes(std::vector<ValueType>& out) {
   using namespace core::model;

@@ -39,7 +39,8 @@ function tiles({ Jobs, Allocations, Nodes }) {
 
 /** @param {Overview} overview */
 function problems(overview) {
-  const ofServers = serverProblems();
+  const namesServer = overview.RootCauses.some(cause => cause.Kind.startsWith('server-'));
+  const ofServers = serverProblems().filter(problem => !namesServer || problem.Severity === 'critical');
   const count = overview.RootCauseCount + ofServers.length;
   const hidden = overview.RootCauseCount - overview.RootCauses.length;
   const namespace = listedNamespace();

@@ -121,11 +121,10 @@ int read_log(Call& call, const std::string& alloc, const std::string& task, cons
     query["offset"] = std::to_string(by_lines ? lines * bytes_a_line : flags.bytes);
   }
   const auto path = "/v1/client/fs/logs/" + url_escaped(alloc);
-  if (!flags.follow) {
+  if (!flags.follow && by_lines) {
     auto bytes = call.api().bytes(path, query);
     if (!bytes) return call.fail("Error reading file: " + bytes.error().text);
-    if (by_lines && lines == 0) return 0;
-    call.io().out(by_lines ? last_lines(*bytes, lines) : *bytes);
+    if (lines > 0) call.io().out(last_lines(*bytes, lines));
     return 0;
   }
   return follow_outputs(call, alloc, {{task, flags.err ? "stderr" : "stdout", ""}}, by_lines ? lines : -1, query);

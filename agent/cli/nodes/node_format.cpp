@@ -61,6 +61,7 @@ std::string format_basics(const NodeParts& parts, const NodeView& view, const St
                            {"Status", text(node, "Status")},
                            {"CSI Controllers", names(at(node, "CSIControllerPlugins"))},
                            {"CSI Drivers", names(at(node, "CSINodePlugins"))}});
+  if (has(node, "Impairment")) rows.push_back({"Impairment", text(node, "Impairment")});
   if (!view.brief && parts.host_stats.is_object()) {
     rows.push_back({"Uptime", go_duration(number(parts.host_stats, "Uptime") * 1'000'000'000)});
   }

@@ -75,7 +75,7 @@ struct ServerConfig {
   std::string oidc_issuer;
   Duration heartbeat_grace = 10s;
   Duration min_heartbeat_ttl = 10s;
-  Duration failover_heartbeat_ttl = 5min;
+  Duration failover_heartbeat_ttl{};  // zero: not set
   double max_heartbeats_per_second = 50.0;
   // start_join, retry_join, retry_max and retry_interval are legacy forms of the settings in server_join.
   std::vector<std::string> start_join;
@@ -99,6 +99,8 @@ struct ServerConfig {
   SchedulerDefaults default_scheduler_config;
   PlanRejectionTracker plan_rejection_tracker;
   ClientIntroduction client_introduction;
+
+  Duration longest_failover_ttl() const { return failover_heartbeat_ttl == Duration{} ? 5min : failover_heartbeat_ttl; }
 };
 BOOST_DESCRIBE_STRUCT(ServerConfig, (),
                       (enabled, authoritative_region, bootstrap_expect, data_dir, encrypt, raft_protocol,

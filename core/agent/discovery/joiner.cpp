@@ -153,8 +153,17 @@ void Joiner::find_servers(Turn& turn) {
   });
 }
 
+// A client beside a server has no configured servers to fall back on, but gossip knows them.
+void Joiner::on(Turn& turn, const NoServerAnswers&) {
+  if (!server_) return find_servers_again(turn.now);
+  client::ServersSet known;
+  for (const auto& list : {server_->server_addresses(), client_->status().servers})
+    for (const std::string& text : list)
+      if (const auto address = Address::parse(text)) known.servers.push_back(*address);
+  client_.feed(turn, std::move(known));
+}
+
 void Joiner::find_servers_again(Now now) {
-  if (server_) return;
   if (std::ranges::none_of(config_.client_servers, is_name) && std::ranges::none_of(config_.retry_join, is_name))
     return;
   find_servers_at_ = std::max(now.instant, last_lookup_.value_or(now.instant) + lookup_interval);

@@ -41,7 +41,7 @@ class Joiner {
       parts::Hooks<parts::Timer, Started, Stopping, NoServerAnswers, Routed<api::JoinServers>, Routed<api::UseServers>>;
   void on(Turn& turn, const Started& event);
   void on(Turn&, const Stopping&) { is_stopping_ = true; }
-  void on(Turn& turn, const NoServerAnswers&) { find_servers_again(turn.now); }
+  void on(Turn& turn, const NoServerAnswers&);
   void on(Turn& turn, const Routed<api::JoinServers>& routed);
   void on(Turn& turn, const Routed<api::UseServers>& routed);
   void wake(Turn& turn);

@@ -1,5 +1,5 @@
-// Sends the client's calls to the local server, or over RPC if there is none. The client gets one Replied event per
-// call.
+// Sends the client's calls to the servers that it has chosen, with the node's credential. A server in the same agent is
+// called like any other. The client gets one Replied event per call.
 #pragma once
 
 #include "core/agent/halves/client_half.hpp"
@@ -11,21 +11,22 @@ namespace core::agent {
 
 class ClientCalls {
  public:
-  ClientCalls(Calls& calls, ServerHalf& server, ClientHalf& client, Rpc& rpc)
-      : calls_(calls), server_(server), client_(client), rpc_(rpc) {}
+  ClientCalls(Calls&, ServerHalf&, ClientHalf& client, Rpc& rpc) : client_(client), rpc_(rpc) {}
 
   using Hooks = parts::Hooks<parts::Work>;
   bool work(Turn& turn);
 
  private:
-  void ask_own_server(Turn& turn, client::Call& call);
-  void ask_other_server(Turn& turn, client::Call& call);
+  struct Read {
+    wire::rpc::CallId call;  // the client's
+    Address server;
+  };
 
-  Calls::Owner calls_;
-  ServerHalf& server_;
+  void abandon_reads(Turn& turn, const Address& server);
+
   ClientHalf& client_;
   Rpc& rpc_;
-  base::Queue<client::Replied> answers_;  // local API responses, queued until the client's calls are drained
+  std::map<wire::rpc::CallId, Read> reads_;  // pending API reads
 };
 
 }  // namespace core::agent

@@ -8,7 +8,6 @@ namespace core::agent {
 ClientHalf::ClientHalf(const Config& config, Rng& rng, Calls& calls) : table_(calls), section_(calls.new_section()) {
   if (!config.client) return;
   client::Config own = *config.client;
-  // A client always uses an in-process server if there is one, regardless of the addresses it learns.
   if (config.server) own.in_process_server = true;
   client_.emplace(std::move(own), rng.fork(), section_);
 }

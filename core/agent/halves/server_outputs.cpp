@@ -53,10 +53,7 @@ void ServerOutputs::take(Turn& turn, server::RegionCall& call) {
 void ServerOutputs::take(Turn& turn, server::Tell& tell) { rpc_.tell(turn, tell.to, std::move(tell.body)); }
 
 void ServerOutputs::take(Turn& turn, server::Reply& reply) {
-  if (reply.connection != ConnectionId{})
-    rpc_.reply(turn, reply.connection, reply.call, std::move(reply.body));
-  else if (client_)
-    client_.feed(turn, client::Replied{reply.call, std::move(reply.body)});
+  rpc_.reply(turn, reply.connection, reply.call, std::move(reply.body));
 }
 
 void ServerOutputs::take(Turn& turn, server::Broken& broken) {

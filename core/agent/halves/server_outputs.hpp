@@ -13,8 +13,8 @@ namespace core::agent {
 /// Dispatches the server's outputs one at a time, in order.
 class ServerOutputs {
  public:
-  ServerOutputs(Calls& calls, ServerHalf& server, ClientHalf& client, Rpc& rpc)
-      : table_(calls), calls_(calls), server_(server), client_(client), rpc_(rpc) {}
+  ServerOutputs(Calls& calls, ServerHalf& server, ClientHalf&, Rpc& rpc)
+      : table_(calls), calls_(calls), server_(server), rpc_(rpc) {}
 
   using Hooks = parts::Hooks<parts::Work>;
   bool work(Turn& turn);
@@ -30,7 +30,6 @@ class ServerOutputs {
   Calls& table_;
   Calls::Owner calls_;
   ServerHalf& server_;
-  ClientHalf& client_;
   Rpc& rpc_;
   std::vector<server::Answered> answers_;  // responses to RegionCalls, queued until the outputs are drained
 };

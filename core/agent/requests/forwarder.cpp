@@ -40,7 +40,10 @@ Duration time_at_node(const ApiRequest& request, api::Waits waits) {
 // meantime.
 Duration time_at_server(const ApiRequest& request, api::Waits waits) {
   Duration time = time_at_node(request, waits);
-  if (waits == api::Waits::for_the_state) time += longest_archive_call;
+  // The server may relay bulk data over a slow link, whose progress only that server can see.
+  const bool may_be_bulk =
+      request.request.target.starts_with("/v1/client/fs/") || request.request.body.size() > max_whole_frame_bytes;
+  if (waits == api::Waits::for_the_state || may_be_bulk) time += longest_archive_call;
   if (waits == api::Waits::for_a_change) time += longest_blocking_query;
   // Allow extra time to find a server in the other region.
   return request.region.empty() ? time : time + region_patience;
@@ -119,10 +122,10 @@ void Forwarder::answered(Turn& turn, RpcAnswer& answer) {
   if (is_answer && answer.more) return relay(turn, forwarded, *reply);
   Forwarded ended = take_back(turn, answer.call);
   if (is_answer) return relay(turn, ended, *reply);
+  const auto* const failure = base::get_if<wire::rpc::Failure>(&answer.body);
   // Responses to local callers are buffered, so such a caller has received nothing yet.
   if (ended.has_begun && !ended.request.caller.is_local())
-    return replies_.stream(turn, ended.request.caller, "", false);
-  const auto* const failure = base::get_if<wire::rpc::Failure>(&answer.body);
+    return replies_.cut(turn, ended.request.caller, failure != nullptr ? failure->message : "rpc error");
   const auto code = found_no_path ? wire::rpc::FailureCode::no_path_to_node : wire::rpc::FailureCode::unavailable;
   ended.failed(turn, ended.request, failure != nullptr ? *failure : wire::rpc::Failure{"rpc error", code});
 }

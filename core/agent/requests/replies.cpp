@@ -87,6 +87,16 @@ void Replies::stream(Turn& turn, const Caller& caller, std::string bytes, bool m
   if (!more) log_.ended(turn, caller.http);
 }
 
+void Replies::cut(Turn& turn, const Caller& caller, const std::string& why) {
+  if (caller.is_local()) return;
+  if (caller.is_another_agent())
+    return rpc_.reply(turn, caller.connection, caller.call,
+                      wire::rpc::Failure{why, wire::rpc::FailureCode::unavailable});
+  turn.log(world::LogLevel::warn, "http", "a streamed response was cut off", {{"error", why}});
+  turn.out.emplace_back(world::ApiStreamed{.request = caller.http, .bytes = "", .more = false, .is_cut = true});
+  log_.ended(turn, caller.http);
+}
+
 Calls::Owner& Replies::calls_for(const Caller& caller) { return calls_.try_emplace(caller, table_).first->second; }
 
 void Replies::on(Turn& turn, const Routed<api::Answer>& routed) {

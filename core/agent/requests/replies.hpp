@@ -30,6 +30,8 @@ class Replies {
 
   void answer(Turn& turn, const Caller& caller, api::Answer answer, bool more = false);
   void stream(Turn& turn, const Caller& caller, std::string bytes, bool more);
+  /// Ends a streamed response so that the caller can tell that it is incomplete.
+  void cut(Turn& turn, const Caller& caller, const std::string& why);
   void fail(Turn& turn, const Caller& caller, std::uint16_t status, std::string text);
   /// Replies "No path to node" with status 500, and with a code that lets a forwarding agent try another server.
   void no_path_to_node(Turn& turn, const Caller& caller);

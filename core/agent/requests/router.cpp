@@ -16,6 +16,11 @@ void Router::route(Turn& turn, ApiRequest request, bool timed_out) {
   auto admitted = api::admit(*view, request.request, turn.now, request.asked);
   if (admitted && admitted->is_computed) return compute(turn, request, std::move(*admitted), *view);
   if (!admitted && is_premature_refusal(admitted.error())) return held_.until_caught_up(turn, std::move(request));
+  // The request has waited in vain for a leader, who may know a token that this server lacks.
+  const auto* const refusal = admitted ? nullptr : base::get_if<api::Answer>(&admitted.error());
+  if (refusal != nullptr && refusal->status == 403 && server_ && !server_.leader_address() &&
+      !held_.can_hold(turn.now, request))
+    return held_.until_caught_up(turn, std::move(request));
   base::Budget budget(api::request_budget);
   api::Outcome outcome =
       admitted ? api::serve(*view, request.request, *admitted, {turn.now, request.asked, timed_out}, rng_, budget)

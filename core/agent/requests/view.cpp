@@ -159,6 +159,18 @@ class Views::View final : public api::View {
     return out;
   }
 
+  std::vector<api::TroubledServer> troubled_servers() const override {
+    std::vector<api::TroubledServer> out;
+    if (server_ == nullptr || server_->gossip() == nullptr) return out;
+    for (const gossip::Member& member : server_->gossip()->members()) {
+      const bool has_failed = member.status == gossip::MemberStatus::failed;
+      if (!has_failed && !member.tags().contains(server::impairment_tag)) continue;
+      if (const auto found = server::server_of(member); found && found->region == region() && !found->gone())
+        out.push_back({found->name, has_failed ? "" : found->impairment});
+    }
+    return out;
+  }
+
   std::vector<api::RaftPeer> raft_peers() const override {
     std::vector<api::RaftPeer> out;
     if (server_ == nullptr || server_->raft() == nullptr) return out;

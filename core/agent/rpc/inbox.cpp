@@ -8,6 +8,7 @@
 namespace core::agent {
 
 bool Inbox::work(Turn& turn) {
+  rpc_.deliver_own();
   if (!rpc_.has_output()) return false;
   Transport::Output output = rpc_.take_output();
   base::visit([&](auto& what) { take(turn, what); }, output);
@@ -25,8 +26,9 @@ void Inbox::take(Turn& turn, Transport::Replaced& replaced) { rpc_.open(turn, re
 void Inbox::take(Turn& turn, Transport::Lost& lost) {
   node_paths_.lost(lost.connection);
   std::erase(raft_connections_, lost.connection);
+  // Servers call a client over the connection that it has dialled, so any connection may have callers.
+  turn.notify(CallersLeft{.connection = lost.connection});
   if (lost.accepted) {
-    turn.notify(CallersLeft{.connection = lost.connection});
     if (server_) server_.feed(turn, server::AskerLost{lost.connection});
   } else if (server_ && lost.address) {
     server_.feed(turn, server::PeerLost{*lost.address});

@@ -16,9 +16,10 @@ constexpr std::size_t address_room = sizeof " at 255.255.255.255:65535";
 Rpc::Rpc(const Config& config, Calls& calls)
     : table_(calls),
       calls_(calls),
-      transport_({.hello = {.region = config.region, .name = config.node_name},
+      transport_({.hello = {.region = config.region, .name = config.node_name, .takes_pieces = true},
                   .tls = config.rpc_tls,
-                  .handshake_timeout = config.rpc_handshake_timeout}) {}
+                  .handshake_timeout = config.rpc_handshake_timeout,
+                  .own_server = config.server ? std::optional(config.server->rpc_advertise) : std::nullopt}) {}
 
 wire::rpc::CallId Rpc::call(Turn& turn, const Address& to, Question question, Then then) {
   const auto id = transport_.call(turn.now, to, std::move(question.body), question.wait, next_stream_, turn.out);
@@ -60,11 +61,11 @@ void Rpc::deliver(Turn& turn, RpcAnswer&& answer) {
 }
 
 void Rpc::add(Turn& turn, wire::rpc::CallId call, const std::string& message) {
-  transport_.add(call, {{message}}, turn.out);
+  at(turn).add(call, {{message}}, turn.out);
 }
 
 void Rpc::cancel(Turn& turn, wire::rpc::CallId call) {
-  transport_.cancel(call, turn.out);
+  at(turn).cancel(call, turn.out);
   if (const auto entry = open_.extract(call); !entry.empty()) calls_.forget(entry.mapped().ticket);
 }
 
@@ -73,14 +74,14 @@ void Rpc::tell(Turn& turn, const Address& to, wire::rpc::Body&& body) {
 }
 
 void Rpc::reply(Turn& turn, ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more) {
-  transport_.reply(connection, call, std::move(body), more, turn.out);
+  at(turn).reply(connection, call, std::move(body), more, turn.out);
 }
 
 void Rpc::on(Turn& turn, const world::StreamAccepted& event) {
   if (event.listener == world::Listener::rpc) transport_.accepted(turn.now, event.stream, event.peer);
 }
 
-void Rpc::on(Turn& turn, const world::StreamConnected& event) { transport_.connected(event.stream, turn.out); }
+void Rpc::on(Turn& turn, const world::StreamConnected& event) { at(turn).connected(event.stream, turn.out); }
 
 void Rpc::on(Turn& turn, const world::StreamSecured& event) {
   transport_.secured(turn.now, event, outputs_.back_end(), turn.out);

@@ -1,7 +1,7 @@
 // Wraps Transport, the agent's RPC connections, and registers each outgoing call in the agent's table of pending calls.
 //
 // A call's continuation receives the reply or a Failure, always after call() has returned. Transport tracks the
-// deadlines, because a timeout on a silent connection also closes that connection. Incoming messages are queued for
+// deadlines, because they count only time without progress on the connection. Incoming messages are queued for
 // Inbox.
 #pragma once
 
@@ -49,10 +49,14 @@ class Rpc {
   /// Does nothing if the connection is gone.
   void reply(Turn& turn, ConnectionId connection, wire::rpc::CallId call, wire::rpc::Body body, bool more = false);
   /// Opens a connection to `to` if there is none, so that the peer can call this agent.
-  void open(Turn& turn, const Address& to) { transport_.open(to, next_stream_, turn.out); }
+  void open(Turn& turn, const Address& to) { at(turn).open(to, next_stream_, turn.out); }
   void expect_region(const Address& to, const std::string& region) { transport_.expect_region(to, region); }
   const Transport& connections() const { return transport_; }
 
+  /// Queues the messages between this agent and its own server.
+  void deliver_own() {
+    if (transport_.has_own_messages()) transport_.deliver_own(outputs_.back_end());
+  }
   bool has_output() const { return !outputs_.empty(); }
   Transport::Output take_output() { return outputs_.take(); }
   /// Passes a dequeued reply to its call's continuation.
@@ -78,6 +82,10 @@ class Rpc {
     parts::Ticket ticket;
     bool in_parts = false;
   };
+  Transport& at(const Turn& turn) {
+    transport_.advance(turn.now);
+    return transport_;
+  }
   void enter(Turn& turn, wire::rpc::CallId call, std::string what, const Question& question, Then then);
 
   Calls& table_;

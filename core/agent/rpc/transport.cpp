@@ -10,6 +10,26 @@ using wire::rpc::Envelope;
 using wire::rpc::Failure;
 using wire::rpc::FailureCode;
 
+namespace {
+
+constexpr ConnectionId own_connection{std::uint64_t{1} << 62};
+// Linux repeats a SYN after 1, 3 and 7 s, so a new attempt finds a returning peer sooner than a long one. Every eighth
+// attempt is long, for very slow links.
+constexpr Duration short_connect = 2s;
+constexpr unsigned attempts_per_long_connect = 8;
+constexpr std::size_t max_failing_peers = 1024;
+constexpr std::size_t max_queued_bulk_bytes = 256 << 20;
+
+bool is_read(const Body& body) {
+  using namespace wire::rpc;
+  if (const auto* const request = base::get_if<ApiForward>(&body)) return request->method == "GET";
+  return base::holds_alternative<RaftPeersWanted>(body) || base::holds_alternative<NodeHeartbeat>(body) ||
+         base::holds_alternative<NodeAllocsWanted>(body) || base::holds_alternative<AllocsWanted>(body) ||
+         base::holds_alternative<TokenWanted>(body);
+}
+
+}  // namespace
+
 void Transport::accepted(Now now, world::StreamId stream, const Address& peer) {
   ++accepted_;
   Connection connection{.accepted = true,
@@ -36,16 +56,16 @@ std::string Transport::greet(ConnectionId id, Connection& connection, const Enve
   greetings_.erase({connection.greet_by, id});
   connection.greeted = true;
   connection.region = hello->region;
+  connection.takes_pieces = hello->takes_pieces && config_.hello.takes_pieces;
   return {};
 }
 
 bool Transport::connected(world::StreamId stream, world::Effects& effects) {
   const auto found = connections_.find(stream);
   if (found == connections_.end()) return false;
-  if (found->second.tls) {
-    found->second.reached = true;
-    return true;
-  }
+  found->second.watch.began(now_);
+  found->second.reached = true;
+  if (found->second.tls) return true;
   found->second.ready = true;
   effects.push_back(world::SendStream{stream, std::exchange(found->second.waiting, {})});
   return true;
@@ -55,58 +75,81 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
                          world::Effects& effects) {
   const auto found = connections_.find(stream);
   if (found == connections_.end()) return false;
-  found->second.last_heard = now.instant;
-  if (std::string why = not_protected(found->second); !why.empty()) {
-    effects.push_back(world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
-    refuse(now, stream, why, out, effects);
-    return true;
-  }
+  advance(now);
+  Connection& connection = found->second;
+  const bool was_greeted = connection.greeted;
+  const std::uint64_t pieces_before = connection.receiver.receipt().pieces;
+  held_bytes_ -= connection.held();
   std::vector<Envelope> envelopes;
-  held_bytes_ -= found->second.reader.held();
-  auto read = found->second.reader.read(bytes, envelopes);
-  held_bytes_ += found->second.reader.held();
+  std::string refusal = not_protected(connection);
+  auto read = connection.reader.read(refusal.empty() ? bytes : "", envelopes);
+  const bool has_one_way = !envelopes.empty() && base::holds_alternative<wire::rpc::RaftCarried>(envelopes.back().body);
+  for (Envelope& envelope : envelopes)
+    if (refusal.empty()) refusal = admit(now, stream, connection, std::move(envelope), out, effects);
+  held_bytes_ += connection.held();
   // All connections together hold too much: the one that went over the limit pays.
   if (read && held_bytes_ > config_.max_held_bytes)
     read = std::unexpected(std::string("receive buffer limit exceeded"));
-  for (Envelope& envelope : envelopes) {
-    const auto* failure = base::get_if<Failure>(&envelope.body);
-    const bool is_refusal = failure != nullptr && envelope.reply && envelope.call == CallId{};
-    if (!found->second.accepted) {
-      if (is_refusal)
-        refused_by_.refused(now, found->second.peer, failure->message);
-      else
-        refused_by_.accepted(found->second.peer);
-    }
-    if (is_refusal && is_news(now, found->second, failure->message))
-      effects.push_back(world::Logged{world::LogLevel::error,
-                                      "nomad.rpc",
-                                      "the connection was refused",
-                                      {{"by", found->second.peer.text()}, {"error", failure->message}}});
-    if (found->second.accepted && !found->second.greeted)
-      if (std::string why = greet(stream, found->second, envelope); !why.empty()) {
-        // The other side closes nothing for it, and tells its operator.
-        effects.push_back(
-            world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
-        read = std::unexpected(std::move(why));
-        break;
-      }
-    if (base::holds_alternative<wire::rpc::NewConnectionWanted>(envelope.body)) {
-      if (!found->second.accepted) retire(now, stream, out);
-      continue;
-    }
-    if (std::string why = why_not_heard(now, found->second, envelope); !why.empty()) {
-      effects.push_back(
-          world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
-      read = std::unexpected(std::move(why));
-      break;
-    }
-    take(now, stream, found->second, std::move(envelope), out);
+  // The other side closes nothing for a refusal, and tells its operator.
+  if (!refusal.empty())
+    effects.push_back(
+        world::SendStream{stream, encode_frame(Envelope{{}, true, Failure{refusal, FailureCode::refused}})});
+  if (!read || !refusal.empty()) {
+    refuse(now, stream, refusal.empty() ? read.error() : refusal, out, effects);
+    return true;
   }
-  if (!read)
-    refuse(now, stream, read.error(), out, effects);
-  else
-    close_when_done(now, stream, out, effects);
+
+  if (!connection.accepted) failures_.erase(connection.peer);
+  connection.watch.heard(now_);
+  connection.unheard_bytes = 0;
+  if (connection.prompt_calls > 0 || !connection.sender.is_idle()) connection.watch.expect_sign(now_);
+  const bool has_pieces = connection.receiver.receipt().pieces != pieces_before;
+  const bool is_partial = connection.reader.held() > 0;
+  if (has_pieces || is_partial) connection.bulk_moved = now_;
+  if (connection.takes_pieces && (has_pieces || connection.greeted != was_greeted ||
+                                  ((has_one_way || is_partial) && connection.receipt_due <= now_))) {
+    connection.receipt_due = now_ + SilenceWatch::receipt_interval;
+    send(stream, {{}, true, connection.receiver.receipt()}, effects);
+  }
+  send_pieces(stream, connection, effects);
+  close_when_done(now, stream, out, effects);
   return true;
+}
+
+std::string Transport::admit(Now now, ConnectionId id, Connection& connection, Envelope&& envelope,
+                             std::vector<Output>& out, world::Effects& effects) {
+  const auto* failure = base::get_if<Failure>(&envelope.body);
+  const bool is_refusal = failure != nullptr && envelope.reply && envelope.call == CallId{};
+  if (!connection.accepted && is_refusal) refused_by_.refused(now, connection.peer, failure->message);
+  if (!connection.accepted && !is_refusal) refused_by_.accepted(connection.peer);
+  if (is_refusal && is_news(now, connection, failure->message))
+    effects.push_back(world::Logged{world::LogLevel::error,
+                                    "nomad.rpc",
+                                    "the connection was refused",
+                                    {{"by", connection.peer.text()}, {"error", failure->message}}});
+  if (connection.accepted && !connection.greeted)
+    if (std::string why = greet(id, connection, envelope); !why.empty()) return why;
+  if (const auto* const piece = base::get_if<wire::rpc::Piece>(&envelope.body)) {
+    auto whole = connection.receiver.take({envelope.call, envelope.reply}, *piece);
+    if (!whole || !*whole) return whole ? "" : whole.error();
+    envelope = std::move(**whole);
+  }
+  if (const auto* const receipt = base::get_if<wire::rpc::Receipt>(&envelope.body)) {
+    if (!connection.accepted) connection.takes_pieces = true;
+    if (connection.sender.confirm(now_, *receipt)) connection.bulk_moved = now_;
+  } else if (base::holds_alternative<wire::rpc::NewConnectionWanted>(envelope.body)) {
+    if (!connection.accepted) retire(now, id, out);
+  } else {
+    if (std::string why = why_not_heard(now, connection, envelope); !why.empty()) return why;
+    take(id, connection, std::move(envelope), out);
+  }
+  return {};
+}
+
+void Transport::deliver_own(std::vector<Output>& out) {
+  for (Envelope& envelope : own_messages_)
+    take(own_connection, connections_.at(own_connection), std::move(envelope), out);
+  own_messages_.clear();
 }
 
 void Transport::refuse(Now now, ConnectionId id, const std::string& why, std::vector<Output>& out,
@@ -121,7 +164,7 @@ void Transport::refuse(Now now, ConnectionId id, const std::string& why, std::ve
   drop(id, why, out);
 }
 
-void Transport::take(Now, ConnectionId id, Connection& connection, Envelope&& envelope, std::vector<Output>& out) {
+void Transport::take(ConnectionId id, Connection& connection, Envelope&& envelope, std::vector<Output>& out) {
   if (auto* hello = base::get_if<wire::rpc::Hello>(&envelope.body)) {
     // Who connected before its node had an id says so later, and a node may become another one.
     if (!connection.accepted || hello->node_id.empty() || connection.node_id == hello->node_id) return;
@@ -131,28 +174,25 @@ void Transport::take(Now, ConnectionId id, Connection& connection, Envelope&& en
   }
   if (!envelope.reply) {
     ++requests_;
-    if (!connection.accepted && envelope.call != CallId{} &&
-        !base::holds_alternative<wire::rpc::ApiMore>(envelope.body)) {
-      if (base::holds_alternative<wire::rpc::Cancel>(envelope.body))
-        connection.answering.erase(envelope.call);
-      else
-        connection.answering.insert(envelope.call);
+    if (base::holds_alternative<wire::rpc::Cancel>(envelope.body)) {
+      connection.answering.erase(envelope.call);
+      connection.sender.withdraw({envelope.call, true});
+    } else if (!connection.accepted && envelope.call != CallId{} &&
+               !base::holds_alternative<wire::rpc::ApiMore>(envelope.body)) {
+      connection.answering.insert(envelope.call);
     }
     out.push_back(Asked{id, envelope.call, std::move(envelope.body)});
     return;
   }
   // A reply to a call that has ended already is ordinary: its time had run out.
   if (!connection.calls.contains(envelope.call)) return;
-  if (connection.ping == envelope.call) {
-    connection.ping.reset();
-    return end_call(envelope.call);
-  }
   const auto* streamed = base::get_if<wire::rpc::ApiReply>(&envelope.body);
   const bool more = streamed != nullptr && streamed->more;
   if (more) {
     // The answer has begun, so it may take as long as it likes; the connection tells when nobody is left.
     Pending& pending = pending_.at(envelope.call);
     if (!std::exchange(pending.streaming, true)) deadlines_.erase({pending.deadline, envelope.call});
+    if (std::exchange(pending.is_prompt, false)) --connection.prompt_calls;
   } else {
     end_call(envelope.call);
   }
@@ -174,7 +214,7 @@ void Transport::drop(ConnectionId id, const std::string& reason, std::vector<Out
   const auto found = connections_.find(id);
   Connection connection = std::move(found->second);
   connections_.erase(found);
-  held_bytes_ -= connection.reader.held();
+  held_bytes_ -= connection.held();
   greetings_.erase({connection.greet_by, id});
   // Until a connection is ready, its calls only wait in `waiting`.
   const FailureCode code = connection.ready ? FailureCode::unavailable : FailureCode::not_sent;
@@ -182,9 +222,10 @@ void Transport::drop(ConnectionId id, const std::string& reason, std::vector<Out
     const auto pending = pending_.find(call);
     deadlines_.erase({pending->second.deadline, call});
     pending_.erase(pending);
-    if (connection.ping != call) out.push_back(Answered{call, Failure{"rpc error: " + reason, code}});
+    out.push_back(Answered{call, Failure{"rpc error: " + reason, code}});
   }
-  retired_.erase(id);
+  watched_.erase(id);
+  if (!connection.ready) note_failure(connection.peer);
   // Another connection has taken a retired one's place: nobody was lost.
   const bool is_the_one = !connection.accepted && !connection.retired_until;
   if (is_the_one) opened_.erase(connection.peer);
@@ -195,92 +236,126 @@ void Transport::introduce(const std::string& node_id, world::Effects& effects) {
   if (config_.hello.node_id == node_id) return;
   config_.hello.node_id = node_id;
   for (const auto& [id, connection] : connections_)
-    if (!connection.accepted) send(id, Envelope{{}, false, config_.hello}, effects);
+    if (!connection.accepted && id != own_connection) send(id, Envelope{{}, false, config_.hello}, effects);
 }
 
 void Transport::wake(Now now, std::vector<Output>& out, world::Effects& effects) {
-  while (!deadlines_.empty() && deadlines_.begin()->first <= now.instant) {
-    const CallId call = deadlines_.begin()->second;
-    Pending pending = pending_.at(call);
-    const auto of = connections_.find(pending.connection);
-    const bool is_ping = of != connections_.end() && of->second.ping == call;
-    end_call(call);
-    if (is_ping) {
-      of->second.ping.reset();
-    } else if (pending.unsent) {
-      out.push_back(Answered{call, std::move(*pending.unsent)});
+  advance(now);
+  if (deadline() > now_) return;
+  while (!deadlines_.empty() && deadlines_.begin()->first <= now_) {
+    const CallId call = deadlines_.extract(deadlines_.begin()).value().second;
+    Pending& pending = pending_.at(call);
+    if (!pending.unsent) pending.deadline = connections_.at(pending.connection).bulk_moved + config_.call_timeout;
+    if (pending.deadline > now_) {
+      deadlines_.emplace(pending.deadline, call);
       continue;
-    } else {
-      out.push_back(Answered{call, Failure{"rpc error: timed out", FailureCode::timed_out}});
     }
-    // Silent since before we asked: the other side is not there any more, though the network never said so.
-    const auto found = connections_.find(pending.connection);
-    if (found == connections_.end() || found->second.last_heard >= pending.made) continue;
-    effects.push_back(world::CloseStream{pending.connection});
-    drop(pending.connection, "no answer", out);
+    out.push_back(Answered{call, pending.unsent.value_or(Failure{"rpc error: timed out", FailureCode::timed_out})});
+    end_call(call);
   }
-  while (!greetings_.empty() && greetings_.begin()->first <= now.instant) {
+  while (!greetings_.empty() && greetings_.begin()->first <= now_) {
     ++silent_;
     refuse(now, greetings_.begin()->second, "no Hello received within limits.rpc_handshake_timeout", out, effects);
   }
-  if (awaits_anybody()) ping_the_silent(now, out, effects);
-  if (retired_.empty()) return;
-  for (const ConnectionId id : std::set<ConnectionId>(retired_)) close_when_done(now, id, out, effects);
+  for (const ConnectionId id : std::set<ConnectionId>(watched_)) {
+    close_when_done(now, id, out, effects);
+    if (watched_.contains(id) && look_at(connections_.at(id)) <= now_) look(now, id, out, effects);
+  }
 }
 
-// A process that stands still keeps its connections, and a call that may take minutes on purpose would wait for them.
 Instant Transport::look_at(const Connection& connection) const {
-  if (!connection.ready) return connection.reach_by;
-  if (connection.calls.empty() || connection.ping) return Instant::never();
-  if (is_in_another_region(connection) && connection.last_heard < connection.last_sent)
-    return connection.last_sent + config_.region_patience;
-  return std::max(connection.last_heard, connection.last_sent) + config_.keepalive;
+  const SilenceWatch& watch = connection.watch;
+  if (connection.sender.queued_bytes() > max_queued_bulk_bytes) return now_;
+  if (connection.ready && !watch.is_pinged()) {
+    if (owes_nothing(connection)) return connection.retired_until.value_or(watch.overdue_at());
+    return watch.overdue_at() != Instant::never() ? watch.overdue_at() : watch.last_heard() + config_.keepalive;
+  }
+  // An earlier release sends no receipts, so it is silent while a large frame is on its way.
+  const bool may_be_reading = !connection.takes_pieces && connection.unheard_bytes > max_whole_frame_bytes;
+  const bool is_replaceable = !connection.accepted && !connection.retired_until && !may_be_reading;
+  if (connection.ready && !is_replaceable) return watch.pinged_at() + config_.call_timeout;
+
+  const unsigned failures = failures_.contains(connection.peer) ? failures_.at(connection.peer) : 0;
+  const Duration longest = regions_.contains(connection.peer) ? config_.region_patience : config_.call_timeout;
+  if (!connection.reached)
+    return watch.last_heard() + ((failures + 1) % attempts_per_long_connect == 0 ? longest : short_connect);
+  return (connection.ready ? watch.pinged_at() : watch.last_heard()) + std::min(watch.patience(failures), longest);
 }
 
-void Transport::ping_the_silent(Now now, std::vector<Output>& out, world::Effects& effects) {
-  std::vector<ConnectionId> unreachable;
-  for (const auto& [address, id] : opened_) {
-    Connection& connection = connections_.at(id);
-    if (look_at(connection) > now.instant) continue;
-    if (!connection.ready) {
-      unreachable.push_back(id);
-      continue;
-    }
-    const Duration less =
-        is_in_another_region(connection) ? config_.region_patience - config_.call_timeout : Duration{};
-    connection.ping = start(now, id, wire::rpc::RaftPeersWanted{}, less, effects);
-  }
-  for (const ConnectionId id : unreachable) {
+void Transport::look(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects) {
+  Connection& connection = connections_.at(id);
+  const bool is_flooded = connection.sender.queued_bytes() > max_queued_bulk_bytes;
+  if (connection.ready && !is_flooded && !connection.watch.is_pinged()) {
+    connection.watch.pinged(now_);
+    send(id, {++last_call_, false, wire::rpc::RaftPeersWanted{}}, effects);  // every release answers this
+  } else if (connection.ready && !is_flooded && !connection.accepted && !connection.retired_until) {
+    replace_silent(now, id, out, effects);
+  } else {
     effects.push_back(world::CloseStream{id});
-    drop(id, "connect: no answer", out);
+    drop(id, is_flooded ? "write: send queue is full" : connection.ready ? "no answer" : "connect: no answer", out);
   }
+}
+
+void Transport::replace_silent(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects) {
+  Connection& connection = connections_.at(id);
+  if (!failures_.contains(connection.peer))
+    effects.push_back(world::Logged{world::LogLevel::warn,
+                                    "nomad.rpc",
+                                    "replacing a connection that has gone silent",
+                                    {{"server", connection.peer.text()}}});
+  note_failure(connection.peer);
+  for (const CallId call : std::set<CallId>(connection.calls)) {
+    if (!pending_.at(call).is_read || pending_.at(call).streaming) continue;
+    cancel(call, effects);
+    out.push_back(Answered{call, Failure{"rpc error: no answer", FailureCode::unavailable}});
+  }
+  const Instant since = connection.watch.last_heard();
+  if (!owes_nothing(connection)) retire(now, id, out);
+  // What has silenced this connection may have hit the idle ones too. Dialling again is faster than finding out.
+  for (const auto& [address, other] : std::map<Address, ConnectionId>(opened_)) {
+    const Connection& idle = connections_.at(other);
+    if (!idle.ready || !owes_nothing(idle) || idle.watch.last_heard() > since) continue;
+    effects.push_back(world::CloseStream{other});
+    drop(other, "no answer", out);
+  }
+}
+
+void Transport::note_failure(const Address& peer) {
+  if (failures_.size() >= max_failing_peers) failures_.clear();
+  ++failures_[peer];
 }
 
 Instant Transport::deadline() const {
   Instant next = deadlines_.empty() ? Instant::never() : deadlines_.begin()->first;
   if (!greetings_.empty()) next = std::min(next, greetings_.begin()->first);
-  if (awaits_anybody())
-    for (const auto& [address, id] : opened_) next = std::min(next, look_at(connections_.at(id)));
-  for (const ConnectionId id : retired_)
-    if (const Connection& connection = connections_.at(id); owes_nothing(connection))
-      next = std::min(next, *connection.retired_until);
+  for (const ConnectionId id : watched_) next = std::min(next, look_at(connections_.at(id)));
   return next;
 }
 
 ConnectionId Transport::connection_to(const Address& to, world::StreamId& next_stream, world::Effects& effects) {
   if (const auto found = opened_.find(to); found != opened_.end()) return found->second;
-  const ConnectionId id = next_stream;
-  next_stream.value += 4;
   Connection connection{
       .peer = to, .reader = wire::rpc::FrameReader(false), .waiting = {}, .calls = {}, .tls = config_.tls.enabled};
+  if (config_.own_server && (to == config_.own_server || !to.is_set())) {
+    connection.ready = connection.tls = true;
+    return connections_.try_emplace(own_connection, std::move(connection)).first->first;
+  }
+  const ConnectionId id = next_stream;
+  next_stream.value += 4;
   connection.waiting = wire::rpc::protocol_byte + encode_frame(Envelope{{}, false, config_.hello});
+  connection.watch.began(now_);
   effects.push_back(opening(id, connection));
   connections_.emplace(id, std::move(connection));
   opened_.emplace(to, id);
+  watched_.insert(id);
   return id;
 }
 
-std::optional<Failure> Transport::send(ConnectionId id, const Envelope& envelope, world::Effects& effects) {
+std::optional<Failure> Transport::send(ConnectionId id, Envelope&& envelope, world::Effects& effects) {
+  if (id == own_connection) {
+    own_messages_.push_back(std::move(envelope));
+    return {};
+  }
   Connection& connection = connections_.at(id);
   std::string frame = encode_frame(envelope);
   if (frame.size() > wire::rpc::max_frame_bytes) {
@@ -291,30 +366,48 @@ std::optional<Failure> Transport::send(ConnectionId id, const Envelope& envelope
                      FailureCode::too_large};
     frame = encode_frame(Envelope{envelope.call, true, Failure{wire::rpc::too_large_text, FailureCode::too_large}});
   }
-  if (connection.ready) {
+  connection.unheard_bytes += frame.size();
+  // Raft's messages have no call. They are never cut, because they must keep their order.
+  const BulkKey key{envelope.call, envelope.reply};
+  const bool is_bulk = frame.size() > max_whole_frame_bytes && envelope.call != CallId{} && connection.takes_pieces;
+  if (is_bulk || connection.sender.has(key)) {
+    connection.sender.add(now_, key, std::move(frame));
+    if (connection.sender.queued_bytes() > max_queued_bulk_bytes) watched_.insert(id);
+    send_pieces(id, connection, effects);
+  } else if (connection.ready) {
     effects.push_back(world::SendStream{id, std::move(frame)});
-    return {};
-  }
-  // Past the limit a message is lost, as it would be on a network: a call fails, Raft sends again.
-  if (connection.waiting.size() + frame.size() > config_.max_waiting_bytes)
+  } else if (connection.waiting.size() + frame.size() <= config_.max_waiting_bytes) {
+    connection.waiting += frame;
+  } else {
+    // Past the limit a message is lost, as it would be on a network: a call fails, Raft sends again.
     return Failure{fmt::format("rpc error: connect: too much data is queued for {}", connection.peer.text()),
                    FailureCode::not_sent};
-  connection.waiting += frame;
+  }
   return {};
 }
 
+void Transport::send_pieces(ConnectionId id, Connection& connection, world::Effects& effects) {
+  while (const auto piece = connection.sender.next(now_)) {
+    effects.push_back(world::SendStream{id, encode_frame(*piece)});
+    connection.watch.expect_sign(now_);
+  }
+}
+
 CallId Transport::start(Now now, ConnectionId id, Body&& body, Duration wait, world::Effects& effects) {
+  advance(now);
   const CallId call = ++last_call_;
   Connection& connection = connections_.at(id);
+  Pending pending{.connection = id, .deadline = now_, .is_prompt = wait <= Duration{}, .is_read = is_read(body)};
   connection.calls.insert(call);
-  connection.last_sent = now.instant;
-  if (!connection.ready && is_in_another_region(connection))
-    connection.reach_by = std::min(connection.reach_by, now.instant + config_.region_patience);
-  std::optional<Failure> unsent = send(id, Envelope{call, false, std::move(body)}, effects);
-  const Instant deadline = unsent ? now.instant : now.instant + config_.call_timeout + wait;
-  pending_.emplace(call,
-                   Pending{.connection = id, .made = now.instant, .deadline = deadline, .unsent = std::move(unsent)});
-  deadlines_.emplace(deadline, call);
+  connection.prompt_calls += pending.is_prompt ? 1 : 0;
+  // A blocking query usually follows the answer to the last one, which has just shown that the connection works.
+  if (pending.is_prompt || !connection.ready || now_ > connection.watch.last_heard())
+    connection.watch.expect_sign(now_);
+  if (connection.accepted) watched_.insert(id);
+  pending.unsent = send(id, Envelope{call, false, std::move(body)}, effects);
+  if (!pending.unsent) pending.deadline += config_.call_timeout + wait;
+  deadlines_.emplace(pending.deadline, call);
+  pending_.emplace(call, std::move(pending));
   return call;
 }
 
@@ -324,16 +417,16 @@ std::string Transport::why_not_dialled(Now now, const Address& to) const {
 
 CallId Transport::fail_at_once(Now now, std::string why) {
   const CallId call = ++last_call_;
-  pending_.emplace(call, Pending{.connection = {},
-                                 .made = now.instant,
-                                 .deadline = now.instant,
-                                 .unsent = Failure{std::move(why), FailureCode::not_sent}});
+  pending_.emplace(
+      call,
+      Pending{.connection = {}, .deadline = now.instant, .unsent = Failure{std::move(why), FailureCode::not_sent}});
   deadlines_.emplace(now.instant, call);
   return call;
 }
 
 CallId Transport::call(Now now, const Address& to, Body body, Duration wait, world::StreamId& next_stream,
                        world::Effects& effects) {
+  advance(now);
   if (const std::string why = why_not_dialled(now, to); !why.empty())
     return fail_at_once(now, fmt::format("rpc error: connect: waiting before retrying {}: {}", to.text(), why));
   return start(now, connection_to(to, next_stream, effects), std::move(body), wait, effects);
@@ -346,8 +439,10 @@ CallId Transport::call_back(Now now, ConnectionId connection, Body body, Duratio
 void Transport::tell(Now now, const Address& to, Body&& body, world::StreamId& next_stream, world::Effects& effects) {
   const auto open = opened_.find(to);
   if (open == opened_.end() && !why_not_dialled(now, to).empty()) return;
-  send(open != opened_.end() ? open->second : connection_to(to, next_stream, effects),
-       Envelope{{}, false, std::move(body)}, effects);
+  advance(now);
+  const ConnectionId id = open != opened_.end() ? open->second : connection_to(to, next_stream, effects);
+  connections_.at(id).watch.expect_sign(now_);
+  send(id, Envelope{{}, false, std::move(body)}, effects);
 }
 
 void Transport::reply(ConnectionId connection, CallId call, Body body, bool more, world::Effects& effects) {
@@ -382,14 +477,19 @@ void Transport::cancel(CallId call, world::Effects& effects) {
   if (found == pending_.end()) return;
   const ConnectionId connection = found->second.connection;
   end_call(call);
-  if (connections_.contains(connection)) send(connection, Envelope{call, false, wire::rpc::Cancel{}}, effects);
+  if (!connections_.contains(connection)) return;
+  connections_.at(connection).sender.withdraw({call, false});
+  send(connection, Envelope{call, false, wire::rpc::Cancel{}}, effects);
 }
 
 void Transport::end_call(CallId call) {
   const auto found = pending_.find(call);
   if (!found->second.streaming) deadlines_.erase({found->second.deadline, call});
-  if (const auto connection = connections_.find(found->second.connection); connection != connections_.end())
+  if (const auto connection = connections_.find(found->second.connection); connection != connections_.end()) {
     connection->second.calls.erase(call);
+    connection->second.prompt_calls -= found->second.is_prompt ? 1 : 0;
+    if (connection->second.accepted && connection->second.calls.empty()) watched_.erase(connection->first);
+  }
   pending_.erase(found);
 }
 

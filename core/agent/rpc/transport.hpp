@@ -1,6 +1,10 @@
 // Manages RPC connections and the calls on them. There is one outbound connection per address, which is opened on first
 // use and kept open. Either side of a connection may call the other.
 //
+// A silent connection (silence.hpp) is replaced within seconds. Its reads fail at once, so that their callers can try
+// elsewhere. Its writes and streams cannot be repeated, so they get `call_timeout` to recover. Large frames travel in
+// pieces (bulk.hpp), and no call times out while those move.
+//
 // Invariant: every call ends exactly once, with a reply or a Failure (connection lost, timed out, or not sent). The
 // code is `not_sent` only if no byte of the call was sent.
 #pragma once
@@ -14,8 +18,10 @@
 #include <variant>
 #include <vector>
 
+#include "core/agent/rpc/bulk.hpp"
 #include "core/agent/rpc/peer_names.hpp"
 #include "core/agent/rpc/refused_by.hpp"
+#include "core/agent/rpc/silence.hpp"
 #include "core/base/address.hpp"
 #include "core/base/metric.hpp"
 #include "core/wire/rpc/framing.hpp"
@@ -34,13 +40,14 @@ class Transport {
     world::RpcTls tls;
     /// Time allowed for a peer's Hello (limits.rpc_handshake_timeout). Zero disables the timeout.
     Duration handshake_timeout = 5s;
-    Duration keepalive = 30s;  // a peer that is silent this long during a call is pinged
-    /// Used as the connect timeout, the idle time before a ping, and the ping timeout for servers in other regions. It
-    /// is short because network partitions are more common between regions than within a region.
+    Duration keepalive = 30s;  // a peer that is silent this long during a blocking call is pinged
+    /// The longest wait for a handshake or a ping in another region. It is short because another server can be tried.
     Duration region_patience = 3s;
     std::size_t max_held_bytes = 256 * 1024 * 1024;  // limit on buffered partial frames, across all connections
     // The send buffer limit while connecting: one maximum-size frame plus headroom.
     std::size_t max_waiting_bytes = wire::rpc::max_frame_bytes + 8 * 1024 * 1024;
+    /// The address of this agent's server. Messages to it, or to no address, need no socket: see deliver_own().
+    std::optional<Address> own_server{};
   };
 
   /// An incoming call. Respond with reply().
@@ -120,6 +127,12 @@ class Transport {
   /// Cancels a call and notifies the peer.
   void cancel(wire::rpc::CallId call, world::Effects& effects);
 
+  /// Sets the time for the functions that are not given it.
+  void advance(Now now) { now_ = now.instant; }
+  /// Receives the messages between this agent and its own server.
+  void deliver_own(std::vector<Output>& out);
+  bool has_own_messages() const { return !own_messages_.empty(); }
+
   /// How long a call may take beyond its `wait`.
   Duration call_timeout() const { return config_.call_timeout; }
   /// Returns metrics with Nomad's names, without the "nomad." prefix.
@@ -146,47 +159,56 @@ class Transport {
     wire::rpc::FrameReader reader;
     std::string waiting;  // data to send once the connection is ready
     std::set<wire::rpc::CallId> calls;
-    Instant last_heard{};
-    Instant last_sent{};                      // when the last call was sent
-    std::optional<wire::rpc::CallId> ping{};  // the outstanding ping
-    bool tls = false;                         // TLS is in use or being negotiated
-    Instant reach_by = Instant::never();      // connect deadline for another region's server
-    bool reached = false;                     // TCP has connected; the TLS handshake may be incomplete
-    std::vector<std::string> names{};         // names in the peer's certificate
+    bool tls = false;                  // TLS is in use or being negotiated
+    bool reached = false;              // TCP has connected; the TLS handshake may be incomplete
+    std::vector<std::string> names{};  // names in the peer's certificate
     PeerRole role = PeerRole::any;
     // Set when the connection is replaced. The connection closes after its last reply, but not before this time.
     std::optional<Instant> retired_until{};
     std::set<wire::rpc::CallId> answering{};  // the peer's pending calls on an outbound connection
     Instant plain_until = Instant::never();   // new plaintext calls are rejected after this time
+    SilenceWatch watch{};
+    std::size_t prompt_calls = 0;   // those of `calls` that the peer should answer without waiting
+    std::size_t unheard_bytes = 0;  // sent since the peer was last heard
+    bool takes_pieces = false;      // the peer knows Piece and Receipt
+    BulkSender sender{};
+    BulkReceiver receiver{};
+    Instant bulk_moved{};  // when a part of a large frame last arrived at either end
+    Instant receipt_due{};
+
+    std::size_t held() const { return reader.held() + receiver.held(); }
   };
   struct Pending {
     ConnectionId connection;
-    Instant made;
     Instant deadline;
     bool streaming = false;
+    bool is_prompt = false;
+    bool is_read = false;                        // the caller loses nothing by asking again
     std::optional<wire::rpc::Failure> unsent{};  // the send error, reported at the next wake-up
   };
 
   ConnectionId connection_to(const Address& to, world::StreamId& next_stream, world::Effects& effects);
   /// Returns a failure, or nullopt if the envelope was sent or queued.
-  std::optional<wire::rpc::Failure> send(ConnectionId id, const wire::rpc::Envelope& envelope, world::Effects& effects);
+  std::optional<wire::rpc::Failure> send(ConnectionId id, wire::rpc::Envelope&& envelope, world::Effects& effects);
   wire::rpc::CallId start(Now now, ConnectionId id, wire::rpc::Body&& body, Duration wait, world::Effects& effects);
   /// Returns why `to` cannot be dialed now, or an empty string if it is connected or may be dialed.
   std::string why_not_dialled(Now now, const Address& to) const;
   /// Creates a call that fails immediately with `why`.
   wire::rpc::CallId fail_at_once(Now now, std::string why);
-  void take(Now now, ConnectionId id, Connection& connection, wire::rpc::Envelope&& envelope, std::vector<Output>& out);
+  void send_pieces(ConnectionId id, Connection& connection, world::Effects& effects);
+  /// Checks and handles one message. Returns why the connection must be closed, or an empty string.
+  std::string admit(Now now, ConnectionId id, Connection& connection, wire::rpc::Envelope&& envelope,
+                    std::vector<Output>& out, world::Effects& effects);
+  void take(ConnectionId id, Connection& connection, wire::rpc::Envelope&& envelope, std::vector<Output>& out);
   void end_call(wire::rpc::CallId call);
   /// Validates the Hello on an inbound connection. Returns an error or an empty string.
   std::string greet(ConnectionId id, Connection& connection, const wire::rpc::Envelope& first);
   void refuse(Now now, ConnectionId id, const std::string& why, std::vector<Output>& out, world::Effects& effects);
+  /// When the connection must next be pinged, replaced or closed.
   Instant look_at(const Connection& connection) const;
-  /// Whether any connection may need a ping or a connect timeout (see look_at()).
-  bool awaits_anybody() const { return !pending_.empty() || !regions_.empty(); }
-  void ping_the_silent(Now now, std::vector<Output>& out, world::Effects& effects);
-  bool is_in_another_region(const Connection& connection) const {
-    return !connection.accepted && regions_.contains(connection.peer);
-  }
+  void look(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);
+  void replace_silent(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);
+  void note_failure(const Address& peer);
   void drop(ConnectionId id, const std::string& reason, std::vector<Output>& out);
   world::Effect opening(ConnectionId id, const Connection& connection) const;
   /// Returns an error if the connection violates the TLS settings, or else an empty string.
@@ -199,7 +221,7 @@ class Transport {
   void retire(Now now, ConnectionId id, std::vector<Output>& out);
   void close_when_done(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);
   static bool owes_nothing(const Connection& connection) {
-    return connection.calls.empty() && connection.answering.empty();
+    return connection.calls.empty() && connection.answering.empty() && connection.sender.is_idle();
   }
 
   Config config_;
@@ -211,7 +233,10 @@ class Transport {
   wire::rpc::CallId last_call_;
   std::size_t held_bytes_ = 0;              // bytes buffered by the frame readers
   std::map<Address, std::string> regions_;  // the region of each remote server
-  std::set<ConnectionId> retired_;
+  std::set<ConnectionId> watched_;          // outbound connections, and inbound ones with calls of ours
+  std::map<Address, unsigned> failures_;    // connections in a row that brought no sign of life
+  std::vector<wire::rpc::Envelope> own_messages_;
+  Instant now_;
   RefusedBy refused_by_;
   std::map<std::string, Instant> told_;  // when each rejection may be logged again
   std::uint64_t accepted_ = 0, requests_ = 0, refused_ = 0, silent_ = 0;

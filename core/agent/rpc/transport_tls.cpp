@@ -40,6 +40,7 @@ bool Transport::secured(Now now, const world::StreamSecured& what, std::vector<O
   Connection& connection = found->second;
   connection.tls = true;
   connection.names = what.names;
+  connection.watch.began(now.instant);
   std::string why = what.problem;
   if (why.empty() && !connection.accepted && config_.tls.verify_names) {
     const auto other = regions_.find(connection.peer);
@@ -71,6 +72,8 @@ bool Transport::speaks_plain(const world::StreamClosed& what, world::StreamId& n
   connection.tls = false;
   for (const wire::rpc::CallId call : connection.calls) pending_.at(call).connection = id;
   opened_[connection.peer] = id;
+  watched_.erase(what.stream);
+  watched_.insert(id);
   effects.push_back(world::Logged{world::LogLevel::info,
                                   "nomad.rpc",
                                   "server does not support TLS yet, falling back to plaintext (tls.rpc_upgrade_mode)",
@@ -126,7 +129,6 @@ void Transport::retire(Now now, ConnectionId id, std::vector<Output>& out) {
   if (connection.retired_until) return;
   connection.retired_until = now.instant + time_to_replace;
   opened_.erase(connection.peer);
-  retired_.insert(id);
   out.push_back(Replaced{connection.peer});
 }
 

@@ -136,7 +136,10 @@ void ExecSessions::on(Turn& turn, const CallersLeft& left) {
 }
 
 void ExecSessions::close(Turn& turn, world::SessionId id) {
-  if (sessions_.erase(id) > 0) client_.feed(turn, world::CloseSession{id});
+  if (sessions_.erase(id) == 0) return;
+  turn.log(world::LogLevel::info, "client", "task exec session ended",
+           {{"exec_id", std::to_string(id.value)}, {"reason", "its connection was closed"}});
+  client_.feed(turn, world::CloseSession{id});
 }
 
 }  // namespace core::agent

@@ -58,7 +58,9 @@ void Inspections::export_part(Turn& turn, Open& open, const world::ProcessInspec
   const bool is_empty = bytes.empty();
   if (!open.plain && !is_empty)
     bytes = boost::json::serialize(boost::json::object{{"Data", describe::to_base64(bytes)}});
-  if (!is_empty || !part.more) replies_.stream(turn, open.caller, std::move(bytes), part.more);
+  const bool is_cut = !part.more && !part.error.empty();
+  if (!is_empty || !part.more) replies_.stream(turn, open.caller, std::move(bytes), part.more || is_cut);
+  if (is_cut) replies_.cut(turn, open.caller, part.error);
   open.waits_for_reader = open.is_paced && !is_empty;
   if (part.more && !open.waits_for_reader) turn.out.emplace_back(world::ContinueInspection{part.token});
 }

@@ -93,8 +93,9 @@ void LogFollows::look(Turn& turn, Follow& follow) {
 
 void LogFollows::listed(Turn& turn, Follow& follow, const world::AllocDirListed& listing) {
   const auto files = log_files(follow.what, listing);
+  if (!listing.error.empty() && (!follow.has_begun || !follow.what.follow))
+    return fail(turn, follow, listing.code, listing.error);
   if (!follow.has_begun) {
-    if (!listing.error.empty()) return fail(turn, follow, listing.code, listing.error);
     if (files.empty() && !follow.what.follow)
       return fail(
           turn, follow, world::ErrorCode::not_found,
@@ -143,6 +144,8 @@ void LogFollows::chunk_read(Turn& turn, Follow& follow, const world::AllocFileRe
     follow.state = Paused{turn.now.instant + log_poll_interval};
     return;
   }
+  // A file that is gone was rotated. After any other error, the rest of the file would be missing.
+  if (!read.error.empty() && read.code != world::ErrorCode::not_found) return fail(turn, follow, read.code, read.error);
   if (read.file_size < follow.offset) follow.offset = 0;  // the file was truncated
   if (read.bytes.empty()) return at_end_of_file(turn, follow);
   follow.offset += read.bytes.size();
@@ -187,6 +190,7 @@ void LogFollows::begin(Turn& turn, Follow& follow) {
 
 void LogFollows::fail(Turn& turn, const Follow& follow, world::ErrorCode code, std::string error) {
   const auto ended = follows_.extract(follow.id);
+  if (ended.mapped().has_begun) return replies_.cut(turn, ended.mapped().caller, error);
   replies_.fail(turn, ended.mapped().caller, code == world::ErrorCode::timed_out ? 500 : 404, std::move(error));
 }
 

@@ -7,6 +7,7 @@
 
 #include "core/api/overview/activity.hpp"
 #include "core/api/overview/job_health.hpp"
+#include "core/api/overview/machine_problems.hpp"
 #include "core/api/overview/root_causes.hpp"
 #include "core/api/overview/routes.hpp"
 #include "core/server/leader/launches.hpp"
@@ -74,12 +75,19 @@ Answer overview_answer(const Call& call) {
   std::ranges::stable_partition(problems, &Problem::is_critical);
   const bool sees_nodes = cluster.may_read_nodes();
   if (sees_nodes) {
+    const bool names_namespace = !call.query.get("namespace").empty() && call.namespace_() != "*";
+    const auto add_machine = [&](Problem problem) {
+      if (!names_namespace) causes.add(problem);
+      problems.push_back(std::move(problem));
+    };
+    for (const TroubledServer& server : call.view.troubled_servers()) add_machine(server_problem(server));
     call.state().nodes("", [&](const state::Ref<model::Node>& node) {
       activity.add(*node);
       ++nodes[node_condition(*node)];
+      if (!node->impairment.empty() && node->status == model::NodeStatus::ready)
+        add_machine(impaired_node_problem(*node));
       return spend_on_row(call.budget);
     });
-    const bool names_namespace = !call.query.get("namespace").empty() && call.namespace_() != "*";
     for (const Outage& outage : cluster.outages()) {
       causes.add(outage, names_namespace);
       for (const model::Node* node : outage.nodes) problems.emplace_back(node_problem(*node)).root_key = outage.key;

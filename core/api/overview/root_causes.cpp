@@ -95,6 +95,13 @@ void RootCauses::add(const Outage& outage, bool only_with_jobs) {
   cause.is_critical = cause.is_critical || has_down_node(outage);
 }
 
+void RootCauses::add(const Problem& problem) {
+  Cause& cause = cause_with(problem.root_key);
+  cause.problems = {problem};
+  cause.is_critical = problem.is_critical;
+  cause.time = problem.time;
+}
+
 boost::json::object RootCauses::json_of(const Cause& cause, std::size_t max_members) {
   // Show the jobs that are hit hardest first.
   std::vector<AffectedJob> affected = cause.jobs;
@@ -126,6 +133,13 @@ boost::json::object RootCauses::json_of(const Cause& cause, std::size_t max_memb
   }
   out["Jobs"] = std::move(jobs);
   out["Nodes"].emplace_array();
+  // A machine's own problem is described completely by its cause.
+  if (cause.jobs.empty()) problems.clear();
+  if (cause.jobs.empty() && !cause.problems.empty() && !cause.problems.front().node_id.empty()) {
+    out["NodeCount"] = 1;
+    out["Nodes"].as_array().push_back(
+        boost::json::object{{"ID", cause.problems.front().node_id}, {"Name", cause.problems.front().node_name}});
+  }
   out["Problems"] = std::move(problems);
   if (cause.outage != nullptr) describe_outage(*cause.outage, max_members, out);
   return out;

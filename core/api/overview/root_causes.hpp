@@ -25,6 +25,9 @@ class RootCauses {
   /// the added jobs is left out.
   void add(const Outage& outage, bool only_with_jobs);
 
+  /// Adds the problem of one machine as a cause of its own.
+  void add(const Problem& problem);
+
   std::size_t size() const { return causes_.size(); }
 
   /// Returns the causes, most important first. The query parameter `cause` selects one by its ID. With it or with

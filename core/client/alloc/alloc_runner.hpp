@@ -8,7 +8,7 @@
 // AllocChanged.
 //
 // Invariants:
-// - The state in alloc() is reported to the servers only when durable() is true.
+// - The state in alloc() is reported to the servers only when durable() is true, or the node is impaired.
 // - The directory is created only after the record is persisted. No task starts before the directory and the network
 //   are ready.
 // - Tasks are killed leader first, sidecars last; poststop tasks run when all others have ended.

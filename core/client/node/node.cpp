@@ -195,7 +195,7 @@ bool differs_for_servers(const model::Node& before, const model::Node& after) {
       !describe::equal(before.csi_controller_plugins, after.csi_controller_plugins) ||
       !describe::equal(before.csi_node_plugins, after.csi_node_plugins))
     return true;
-  if (before.attributes != after.attributes || before.meta != after.meta ||
+  if (before.attributes != after.attributes || before.meta != after.meta || before.impairment != after.impairment ||
       before.drivers.size() != after.drivers.size())
     return true;
   return !std::equal(before.drivers.begin(), before.drivers.end(), after.drivers.begin(),

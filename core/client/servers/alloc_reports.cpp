@@ -1,5 +1,6 @@
 #include "core/client/servers/alloc_reports.hpp"
 
+#include "core/client/servers/stranded.hpp"
 #include "core/client/services/offers.hpp"
 #include "core/describe/hash.hpp"
 
@@ -40,6 +41,18 @@ void AllocReports::on(Turn& turn, const AllocChanged& changed) {
   if (report_at_ == Instant::never()) report_at_ = turn.now.instant + report_delay_for_batching;
   // When the last allocation has ended, there is nothing to wait for. A dev agent's user is waiting for that report.
   if (is_dev_ && allocs_.active().empty()) report_at_ = std::min(report_at_, turn.now.instant);
+}
+
+void AllocReports::on(Turn&, const HostKnown& known) { host_addresses_ = addresses_of(*known.host); }
+
+void AllocReports::on(Turn& turn, const ImpairmentChanged& changed) {
+  is_impaired_ = changed.is_impaired;
+  for (const auto& [id, runner] : allocs_.active()) on(turn, AllocChanged{id});
+}
+
+bool AllocReports::is_stranded(const model::Allocation& alloc) const {
+  if (alloc.terminal() || alloc.desired_transition.migrate == true) return false;
+  return (is_impaired_ && could_start_elsewhere(alloc)) || has_lost_its_address(alloc, host_addresses_);
 }
 
 void AllocReports::on(Turn&, const AllocRemoved& removed) {
@@ -84,16 +97,19 @@ void AllocReports::wake(Turn& turn) {
   Hashes sent;
   for (auto id = unreported_.begin(); id != unreported_.end() && update.allocs.size() < allocs_an_update;) {
     const AllocRunner* const runner = allocs_.find(*id);
-    // Skip allocations with unsaved state. They are reported once it is persisted.
-    if (runner != nullptr && !runner->durable()) {
+    // Unsaved state is reported once it is persisted. A stranded allocation is reported once the servers know what has
+    // become of the node, or else its replacement would be stranded too.
+    const bool stranded = runner != nullptr && is_stranded(runner->alloc());
+    if ((runner != nullptr && !runner->durable() && !is_impaired_) || (stranded && !registration_.is_current())) {
       ++id;
       continue;
     }
     if (runner != nullptr && !allocs_.is_being_removed(*id)) {
       model::Allocation report = report_of(*runner);
-      const std::uint64_t hash = describe::hash_of(report);
+      const std::uint64_t hash = describe::hash_of(report) + (stranded ? 1 : 0);
       if (const auto known = acknowledged_.find(*id); known == acknowledged_.end() || known->second != hash) {
         sent[*id] = hash;
+        if (stranded) update.stranded.push_back(*id);
         update.allocs.push_back(std::move(report));
       }
     }
@@ -112,7 +128,8 @@ void AllocReports::send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const 
     if (!report.unhealthy_checks.empty() || report.tasks_stopping) with_health.insert(report.id);
   }
   call_.send<wire::rpc::Done>(
-      turn, std::move(update), {"a server to store the status of allocations", report_timeout},
+      turn, std::move(update),
+      parts::Wait::limited_elsewhere("a server to store the status of allocations", report_timeout),
       [this, sent, with_health](Turn& next, const wire::rpc::Done& done) {
         for (const auto& [id, hash] : sent) {
           if (allocs_.find(id) == nullptr) continue;

@@ -1,7 +1,8 @@
 // Reports allocation status to the servers in batches.
 //
-// Invariant: only persisted state is reported, so reports remain true after a power loss. Reports are numbered so that
-// the servers can ignore stale ones.
+// Invariant: only persisted state is reported, so reports remain true after a power loss. The exception is an impaired
+// node, which can persist nothing: the servers then keep the ends of its allocations for it (NodeAllocs::ended).
+// Reports are numbered so that the servers can ignore stale ones.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +27,9 @@ class AllocReports {
   }
 
   using Hooks = parts::Hooks<parts::Timer, AllocChanged, AllocReportLost, AllocRemoved, Registered, HeartbeatAnswered,
-                             NodeIdsInUse>;
+                             NodeIdsInUse, HostKnown, ImpairmentChanged>;
+  void on(Turn&, const HostKnown& known);
+  void on(Turn& turn, const ImpairmentChanged& changed);
   void on(Turn& turn, const AllocChanged& changed);
   void on(Turn&, const AllocReportLost& lost) { acknowledged_.erase(lost.alloc_id); }
   void on(Turn& turn, const AllocRemoved& removed);
@@ -49,7 +52,11 @@ class AllocReports {
 
   void send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const Hashes& sent);
 
+  bool is_stranded(const model::Allocation& alloc) const;
+
   bool is_dev_ = false;
+  bool is_impaired_ = false;
+  std::set<std::string> host_addresses_;
   ServerLink& link_;
   const Registration& registration_;
   const AllocWatch& watch_;

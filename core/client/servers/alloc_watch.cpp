@@ -9,6 +9,7 @@ constexpr Duration max_wait = 5min;
 // How often to poll while waiting for a previous allocation on another node. The blocking query does not return when
 // that allocation ends, because it watches only this node's allocations.
 constexpr Duration predecessor_poll = 500ms;
+constexpr Duration kept_jobs_poll = 15s;  // the same holds for a job that is run again (origins.hpp)
 constexpr Duration watch_timeout = 30s;
 constexpr Duration pull_retry = 10s;
 constexpr Duration missing_retry = 2s;
@@ -48,10 +49,12 @@ void AllocWatch::wake(Turn& turn) {
   if (watch_at_ > turn.now.instant) return;
   watch_at_ = Instant::never();
   if (!registration_.is_registered() || list_call_.is_open() || pull_call_.is_open() || !link_.can_call()) return;
-  const Duration wait = has_waiting_ ? predecessor_poll : max_wait;
+  auto kept = origins_ != nullptr ? origins_->kept_jobs() : std::vector<std::string>{};
+  const Duration wait = has_waiting_ ? predecessor_poll : kept.empty() ? max_wait : kept_jobs_poll;
   list_call_.send<wire::rpc::NodeAllocs>(
       turn,
-      wire::rpc::NodeAllocsWanted{link_.node_id(), link_.credential(), watch_index_, wait, watch_size_, is_in_step_},
+      wire::rpc::NodeAllocsWanted{link_.node_id(), link_.credential(), watch_index_, wait, watch_size_, is_in_step_,
+                                  std::move(kept)},
       {"a server to list this node's allocations", wait + watch_timeout},
       [this](Turn& next, const wire::rpc::NodeAllocs& list) { listed(next, list); },
       [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
@@ -59,6 +62,10 @@ void AllocWatch::wake(Turn& turn) {
 
 void AllocWatch::listed(Turn& turn, const wire::rpc::NodeAllocs& list) {
   check(!pulling_, "a new list is requested only after the previous one is processed");
+  if (origins_ != nullptr && origins_->note(turn, list)) {
+    seen_index_ = 0;  // the indexes of two clusters have nothing to do with each other
+    return start_over(turn);
+  }
   Pulling& pulling = pulling_.emplace(Pulling{list});
   std::uint64_t added = 0;
   for (const auto& [id, index] : list.alloc_modify_indexes) {
@@ -72,7 +79,7 @@ void AllocWatch::listed(Turn& turn, const wire::rpc::NodeAllocs& list) {
     find_missing(pulling);
   else if (list.unchanged + list.alloc_modify_indexes.size() != watch_size_ + added)
     return start_over(turn);  // only the whole list tells which allocations are gone
-  // Keep allocations running if the servers have lost their state, because a snapshot may be restored soon.
+  // Keep allocations running if the servers have an older state, because a newer snapshot may be restored soon.
   if (list.state_index != 0 && list.state_index < seen_index_ && !pulling.missing.empty()) {
     turn.log(world::LogLevel::warn,
              "server state is older than this client's; keeping unknown allocations until the servers catch up. "
@@ -88,9 +95,18 @@ void AllocWatch::listed(Turn& turn, const wire::rpc::NodeAllocs& list) {
 
 void AllocWatch::find_missing(Pulling& pulling) {
   for (const auto& [id, runner] : allocs_.all()) {
-    seen_index_ = std::max(seen_index_, runner->alloc().alloc_modify_index);
+    if (origins_ == nullptr || !origins_->is_foreign(id))
+      seen_index_ = std::max(seen_index_, runner->alloc().alloc_modify_index);
+    else if (origins_->keeps(runner->alloc(), pulling.list))
+      continue;
     if (!pulling.list.alloc_modify_indexes.contains(id) && !allocs_.is_being_removed(id)) pulling.missing.push_back(id);
   }
+}
+
+// An earlier process has reported these ends, but could not store them. The tasks must not run again.
+void AllocWatch::stop_ended(Turn& turn, const wire::rpc::NodeAllocs& list) {
+  for (const std::string& id : list.ended)
+    if (AllocRunner* const held = allocs_.find(id); held != nullptr && !held->alloc().terminal()) held->destroy(turn);
 }
 
 // Requests the next batch, or the next list if no batch is left.
@@ -101,6 +117,7 @@ void AllocWatch::pull(Turn& turn) {
     for (; !from->empty() && wanted.ids.size() < batch_; from->pop_back())
       wanted.ids.push_back(std::move(from->back()));
   if (wanted.ids.empty()) {
+    if (!has_listed_) stop_ended(turn, pulling.list);
     allocs_.admit(turn, pulling.list);
     has_waiting_ = !pulling.list.waiting.empty();
     if (!pulling.is_incomplete) {
@@ -124,13 +141,14 @@ void AllocWatch::pull(Turn& turn) {
       wanted.min_index = std::max(wanted.min_index, held->alloc().alloc_modify_index);
   }
   pull_call_.send<wire::rpc::Allocs>(
-      turn, std::move(wanted), {"a server to send allocations", watch_timeout},
+      turn, std::move(wanted), parts::Wait::limited_elsewhere("a server to send allocations", watch_timeout),
       [this](Turn& next, const wire::rpc::Allocs& allocs) { pulled(next, allocs); },
       [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
 }
 
 void AllocWatch::pulled(Turn& turn, const wire::rpc::Allocs& allocs) {
   check(pulling_.has_value(), "fetched allocations arrive only while an allocation list is being processed");
+  lost_pulls_ = 0;
   for (const model::Allocation& alloc : allocs.allocs)
     if (pulling_->asked.erase(alloc.id) > 0 && alloc.node_id == link_.node_id()) allocs_.put(turn, alloc);
   for (const std::string& id : std::exchange(pulling_->asked, {})) {
@@ -147,6 +165,9 @@ void AllocWatch::pulled(Turn& turn, const wire::rpc::Allocs& allocs) {
 
 void AllocWatch::failed(Turn& turn, const CallFailure& failure) {
   using enum wire::rpc::FailureCode;
+  // Lists arrive but allocations do not, as on a path that drops large packets. Heartbeats would keep attracting work,
+  // so they pause until a registration, which is large too, has got through.
+  if (pulling_ && failure.code == unavailable && ++lost_pulls_ % 2 == 0) registration_.lost(turn.now.instant);
   pulling_.reset();
   if (failure.code == wrong_secret || failure.code == node_not_found) {
     turn.log(world::LogLevel::debug, "re-registering node to refresh its secret", {{"error", failure.message}});

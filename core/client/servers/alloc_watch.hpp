@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/client/alloc/allocations.hpp"
+#include "core/client/servers/origins.hpp"
 #include "core/client/servers/registration.hpp"
 
 namespace core::client {
@@ -20,6 +21,10 @@ class AllocWatch {
  public:
   AllocWatch(Calls& calls, ServerLink& link, Registration& registration, Allocations& allocs)
       : link_(link), registration_(registration), allocs_(allocs), list_call_(calls, link), pull_call_(calls, link) {}
+  AllocWatch(Calls& calls, ServerLink& link, Registration& registration, Allocations& allocs, Origins& origins)
+      : AllocWatch(calls, link, registration, allocs) {
+    origins_ = &origins;
+  }
 
   using Hooks = parts::Hooks<parts::Timer, Registered, HeartbeatAnswered, NodeIdsInUse>;
   void on(Turn& turn, const Registered& registered);
@@ -45,6 +50,7 @@ class AllocWatch {
   void start_over(Turn& turn);
   void listed(Turn& turn, const wire::rpc::NodeAllocs& list);
   void find_missing(Pulling& pulling);
+  void stop_ended(Turn& turn, const wire::rpc::NodeAllocs& list);
   void pull(Turn& turn);
   void pulled(Turn& turn, const wire::rpc::Allocs& allocs);
   void failed(Turn& turn, const CallFailure& failure);
@@ -52,6 +58,7 @@ class AllocWatch {
   ServerLink& link_;
   Registration& registration_;
   Allocations& allocs_;
+  Origins* origins_ = nullptr;
   ServerCall list_call_;
   ServerCall pull_call_;
   std::optional<Pulling> pulling_;
@@ -60,6 +67,7 @@ class AllocWatch {
   std::uint64_t watch_size_ = 0;   // size of that list
   std::uint64_t seen_index_ = 0;   // highest server index seen for any local allocation
   std::size_t batch_ = max_batch;  // batch size; reduced when a response is too large
+  int lost_pulls_ = 0;             // fetches in a row whose connection failed
   bool has_listed_ = false;
   bool is_in_step_ = false;   // the client has exactly the allocations of that list, so it needs only the changes
   bool has_waiting_ = false;  // a listed allocation is waiting for its previous allocation on another node

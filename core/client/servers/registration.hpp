@@ -51,6 +51,8 @@ class Registration {
   /// scheduled or in flight.
   void lost(Instant when);
   bool is_registered() const { return state_ == State::registered; }
+  /// Whether the servers have the node as it is now.
+  bool is_current() const { return is_registered() && !call_.is_open() && register_at_ == Instant::never(); }
   bool has_ever_registered() const { return has_ever_registered_; }
   /// Returns an ID for this agent process. It changes on restart and differs between agents that share a node ID.
   std::uint64_t life() const { return life_; }

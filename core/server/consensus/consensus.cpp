@@ -105,7 +105,9 @@ void Consensus::disk_done(Now now, const world::DiskBatchDone& done, std::vector
     snapshots_.disk_done(now.instant, done, said);
     return digest(now, std::move(said), out, effects);
   }
-  const storage::Wal::Outcome outcome = wal_.on(done);
+  const world::DiskToken first_attempt = log_write_.token();
+  if (log_write_.keep_trying(now.instant, done)) return;
+  const storage::Wal::Outcome outcome = wal_.on({first_attempt, done.error});
   if (const auto* failed = base::get_if<storage::Wal::Failed>(&outcome)) return stop(failed->reason, out);
   run(now, raft::Persisted{base::get<storage::Wal::Durable>(outcome).sequence}, out, effects);
 }
@@ -216,6 +218,7 @@ void Consensus::stop(std::string reason, std::vector<Output>& out) {
 void Consensus::write_log(world::Effects& effects) {
   world::DiskBatch batch = wal_.take_batch(tokens_.disk());
   if (auto note = witness_.take_note(*raft_)) batch.ops.emplace_back(std::move(*note));
+  log_write_.begin(last_now_, batch);
   effects.push_back(std::move(batch));
 }
 
@@ -231,6 +234,7 @@ void Consensus::peer_unreachable(Now now, const raft::ServerId& id, std::vector<
 
 void Consensus::wake(Now now, std::vector<Output>& out, world::Effects& effects) {
   if (!raft_ || broken_) return;
+  if (log_write_.retry_at() <= now.instant) effects.push_back(world::DiskBatch{tokens_.disk(), log_write_.retry()});
   // One thing at a time: the rest is due at once after it, when the shell has carried that out. A follower's record
   // comes first, for the leader waits for it. A leader's clients wait for what is committed, and have their next
   // proposals ready then, which are to share one record; but a record that is there waits for one thing only, lest the
@@ -341,7 +345,7 @@ void Consensus::reload(Now now, std::uint64_t threshold, Duration interval, std:
 Instant Consensus::deadline() const {
   if (!raft_ || broken_) return Instant::never();
   if (wal_.wants_batch() || !gathered_.proposals.empty()) return last_now_;
-  return std::min({raft_->deadline(), snapshots_.deadline(), witness_.deadline()});
+  return std::min({raft_->deadline(), snapshots_.deadline(), witness_.deadline(), log_write_.retry_at()});
 }
 
 bool Consensus::is_leader() const { return raft_ && raft_->is_leader(); }

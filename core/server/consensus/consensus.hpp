@@ -18,6 +18,7 @@
 #include "core/raft/raft.hpp"
 #include "core/server/consensus/commit_witness.hpp"
 #include "core/server/consensus/entries.hpp"
+#include "core/server/consensus/log_write.hpp"
 #include "core/server/consensus/pure_results.hpp"
 #include "core/server/consensus/raft_metrics.hpp"
 #include "core/server/consensus/snapshotting.hpp"
@@ -154,6 +155,7 @@ class Consensus {
   const EventLog& event_log() const { return events_; }
   const raft::Raft* raft() const { return raft_.get(); }
   bool is_leader() const;
+  const LogWrite& log_write() const { return log_write_; }
   /// Since its start, this server has applied all that a leader had committed, at least once.
   bool has_caught_up() const { return has_caught_up_; }
   /// What has happened since the start, by the names of hashicorp/raft.
@@ -179,6 +181,7 @@ class Consensus {
   Rng rng_;
   Tokens tokens_;
   storage::Wal wal_;
+  LogWrite log_write_;
   Snapshotting snapshots_;
   CommitWitness witness_;
   std::set<world::DiskToken> aside_;  // batches that are neither the log's nor a snapshot's

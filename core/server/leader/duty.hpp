@@ -85,6 +85,9 @@ class Leader {
   virtual void call_http(const world::CallHttp& /*call*/, const HttpAnswer& /*then*/, Effects& /*effects*/) {
     check(false, "this leader can make HTTP calls");
   }
+  /// How long the region had no leader before this one. Returns nullopt if that is unknown, or if this leader cannot
+  /// tell which TTLs the nodes were given.
+  virtual std::optional<Duration> time_without_leader() const { return std::nullopt; }
   /// Adds `more` to a counter metric. Counters are kept across leadership terms.
   virtual void count(const char* metric, std::uint64_t more) = 0;
 

@@ -5,13 +5,31 @@
 
 namespace core::server {
 
+// Many nodes beat more slowly, so that the leader hears at most so many a second.
+Duration Heartbeats::base_ttl(std::size_t nodes) const {
+  return std::max(config_.min_ttl,
+                  Duration{static_cast<std::int64_t>(static_cast<double>(nodes) / config_.max_per_second * 1e9)});
+}
+
+// After a quick election, each client beats within the longest TTL that the last leader can have given. After a longer
+// outage clients back off for up to half a minute. If its length is unknown, their machines may still be booting.
+void Heartbeats::plan_failover(std::size_t nodes, std::optional<Duration> time_without_leader) {
+  if (!config_.adapts_failover_ttl) return;
+  const Duration usual = 2 * base_ttl(nodes) + std::max<Duration>(config_.grace, 10s);
+  if (!time_without_leader)
+    config_.failover_ttl = std::max(config_.failover_ttl, usual);
+  else
+    config_.failover_ttl = *time_without_leader <= 5s ? usual : usual + 1min;
+}
+
 Duration Heartbeats::heard(Now now, const std::string& node_id) {
-  // Many nodes beat more slowly, so that the leader hears at most so many a second.
-  const Duration by_rate{
-      static_cast<std::int64_t>(static_cast<double>(by_node_.size()) / config_.max_per_second * 1e9)};
-  const Duration base = std::max(config_.min_ttl, by_rate);
+  const Duration base = base_ttl(by_node_.size());
   const Duration ttl = base + rng_.between(Duration{}, base);
-  set(node_id, now.instant + ttl + config_.grace);
+  // This may be a late heartbeat that the client has given up. It then goes by an earlier answer, with a longer TTL.
+  const auto known = by_node_.find(node_id);
+  const Instant promised =
+      known == by_node_.end() ? now.instant : std::min(known->second->first, now.instant + 2 * base + config_.grace);
+  set(node_id, std::max(promised, now.instant + ttl + config_.grace));
   return ttl;
 }
 

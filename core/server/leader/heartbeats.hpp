@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <boost/describe/class.hpp>
+#include <optional>
 
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
@@ -20,8 +21,9 @@ struct HeartbeatConfig {
   Duration grace = 10s;
   Duration failover_ttl = 5min;
   double max_per_second = 50;
+  bool adapts_failover_ttl = false;  // the operator has not set it: see Heartbeats::plan_failover()
 };
-BOOST_DESCRIBE_STRUCT(HeartbeatConfig, (), (min_ttl, grace, failover_ttl, max_per_second))
+BOOST_DESCRIBE_STRUCT(HeartbeatConfig, (), (min_ttl, grace, failover_ttl, max_per_second, adapts_failover_ttl))
 
 class Heartbeats {
  public:
@@ -30,7 +32,9 @@ class Heartbeats {
 
   /// The node was heard of. Returns how long it may be silent; the leader waits that and the grace longer.
   Duration heard(Now now, const std::string& node_id);
-  /// A new leader knows of the node only from the state: it gets the long failover time.
+  /// Chooses the failover time for a region of so many nodes, unless the operator has set it.
+  void plan_failover(std::size_t nodes, std::optional<Duration> time_without_leader);
+  /// A new leader knows of the node only from the state: it gets the failover time.
   void inherit(Now now, const std::string& node_id);
   /// It is away, and is looked at again then.
   void away_until(const std::string& node_id, Instant time) { set(node_id, time); }
@@ -46,6 +50,7 @@ class Heartbeats {
   std::size_t size() const { return by_node_.size(); }
 
  private:
+  Duration base_ttl(std::size_t nodes) const;
   void set(const std::string& node_id, Instant expires);
 
   Config config_;

@@ -51,11 +51,13 @@ void LeaderRole::add_metrics(std::vector<base::Metric>& out) const {
 }
 
 void LeaderRole::on(Turn& turn, const Consensus::LeadershipChanged&) {
+  if (std::exchange(knows_leader_, replica_.raft().leader().has_value())) leader_lost_at_ = turn.now.instant;
   if (leadership_ && !replica_->is_leader()) {
     turn.log(world::LogLevel::info, "nomad", "cluster leadership lost");
     end_leadership(turn, no_leader());
   } else if (!leadership_ && replica_->is_leader()) {
     turn.log(world::LogLevel::info, "nomad", "cluster leadership acquired");
+    if (leader_lost_at_) time_without_leader_ = turn.now.instant - *leader_lost_at_;
     begin_leadership();
   }
 }
@@ -70,6 +72,13 @@ void LeaderRole::establish(Turn& turn) {
   if (state().cluster_id().empty())
     propose(turn.now, state::SetClusterMetadata{rng_.uuid(), turn.now.wall}, {}, turn.effects);
   leadership_->begin(turn.now, turn.effects);
+  time_without_leader_.reset();  // a restore begins again, with the nodes of another time
+}
+
+std::optional<Duration> LeaderRole::time_without_leader() const {
+  std::set<std::string_view> settings;
+  for (const auto& [id, server] : pool_->region_servers()) settings.insert(server.heartbeats);
+  return settings.size() == 1 ? time_without_leader_ : std::nullopt;
 }
 
 void LeaderRole::end_leadership(Turn& turn, const wire::rpc::Failure& why) {

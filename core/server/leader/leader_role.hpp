@@ -58,6 +58,7 @@ class LeaderRole : public Leader {
   void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) override;
   world::ComputeToken next_computation() override;
   void call_http(const world::CallHttp& call, const HttpAnswer& then, Effects& effects) override;
+  std::optional<Duration> time_without_leader() const override;
   void count(const char* metric, std::uint64_t more) override { counted_[metric] += more; }
 
   // For PeerSet, the only duty that uses Raft and gossip.
@@ -85,6 +86,9 @@ class LeaderRole : public Leader {
                                                 {"nomad.replication.failed", 0},
                                                 {"nomad.replication.rows", 0}};
   Instant nodes_have_until_{};  // after a pause of this process, no heartbeat expires before this time
+  bool knows_leader_ = false;
+  std::optional<Instant> leader_lost_at_;        // unset until this process has seen a leader
+  std::optional<Duration> time_without_leader_;  // from an election until this leader is established
   bool is_retiring_ = false;
   std::optional<Leadership> leadership_;
 };

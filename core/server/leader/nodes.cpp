@@ -10,6 +10,7 @@
 #include "core/keyring/node_identities.hpp"
 #include "core/model/node_pool.hpp"
 #include "core/scheduler/disconnect.hpp"
+#include "core/server/leader/impaired_nodes.hpp"
 #include "core/server/leader/node_leave.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/requests/row_limits.hpp"
@@ -30,6 +31,7 @@ constexpr std::int64_t signatures_at_once = 128;
 constexpr Duration longest_leave = 24h * 365 * 100;  // so that its end is a valid time
 constexpr std::uint32_t level_of_health_reports = 4;
 constexpr std::uint32_t level_of_devices = 4;
+constexpr std::uint32_t level_of_impairments = 5;
 
 std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>& registered) {
   if (registered == nullptr) return "missing node for client registration";
@@ -84,6 +86,7 @@ Nodes::Nodes(Leader& leader)
       twins_(leader.chances().twins) {}
 
 void Nodes::begin(Now now, Effects&) {
+  heartbeats_.plan_failover(leader_.state().node_count(), leader_.time_without_leader());
   leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
     if (node->status != model::NodeStatus::down && !state::is_awaited(*node)) heartbeats_.inherit(now, node->id);
     return true;
@@ -290,7 +293,8 @@ void Nodes::expired(Now now, const std::string& node_id, Effects& effects) {
   const auto patience = patience_with(now, *node);
   if (patience) heartbeats_.away_until(node_id, now.instant + *patience + 1s);
   if (patience && node->status == model::NodeStatus::disconnected) return;
-  log(effects, world::LogLevel::warn, "nomad.heartbeat", "node TTL expired", {{"node_id", node_id}});
+  log(effects, world::LogLevel::warn, "nomad.heartbeat", "node TTL expired",
+      {{"node_id", node_id}, {"node_name", node->name}});
   state::UpdateNodeStatus command{node_id,
                                   patience ? model::NodeStatus::disconnected : model::NodeStatus::down,
                                   node_event("Node heartbeat missed", "Cluster", now),
@@ -362,8 +366,14 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& 
   for (const model::Allocation& alloc : body.allocs) {
     // A client speaks for its own allocations only.
     const auto known = leader_.state().alloc(alloc.id);
-    if (known && known->node_id == body.node_id) updates_.insert_or_assign(alloc.id, without_known_ids(alloc));
+    if (known && known->node_id == body.node_id && !undoes_end(*known, alloc))
+      updates_.insert_or_assign(alloc.id, without_known_ids(alloc));
   }
+  // This precedes the report in the log, so the report's answer vouches for it. Older servers do not store that the
+  // node is impaired, and would place the replacements on it again.
+  if (!body.stranded.empty() && leader_.knows(level_of_impairments))
+    if (auto command = command_to_move_stranded(leader_.state(), body, now, leader_.rng()))
+      leader_.propose(now, std::move(*command), {}, effects);
   update_calls_.push_back(caller);
   if (updates_.size() >= max_updates_an_entry) return flush_updates(now, effects);
   if (flush_updates_at_ == Instant::never()) flush_updates_at_ = now.instant + update_batch_window;

@@ -20,13 +20,27 @@ bool is_still_ending(const model::Allocation& alloc) {
   return alloc.server_terminal() && !alloc.client_terminal() && alloc.client_status != model::ClientStatus::unknown;
 }
 
+// Whether an impaired node has had the time to kill the tasks one after the other, since anything was heard of them.
+bool is_overdue(const model::Node& node, const model::Allocation& alloc, WallTime now) {
+  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (node.impairment.empty() || group == nullptr) return false;
+  Duration left = now - WallTime{alloc.modify_time} - std::chrono::seconds(5);
+  const auto take = [&](Duration time) { left -= std::min(time, left); };
+  take(group->shutdown_delay.value_or(Duration{}));
+  for (const model::Task& task : group->tasks) {
+    take(task.shutdown_delay);
+    take(task.kill_timeout.value_or(std::chrono::seconds(5)));
+  }
+  return left > Duration{};
+}
+
 bool is_in_contact(const state::Ref<model::Node>& node) {
   return node != nullptr && node->status != model::NodeStatus::down && node->status != model::NodeStatus::disconnected;
 }
 
 }  // namespace
 
-bool waits_for_predecessor(const state::State& state, const model::Allocation& alloc) {
+bool waits_for_predecessor(const state::State& state, const model::Allocation& alloc, WallTime now) {
   if (alloc.handover) {
     if (alloc.handover->overlaps()) return false;
     // Only the scheduler ends this wait, even if the old allocation has died: it may cancel the handover instead.
@@ -39,7 +53,7 @@ bool waits_for_predecessor(const state::State& state, const model::Allocation& a
     const auto previous = state.alloc(successor->handover ? successor->handover->from : successor->previous_allocation);
     if (previous == nullptr) return false;
     if (previous->node_id != alloc.node_id && is_still_ending(*previous) &&
-        is_in_contact(state.node(previous->node_id)))
+        is_in_contact(state.node(previous->node_id)) && !is_overdue(*state.node(previous->node_id), *previous, now))
       return true;
     // An allocation that started has already waited for its own predecessors.
     if (has_started_a_task(*previous)) return false;

@@ -22,6 +22,11 @@ class GossipPool {
   /// Starts leaving the pool. GossipRan::has_left reports the end.
   void leave(Turn& turn) { run(turn, gossip::LeaveRequested{}); }
 
+  /// An empty value removes the tag.
+  void set_tag(Turn& turn, const std::string& key, const std::string& value) {
+    run(turn, membership_->with_tag(key, value));
+  }
+
   const Membership* operator->() const { return &*membership_; }
   /// A server's RPC address according to gossip, or else according to the Raft configuration.
   std::optional<Address> address_of(const std::string& server_id) const;

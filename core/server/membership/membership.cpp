@@ -31,6 +31,9 @@ std::map<std::string, std::string> tags_of(const Config& config, const std::stri
                                           {"rpc_addr", config.rpc_advertise.ip_text()},
                                           {"port", std::to_string(config.rpc_advertise.port)}};
   if (const std::uint32_t level = known_level(config.level); level > 1) tags["level"] = std::to_string(level);
+  if (const HeartbeatConfig& own = config.heartbeats;
+      own.min_ttl != HeartbeatConfig{}.min_ttl || own.max_per_second != HeartbeatConfig{}.max_per_second)
+    tags["heartbeats"] = fmt::format("{}ms,{}", own.min_ttl / 1ms, own.max_per_second);
   if (config.bootstrap_expect == 1) tags["bootstrap"] = "1";
   if (config.bootstrap_expect != 0) tags["expect"] = std::to_string(config.bootstrap_expect);
   return tags;
@@ -87,6 +90,8 @@ std::optional<ServerMember> server_of(const gossip::Member& member) {
   out.expect = number(tag("expect")).value_or(0);
   out.build = tag("build");
   out.cluster = tag("cluster");
+  out.impairment = tag(impairment_tag);
+  out.heartbeats = tag("heartbeats");
   out.level = std::max(number(tag("level")).value_or(1), std::uint32_t{1});
   return out;
 }
@@ -206,6 +211,12 @@ void Membership::bears_none(const std::string& name) {
   bearers->second.erase(name);
   if (bearers->second.empty()) bearers_.erase(bearers);
   id_of_.erase(before);
+}
+
+gossip::TagsChanged Membership::with_tag(const std::string& key, const std::string& value) {
+  tags_.erase(key);
+  if (!value.empty()) tags_[key] = value;
+  return {with_cluster(tags_, cluster_)};
 }
 
 void Membership::belong_to(Now now, std::string cluster, world::Effects& effects, News& news) {

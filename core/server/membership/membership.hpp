@@ -22,13 +22,17 @@ struct ServerMember {
   Address rpc;
   gossip::MemberStatus status = gossip::MemberStatus::none;
   std::uint32_t expect = 0;
-  std::string build;        // its version
-  std::uint32_t level = 1;  // of what it can read; the first release tells none
-  std::string cluster;      // that its log belongs to; empty: it has none, or does not tell
+  std::string build;         // its version
+  std::uint32_t level = 1;   // of what it can read; the first release tells none
+  std::string cluster;       // that its log belongs to; empty: it has none, or does not tell
+  std::string impairment{};  // why it does not keep up with the log; empty: it does
+  std::string heartbeats{};  // its settings that decide the TTLs of nodes; empty: the defaults
 
   bool alive() const { return status == gossip::MemberStatus::alive; }
   bool gone() const { return status == gossip::MemberStatus::left; }
 };
+
+inline constexpr const char* impairment_tag = "impaired";
 
 /// Nothing when the tags are not those of a sound Nomad server.
 std::optional<ServerMember> server_of(const gossip::Member& member);
@@ -74,6 +78,8 @@ class Membership {
 
   /// Tells the others that this server's log belongs to another cluster than it did.
   void belong_to(Now now, std::string cluster, world::Effects& effects, News& news);
+  /// Sets a tag, or removes it if the value is empty. Returns the event that announces this.
+  gossip::TagsChanged with_tag(const std::string& key, const std::string& value);
   const std::string& cluster() const { return cluster_; }
 
   const gossip::Gossip& gossip() const { return gossip_; }

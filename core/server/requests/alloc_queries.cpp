@@ -29,6 +29,13 @@ constexpr std::size_t max_waits_of_a_node = 8;
 std::optional<Failure> AllocQueries::refusal(Now now, const wire::rpc::NodeAllocsWanted& body) {
   if (const auto node = state().node(body.node_id))
     if (auto refused = credentials_.refusal(state(), *node, body.secret_id, now.wall)) return refused;
+  return reason_to_leave(now);
+}
+
+// Such a server learns of no changes. A leader always does, and there may be no other server.
+std::optional<Failure> AllocQueries::reason_to_leave(Now now) const {
+  if (is_impaired_ && !replica_->is_leader())
+    return Failure{"rpc error: this server is impaired", FailureCode::no_leader};
   return send_away_at_ <= now.instant ? std::optional(no_leader()) : std::nullopt;
 }
 
@@ -86,11 +93,17 @@ bool AllocQueries::answer_allocs(Turn& turn, const Asked& asked, const wire::rpc
   out.unchanged = count - out.alloc_modify_indexes.size();
   if (state().shortlists().use_of(body.node_id).successors != 0)
     state().live_allocs_of_node(body.node_id, [&](const state::Ref<model::Allocation>& alloc) {
-      if (waits_for_predecessor(state(), *alloc)) out.waiting.push_back(alloc->id);
+      if (waits_for_predecessor(state(), *alloc, turn.now.wall)) out.waiting.push_back(alloc->id);
       return true;
     });
   out.index = std::max({newest, known_until, std::uint64_t{1}});
-  out.state_index = state().index();
+  out.state_index = std::max(state().index(), std::uint64_t{1});  // a client takes zero for the first release
+  out.cluster_id = state().cluster_id();
+  for (const std::string& job : body.kept_jobs)
+    if (const std::size_t slash = job.find('/'); state().job(job.substr(0, slash), job.substr(slash + 1)) != nullptr)
+      out.known_jobs.push_back(job);
+  if (body.min_index == 0)
+    state().ended_allocs_of_node(body.node_id, [&](std::string_view id, std::uint64_t) { out.ended.emplace_back(id); });
   turn.reply(asked, std::move(out));
   return true;
 }
@@ -111,6 +124,11 @@ void AllocQueries::on(Turn& turn, const Consensus::Applied& applied) {
       answer_waiting(turn, row.key.substr(node_allocs_key.size()));
 }
 
+void AllocQueries::on(Turn& turn, const ImpairmentChanged& changed) {
+  is_impaired_ = changed.is_impaired;
+  wake(turn);
+}
+
 void AllocQueries::on(Turn& turn, const Consensus::StateReplaced&) {
   for (const std::string& node_id : waits_.nodes()) answer_waiting(turn, node_id);
 }
@@ -121,11 +139,11 @@ void AllocQueries::on(Turn& turn, const Consensus::LeadershipChanged&) {
 
 void AllocQueries::wake(Turn& turn) {
   while (waits_.deadline() <= turn.now.instant) answer_waiting(turn, std::string(waits_.first_due()));
-  if (send_away_at_ > turn.now.instant) return;
-  // A server without a leader gets no updates, so send its waiting clients to other servers.
+  const auto reason = reason_to_leave(turn.now);
+  if (!reason) return;
   for (const std::string& node_id : waits_.nodes())
     waits_.end_if(node_id, [&](const AllocWaits::Wait& one) {
-      turn.reply(one.asked, no_leader());
+      turn.reply(one.asked, *reason);
       return true;
     });
 }

@@ -21,8 +21,9 @@ class AllocQueries {
   void serve(Turn& turn, const Asked& asked, const wire::rpc::NodeAllocsWanted& body);
   void serve(Turn& turn, const Asked& asked, const wire::rpc::AllocsWanted& body);
 
-  using Hooks =
-      parts::Hooks<parts::Timer, Consensus::Applied, Consensus::StateReplaced, Consensus::LeadershipChanged, AskerLost>;
+  using Hooks = parts::Hooks<parts::Timer, Consensus::Applied, Consensus::StateReplaced, Consensus::LeadershipChanged,
+                             AskerLost, ImpairmentChanged>;
+  void on(Turn& turn, const ImpairmentChanged& changed);
   void on(Turn& turn, const Consensus::Applied& applied);
   void on(Turn& turn, const Consensus::StateReplaced&);
   void on(Turn& turn, const Consensus::LeadershipChanged&);
@@ -33,12 +34,15 @@ class AllocQueries {
  private:
   const state::State& state() const { return replica_->state(); }
   bool answer_allocs(Turn& turn, const Asked& asked, const wire::rpc::NodeAllocsWanted& body, bool timed_out);
+  /// Returns why clients should ask another server, if they should.
+  std::optional<wire::rpc::Failure> reason_to_leave(Now now) const;
   void answer_waiting(Turn& turn, const std::string& node_id);
 
   NodeCredentials& credentials_;
   const Replica& replica_;
   const GossipPool& pool_;
   AllocWaits waits_;
+  bool is_impaired_ = false;
   Instant send_away_at_ = Instant::never();  // when queries start to fail because no leader is known
 };
 

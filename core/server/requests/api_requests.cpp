@@ -8,8 +8,18 @@ void ApiRequests::on(Turn& turn, const WriteRequested& request) {
   if (!leader_.is_established()) return turn.output(Refused{request.tag, no_leader().message, false, no_leader().code});
   if (leader_.lead(turn).get<Restoring>().closes())
     return turn.output(Refused{request.tag, "a snapshot is being restored"});
+  if (const std::string& error = replica_->log_write().error(); !error.empty())
+    return turn.output(Refused{request.tag, "the leader cannot write its log: " + error});
   state::Command command = *request.command;
   writes_.emplace(replica_.propose(turn.now, std::move(command), Wish::of_a_user, turn.effects), request.tag);
+}
+
+// A leader with peers steps down, which ends its writes. A lone one would keep them waiting until its disk has room.
+void ApiRequests::on(Turn& turn, const ImpairmentChanged&) {
+  const std::string& error = replica_->log_write().error();
+  if (error.empty() || replica_.peers().voters() > 1) return;
+  for (const auto& [proposal, tag] : std::exchange(writes_, {}))
+    turn.output(Refused{tag, "the leader cannot write its log, and may apply this request later: " + error});
 }
 
 void ApiRequests::on(Turn& turn, const RestoreRequested& request) {

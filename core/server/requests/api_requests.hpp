@@ -14,7 +14,8 @@ class ApiRequests {
 
   using Hooks = parts::Hooks<WriteRequested, RestoreRequested, RemovePeerRequested, ReadRequested, Consensus::Applied,
                              Consensus::ConfigurationCommitted, Consensus::ProposalFailed, Consensus::ReadReady,
-                             Consensus::ReadRefused>;
+                             Consensus::ReadRefused, ImpairmentChanged>;
+  void on(Turn& turn, const ImpairmentChanged&);
   void on(Turn& turn, const WriteRequested& request);
   void on(Turn& turn, const RestoreRequested& request);
   void on(Turn& turn, const RemovePeerRequested& request);

@@ -39,6 +39,8 @@ void RpcRouter::ask_leader(Turn& turn, const Asked& asked, Duration wait) {
     return held_.push_back({asked, turn.now.instant + hold_timeout});
   }
   const wire::rpc::CallId call{open_call<Answered>(calls_, [this](Turn& later, Answered& answer) {
+    if (const auto* const heard = base::get_if<wire::rpc::NodeHeard>(&answer.body))
+      later.tell(LeaderIndexSeen{heard->index});
     later.reply(forwarded_.extract(answer.call).mapped().asked, std::move(answer.body));
   })};
   turn.output(Call{call, *leader, asked.body, wait});

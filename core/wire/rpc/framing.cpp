@@ -72,7 +72,8 @@ std::expected<void, std::string> FrameReader::read(std::string_view bytes, std::
     max_bytes_ = max_frame_bytes;
     bytes.remove_prefix(length_bytes + length);
   }
-  if (!bytes.empty()) buffer_ = bytes;
+  // A large frame arrives in many reads, and must not be copied for each.
+  if (!bytes.empty()) buffer_ = bytes.size() == joined.size() ? std::move(joined) : std::string(bytes);
   return {};
 }
 

@@ -52,8 +52,9 @@ struct Hello {
   std::uint32_t version = 1;
   std::string region;
   std::string name;
-  std::string server_id;  // of a server
-  std::string node_id;    // of a client
+  std::string server_id;      // of a server
+  std::string node_id;        // of a client
+  bool takes_pieces = false;  // it knows Piece and Receipt. If the other side does too, it says so with a Receipt
 };
 
 // --- from clients -------------------------------------------------------------------------------------
@@ -109,7 +110,8 @@ struct NodeAllocsWanted {
   Duration max_wait{};
   /// How many allocations the last list had. A shorter list is news, too: a deletion raises no index.
   std::uint64_t listed = 0;
-  bool takes_changes = false;  // the answer may leave out allocations that have not changed since `min_index`
+  bool takes_changes = false;            // the answer may leave out allocations that have not changed since `min_index`
+  std::vector<std::string> kept_jobs{};  // "NAMESPACE/ID" of the allocations that it keeps from a state that was lost
 };
 /// All allocations that the node should know of, with the index of each one's last change by the servers, and of the
 /// state that says so.
@@ -117,8 +119,11 @@ struct NodeAllocs {
   std::uint64_t index = 0;
   std::map<std::string, std::uint64_t> alloc_modify_indexes;
   std::uint64_t state_index = 0;
-  std::vector<std::string> waiting{};  // those that must not start yet: what they replace still runs on another node
-  std::uint64_t unchanged = 0;         // how many allocations were left out of `alloc_modify_indexes`
+  std::vector<std::string> waiting{};     // those that must not start yet: what they replace still runs on another node
+  std::uint64_t unchanged = 0;            // how many allocations were left out of `alloc_modify_indexes`
+  std::string cluster_id{};               // of the state, which a snapshot keeps; empty: an earlier release
+  std::vector<std::string> known_jobs{};  // those of `kept_jobs` that this state has
+  std::vector<std::string> ended{};       // only in a client's first list: those that the state knows to have ended
 };
 /// Answered by Allocs. `min_index`: answer from a state at least this new.
 struct AllocsWanted {
@@ -136,6 +141,7 @@ struct AllocsUpdate {
   std::vector<model::Allocation> allocs;
   std::uint64_t life = 0;
   std::uint64_t number = 0;
+  std::vector<std::string> stranded{};  // allocations that cannot work here any more, and are to be replaced
 };
 struct Done {
   std::uint64_t index = 0;
@@ -214,6 +220,17 @@ struct RaftCarried {
 /// this one's place. What is under way on this one is still answered. Not answered.
 struct NewConnectionWanted {};
 
+/// A part of a large frame, so that other frames can pass it. The envelope has the `call` and `reply` of that frame. A
+/// last piece without bytes withdraws the frame.
+struct Piece {
+  Bytes bytes;
+  bool is_last = false;
+};
+/// Confirms that data is arriving. Not answered.
+struct Receipt {
+  std::uint64_t pieces = 0;  // how many have arrived on this connection
+};
+
 /// The call failed. `message` is Nomad's text, for people: "No cluster leader", "node not found", ...
 struct Failure {
   std::string message;
@@ -222,10 +239,11 @@ struct Failure {
 /// What to decide by, also for a failure from an earlier release, which has no code.
 FailureCode code_of(const Failure& failure);
 
-struct BodyKinds : base::Alternatives<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted,
-                                      NodeAllocs, AllocsWanted, Allocs, AllocsUpdate, Done, ApiForward, ApiReply,
-                                      Cancel, RaftPeersWanted, RaftPeers, RaftCarried, Failure, ApiMore, TokenWanted,
-                                      TokenFound, NewConnectionWanted, CsiClaimWanted, CsiClaimGranted> {};
+struct BodyKinds
+    : base::Alternatives<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted, NodeAllocs,
+                         AllocsWanted, Allocs, AllocsUpdate, Done, ApiForward, ApiReply, Cancel, RaftPeersWanted,
+                         RaftPeers, RaftCarried, Failure, ApiMore, TokenWanted, TokenFound, NewConnectionWanted,
+                         CsiClaimWanted, CsiClaimGranted, Piece, Receipt> {};
 using Body = base::Variant<BodyKinds, base::Copies::yes>;
 
 struct Envelope {
@@ -234,18 +252,19 @@ struct Envelope {
   Body body;
 };
 
-BOOST_DESCRIBE_STRUCT(Hello, (), (version, region, name, server_id, node_id))
+BOOST_DESCRIBE_STRUCT(Hello, (), (version, region, name, server_id, node_id, takes_pieces))
 BOOST_DESCRIBE_STRUCT(NodeRegister, (), (node, life, introduction, identity, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (), (node_id, secret_id, status, life, stamp, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeard, (),
                       (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible, stores_health,
                        wants_devices))
 BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore_system_jobs))
-BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed, takes_changes))
-BOOST_DESCRIBE_STRUCT(NodeAllocs, (), (index, alloc_modify_indexes, state_index, waiting, unchanged))
+BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed, takes_changes, kept_jobs))
+BOOST_DESCRIBE_STRUCT(NodeAllocs, (),
+                      (index, alloc_modify_indexes, state_index, waiting, unchanged, cluster_id, known_jobs, ended))
 BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index))
 BOOST_DESCRIBE_STRUCT(Allocs, (), (allocs))
-BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number))
+BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number, stranded))
 BOOST_DESCRIBE_STRUCT(Done, (), (index, stores_health))
 BOOST_DESCRIBE_STRUCT(CsiClaimWanted, (), (node_id, secret_id, alloc_id, volume_id))
 BOOST_DESCRIBE_STRUCT(CsiClaimGranted, (), (volume))
@@ -259,6 +278,8 @@ BOOST_DESCRIBE_STRUCT(RaftPeersWanted, (), ())
 BOOST_DESCRIBE_STRUCT(RaftPeers, (), (server_ids, candidates))
 BOOST_DESCRIBE_STRUCT(RaftCarried, (), (from, to, message, cluster, committed_term, committed_index))
 BOOST_DESCRIBE_STRUCT(NewConnectionWanted, (), ())
+BOOST_DESCRIBE_STRUCT(Piece, (), (bytes, is_last))
+BOOST_DESCRIBE_STRUCT(Receipt, (), (pieces))
 BOOST_DESCRIBE_STRUCT(Failure, (), (message, code))
 BOOST_DESCRIBE_STRUCT(Envelope, (), (call, reply, body))
 

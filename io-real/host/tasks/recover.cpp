@@ -52,9 +52,10 @@ RecordRead read_with_retries(const std::filesystem::path& path) {
 
 // Reports the task as lost without killing its processes. The task's next start kills them first, or fails if the
 // record is still unreadable.
-TaskLost lost_without_record(const TaskKey& key, const RecordRead& read) {
-  if (read) return {key, "the task's state record is missing"};
-  return {key, errno_text("the task's record cannot be read", read.error())};
+Recovered lost_without_record(const TaskKey& key, const RecordRead& read) {
+  if (read) return TaskLost{key, "the task's state record is missing"};
+  if (may_pass(read.error()) && read.error() != EIO) return NotKnownYet{};
+  return TaskLost{key, errno_text("the task's record cannot be read", read.error())};
 }
 
 Recovered ending_of(const TaskKey& key, const RecordRead& read) {
@@ -84,8 +85,7 @@ Recovered recover(const std::filesystem::path& state_dir, const core::world::Rec
     return TaskLost{task.key, "the task's record refers to a different process"};
   if (record->end || record->boot_id != boot_id()) return ending_of(task.key, read);
   Fd supervisor = with_retries([&] { return open_named(record->supervisor); });
-  if (!supervisor && may_pass(errno))
-    return TaskLost{task.key, errno_text("the task's supervisor cannot be found", errno)};
+  if (!supervisor && may_pass(errno)) return NotKnownYet{};
   // The supervisor may have recorded the exit and terminated just after we read the record.
   if (!supervisor) return ending_of(task.key, read_with_retries(path));
   return StillRuns{std::move(handle), std::move(supervisor)};

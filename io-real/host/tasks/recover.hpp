@@ -15,7 +15,9 @@ struct StillRuns {
   core::world::TaskHandle handle;
   Fd supervisor;
 };
-using Recovered = std::variant<StillRuns, core::world::TaskExited, core::world::TaskLost>;
+/// The agent lacks descriptors or memory to find out, and must ask again. To guess could make the task run twice.
+struct NotKnownYet {};
+using Recovered = std::variant<StillRuns, core::world::TaskExited, core::world::TaskLost, NotKnownYet>;
 
 /// What has become of a task. A handle whose pid is 0 means whatever the record tells of: for an agent that was
 /// killed between starting the task and writing its handle down.

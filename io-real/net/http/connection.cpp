@@ -21,6 +21,7 @@ namespace world = core::world;
 namespace {
 
 constexpr const char* too_many_uploads = "503 Service Unavailable: too many concurrent uploads, try again later";
+constexpr std::size_t max_paused_bytes = std::size_t{4} << 20;
 constexpr std::size_t slice_bytes = std::size_t{256} << 10;
 
 }  // namespace
@@ -301,6 +302,7 @@ void Connection::answer(world::ApiAnswered answer) {
   for (auto& [name, value] : answer.headers) head.headers[canonical_name(name)] = std::move(value);
   for (const auto& [name, value] : shop_->response_headers) head.headers.try_emplace(name, value);
   const bool body_allowed = has_body(answer.status);
+  is_streaming_ = answer.more;
   if (!answer.body.empty() || answer.more) head.headers.try_emplace("Content-Type", "text/plain; charset=utf-8");
   if (answer.more && body_allowed) {
     chunked_ = chunks_understood_;
@@ -345,8 +347,15 @@ void Connection::send_slice() {
 
 void Connection::stream(world::ApiStreamed streamed) {
   if (over_) return;
+  // A chunked body is incomplete without its last chunk. Any other ends with the connection, so only a reset tells.
+  if (streamed.is_cut && !chunked_) {
+    boost::system::error_code ignored;
+    socket_.set_option(asio::socket_base::linger(true, 0), ignored);
+    return end();
+  }
+  close_after_ = close_after_ || streamed.is_cut;
   std::string bytes;
-  if (!head_only_) {
+  if (!head_only_ && !streamed.is_cut) {
     bytes = chunked_ ? chunk(streamed.bytes) : std::move(streamed.bytes);
     if (chunked_ && !streamed.more) bytes += last_chunk;
   }
@@ -465,7 +474,9 @@ void Connection::set_timer() {
   if (over_) return;
   if (tls_ && !tls_->is_open())
     return expire(limits.handshake_timeout > core::Duration{} ? std::optional(limits.handshake_timeout) : std::nullopt);
-  if (!outbox_.empty()) return expire(limits.progress_timeout);
+  // The reader of a stream may pause for any time. The agent paces its streams, so little waits for such a reader.
+  const bool may_pause = is_streaming_ && !shop_->stopping && outbox_.size() <= max_paused_bytes;
+  if (!outbox_.empty()) return may_pause ? expire(std::nullopt) : expire(limits.progress_timeout);
   if (request_) return peer_done_ ? expire(limits.half_closed_grace) : expire(std::nullopt);
   if (reader_ && reader_->state() == RequestReader::State::in_body) return expire(body_patience());
   expire(begun_ || !served_ ? limits.header_timeout : limits.idle_timeout);

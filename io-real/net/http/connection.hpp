@@ -131,7 +131,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::optional<Sliced> sliced_;
   bool head_only_ = false;  // of that request, and so below
   bool gzip_ = false;
-  std::size_t untold_ = 0;  // parts of a streamed answer of which core has not heard that they are out
+  std::size_t untold_ = 0;     // parts of a streamed answer of which core has not heard that they are out
+  bool is_streaming_ = false;  // the last response was streamed
   bool chunked_ = false;
   bool chunks_understood_ = true;
   bool close_after_ = false;  // nothing is read behind the request under way

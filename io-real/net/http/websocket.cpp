@@ -137,6 +137,7 @@ void WebSocket::stream(world::ApiStreamed streamed) {
     ++ahead_;
     return read();
   }
+  if (streamed.is_cut) streamed.bytes = std::string("\x03\xf3") + "the connection to the node was lost";  // code 1011
   output_.push_back(std::move(streamed));
   write();
 }

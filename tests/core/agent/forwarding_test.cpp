@@ -107,7 +107,7 @@ TEST_F(Forwarding, AWriteThatReachedALeaderWhichIsThenKilledIsNotSentAgain) {
   world().kill(*leader());
   run(15s);
   EXPECT_EQ(write->status, 500);
-  EXPECT_EQ(write->body, "rpc error: read: connection reset by peer");
+  EXPECT_EQ(write->body, "rpc error: EOF");
   EXPECT_EQ(registrations(*leader(), "j"), 1) << "the followers had the entry";
 }
 

@@ -65,7 +65,8 @@ TEST_F(NewTokens, EndAtAFollowerWhenTheyAreDeleted) {
 }
 
 TEST_F(NewTokens, AreNeitherTakenNorCalledUnknownWhenTheLeaderIsSilent) {
-  world().pause(*leader());
+  for (NodeId node = 0; node < 3; ++node)
+    if (node != late_) world().pause(node);
   token = "00000000-1111-2222-3333-444444444444";
   const Reply refused = answer(late_, "GET", "/v1/agent/members");
   EXPECT_EQ(refused.status, 500);

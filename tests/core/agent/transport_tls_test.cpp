@@ -232,6 +232,8 @@ TEST(TransportTls, ConnectionsGoOverToTlsAndNoCallIsLost) {
   EXPECT_EQ(core::base::get<Transport::Replaced>(agent.out.front()).address.text(), "10.0.0.1:4647");
   agent.ask();
   EXPECT_EQ(agent.count<world::OpenTlsStream>(), 1) << "new calls take another connection";
+  agent.transport.connected({8}, agent.effects);
+  agent.transport.secured(agent.now, {{8}, {"server.global.nomad"}, ""}, agent.out, agent.effects);
   agent.now.instant += 1min;
   agent.transport.wake(agent.now, agent.out, agent.effects);
   EXPECT_TRUE(agent.transport.is_open({4})) << "an answer is awaited there";

@@ -25,12 +25,13 @@ TEST(Waits, AWriteThatHangsIsNeitherDoneNorFailed) {
   rig.place("a");
   rig.run(10min);
   EXPECT_TRUE(is_waiting_for(rig, "the disk to store the state of allocation a"));
-  // The wait is logged after one, two, four and eight minutes.
-  EXPECT_EQ(rig.log_lines("still waiting").size(), 4U);
+  // The write and the probe of the disk are logged after one, two, four and eight minutes.
+  EXPECT_EQ(rig.log_lines("still waiting").size(), 8U);
+  EXPECT_EQ(rig.log_lines("this node is impaired, and takes no new work").size(), 1U);
   EXPECT_TRUE(has_line(rig.log_lines("still waiting"), "for=the disk to store the state of allocation a waited=1m0s"));
   EXPECT_TRUE(rig.log_lines("error persisting local allocation state").empty());
   EXPECT_TRUE(rig.dirs_.empty());
-  EXPECT_TRUE(rig.told("a").task_states.empty());
+  EXPECT_EQ(rig.told("a").client_status, core::model::ClientStatus::pending);
   rig.disk_hangs_ = false;
   rig.run(1s);
   EXPECT_EQ(rig.running("a"), 1);

@@ -146,8 +146,8 @@ std::vector<model::Evaluation> evaluations_of_rebalance(const state::State& stat
 bool needs_evaluation(const model::Node& before, const model::Node& after) {
   return before.datacenter != after.datacenter || before.name != after.name || before.node_class != after.node_class ||
          before.node_pool != after.node_pool || before.attributes != after.attributes || before.meta != after.meta ||
-         before.node_max_allocs != after.node_max_allocs || !describe::equal(before.drivers, after.drivers) ||
-         !describe::equal(before.host_volumes, after.host_volumes) ||
+         before.node_max_allocs != after.node_max_allocs || before.impairment.empty() != after.impairment.empty() ||
+         !describe::equal(before.drivers, after.drivers) || !describe::equal(before.host_volumes, after.host_volumes) ||
          !describe::equal(before.node_resources, after.node_resources) ||
          !describe::equal(before.csi_node_plugins, after.csi_node_plugins);
 }

@@ -83,6 +83,14 @@ TEST(HttpClient, HeadHasNoBody) {
   EXPECT_EQ(answer->headers.at("content-length"), "4");
 }
 
+TEST(HttpClient, AStreamThatWasCutIsAnError) {
+  RunningServer server(RunningServer::Limits{});
+  std::jthread asking([&] { EXPECT_FALSE(http::request({.url = "http://" + server.address.text() + "/file"})); });
+  const auto asked = server.next<world::ApiRequested>();
+  server.carry_out(world::ApiAnswered{asked.request, 200, {}, "half", true});
+  server.carry_out(world::ApiStreamed{.request = asked.request, .more = false, .is_cut = true});
+}
+
 TEST(HttpClient, StreamsComePieceByPieceUntilTheCallerHasEnough) {
   RunningServer::Limits limits;
   limits.half_closed_grace = 1ms;

@@ -356,6 +356,20 @@ TEST(HttpServer, BodiesAreBoundedTogether) {
   server.next<world::ApiRequested>();
 }
 
+TEST(HttpServer, TheReaderOfAStreamMayPause) {
+  RunningServer::Limits limits;
+  limits.header_timeout = limits.progress_timeout = 20ms;
+  RunningServer server(limits);
+  RawClient reader(server.address);
+  reader.send("GET /logs HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+  const auto asked = server.next<world::ApiRequested>();
+  server.carry_out(world::ApiAnswered{asked.request, 200, {}, "", true});
+  server.carry_out(world::ApiStreamed{asked.request, std::string((4 << 20) - 1024, 'x'), true});
+  for (int i = 0; i < 5; ++i) RawClient(server.address).read_to_end();  // each of these lives for one timeout
+  server.carry_out(world::ApiStreamed{asked.request, "end", false});
+  EXPECT_TRUE(reader.read_to_end().ends_with("end\r\n0\r\n\r\n"));
+}
+
 TEST(HttpServer, ALongPollOutlivesEveryTimeout) {
   RunningServer::Limits limits;
   limits.header_timeout = limits.progress_timeout = limits.idle_timeout = 20ms;

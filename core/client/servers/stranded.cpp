@@ -1,0 +1,40 @@
+#include "core/client/servers/stranded.hpp"
+
+#include <algorithm>
+
+#include "core/base/address.hpp"
+#include "core/model/host_ports.hpp"
+
+namespace core::client {
+
+// Batch work that has begun is left to its restart and reschedule policies, because a move would repeat it.
+bool could_start_elsewhere(const model::Allocation& alloc) {
+  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr) return false;
+  if (alloc.job->type == "batch")
+    return std::ranges::none_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });
+  return alloc.job->type == "service" && std::ranges::any_of(group->tasks, [&](const model::Task& task) {
+           const auto state = alloc.task_states.find(task.name);
+           return !task.lifecycle && state != alloc.task_states.end() &&
+                  state->second.state == model::TaskRunState::pending;
+         });
+}
+
+std::set<std::string> addresses_of(const world::HostFingerprinted& host) {
+  std::set<std::string> out;
+  for (const world::NetworkInterface& interface : host.interfaces)
+    for (const std::string& text : interface.addresses)
+      if (const auto address = Address::parse(text.substr(0, text.find('/')), 0)) out.insert(address->ip);
+  return out;
+}
+
+bool has_lost_its_address(const model::Allocation& alloc, const std::set<std::string>& addresses) {
+  if (addresses.empty() || alloc.job == nullptr || (alloc.job->type != "service" && alloc.job->type != "system"))
+    return false;
+  return std::ranges::any_of(model::host_ports_of(alloc.allocated_resources), [&](const model::HostPort& port) {
+    const auto address = Address::parse(port.address, 0);
+    return address && !address->is_loopback() && !address->is_unspecified() && !addresses.contains(address->ip);
+  });
+}
+
+}  // namespace core::client

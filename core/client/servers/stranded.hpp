@@ -1,0 +1,22 @@
+// Finds allocations that cannot work on this node any more, through no fault of their own. The client reports them, and
+// the servers replace them.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "core/model/allocation.hpp"
+#include "core/world/host.hpp"
+
+namespace core::client {
+
+/// Whether the allocation waits for a start that another node could make. No task starts on an impaired node.
+bool could_start_elsewhere(const model::Allocation& alloc);
+
+/// The addresses of all the host's interfaces, also of those that the node does not offer.
+std::set<std::string> addresses_of(const world::HostFingerprinted& host);
+
+/// Whether a long-running allocation has a port on none of these addresses, so that nobody can reach it.
+bool has_lost_its_address(const model::Allocation& alloc, const std::set<std::string>& addresses);
+
+}  // namespace core::client
