@@ -17,7 +17,7 @@ timeline:
   - {at: 85s, power_loss: leader, for: 1s..4s}
   - {at: 105s, operator: job periodic force hourly, exit: 1, says: "is held"}
   - {at: 106s, operator: job status -short hourly, exit: 0, says: "running (held)"}
-  - {at: 115s, operator: job release -all, exit: 0, says: 'Job "hourly" is released'}
+  - {at: 115s, operator: job release -all -namespace=*, exit: 0, says: 'Job "hourly" is released'}
   - {at: 135s, operator: job status hourly, exit: 0, says: "hourly/periodic-"}
 until: 140s
 require: [a saved state was restored, a held job was released]

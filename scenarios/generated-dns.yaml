@@ -10,11 +10,6 @@ workload:
   types: [service, service, system, batch]
   with: [health]
   without: [cut, new_leader]
-swarm:
-  draw:
-    cluster.config: [{}, {acl: {enabled: true, replication_token: 6f1a1c4e-0000-4000-8000-7a1f00000001}}]
-timeline:
-  - {at: 20s, operator: acl bootstrap parts/first.token, may_fail: true}
 nemeses:
   - {rate: 2/m, chance: 40%, crash: 1 random client, for: 100ms..5s, from: 150s}
   - {rate: 2/m, chance: 40%, partition: leader | rest, for: 1s..20s, from: 150s}

@@ -14,6 +14,8 @@ workload: {jobs: 1..2, steps: 8..14, from: 25s, pause: 1s..14s, with: [correctio
 nemeses:
   - {rate: 1/m, partition: servers in eu + clients in eu | rest, for: 1s..10s, from: 30s}
   - {rate: 1/m, crash: leader in us, for: 100ms..5s, from: 30s}
+swarm:
+  draw: {cluster.shape: [separate, combined], cluster.tls: [false, true], cluster.acls: [false, true], workload.namespace: [default, shop]}
 until: 130s
 settle: 5m
 require: [an allocation was placed, a job was changed]

@@ -9,7 +9,8 @@ cluster:
   servers: 5
   clients: 120
   machine: {cpu_mhz: 4000, cores: 4, memory_mb: 8192, disk_mb: 100000}
-  config: {failover_heartbeat_ttl: 60s}
+  tls: true
+  acls: true
 network: {latency: 200us..2ms, loss: 0.5%, duplication: 0.5%, reordering: 1%}
 disks: {sync: 200us..4ms, slow: 1%, slow_by: 50ms}
 clocks: {drift: 0.01%, offset: 500ms}

@@ -19,5 +19,7 @@ nemeses:
 swarm:
   nemeses: 40%
   draw:
+    cluster.shape: [separate, combined]
+    cluster.tls: [false, true]
     cluster.config: [{}, {raft_snapshot_threshold: 20, raft_snapshot_interval: 1s, raft_trailing_logs: 5}]
 until: 70s

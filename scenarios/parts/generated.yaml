@@ -1,4 +1,5 @@
-# Included by other scenarios: a small cluster with little capacity, short timers and a generated workload.
+# Included by other scenarios: a small cluster with little capacity and a generated workload.
+include: shapes.yaml
 cluster:
   servers: 1..3
   clients:
@@ -17,7 +18,7 @@ cluster:
           host_volume: {data: {path: /srv/data, read_only: true}}
     - {count: 0..2, datacenter: dc2, meta: {rack: r2, release: 1.10.0, features: ssd}}
   machine: {cpu_mhz: 4000, cores: 4, memory_mb: 1000, disk_mb: 10000, files: {/var/lib/nomad/common_plugins/secrets/sim: 1.0.0}}
-  config: {min_heartbeat_ttl: 5s, heartbeat_grace: 3s, failover_heartbeat_ttl: 15s, num_schedulers: 2}
+  config: {num_schedulers: 2}
 network: {latency: 200us..5ms}
 workload: {jobs: 1..3, steps: 6..20, from: 25s, pause: 1s..16s, drivers: [raw_exec, raw_exec, exec, docker], with: [corrections]}
 swarm:
@@ -25,7 +26,9 @@ swarm:
     hosts.compute: [100us..5ms, 5ms..400ms]
     cluster.config:
       - {}
-      - {job_gc_interval: 10s, job_gc_threshold: 30s, eval_gc_threshold: 15s, batch_eval_gc_threshold: 15s,
+      - {min_heartbeat_ttl: 5s, heartbeat_grace: 3s, failover_heartbeat_ttl: 15s}
+      - {min_heartbeat_ttl: 5s, heartbeat_grace: 3s, failover_heartbeat_ttl: 15s,
+         job_gc_interval: 10s, job_gc_threshold: 30s, eval_gc_threshold: 15s, batch_eval_gc_threshold: 15s,
          deployment_gc_threshold: 15s, node_gc_threshold: 30s}
 until: 170s
 settle: 5m

@@ -308,7 +308,7 @@ class ClusterEventReader::Reading {
 
 ClusterEventReader::ClusterEventReader(const Cluster& cluster) : cluster_(cluster), regions_(cluster.regions().size()) {
   for (io_sim::NodeId node = 0; node < cluster.size(); ++node)
-    if (!cluster.is_server(node)) ++regions_[cluster.region_of(node)].clients_awaited;
+    if (cluster.is_client(node)) ++regions_[cluster.region_of(node)].clients_awaited;
 }
 
 std::vector<ClusterEvent> ClusterEventReader::read(const checkers::Commit& commit) {

@@ -78,7 +78,7 @@ void explain_violations(const Cluster& cluster, const Scenario& scenario,
 }
 
 std::string overwritten_attribute(const Cluster& cluster, const Scenario& scenario, bool has_settled) {
-  for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node) {
+  for (const NodeId node : cluster.client_nodes()) {
     const MachinePlan& machine = machine_plan_of(scenario.cluster, cluster.plan(node));
     const core::agent::Agent* const agent = cluster.agent(node);
     if (machine.attribute_places.empty() || agent == nullptr || agent->client() == nullptr) continue;

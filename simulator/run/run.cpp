@@ -16,6 +16,7 @@
 #include "simulator/drive/workload/dns_queries.hpp"
 #include "simulator/drive/workload/generated.hpp"
 #include "simulator/drive/workload/registers.hpp"
+#include "simulator/drive/workload/uptime.hpp"
 #include "simulator/report/narrator.hpp"
 #include "simulator/report/recorder.hpp"
 #include "simulator/report/trace.hpp"
@@ -105,6 +106,7 @@ class Run {
     const io_sim::DiskFaults faults = faults_of(scenario_.disks, choices_.stream("world", "disk faults"));
     for (NodeId node = 0; node < cluster_.size(); ++node) world_.disk(node).faults() = faults;
     if (scenario_.registers) registers_.emplace(cluster_, *scenario_.registers, choices_);
+    if (scenario_.uptime) uptime_.emplace(cluster_, *scenario_.uptime, operator_, faults_, choices_);
     if (scenario_.api) api_users_.emplace(cluster_, *scenario_.api, faults_, story_, choices_);
     director_.emplace(Stage{cluster_, operator_, story_, scenario_, happenings_, expectations_, watch_.health(),
                             faults_, choices_, options.only});
@@ -268,6 +270,10 @@ class Run {
         result.violations.push_back({"LIN", world_.now(), *registers_->fallen()});
         return false;
       }
+      if (uptime_ && uptime_->failure()) {
+        result.violations.push_back({"UPTIME", world_.now(), *uptime_->failure()});
+        return false;
+      }
       if (expectations_.fallen()) {
         result.violations.push_back({"EXPECT", world_.now(), *expectations_.fallen()});
         return false;
@@ -317,6 +323,7 @@ class Run {
     director_->end_faults();
     if (api_users_) api_users_->end();
     if (registers_) registers_->end();
+    if (uptime_) uptime_->end();
     std::vector<bool> written(cluster_.regions().size());
     for (std::size_t region = 0; region < written.size(); ++region) write_something(region, written);
     const TrueTime rested = world_.now() + (scenario_.workload ? scenario_.workload->rest : core::Duration{});
@@ -424,6 +431,7 @@ class Run {
   std::optional<Director> director_;
   std::optional<ApiWorkload> api_users_;
   std::optional<Registers> registers_;
+  std::optional<Uptime> uptime_;
   std::deque<GeneratedSteps> generated_;  // by region
   core::Duration until_ = std::min(scenario_.until, options_.until.value_or(scenario_.until));
   std::uint64_t offered_event_ = 0;

@@ -323,7 +323,7 @@ bool UnplacedJobs::awaits_tasks() const {
 bool UnplacedJobs::awaits_clients() const {
   if (!judge(false).placements.unproven()) return false;
   for (NodeId node = 0; node < cluster_.size(); ++node) {
-    if (cluster_.is_server(node) || !cluster_.counts(node)) continue;
+    if (!cluster_.is_client(node) || !cluster_.counts(node)) continue;
     const auto leader = cluster_.established_leader(cluster_.region_of(node));
     if (!leader) continue;
     const auto known = cluster_.server(*leader)->state().node(cluster_.agent(node)->client()->node().id);

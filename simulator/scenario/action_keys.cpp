@@ -187,6 +187,7 @@ void describe(Keys<Flaky>& keys) {
       .key("duplication", &Flaky::duplication, "fraction of datagrams that are duplicated")
       .key("reordering", &Flaky::reordering, "fraction of datagrams that are reordered")
       .key("bandwidth", &Flaky::bandwidth, "link bandwidth")
+      .key("largest_packet", &Flaky::largest_packet, "larger packets vanish, also those of connections")
       .key("mtu", &Flaky::mtu, "maximum packet size in bytes")
       .check(check_flaky);
 }
@@ -202,6 +203,32 @@ void describe(Keys<ClockChange>& keys) {
 void describe(Keys<DiskFull>& keys) {
   keys.named("the \"disk_full\" action")
       .key("disk_full", &DiskFull::who, "fills the disks of these machines so that writes fail")
+      .required();
+}
+void describe(Keys<DiskReadOnly>& keys) {
+  keys.named("the \"disk_read_only\" action")
+      .key("disk_read_only", &DiskReadOnly::who, "makes the disks of these machines read-only")
+      .required();
+}
+void describe(Keys<DiskHang>& keys) {
+  keys.named("the \"disk_hang\" action")
+      .key("disk_hang", &DiskHang::who, "freezes the disks of these machines, so that no write of their agents returns")
+      .required();
+}
+void describe(Keys<NoDescriptors>& keys) {
+  keys.named("the \"no_descriptors\" action")
+      .key("no_descriptors", &NoDescriptors::who, "these agents can open neither files nor sockets")
+      .required();
+}
+void describe(Keys<ForgetConnections>& keys) {
+  keys.named("the \"forget_connections\" action")
+      .key("forget_connections", &ForgetConnections::who,
+           "a firewall silently drops the open connections of these machines; new ones work")
+      .required();
+}
+void describe(Keys<NewAddress>& keys) {
+  keys.named("the \"new_address\" action")
+      .key("new_address", &NewAddress::who, "gives these machines new IP addresses, and restarts their agents")
       .required();
 }
 void describe(Keys<DiskSlow>& keys) {

@@ -217,6 +217,15 @@ struct Flaky {
   std::optional<io_sim::Distribution> latency;
   std::optional<Bandwidth> bandwidth;
   std::optional<std::uint32_t> mtu;
+  std::optional<std::uint32_t> largest_packet{};
+};
+/// A firewall in front of these machines loses its state.
+struct ForgetConnections {
+  Selectors who;
+};
+/// The machine gets another address, and its agent is restarted.
+struct NewAddress {
+  Selectors who;
 };
 
 // --- clocks ---
@@ -229,6 +238,16 @@ struct ClockChange {
 
 // --- disks ---
 struct DiskFull {
+  Selectors who;
+};
+struct DiskReadOnly {
+  Selectors who;
+};
+struct DiskHang {
+  Selectors who;
+};
+/// The agent can open neither files nor sockets.
+struct NoDescriptors {
   Selectors who;
 };
 struct DiskSlow {
@@ -271,7 +290,8 @@ using Action =
                  Slow, Upgrade, Leave, ForceLeave, Join, Partition, Heal, Loss, Flaky, ClockChange, DiskFull, DiskSlow,
                  DiskCorrupt, DiskTorn, SyncError, ReadError, Clone, RemoveData, ConsulAway, Drain, Intrude,
                  VaultTrouble, ExpensiveRequest, Reboot, EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble,
-                 ConsulKey, FailChecks, LookUpService, RebalanceJobs, PluginFault, DeviceFault>;
+                 ConsulKey, FailChecks, LookUpService, RebalanceJobs, PluginFault, DeviceFault, DiskReadOnly, DiskHang,
+                 NoDescriptors, ForgetConnections, NewAddress>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

@@ -172,7 +172,9 @@ template <class T, const Shape& (*element)() = &shape_of<T>>
 class Optional final : public Shape {
  public:
   void read(const yaml::Value& value, void* into, Reading& reading) const override {
-    element().read(value, &static_cast<std::optional<T>*>(into)->emplace(), reading);
+    // A swarm's draw changes single keys of a mapping that is there already.
+    auto& held = *static_cast<std::optional<T>*>(into);
+    element().read(value, held && value.map() != nullptr ? &*held : &held.emplace(), reading);
   }
   std::string wanted() const override { return element().wanted(); }
   std::string kind() const override { return element().kind(); }

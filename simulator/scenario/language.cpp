@@ -75,6 +75,11 @@ void describe(Keys<ClusterPlan>& keys) {
            "the servers: a count, a range for each seed to choose from, or a list of groups")
       .key("clients", &ClusterPlan::clients,
            "the clients, in the same form as \"servers\"; names start at server-1 and client-1 in the first group")
+      .key("shape", &ClusterPlan::shape,
+           "separate (default); combined: each server's agent is also one of the first clients, and has both names; "
+           "single: only the first server and client exist, as one agent")
+      .key("tls", &ClusterPlan::tls, "agents use TLS for RPC, and verify each other's roles")
+      .key("acls", &ClusterPlan::acls, "enables and bootstraps ACLs; operators use the management token")
       .key("spares", &ClusterPlan::spares,
            "extra servers that stay off until they join; they are numbered after the other servers")
       .key("region", &ClusterPlan::region, "region of the spares, and default region of the groups")
@@ -273,7 +278,18 @@ void describe(Keys<WorkloadPlan>& keys) {
       .key("with", &WorkloadPlan::with,
            "optional features to generate: corrections, templates, csi, sticky_volumes, regions, health, "
            "handovers, rolling_restarts, rebalance, broken_jobs or moves")
+      .key("filler", &WorkloadPlan::filler,
+           "number of unrelated writes before each step, at most 1000; servers pack an ended job after 500 log entries")
+      .key("namespace", &WorkloadPlan::name_space, "namespace of the generated jobs; it is created if necessary")
       .check(check_workload);
+}
+
+void describe(Keys<UptimePlan>& keys) {
+  keys.named("uptime")
+      .key("writes", &UptimePlan::writes, "time limit for a write through any sound agent (default: 5s)")
+      .key("services", &UptimePlan::services,
+           "time limit for a service to return to its count, and for a new job to start (default: 35s)")
+      .key("from", &UptimePlan::from, "when the checks begin (default: 20s)");
 }
 
 void describe(Keys<LivenessPlan>& keys) {
@@ -396,6 +412,8 @@ void describe(Keys<Scenario>& keys) {
       .key("api", &Scenario::api, "generated API users, whose responses must match a reference model")
       .key("workload", &Scenario::workload,
            "generated jobs and operator actions; also checks that all jobs behave as the manual describes")
+      .key("uptime", &Scenario::uptime,
+           "users who write, run jobs and download files, and expect that to work in time while one machine is broken")
       .key("swarm", &Scenario::swarm, "settings that vary with the seed")
       .key("until", &Scenario::until, "when all faults end")
       .key("settle", &Scenario::settle, "time allowed for the cluster to recover after `until`")

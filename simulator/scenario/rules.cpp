@@ -58,7 +58,8 @@ constexpr bool lasts =
     std::same_as<T, ReadError> || std::same_as<T, ConsulAway> || std::same_as<T, VaultTrouble> ||
     std::same_as<T, Reboot> || std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> ||
     std::same_as<T, FailChecks> || std::same_as<T, ServiceTrouble> || std::same_as<T, PluginFault> ||
-    std::same_as<T, DeviceFault>;
+    std::same_as<T, DeviceFault> || std::same_as<T, DiskReadOnly> || std::same_as<T, DiskHang> ||
+    std::same_as<T, NoDescriptors>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = core::base::visit([]<class T>(const T&) { return lasts<T>; }, action);
@@ -145,6 +146,8 @@ void check_cluster(ClusterPlan& cluster, const yaml::Value& value, Reading& read
                  fmt::format("1 to {} servers, spares included", max_servers));
   if (cluster.most_clients() > max_clients)
     reading.fail(place_of(value, "clients"), "too many clients", fmt::format("at most {} clients", max_clients));
+  if (cluster.shape != "separate" && cluster.shape != "combined" && cluster.shape != "single")
+    reading.fail(place_of(value, "shape"), "\"" + cluster.shape + "\"", "separate, combined or single");
   // A region without servers is none.
   std::map<std::string, std::uint64_t> servers;  // at least, by region
   for (const NodeGroup& group : cluster.servers) servers[cluster.region_of(&group)] += group.count.low;
@@ -190,6 +193,7 @@ void check_disks(DiskPlan& disks, const yaml::Value& value, Reading& reading) {
 }
 
 void check_workload(WorkloadPlan& workload, const yaml::Value& value, Reading& reading) {
+  if (workload.filler > 1000) reading.fail(place_of(value, "filler"), "too many writes", "at most 1000");
   if (workload.jobs.low < 1) reading.fail(place_of(value, "jobs"), "0 jobs", "1 or more");
   const auto check_names = [&](std::string_view key, const std::vector<std::string>& names,
                                std::span<const std::string_view> known) {
@@ -270,9 +274,10 @@ void check_heal(Heal& heal, const yaml::Value& value, Reading& reading) {
 }
 
 void check_flaky(Flaky& flaky, const yaml::Value& value, Reading& reading) {
-  if (!flaky.loss && !flaky.duplication && !flaky.reordering && !flaky.latency && !flaky.bandwidth && !flaky.mtu)
+  if (!flaky.loss && !flaky.duplication && !flaky.reordering && !flaky.latency && !flaky.bandwidth && !flaky.mtu &&
+      !flaky.largest_packet)
     reading.fail(value.place, "a \"flaky\" action with no effect",
-                 "at least one of drop, latency, duplication, reordering, bandwidth or mtu");
+                 "at least one of drop, latency, duplication, reordering, bandwidth, mtu or largest_packet");
   check_mtu(flaky.mtu, value, reading);
 }
 

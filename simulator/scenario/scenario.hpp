@@ -70,6 +70,7 @@ struct NodeGroup {
   Settings config;
   std::string region_name;  // what they call their region; empty: as the scenario does
   TextList names{};         // one for each node, or one pattern; empty: "server-N" or "client-N"
+  std::string on_server{};  // the server whose agent is also the group's first client
 
   /// The name that `names` gives the group's node at `index`, counted from 0. Empty if the group has no names.
   std::string name_at(std::uint64_t index) const;
@@ -124,7 +125,10 @@ struct ClusterPlan {
   std::optional<DnsPlan> dns;
   bool rsa = false;  // identities are signed as by real agents, and not with Ed25519
   Duration vault_token_ttl{300'000'000'000};
-  bool transit = false;  // the servers' root keys are wrapped by Vault's transit engine
+  bool transit = false;            // the servers' root keys are wrapped by Vault's transit engine
+  std::string shape = "separate";  // or "combined", or "single"
+  bool tls = false;
+  bool acls = false;
 
   /// What a node of this group is of; of no group: a spare.
   const std::string& region_of(const NodeGroup* group) const;
@@ -283,6 +287,14 @@ struct WorkloadPlan {
   std::vector<std::string> drivers;
   std::vector<std::string> without;
   std::vector<std::string> with{};
+  std::string name_space = "default";
+  std::uint64_t filler = 0;  // writes before each step
+};
+/// Users who expect the cluster to work while one machine is broken (workload/uptime.hpp).
+struct UptimePlan {
+  Duration writes{5'000'000'000};
+  Duration services{35'000'000'000};
+  Duration from{20'000'000'000};
 };
 
 /// Liveness of a core: at the end a drawn majority of the servers is healed, and so many of the clients; what is wrong
@@ -392,6 +404,7 @@ struct Scenario {
   std::map<std::string, std::map<std::string, std::string>> variables{};  // items, by "PATH" or "PATH@NAMESPACE"
   std::map<std::string, Place> variable_places{};
   std::map<std::string, std::string> inline_files{};  // also in `files`, by their resolved paths
+  std::optional<UptimePlan> uptime{};
 
   /// "scenarios/a.yaml:3".
   std::string line_of(const Place& place) const;

@@ -84,10 +84,9 @@ void Happenings::tell(Kind kind, const std::string& name, std::optional<NodeId> 
 void Happenings::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
   if (kinds_.empty()) return;
   if (any_heard({Kind::process_started, Kind::process_ended, Kind::leader_lost})) look_at_processes();
-  if (!cluster_.is_server(node)) {
-    if (heard(Kind::step_done) && ends_a_step(event)) tell(Kind::step_done, cluster_.name(node), node);
-    return;
-  }
+  if (cluster_.is_client(node) && heard(Kind::step_done) && ends_a_step(event))
+    tell(Kind::step_done, cluster_.name(node), node);
+  if (!cluster_.is_server(node)) return;
   look_at_server(node);
   const std::size_t region = cluster_.region_of(node);
   if (cluster_.established_leader(region) == node) look_at_state(cluster_.server(node)->state(), regions_[region]);

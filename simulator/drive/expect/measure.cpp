@@ -12,17 +12,18 @@ using Kind = Quantity::Kind;
 
 std::uint64_t allocs_of(const state::State& now, const std::string& job, Kind kind) {
   std::uint64_t out = 0;
-  now.allocs_of_job("default", job, [&](const state::Ref<model::Allocation>& alloc) {
-    const model::ClientStatus status = alloc->client_status;
-    const bool wanted = !alloc->server_terminal();
-    const bool counts = kind == Kind::job_pending    ? wanted && status == model::ClientStatus::pending
-                        : kind == Kind::job_complete ? wanted && status == model::ClientStatus::complete
-                        : kind == Kind::job_failed   ? status == model::ClientStatus::failed
-                        : kind == Kind::job_lost     ? status == model::ClientStatus::lost
-                                                     : wanted && !alloc->client_terminal();
-    out += counts ? 1 : 0;
-    return true;
-  });
+  for (const auto& [name_space, row] : now.namespaces())
+    now.allocs_of_job(name_space, job, [&](const state::Ref<model::Allocation>& alloc) {
+      const model::ClientStatus status = alloc->client_status;
+      const bool wanted = !alloc->server_terminal();
+      const bool counts = kind == Kind::job_pending    ? wanted && status == model::ClientStatus::pending
+                          : kind == Kind::job_complete ? wanted && status == model::ClientStatus::complete
+                          : kind == Kind::job_failed   ? status == model::ClientStatus::failed
+                          : kind == Kind::job_lost     ? status == model::ClientStatus::lost
+                                                       : wanted && !alloc->client_terminal();
+      out += counts ? 1 : 0;
+      return true;
+    });
   return out;
 }
 
@@ -86,8 +87,12 @@ std::optional<std::uint64_t> by_looking(const Quantity& quantity, const Cluster&
 std::optional<std::uint64_t> measure_on_hosts(const Quantity& quantity, const Cluster& cluster,
                                               const state::State& known) {
   if (quantity.kind != Kind::job_running && quantity.kind != Kind::job_serving) return std::nullopt;
-  const InstanceCounts counts = count_instances(cluster, known, "default", quantity.job);
-  return quantity.kind == Kind::job_running ? counts.running : counts.serving;
+  std::uint64_t out = 0;
+  for (const auto& [name_space, row] : known.namespaces()) {
+    const InstanceCounts counts = count_instances(cluster, known, name_space, quantity.job);
+    out += quantity.kind == Kind::job_running ? counts.running : counts.serving;
+  }
+  return out;
 }
 
 std::optional<std::uint64_t> measure(const Quantity& quantity, const Cluster& cluster) {

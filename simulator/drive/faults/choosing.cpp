@@ -47,6 +47,7 @@ void Director::choose_one(const Selector& selector, const std::set<NodeId>& take
     const std::size_t all_of_it = those(0, servers, of_region).size();
     take_some(std::move(from), {1, std::max<std::uint64_t>((all_of_it - 1) / 2, 1)});
   };
+  const auto is_client = [&](NodeId node) { return fits(node) && cluster_.is_client(node); };
   const auto is_follower = [&](NodeId node) { return fits(node) && !cluster_.leads(node); };
   switch (selector.kind) {
     case Kind::leader:
@@ -67,7 +68,7 @@ void Director::choose_one(const Selector& selector, const std::set<NodeId>& take
     case Kind::random_followers:
       return take_some(those(0, servers, is_follower), selector.count);
     case Kind::random_clients:
-      return take_some(those(servers, all, fits), selector.count);
+      return take_some(those(0, all, is_client), selector.count);
     case Kind::minority:
       return take_minority(those(0, servers, fits));
     case Kind::servers:
@@ -75,7 +76,7 @@ void Director::choose_one(const Selector& selector, const std::set<NodeId>& take
     case Kind::followers:
       return take_all(those(0, servers, is_follower));
     case Kind::clients:
-      return take_all(those(servers, all, fits));
+      return take_all(those(0, all, is_client));
     case Kind::spares:
       return take_all(those(0, servers, [&](NodeId node) { return cluster_.plan(node).spare && is_in(node); }));
     case Kind::down:

@@ -11,9 +11,18 @@ namespace simulator {
 
 namespace json = boost::json;
 
+constexpr const char* bootstrap_path = "/v1/acl/bootstrap";
+
 void Director::begin_contents() {
+  if (scenario_.cluster.acls && !scenario_.api)
+    contents_.push_back({0, bootstrap_path,
+                         json::serialize(json::object{{"BootstrapSecret", cluster_.operator_token()}}),
+                         scenario_.file + ": the agent refused to bootstrap ACLs"});
+  std::vector<std::string> namespaces = scenario_.namespaces;
+  if (scenario_.workload && scenario_.workload->name_space != "default")
+    namespaces.push_back(scenario_.workload->name_space);
   for (std::size_t region = 0; region < cluster_.regions().size(); ++region)
-    for (const std::string& name : scenario_.namespaces)
+    for (const std::string& name : namespaces)
       contents_.push_back({region, "/v1/namespace/" + name, json::serialize(json::object{{"Name", name}}),
                            fmt::format("{}: the agent rejected the namespace \"{}\"", scenario_.file, name)});
   for (const auto& [name, items] : scenario_.variables) {
@@ -40,8 +49,11 @@ void Director::write_contents() {
     return;
   }
   const auto done = [this](const Operator::Answer& answer) {
-    if (answer.status == 200) contents_.pop_front();
-    if (answer.status == 200 || answer.status == 0) return write_contents();
+    // A bootstrap is refused if an earlier attempt has succeeded, and only its answer was lost.
+    const bool is_written =
+        answer.status == 200 || (answer.status == 400 && contents_.front().target == bootstrap_path);
+    if (is_written) contents_.pop_front();
+    if (is_written || answer.status == 0) return write_contents();
     scenario_error_ = fmt::format("{}: {}", contents_.front().subject, answer.body);
   };
   const Content& next = contents_.front();

@@ -164,6 +164,8 @@ class Director {
   void act(const Doing& doing, const Heal& heal);
   void act(const Doing& doing, const Loss& loss);
   void act(const Doing& doing, const Flaky& flaky);
+  void act(const Doing& doing, const ForgetConnections& fault);
+  void act(const Doing& doing, const NewAddress& change);
   void worsen(Pair way, io_sim::Link link);
   void mend(Pair way);
   void mend_all();
@@ -174,6 +176,10 @@ class Director {
   // disks.cpp
   void act(const Doing& doing, const DiskFull& full);
   void act(const Doing& doing, const DiskSlow& slow);
+  void act(const Doing& doing, const DiskReadOnly& fault);
+  void act(const Doing& doing, const DiskHang& fault);
+  void act(const Doing& doing, const NoDescriptors& fault);
+  void switch_on(const Doing& doing, const Selectors& selectors, bool io_sim::DiskFaults::* fault, const char* what);
   void act(const Doing& doing, const DiskCorrupt& corrupt);
   void act(const Doing& doing, const DiskTorn& torn);
   void act(const Doing& doing, const SyncError& error);

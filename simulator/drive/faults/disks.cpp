@@ -29,6 +29,27 @@ void Director::act(const Doing& doing, const DiskFull& full) {
   });
 }
 
+void Director::switch_on(const Doing& doing, const Selectors& selectors, bool io_sim::DiskFaults::* fault,
+                         const char* what) {
+  const std::vector<NodeId> who = those_up(selectors);
+  if (who.empty()) return;
+  tell(fmt::format("{} on {}", what, names(who)));
+  for (const NodeId node : who) cluster_.world().disk(node).faults().*fault = true;
+  undo(doing, [this, who, fault] { mend_disks(who, [fault](auto& now, const auto&) { now.*fault = false; }); });
+}
+
+void Director::act(const Doing& doing, const DiskReadOnly& fault) {
+  switch_on(doing, fault.who, &io_sim::DiskFaults::is_read_only, "the disk turns read-only");
+}
+
+void Director::act(const Doing& doing, const DiskHang& fault) {
+  switch_on(doing, fault.who, &io_sim::DiskFaults::is_frozen, "the disk hangs");
+}
+
+void Director::act(const Doing& doing, const NoDescriptors& fault) {
+  switch_on(doing, fault.who, &io_sim::DiskFaults::no_descriptors, "file descriptors run out");
+}
+
 void Director::act(const Doing& doing, const DiskSlow& slow) {
   const std::vector<NodeId> who = those_up(slow.who);
   if (who.empty()) return;

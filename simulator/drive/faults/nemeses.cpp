@@ -103,7 +103,8 @@ bool Director::leaves_quorum(const Nemesis& nemesis) const {
                std::same_as<T, Reformat> || std::same_as<T, Clone> || std::same_as<T, RemoveData> ||
                std::same_as<T, Backup> || std::same_as<T, Replace> || std::same_as<T, Pause> ||
                std::same_as<T, Leave> || std::same_as<T, DiskTorn> || std::same_as<T, SyncError> ||
-               std::same_as<T, DiskFull> || std::same_as<T, Reboot>;
+               std::same_as<T, DiskFull> || std::same_as<T, Reboot> || std::same_as<T, DiskReadOnly> ||
+               std::same_as<T, DiskHang> || std::same_as<T, NoDescriptors>;
       },
       nemesis.action);
   if (!takes) return true;
@@ -113,6 +114,10 @@ bool Director::leaves_quorum(const Nemesis& nemesis) const {
     if (cluster_.has_left(node)) continue;
     const std::size_t region = cluster_.region_of(node);
     ++members[region];
+    const io_sim::DiskFaults& disk = cluster_.world().disk(node).faults();
+    if (disk.is_read_only || disk.is_frozen || disk.no_descriptors ||
+        disk.capacity_bytes != usual_disks_[node].capacity_bytes)
+      continue;
     up[region] += cluster_.world().is_up(node) && !cluster_.world().is_paused(node) ? 1 : 0;
   }
   for (std::size_t region = 0; region < members.size(); ++region) {

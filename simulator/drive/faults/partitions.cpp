@@ -63,6 +63,22 @@ void Director::act(const Doing& doing, const Loss& loss) {
   });
 }
 
+void Director::act(const Doing&, const ForgetConnections& fault) {
+  const std::vector<NodeId> who = those_up(fault.who);
+  if (!who.empty()) tell(fmt::format("a firewall forgets the connections of {}", names(who)));
+  for (const NodeId node : who)
+    for (NodeId other = 0; other < cluster_.size(); ++other) cluster_.world().forget_connections(node, other);
+}
+
+void Director::act(const Doing&, const NewAddress& change) {
+  for (const NodeId node : those_up(change.who)) {
+    cluster_.give_new_address(node);
+    tell(fmt::format("{} is restarted at the new address {}", cluster_.name(node), cluster_.plan(node).ip));
+    cluster_.world().kill(node);
+    cluster_.world().start(node);
+  }
+}
+
 // What a link was like before the first of those that made it worse.
 void Director::worsen(Pair way, io_sim::Link link) {
   io_sim::Network& network = cluster_.world().network();
@@ -100,6 +116,7 @@ void Director::act(const Doing& doing, const Flaky& flaky) {
     if (flaky.latency) link.latency = *flaky.latency;
     if (flaky.bandwidth) link.bytes_per_second = flaky.bandwidth->bytes_per_second;
     if (flaky.mtu) link.mtu = *flaky.mtu;
+    if (flaky.largest_packet) link.largest_packet = *flaky.largest_packet;
     worsen({from, to}, std::move(link));
   }
   std::vector<NodeId> all;

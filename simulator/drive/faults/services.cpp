@@ -13,7 +13,7 @@ void Director::act(const Doing& doing, const FailChecks& failure) {
   for (NodeId node = 0; failure.on.empty() && node < cluster_.size(); ++node) hosts.push_back(node);
   std::vector<std::pair<NodeId, const core::model::Allocation*>> candidates;
   for (const NodeId node : hosts) {
-    if (cluster_.is_server(node) || cluster_.agent(node) == nullptr) continue;
+    if (!cluster_.is_client(node) || cluster_.agent(node) == nullptr) continue;
     for (const core::model::Allocation* const alloc : cluster_.agent(node)->client()->allocs())
       if (alloc->job_id == failure.job && !alloc->terminal() && serving_truth(cluster_, node, *alloc).serves())
         candidates.emplace_back(node, alloc);

@@ -222,7 +222,7 @@ Drawn break_job(Scene& scene) {
   const auto file = scene.desk.files.find(id);
   if (file == scene.desk.files.end()) return run_new_job(scene, id);
   const json::value& role = file->second.at("Meta").at("sim_role");
-  const auto job = scene.state.job("default", id);
+  const auto job = scene.state.job(scene.mix.name_space, id);
   if (job == nullptr || job->stop) return std::nullopt;
   if (role == "dispatches") return use_parameterized_job(scene, id);
   const Defect& defect = scene.dice.pick(defects);

@@ -56,7 +56,7 @@ Step run_crowding_job(Scene& scene, std::size_t number) {
 // Crashes the running instance with the lowest index, or takes it away from its sticky volume.
 Drawn disturb_instance(Scene& scene) {
   core::state::Ref<core::model::Allocation> first;
-  scene.state.allocs_of_job("default", scene.id, [&](const auto& alloc) {
+  scene.state.allocs_of_job(scene.mix.name_space, scene.id, [&](const auto& alloc) {
     if (alloc->serves() && (first == nullptr || alloc->name < first->name)) first = alloc;
     return true;
   });
@@ -84,7 +84,7 @@ Drawn crowd(Scene& scene) {
         "let services preempt", "/v1/operator/scheduler/configuration",
         {{"PreemptionConfig", json::object{{"SystemSchedulerEnabled", true}, {"ServiceSchedulerEnabled", true}}}});
   for (std::size_t number = 1; number <= scene.mix.jobs; ++number)
-    if (scene.state.job("default", fmt::format("{}{}", job_prefix, number)) == nullptr)
+    if (scene.state.job(scene.mix.name_space, fmt::format("{}{}", job_prefix, number)) == nullptr)
       return run_crowding_job(scene, number);
   if (scene.dice.chance(18)) return disturb_instance(scene);
   const auto file = scene.desk.files.find(scene.id);

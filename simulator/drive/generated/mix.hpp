@@ -35,6 +35,7 @@ struct Mix {
   std::vector<std::string> without;  // kinds of steps to exclude
   std::vector<std::string> with{};   // features to include
   std::string region{};              // the region that job files name; empty for none
+  std::string name_space = "default";
 
   /// Whether the feature is included. The empty name stands for what is always generated.
   bool has(std::string_view feature) const { return feature.empty() || std::ranges::count(with, feature) > 0; }

@@ -31,6 +31,7 @@ inline Step put(std::string text, std::string target, const boost::json::object&
 /// Registers the job. The servers overwrite its region with their own, so a copy in its metadata lets REGION compare
 /// them.
 inline Step submit(const Scene& scene, std::string text, boost::json::object job) {
+  if (scene.mix.name_space != "default") job["Namespace"] = scene.mix.name_space;
   if (!scene.mix.region.empty()) {
     job["Region"] = scene.mix.region;
     if (!job.contains("Meta")) job["Meta"].emplace_object();

@@ -50,7 +50,7 @@ Drawn change(Scene& scene) {
 }
 
 Ref<model::Deployment> active_deployment(const Scene& scene) {
-  const auto deployment = scene.state.latest_deployment("default", scene.id);
+  const auto deployment = scene.state.latest_deployment(scene.mix.name_space, scene.id);
   return deployment != nullptr && deployment->active() ? deployment : nullptr;
 }
 
@@ -276,7 +276,8 @@ Drawn preemption(Scene& scene) {
 }
 
 Drawn lock(Scene& scene) {
-  const auto variable = scene.state.row<core::state::Variables>(core::state::pair_key("default", "generated/lock"));
+  const auto variable =
+      scene.state.row<core::state::Variables>(core::state::pair_key(scene.mix.name_space, "generated/lock"));
   const std::string holder = variable == nullptr ? "" : variable->lock.id;
   const std::size_t kind = holder.empty() ? 0 : scene.dice.below(4);
   if (kind == 0) {
@@ -329,7 +330,7 @@ Drawn correct(Scene& scene) {
   if (std::ranges::none_of(scene.nodes, &model::Node::ready))
     return scene.desk.away.empty() ? undrain(scene) : come_back(scene);
   auto& [id, file] = *scene.desk.files.begin();
-  const auto job = scene.state.job("default", id);
+  const auto job = scene.state.job(scene.mix.name_space, id);
   const bool is_registered = !relax_job(file) && job != nullptr && !job->stop;
   if (is_registered && job->is_parameterized()) return put("dispatch " + id, "/v1/job/" + id + "/dispatch");
   if (is_registered && job->is_periodic()) return put("force a launch of " + id, "/v1/job/" + id + "/periodic/force");
@@ -394,7 +395,7 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   if (nodes.empty()) return {};
   std::ranges::sort(nodes, {}, [](const auto& node) { return std::tie(node->name, node->create_index); });
   const std::string id = fmt::format("{}{}", job_prefix, 1 + dice.below(mix.jobs));
-  Scene scene{dice, mix, state, desk, nodes, id, state.job("default", id)};
+  Scene scene{dice, mix, state, desk, nodes, id, state.job(mix.name_space, id)};
   if (Drawn step = set_up_storage(scene)) return std::move(*step);
   if (Drawn step = mix.has("broken_jobs") ? break_job(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("crowding") ? crowd(scene) : std::nullopt) return std::move(*step);

@@ -91,7 +91,8 @@ void fit_to_volumes(json::object& group) {
 Drawn set_up_storage(Scene& scene) {
   using core::state::Table;
   Requests requests;
-  if (scene.mix.has("csi") && scene.state.job("default", plugin_job) == nullptr) return run_csi_plugin(scene);
+  if (scene.mix.has("csi") && scene.state.job(scene.mix.name_space, plugin_job) == nullptr)
+    return run_csi_plugin(scene);
   if (scene.mix.has("sticky_volumes") && scene.state.table_index(Table::host_volumes) == 0) {
     for (const auto& node : scene.nodes) requests.push_back(host_creation(*node));
     return Step{"create a host volume on each node", std::move(requests)};
@@ -126,7 +127,7 @@ Drawn run_csi_plugin(Scene& scene) {
 
 Drawn change_csi_volume(Scene& scene) {
   for (const std::string id : csi_volume_ids)
-    if (scene.state.row<core::state::CsiVolumes>(core::state::pair_key("default", id)) == nullptr)
+    if (scene.state.row<core::state::CsiVolumes>(core::state::pair_key(scene.mix.name_space, id)) == nullptr)
       return Step{"create volume " + id, Requests{csi_creation(id)}};
   const std::string id = scene.dice.pick(csi_volume_ids);
   const std::string path = "/v1/volume/csi/" + id;

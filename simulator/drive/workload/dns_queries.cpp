@@ -9,7 +9,7 @@
 namespace simulator {
 
 DnsQueries::DnsQueries(Cluster& cluster, io_sim::Choices& choices) : cluster_(cluster) {
-  for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node) {
+  for (const NodeId node : cluster.client_nodes()) {
     if (!cluster.plan(node).config->client.dns.enabled) continue;
     chance_.emplace(node, choices.stream("dns queries", cluster.name(node)));
     schedule(node);

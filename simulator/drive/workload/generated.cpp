@@ -21,6 +21,7 @@ GeneratedSteps::GeneratedSteps(Cluster& cluster, const Scenario& scenario, Opera
       region_(region),
       mix_{1, scenario.workload->types, scenario.workload->drivers, scenario.workload->without,
            scenario.workload->with} {
+  mix_.name_space = scenario.workload->name_space;
   if (mix_.has("regions")) mix_.region = cluster.region_name(cluster.regions()[region]);
 }
 
@@ -52,6 +53,8 @@ void GeneratedSteps::end() {
 void GeneratedSteps::take_step(Operation operation) {
   if (is_over_ || (only_ != nullptr && !only_->contains(operation))) return;
   carried_out_.push_back(operation);
+  for (std::uint64_t number = 0; number < scenario_.workload->filler; ++number)
+    api_.request_once("PUT", "/v1/namespace/filler", R"({"Name":"filler"})", [](const auto&) {});
   io_sim::Stream chance = choices_.stream("workload", std::to_string(operation.occurrence));
   const auto below = [&](std::uint64_t bound) { return chance.below(bound); };
   generated::Dice dice(below);
@@ -61,10 +64,13 @@ void GeneratedSteps::take_step(Operation operation) {
   core::base::visit([this](const auto& action) { carry_out(action); }, step.action);
 }
 
-// A job file names its region itself.
+// A job file names its region and its namespace itself.
 std::string GeneratedSteps::target_of(const generated::Request& request) const {
-  if (region_ == 0 || request.target == "/v1/jobs") return request.target;
-  return request.target + (request.target.contains('?') ? "&region=" : "?region=") + mix_.region;
+  std::string target = request.target;
+  if (target == "/v1/jobs") return target;
+  if (region_ != 0) target += (target.contains('?') ? "&region=" : "?region=") + mix_.region;
+  if (mix_.name_space != "default") target += (target.contains('?') ? "&namespace=" : "?namespace=") + mix_.name_space;
+  return target;
 }
 
 // Sends each request only once, because a retried request could arrive after any later step.
@@ -83,7 +89,10 @@ void GeneratedSteps::carry_out(const generated::NodeEvent& event) {
   io_sim::World& world = cluster_.world();
   const auto node = cluster_.find(event.name);
   if (!node) return;
-  if (event.kind == Kind::replace) {
+  // A client beside a server takes that server with it, which is a fault. Its disk stays, because autopilot may have
+  // left so few voters that the region needs it.
+  if (cluster_.is_server(*node) && absent_servers_.insert(*node).second) faults_.begin();
+  if (event.kind == Kind::replace && !cluster_.is_server(*node)) {
     cluster_.note_replaced(*node);
     world.reformat(*node);
   }
@@ -106,6 +115,7 @@ void GeneratedSteps::carry_out(const generated::NodeEvent& event) {
 void GeneratedSteps::bring_back(NodeId node) {
   constexpr core::Duration look_again{500'000'000};
   io_sim::World& world = cluster_.world();
+  if ((!world.is_up(node) || !cluster_.has_left(node)) && absent_servers_.erase(node) > 0) faults_.end(world.now());
   if (const auto cuts = cuts_.extract(node))
     for (const auto cut : cuts.mapped()) world.network().heal(cut);
   if (world.is_up(node)) {
@@ -164,7 +174,7 @@ void GeneratedSteps::look_up_services(std::size_t round) {
   constexpr core::Duration interval{2'000'000'000};
   const auto server = static_cast<NodeId>(round % cluster_.servers());
   for (std::size_t job = 1; job <= mix_.jobs && cluster_.region_of(server) == region_; ++job)
-    look_up_service(cluster_, server, std::string(generated::job_prefix) + std::to_string(job));
+    look_up_service(cluster_, server, std::string(generated::job_prefix) + std::to_string(job), mix_.name_space);
   cluster_.world().at(cluster_.world().now() + interval, [this, round] { look_up_services(round + 1); });
 }
 
@@ -176,7 +186,7 @@ void GeneratedSteps::carry_out(const generated::Relabel& relabel) {
 
 void GeneratedSteps::carry_out(generated::NewLeader) {
   const auto leader = cluster_.leader(region_);
-  if (!leader) return;
+  if (!leader || cluster_.has_left(*leader)) return;
   faults_.begin();
   cluster_.world().kill(*leader);
   cluster_.world().start(*leader);

@@ -60,6 +60,7 @@ class GeneratedSteps {
   generated::Desk desk_;
   std::map<NodeId, std::array<io_sim::CutId, 2>> cuts_;  // network cuts of each isolated node, one per direction
   std::vector<Operation> carried_out_;
+  std::set<NodeId> absent_servers_;
   bool is_over_ = false;
 };
 

@@ -216,7 +216,7 @@ class Ending {
 
   // What runs on the hosts against what the servers believe.
   void tasks(const state::State& now) {
-    for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node) {
+    for (const NodeId node : cluster_.client_nodes()) {
       if (!counts_here(node)) continue;
       const core::client::Client* const client = cluster_.agent(node)->client();
       for (std::string& left : leftovers(cluster_, node, now)) say("LEFTOVER", std::move(left));
@@ -286,7 +286,7 @@ class Ending {
   // Who is listed under a service's name against who offers it.
   void catalogue(const state::State& now) {
     Offers offers;
-    for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node)
+    for (const NodeId node : cluster_.client_nodes())
       if (counts_here(node)) add_offers(now, node, true, offers);
     std::set<std::tuple<std::string, std::string, std::string>> listed;
     now.allocs_with_services("*", [&](const Alloc& alloc) {
@@ -303,7 +303,7 @@ class Ending {
 
   // What is made for an allocation's network is there as long as that runs, and no longer.
   void networks(const state::State& now) {
-    for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node) {
+    for (const NodeId node : cluster_.client_nodes()) {
       if (!counts_here(node)) continue;
       const io_sim::Host& host = cluster_.world().host(node);
       for (const auto& [id, network] : host.networks())
@@ -327,7 +327,7 @@ class Ending {
 
   // What the Consul of each client lists against what runs on it.
   void consul(const state::State& now) {
-    for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node) {
+    for (const NodeId node : cluster_.client_nodes()) {
       const io_sim::Consul* const there = cluster_.world().consul(node);
       if (there == nullptr || !there->is_up() || !counts_here(node)) continue;
       Offers offers;
@@ -351,7 +351,7 @@ class Ending {
   void vault(const state::State& now) {
     const io_sim::Vault* const there = cluster_.world().vault();
     if (there == nullptr) return;
-    for (NodeId node = static_cast<NodeId>(cluster_.servers()); node < cluster_.size(); ++node) {
+    for (const NodeId node : cluster_.client_nodes()) {
       if (!counts_here(node)) continue;
       const io_sim::Host& host = cluster_.world().host(node);
       for (const auto& [key, run] : host.tasks()) {

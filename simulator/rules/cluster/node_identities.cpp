@@ -39,7 +39,7 @@ std::optional<core::keyring::NodeIdentity> parse_identity_claims(const std::stri
 
 NodeIdentities::NodeIdentities(const Cluster& cluster, std::size_t region, coverage::Coverage& coverage)
     : region_(region), coverage_(coverage) {
-  for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node)
+  for (const NodeId node : cluster.client_nodes())
     if (cluster.region_of(node) == region) clients_.push_back({.node = node});
 }
 

@@ -6,9 +6,19 @@
 #include <fmt/format.h>
 
 namespace simulator::checkers {
+namespace {
+
+// A client needs a descriptor to connect, and large packets to register.
+bool can_talk(const Cluster& cluster, NodeId client) {
+  for (NodeId server = 0; server < cluster.servers(); ++server)
+    if (cluster.world().network().link(client, server).largest_packet != 0) return false;
+  return !cluster.world().disk(client).faults().no_descriptors;
+}
+
+}  // namespace
 
 NodeState::NodeState(const Cluster& cluster, std::size_t region, const Heartbeats& heartbeats) : region_(region) {
-  for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node)
+  for (const NodeId node : cluster.client_nodes())
     if (cluster.region_of(node) == region) clients_.push_back({node, Client::Is::unknown, {}});
   const core::Duration by_rate{
       static_cast<std::int64_t>(static_cast<double>(clients_.size()) / heartbeats.max_per_second * 1e9)};
@@ -61,8 +71,8 @@ std::optional<std::string> NodeState::at_intervals(const Round& round) {
     const NodeId node = client.node;
     // A client may speak to any server, and that one to the leader: well is who has no faults around.
     // One that is leaving says itself that it is down.
-    const bool reachable =
-        !has_cuts && !world.is_paused(node) && world.lag(node) == core::Duration{} && !cluster.has_left(node);
+    const bool reachable = !has_cuts && !world.is_paused(node) && world.lag(node) == core::Duration{} &&
+                           !cluster.has_left(node) && can_talk(cluster, node);
     // Between two looks it may have been up, or have left and returned.
     if (std::exchange(client.life, world.life(node)) != world.life(node)) client.since = round.at;
     note(client, !world.is_up(node) ? Client::Is::gone : reachable ? Client::Is::well : Client::Is::unknown, round.at);

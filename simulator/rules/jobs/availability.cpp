@@ -69,6 +69,8 @@ class Availability final : public Promise {
       return Cause::restart;
     if (is_per_node(*after.job) || is_migrating(before) || outgoing_of(change.before, before) != nullptr)
       return std::nullopt;
+    // It had stopped serving before: its client only reports that, in the next entry.
+    if (is_migrating(after) && is_stranded(change.before, after.id)) return std::nullopt;
     if (is_migrating(after)) return is_moved_by_hand(after) ? std::nullopt : std::optional(Cause::migration);
     if (after.desired_description == "alloc not needed due to job update") return Cause::lower_count;
     if (incoming_of(change.before, before) != nullptr) return std::nullopt;

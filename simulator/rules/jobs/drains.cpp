@@ -22,6 +22,7 @@ class Drains final : public Promise {
       if (before == nullptr || after == nullptr || is_migrating(*before) || !is_migrating(*after)) continue;
       if (past_.was_asked("/v1/allocation/" + after->id + "/stop") || past_.has_left(after->node_id)) continue;
       if (!after->desired_transition.migrate_to.empty()) continue;  // see REBALANCE
+      if (change.was_right([&](const State& state) { return is_stranded(state, after->id); })) continue;
       const model::Allocation& alloc = *after;
       Wrong wrong;
       const auto may_move = [&](const State& state) {

@@ -109,7 +109,11 @@ class Restarts final : public Promise {
     const auto has = [&](const char* type) {
       return std::ranges::find(state.events, type, &model::TaskEvent::type) != state.events.end();
     };
-    return state.failed && has("Not Restarting") && has("Terminated") && !has("Driver Failure");
+    // The manual: "A failed provider program fails the task without a restart."
+    const bool has_no_secret = std::ranges::any_of(state.events, [](const model::TaskEvent& event) {
+      return event.display_message.starts_with("secrets: failed executing plugin");
+    });
+    return state.failed && has("Not Restarting") && has("Terminated") && !has("Driver Failure") && !has_no_secret;
   }
 
   static bool has_attempts(const model::Allocation& alloc, const std::string& name, const model::TaskState& state) {

@@ -132,6 +132,18 @@ bool is_live(const model::Allocation& alloc) {
 }
 
 bool is_canary(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->canary; }
+bool is_stranded(const State& state, const std::string& alloc_id) {
+  const auto alloc = state.alloc(alloc_id);
+  const auto node = alloc != nullptr ? state.node(alloc->node_id) : nullptr;
+  if (node == nullptr) return false;
+  const auto is_gone = [&](const auto& port) {
+    return std::ranges::none_of(node->node_resources.node_networks, [&](const model::NodeNetwork& network) {
+      return std::ranges::count(network.addresses, port.host_ip, &model::NodeNetworkAddress::address) > 0;
+    });
+  };
+  return !node->impairment.empty() || std::ranges::any_of(alloc->allocated_resources.shared.ports, is_gone);
+}
+
 bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
 bool is_reported_serving(const State& state, const model::Allocation& alloc) {

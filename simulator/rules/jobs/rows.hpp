@@ -62,6 +62,8 @@ bool is_canary(const model::Allocation& alloc);
 /// not healthy at promotion keeps its canary flag.
 bool is_on_trial(const State& state, const model::Allocation& alloc);
 bool is_migrating(const model::Allocation& alloc);
+/// Whether the allocation's node cannot start tasks, or no longer has the address of its ports.
+bool is_stranded(const State& state, const std::string& alloc_id);
 std::optional<bool> health_of(const model::Allocation& alloc);
 bool has_version(const model::Allocation& alloc, const model::Job& job);
 bool has_version(const model::Deployment& deployment, const model::Job& job);

@@ -34,7 +34,11 @@ class CutOff final : public Rule {
     if (found == clients_.end()) return std::nullopt;
     Client& client = found->second;
     follow_restart(step.node, client);
-    if (core::base::holds_alternative<core::world::StreamReceived>(step.event)) note_contact(step.node, client);
+    // The agent's own server answers without the network.
+    const bool has_own_answer =
+        cluster_.is_server(step.node) && client_on(step.node)->status().last_heartbeat != client.reported_heartbeat;
+    if (has_own_answer || core::base::holds_alternative<core::world::StreamReceived>(step.event))
+      note_contact(step.node, client);
     for (const core::world::Effect& effect : step.effects) {
       if (const auto* const batch = core::base::get_if<core::world::DiskBatch>(&effect))
         client.unfinished_writes.emplace(batch->token);

@@ -34,7 +34,7 @@ bool dns_record_names(const core::world::DnsRecord& record, const core::Address&
 DnsAnswers::DnsAnswers(const Cluster& cluster, std::size_t region, const KnownServing& known,
                        const core::state::State& committed, coverage::Coverage& coverage)
     : cluster_(cluster), known_(known), committed_(committed), coverage_(coverage) {
-  for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node)
+  for (const NodeId node : cluster.client_nodes())
     if (cluster.region_of(node) == region && cluster.plan(node).config->client.dns.enabled) clients_.try_emplace(node);
 }
 

@@ -159,7 +159,7 @@ std::optional<std::string> Mesh::look_at_tokens(const Cluster& cluster, NodeId n
 std::optional<std::string> Mesh::at_intervals(const Round& round) {
   const Cluster& cluster = round.cluster;
   if (acl_beside(cluster, 0) == nullptr) return std::nullopt;
-  for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node) {
+  for (const NodeId node : cluster.client_nodes()) {
     if (cluster.region_of(node) != region_ || cluster.agent(node) == nullptr ||
         cluster.agent(node)->client() == nullptr)
       continue;

@@ -26,7 +26,7 @@ bool may_await_plugin(const io_sim::Host& host, const core::model::Allocation& a
 }  // namespace
 
 TaskSockets::TaskSockets(const Cluster& cluster, std::size_t region) {
-  for (auto node = static_cast<NodeId>(cluster.servers()); node < cluster.size(); ++node)
+  for (const NodeId node : cluster.client_nodes())
     if (cluster.region_of(node) == region) clients_.push_back({.node = node});
 }
 

@@ -35,7 +35,7 @@ promises::Terms terms_of(const Cluster& cluster, const Scenario& scenario, std::
           .patience = scenario.workload.value_or(WorkloadPlan{}).within + queue,
           .silence = std::max<core::Duration>(
               2 * std::max<core::Duration>(server.min_heartbeat_ttl, ttl_by_rate) + server.heartbeat_grace,
-              server.failover_heartbeat_ttl),
+              server.longest_failover_ttl()),
           .collection_interval = server.job_gc_interval,
           .job_threshold = server.job_gc_threshold,
           .eval_threshold = std::min<core::Duration>(server.eval_gc_threshold, server.batch_eval_gc_threshold),
@@ -93,7 +93,7 @@ void PromiseWatch::handled(NodeId node, TrueTime, const core::world::Event& even
   if (const auto* const request = core::base::get_if<core::world::ApiRequested>(&event);
       request && request->method != "GET")
     asked(request->target);
-  if (core::base::holds_alternative<core::world::Signalled>(event) && !cluster_.is_server(node))
+  if (core::base::holds_alternative<core::world::Signalled>(event) && cluster_.is_client(node))
     promises_.past().leaving(cluster_.agent(node)->client()->node().id);
 }
 
@@ -165,6 +165,10 @@ std::vector<promises::Process> PromiseWatch::processes_of(const std::string& all
 
 std::optional<promises::Hosts::Leader> PromiseWatch::leader() const {
   if (!leader_ || cluster_.world().is_paused(leader_->first)) return std::nullopt;
+  // A lone server stays the leader although it can write nothing.
+  const io_sim::DiskFaults& disk = cluster_.world().disk(leader_->first).faults();
+  if (disk.is_read_only || disk.is_frozen || disk.no_descriptors || disk.capacity_bytes != io_sim::DiskFaults::no_end)
+    return std::nullopt;
   return Leader{leader_->second.value, cluster_.world().clock_reading(leader_->first).wall};
 }
 

@@ -73,7 +73,7 @@ std::unique_ptr<Rule> make_node_state(RuleSetup& setup) {
   return std::make_unique<NodeState>(*setup.cluster, setup.region,
                                      NodeState::Heartbeats{.min_ttl = server.min_heartbeat_ttl,
                                                            .grace = server.heartbeat_grace,
-                                                           .failover_ttl = server.failover_heartbeat_ttl,
+                                                           .failover_ttl = server.longest_failover_ttl(),
                                                            .max_per_second = server.max_heartbeats_per_second});
 }
 
@@ -214,6 +214,7 @@ constexpr RuleRow cluster_rows[] = {
     {"TOKEN", "At the end, running tasks have valid Vault tokens."},
     // Reported by workloads and by the run
     {"LIN", "Reads and writes are linearizable."},
+    {"UPTIME", "While one machine is broken, writes succeed and services run in time. No cut download looks complete."},
     {"READS", "Default API reads are linearizable, and return what was written."},
     {"WRITES", "API writes take effect once and stay. Invalid and conflicting writes change nothing."},
     {"WATCH", "A blocking query returns when its result changes or its wait is over."},

@@ -118,11 +118,13 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   event_points_.handled(node, cluster_.is_server(node), event, effects);
   // Every region is told, because a request may be forwarded to any of them.
   for (const auto& region : jobs_) region->handled(node, at, event, effects);
-  if (!cluster_.is_server(node)) return ask(Hook::client_handled, &Rule::client_handled, step, node);
-  note_hand_over(node, at, effects);
-  look_around(at);
-  look_at_server(node, at, event);
-  ask(Hook::server_handled, &Rule::server_handled, step, node);
+  if (cluster_.is_server(node)) {
+    note_hand_over(node, at, effects);
+    look_around(at);
+    look_at_server(node, at, event);
+    ask(Hook::server_handled, &Rule::server_handled, step, node);
+  }
+  if (cluster_.is_client(node)) ask(Hook::client_handled, &Rule::client_handled, step, node);
 }
 
 void Watch::look_at_server(NodeId node, TrueTime at, const core::world::Event& event) {

@@ -81,7 +81,7 @@ constexpr FieldRow rows_of_fields[] = {
                "node_pool drain_strategy scheduling_eligibility status status_description status_updated_at "
                "host_volumes last_missed_heartbeat_index last_alloc_update_index create_index modify_index report_life "
                "report_number last_drain gc_volumes_on_node_gc node_max_allocs",
-     .replaced = "secret_id computed_class drivers",
+     .replaced = "secret_id computed_class drivers impairment",
      // A group that uses CSI is a doubt.
      .harmless = "links events csi_controller_plugins csi_node_plugins"},
     {.type = "NodeResources",

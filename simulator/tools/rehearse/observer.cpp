@@ -36,8 +36,8 @@ Observer::Observer(const Cluster& cluster, const Replica& replica)
   core::check(leader_.has_value(), "a rehearsal must start with a leader");
   first_index_ = cluster.server(*leader_)->state().index();
   began_wall_ = cluster.world().clock_reading(*leader_).wall;
-  for (auto node = static_cast<NodeId>(cluster.servers()); node < hosts_.size(); ++node)
-    host_numbers_.emplace(replica.members[node].node->id, node);
+  for (const Member& member : replica.members)
+    if (member.node != nullptr) host_numbers_.emplace(member.node->id, *cluster.find(member.name));
   look();
   state_.allocs("", [&](const AllocRef& alloc) {
     const auto host = host_numbers_.find(alloc->node_id);
@@ -113,7 +113,7 @@ void Observer::look() {
   look_at_jobs();
   look_at_nodes();
   bool hosts_changed = false;
-  for (auto node = static_cast<NodeId>(cluster_.servers()); node < hosts_.size(); ++node) {
+  for (const NodeId node : cluster_.client_nodes()) {
     const std::uint64_t life = cluster_.world().life(node);
     const bool is_another_life = std::exchange(hosts_[node].life, life) != life;
     if (!std::exchange(hosts_[node].changed, false) && !is_another_life && !cuts_changed) continue;
@@ -165,8 +165,8 @@ void Observer::look_at_jobs() {
 void Observer::look_at_nodes() {
   const std::uint64_t index = state_.table_index(core::state::Table::nodes);
   if (std::exchange(nodes_index_, index) == index) return;
-  for (std::size_t number = cluster_.servers(); number < hosts_.size(); ++number) {
-    const auto node = state_.node(replica_.members[number].node->id);
+  for (const auto& [node_id, number] : host_numbers_) {
+    const auto node = state_.node(node_id);
     const bool given_up =
         node == nullptr || node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
     if (std::exchange(hosts_[number].given_up, given_up) != given_up) hosts_[number].changed = true;

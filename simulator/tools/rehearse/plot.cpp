@@ -169,7 +169,9 @@ void add_machine_mates(Plot& plot, Action& action, const std::vector<Member>& me
   std::set<std::string> named;
   each_selector(action, [&](const Selector& selector) { named.insert(selector.name); });
   const auto has_mate = [&](const Member& one) {
-    return !one.node && std::ranges::any_of(members, [&](const Member& other) { return share_a_machine(one, other); });
+    return !one.node && std::ranges::any_of(members, [&](const Member& other) {
+      return share_a_machine(one, other) && !are_one_agent(one, other);
+    });
   };
   for (Selectors* const selectors : machines_in(action)) {
     for (const Selector& selector : Selectors(*selectors)) {

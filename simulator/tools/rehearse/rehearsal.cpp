@@ -164,10 +164,9 @@ std::string Rehearsal::ask(const std::string& target, std::string body) {
 
 std::string Rehearsal::start_agents() {
   const core::client::Config client;
-  for (NodeId node = 0; node < cluster_.size(); ++node) {
-    const Member& member = replica_.members[node];
-    if (cluster_.name(node) != member.name)
-      return fmt::format("the agent configuration for {} is invalid", member.name);
+  for (const Member& member : replica_.members) {
+    if (!cluster_.find(member.name)) return fmt::format("the agent configuration for {} is invalid", member.name);
+    const NodeId node = *cluster_.find(member.name);
     world_.clock(node).step_wall(replica_.taken - world_.clock_reading(node).wall);
     if (member.node == nullptr) continue;
     const core::client::Store store(client);
@@ -284,16 +283,16 @@ void Rehearsal::doubt_early_end(Outcome& outcome) const {
   if (!leader) return;
   std::vector<std::string> unnoticed;
   std::vector<std::string> draining;
-  for (auto number = static_cast<NodeId>(cluster_.servers()); number < cluster_.size(); ++number) {
-    const model::Node& captured = *replica_.members[number].node;
+  for (const Member& member : std::span(replica_.members).subspan(cluster_.servers())) {
+    const model::Node& captured = *member.node;
     const auto node = observer_->state().node(captured.id);
     if (node == nullptr || node->status != model::NodeStatus::ready) continue;
-    if (!world_.is_up(number)) unnoticed.push_back(node->name);
+    if (!world_.is_up(*cluster_.find(member.name))) unnoticed.push_back(node->name);
     if (node->drain_strategy && !captured.drain_strategy) draining.push_back(node->name);
   }
   const auto& settings = cluster_.plan(0).config->server;
   const Duration time_to_notice = outcome.leaderless_for > Duration{}
-                                      ? settings.failover_heartbeat_ttl
+                                      ? settings.longest_failover_ttl()
                                       : longest_heartbeat(cluster_) + settings.heartbeat_grace;
   if (world_.network().cuts() > 0 && plot_.scenario.until <= time_to_notice) unnoticed.emplace_back("the partition");
   if (!unnoticed.empty())

@@ -120,6 +120,9 @@ void add_members(Replica& out, const Capture& capture, const std::string& rack_k
     const std::string name = uses[node->name] == 1 ? node->name : fmt::format("{}-{:.8}", node->name, node->id);
     out.cluster.clients.push_back(group_of_client(*node, name, rack_key));
     out.members.push_back({name, node->name, node->datacenter, node});
+    for (std::size_t server = 0; server < capture.servers.size(); ++server)
+      if (are_one_agent(out.members[server], out.members.back()))
+        out.cluster.clients.back().on_server = out.members[server].name;
   }
 }
 

@@ -16,7 +16,7 @@
 
 namespace simulator::rehearse {
 
-/// A simulated agent. Nodes that are down or disconnected have a row, but no agent.
+/// A simulated server or client. Nodes that are down or disconnected have a row, but no agent.
 struct Member {
   std::string name;  // the real name, made unique within the simulation
   std::string machine;
@@ -31,13 +31,19 @@ inline bool share_a_machine(const Member& one, const Member& other) {
   return (one.node == nullptr) != (other.node == nullptr) && one.machine == other.machine;
 }
 
+/// Whether the two are one agent, whose gossip name is its node's name and its region.
+inline bool are_one_agent(const Member& server, const Member& client) {
+  return server.alive && client.node != nullptr && share_a_machine(server, client) &&
+         server.name.starts_with(client.name + '.');
+}
+
 struct Replica {
   /// `rack_key` is the node metadata key that holds the rack name. A copy without `reads_variables` runs faster, and
   /// suits every story that writes no variable.
   Replica(const Capture& capture, const std::string& rack_key, bool reads_variables = true);
 
   ClusterPlan cluster;
-  std::vector<Member> members;            // indexed by simulator node number, servers first
+  std::vector<Member> members;            // servers first; Cluster::find() gives each one's node by its name
   std::vector<core::state::Record> rows;  // in snapshot order, without the header
   std::uint64_t index = 1;                // upper bound of the rows' indexes
   core::WallTime taken;

@@ -42,7 +42,9 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
   for (NodeId node = 0; node < plans_.size(); ++node) {
     plans_[node].machinery.consul_cni = scenario_.cluster.mesh;
     const NodePlan& plan = plans_[node];
-    ++(plan.server ? servers_ : clients_);
+    if (plan.server) ++servers_;
+    if (plan.is_client()) clients_.push_back(node);
+    if (!plan.server_name.empty()) by_name_.emplace(plan.server_name, node);
     const auto known = std::find(regions_.begin(), regions_.end(), plan.region);
     region_of_.push_back(static_cast<std::size_t>(known - regions_.begin()));
     if (known == regions_.end()) regions_.push_back(plan.region);
@@ -57,7 +59,7 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
     if (plan.engine) world_.give_engine(node, *plan.engine);
     if (scenario_.cluster.mesh)
       world_.give_consul(node).enable_mesh();
-    else if (scenario_.cluster.consul && !plan.server)
+    else if (scenario_.cluster.consul && plan.is_client())
       world_.give_consul(node);
     world_.certify(node, {fmt::format("{}.{}.nomad", plan.server ? "server" : "client", region_name(plan.region))},
                    plan.config->tls.rpc);
@@ -134,7 +136,8 @@ core::agent::Config Cluster::config_of(NodeId node) const {
   core::agent::Config out = agent::config::core_config(config, addresses, "/var/lib/nomad/alloc");
   if (scenario_.cluster.consul && out.client) out.client->consul.emplace();
   if (scenario_.cluster.mesh) {
-    (out.client ? out.client->consul.emplace() : out.consul.emplace().agent).token = io_sim::ConsulAcl::agent_token;
+    if (out.client) out.client->consul.emplace().token = io_sim::ConsulAcl::agent_token;
+    if (out.server) out.consul.emplace().agent.token = io_sim::ConsulAcl::agent_token;
     out.consul_identities.service = out.consul_identities.task =
         core::model::WorkloadIdentity{.audience = {"consul.io"}, .ttl = std::chrono::hours(1)};
   }
@@ -204,6 +207,14 @@ void Cluster::set_settings(NodeId node, const Settings& settings) {
   // It was read with the scenario, by the rules of the agent.
   if (auto changed = agent::config::apply(*plans_[node].config, settings.said))
     plans_[node].config = std::make_shared<agent::config::AgentConfig>(std::move(*changed));
+}
+
+void Cluster::give_new_address(NodeId node) {
+  const std::string ip = fmt::format("10.200.{}.{}", new_addresses_ / 250 % 250, 1 + new_addresses_ % 250);
+  ++new_addresses_;
+  std::ranges::replace(founders_[region_of_[node]], plans_[node].ip, ip);
+  plans_[node].ip = ip;
+  world_.set_address(node, ip);
 }
 
 std::optional<NodeId> Cluster::find(std::string_view name) const {

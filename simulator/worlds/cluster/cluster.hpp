@@ -1,6 +1,6 @@
 // The cluster of a scenario: real agents, configured as the daemon configures its own, on nodes of a world.
 // Servers are the nodes 0 .. servers-1, named server-1 and so on, at 10.0.0.1, spares the last of them; clients follow,
-// at 10.1.0.1.
+// at 10.1.0.1. A client that shares its agent with a server has that server's number.
 #pragma once
 
 #include <map>
@@ -38,8 +38,10 @@ class Cluster {
   io_sim::World& world() { return world_; }
   const io_sim::World& world() const { return world_; }
   std::size_t servers() const { return servers_; }
-  std::size_t clients() const { return clients_; }
-  std::size_t size() const { return servers_ + clients_; }
+  std::size_t clients() const { return clients_.size(); }
+  const std::vector<NodeId>& client_nodes() const { return clients_; }
+  bool is_client(NodeId node) const { return node >= servers_ || plans_[node].is_client(); }
+  std::size_t size() const { return plans_.size(); }
   bool is_server(NodeId node) const { return node < servers_; }
   /// The regions, by number: that of the first server is 0.
   const std::vector<std::string>& regions() const { return regions_; }
@@ -57,6 +59,8 @@ class Cluster {
   bool is_in(NodeId node, std::string_view place) const;
   /// Lays other settings over those the node's agent has from its next start on.
   void set_settings(NodeId node, const Settings& settings);
+  /// Its agent uses the address from its next start on, and so do the configurations of the others.
+  void give_new_address(NodeId node);
   /// From its next start on the node is of a release that knows no more than this level; 0: of today's.
   void set_level(NodeId node, std::uint32_t level) { levels_[node] = level; }
   std::uint32_t level(NodeId node) const { return levels_[node]; }
@@ -98,7 +102,8 @@ class Cluster {
   std::vector<core::Duration> start_after_;  // by node
   std::uint64_t append_entries_ = 64;
   std::size_t servers_ = 0;  // spares included
-  std::size_t clients_ = 0;
+  std::vector<NodeId> clients_;
+  std::size_t new_addresses_ = 0;
   std::vector<std::string> regions_;
   std::vector<std::size_t> region_of_;  // by node
   bool join_by_themselves(std::size_t one, std::size_t other) const;

@@ -11,7 +11,12 @@ class FaultTimes {
   using TrueTime = io_sim::TrueTime;
 
   /// Records the start of a fault, which lasts until end() or all_end().
-  void begin() { ++lasting_; }
+  void begin() {
+    ++lasting_;
+    ++begun_;
+  }
+  /// How many faults have begun so far.
+  int begun() const { return begun_; }
   void end(TrueTime at) {
     if (lasting_ > 0) --lasting_;
     ended_ = at;
@@ -29,6 +34,7 @@ class FaultTimes {
 
  private:
   int lasting_ = 0;
+  int begun_ = 0;
   TrueTime ended_ = TrueTime::never();  // when the last fault ended
 };
 

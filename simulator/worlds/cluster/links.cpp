@@ -38,9 +38,10 @@ std::vector<NodeId> members_of(const Selectors& selectors, const Scenario& scena
     }
     for (NodeId node = 0; node < nodes.size(); ++node) {
       const NodePlan& plan = nodes[node];
-      const bool kind = selector.kind == Selector::Kind::named     ? plan.name == selector.name
+      const bool kind = selector.kind == Selector::Kind::named
+                            ? plan.name == selector.name || plan.server_name == selector.name
                         : selector.kind == Selector::Kind::servers ? plan.server
-                        : selector.kind == Selector::Kind::clients ? !plan.server
+                        : selector.kind == Selector::Kind::clients ? plan.is_client()
                                                                    : true;
       if (kind && (selector.in.empty() || plan.is_in(selector.in))) out.push_back(node);
     }

@@ -67,9 +67,11 @@ void Operator::attempt(std::shared_ptr<Request> request) {
             });
 }
 
-void look_up_service(Cluster& cluster, NodeId agent, const std::string& service) {
+void look_up_service(Cluster& cluster, NodeId agent, const std::string& service, const std::string& name_space) {
   for (const char* const query : {"", "?serving=true"}) {
     core::world::ApiRequested request{{}, "GET", "/v1/service/" + service + query, {}, ""};
+    if (name_space != "default")
+      request.target += (request.target.contains('?') ? "&namespace=" : "?namespace=") + name_space;
     if (!cluster.operator_token().empty()) request.headers["x-nomad-token"] = cluster.operator_token();
     cluster.world().ask(agent, std::move(request), [](const auto& /*answer*/) {});
   }

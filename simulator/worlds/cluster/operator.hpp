@@ -55,6 +55,7 @@ class Operator {
 };
 
 /// Asks an agent for all instances of a service and for the serving ones. Only the rules read the answers.
-void look_up_service(Cluster& cluster, NodeId agent, const std::string& service);
+void look_up_service(Cluster& cluster, NodeId agent, const std::string& service,
+                     const std::string& name_space = "default");
 
 }  // namespace simulator

@@ -4,6 +4,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <span>
 
 #include "simulator/scenario/plugins.hpp"
 
@@ -50,7 +51,8 @@ class Drawer {
   }
 
   // All counts are drawn before a limit takes any away, so that the draws of a run do not depend on it.
-  std::vector<NodePlan> draw_all(const NodeLimit& limit) {
+  std::vector<NodePlan> draw_all(NodeLimit limit) {
+    if (plan_.shape == "single") limit = {1, std::min<std::size_t>(limit.clients.value_or(1), 1)};
     const auto servers = counts_of(plan_.servers);
     const auto clients = counts_of(plan_.clients);
     const std::uint64_t spares = draw(chance_, plan_.spares);
@@ -130,7 +132,24 @@ class Drawer {
     node.config = config_of(group, server, override);
     // The copy of a real cluster has its names in the agents' settings.
     if (!node.config->name.empty()) node.name = node.config->name;
-    nodes_.push_back(std::move(node));
+    if (server || !combine(node, index == 0 ? group->on_server : "")) nodes_.push_back(std::move(node));
+  }
+
+  // Makes a server's agent this client too, if the scenario wants that and one is left.
+  bool combine(NodePlan& client, const std::string& on_server) {
+    for (NodePlan& server : std::span(nodes_).first(servers_)) {
+      if (server.spare || server.is_client() || server.region != client.region) continue;
+      if (plan_.shape == "separate" && server.name != on_server) continue;
+      auto config = std::make_shared<agent::config::AgentConfig>(*client.config);
+      config->server = server.config->server;
+      config->autopilot = server.config->autopilot;
+      client.config = std::move(config);
+      client.server = true;
+      client.server_name = server.name;
+      server = std::move(client);
+      return true;
+    }
+    return false;
   }
 
   std::shared_ptr<const agent::config::AgentConfig> config_of(const NodeGroup* group, bool server,
@@ -142,6 +161,13 @@ class Drawer {
     auto config = std::make_shared<agent::config::AgentConfig>(effective_config(server, parts));
     config->region = plan_.name_of(plan_.region_of(group));
     config->datacenter = group == nullptr || group->datacenter.empty() ? plan_.datacenter : group->datacenter;
+    if (plan_.tls) config->tls.rpc = config->tls.verify_server_hostname = true;
+    if (plan_.acls) {
+      config->acl.enabled = true;
+      if (config->acl.replication_token.empty()) config->acl.replication_token = "6f1a1c4e-0000-4000-8000-7a1f00000001";
+      if (config->server.authoritative_region.empty())
+        config->server.authoritative_region = plan_.name_of(plan_.region_of(&plan_.servers.front()));
+    }
     if (group != nullptr && !server) {
       if (!group->node_class.empty()) config->client.node_class = group->node_class;
       if (!group->pool.empty()) config->client.node_pool = group->pool;
@@ -169,7 +195,7 @@ class Drawer {
 
 bool NodePlan::is_in(std::string_view place) const {
   if (place == region || place == datacenter || place == rack) return true;
-  return group != nullptr && !server && (place == group->node_class || place == group->pool);
+  return group != nullptr && is_client() && (place == group->node_class || place == group->pool);
 }
 
 std::vector<NodePlan> draw_topology(const ClusterPlan& plan, const NodeLimit& limit, io_sim::Choices& choices) {

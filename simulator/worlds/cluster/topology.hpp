@@ -37,12 +37,16 @@ struct NodePlan {
   std::optional<io_sim::Engine::Traits> engine;
   io_sim::Machinery machinery;
   std::shared_ptr<const agent::config::AgentConfig> config;  // shared by all that are alike
+  /// Set if the agent is server and client. It then has the client's name, place and machine.
+  std::string server_name{};
+
+  bool is_client() const { return !server || !server_name.empty(); }
 
   /// Whether it is of this region, datacenter, rack, class or pool.
   bool is_in(std::string_view place) const;
 };
 
-/// Servers first, spares after them, then clients.
+/// Servers first, spares after them, then the clients that are no servers.
 std::vector<NodePlan> draw_topology(const ClusterPlan& plan, const NodeLimit& limit, io_sim::Choices& choices);
 
 /// Draws from a range.
