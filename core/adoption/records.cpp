@@ -250,7 +250,8 @@ std::vector<std::string> own_files(const Folders& folders, const std::vector<std
   for (const std::string& id : alloc_ids) add_files(store.put(id, &any, {}), files);
   for (const client::StoreChange& change :
        {store.put_identity(""), store.put_volumes({}), store.put_metadata({}), store.put_consul_tokens(""),
-        store.put_service_attributes(""), store.put_dns_services(""), store.put_heartbeat_due({})})
+        store.put_service_attributes(""), store.put_dns_services(""), store.put_heartbeat_due({}),
+        store.put_origins(""), store.put_cloud_attributes(""), store.put_devices("")})
     add_files(change, files);
   std::vector<std::string> out;
   out.reserve(files.size());

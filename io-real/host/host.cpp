@@ -146,6 +146,8 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
     bool runs = false;
     std::string warning;       // Launched::warning
     std::vector<int> waiting;  // signals that came before it ran
+    world::TaskHandle handle;
+    std::optional<asio::steady_timer> kill_timer;
   };
 
   // RemoveAllocDir has no answer, so core cannot try it again.
@@ -172,7 +174,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   void on_running(Task& task);
   void watch_supervisor(const world::TaskKey& key, Task& task);
   void on_supervisor_ended(const world::TaskKey& key, Task& task);
-  static void send(Task& task, int signal);
+  void send(Task& task, int signal);
 
   asio::io_context& loop_;
   Config config_;
@@ -245,6 +247,7 @@ void Host::Impl::on_report(const world::TaskKey& key, Task& task) {
   // A start that failed is told once its supervisor has gone, so that the next one finds nothing in its way.
   watch_supervisor(key, task);
   if (task.failure) return;
+  task.handle = {.pid = report->pid, .start_ticks = report->start_ticks};
   on_running(task);
   if (!task.warning.empty()) report->warnings.push_back(std::move(task.warning));
   deliver_(world::TaskStarted{
@@ -278,6 +281,7 @@ void Host::Impl::find_out(const world::TaskKey& key, std::uint64_t life, const s
         if (auto* const runs = core::base::get_if<StillRuns>(&recovered)) {
           found->supervisor.emplace(self.loop_, std::move(runs->supervisor));
           self.watch_supervisor(key, *found);
+          found->handle = runs->handle;
           self.on_running(*found);
           return self.deliver_(world::TaskStarted{key, std::move(runs->handle)});
         }
@@ -310,7 +314,15 @@ void Host::Impl::on_supervisor_ended(const world::TaskKey& key, Task& task) {
   find_out(key, task.life, [&pad = pad_, key] { return ending(pad.state_dir, key); });
 }
 
-void Host::Impl::send(Task& task, int signal) { queue_order(task.supervisor->get(), signal); }
+// A supervisor that is stuck in a write to a hanging disk takes no orders, so a task that outlives one is killed here.
+void Host::Impl::send(Task& task, int signal) {
+  queue_order(task.supervisor->get(), signal);
+  if (signal != SIGKILL || task.kill_timer) return;
+  task.kill_timer.emplace(loop_, std::chrono::seconds(2)).async_wait([handle = task.handle](const auto& cancelled) {
+    const auto pid = static_cast<pid_t>(handle.pid);
+    if (!cancelled && pid > 1 && open_process(pid, handle.start_ticks)) ::kill(-pid, SIGKILL);
+  });
+}
 
 void Host::Impl::order(const world::TaskKey& key, int signal) {
   const auto found = tasks_.find(key);

@@ -160,6 +160,8 @@ void Joiner::on(Turn& turn, const NoServerAnswers&) {
   for (const auto& list : {server_->server_addresses(), client_->status().servers})
     for (const std::string& text : list)
       if (const auto address = Address::parse(text)) known.servers.push_back(*address);
+  // So far it has asked only its own server.
+  if (client_->status().servers.empty()) std::erase(known.servers, config_.server->rpc_advertise);
   client_.feed(turn, std::move(known));
 }
 

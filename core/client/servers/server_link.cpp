@@ -14,10 +14,10 @@ bool is_final(wire::rpc::FailureCode code) {
 }  // namespace
 
 void ServerLink::on(Turn& turn, const ServersSet& set) {
-  const bool could_call = can_call();
+  const bool had_none = servers_.empty();
   servers_.set(set.servers, turn.rng);
   ++list_version_;
-  if (!could_call && can_call()) turn.tell(ServersKnown{});
+  if (had_none && !servers_.empty()) turn.tell(ServersKnown{});
 }
 
 parts::Ticket ServerLink::send(Turn& turn, Calls::Owner& owner, wire::rpc::Body body, parts::Wait wait,

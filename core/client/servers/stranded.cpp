@@ -22,9 +22,15 @@ bool could_start_elsewhere(const model::Allocation& alloc) {
 
 std::set<std::string> addresses_of(const world::HostFingerprinted& host) {
   std::set<std::string> out;
+  bool is_online = false;
   for (const world::NetworkInterface& interface : host.interfaces)
     for (const std::string& text : interface.addresses)
-      if (const auto address = Address::parse(text.substr(0, text.find('/')), 0)) out.insert(address->ip);
+      if (const auto address = Address::parse(text.substr(0, text.find('/')), 0)) {
+        out.insert(address->ip);
+        is_online |= !address->is_loopback() && !address->ip.starts_with("fe80:");
+      }
+  // A host whose network is not up yet may get its old address back.
+  if (!is_online) out.clear();
   return out;
 }
 
