@@ -6,5 +6,6 @@ about: >
 include: parts/generated.yaml
 timeline:
   - {at: 40s..80s, operator: operator snapshot save a.snap}
+  - {at: 81s, operator: operator snapshot save a.snap, on: leader, may_fail: true}  # in case that server was cut off
   - {at: 82s..130s, operator: operator snapshot restore a.snap}
 require: [a saved state was restored]

@@ -356,4 +356,5 @@ class PodmanTest(SavedMachine):
 
 if __name__ == "__main__":
     namespaces.isolate_or_skip()
+    subprocess.run(["ip", "address", "add", "10.7.0.1/32", "dev", "lo"], check=True)  # the saved allocations' ports are on it
     skips.main()
