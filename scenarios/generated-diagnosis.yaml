@@ -4,6 +4,8 @@ about: >
   The servers' diagnosis must name the defect of each broken job, group what has one cause, and never call a job
   healthy that does not serve.
 include: parts/shapes.yaml
+# On a single machine, a drain would give every job a second, real problem.
+swarm: {draw: {cluster.shape: [separate, combined]}}
 cluster:
   servers: 1
   clients: [{count: 2..3, datacenter: dc1}, {count: 0..1, datacenter: dc2}]

@@ -4,6 +4,8 @@ about: >
   A restore takes the servers back in time, but not the clients. Deployments, drains and launches must continue from
   the restored state, and clients must report again what the servers have forgotten.
 include: parts/generated.yaml
+# A single machine can be off whenever the snapshot is to be saved.
+swarm: {draw: {cluster.shape: [separate, combined]}}
 timeline:
   - {at: 40s..80s, operator: operator snapshot save a.snap}
   - {at: 81s, operator: operator snapshot save a.snap, on: leader, may_fail: true}  # in case that server was cut off

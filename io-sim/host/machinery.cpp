@@ -1,6 +1,7 @@
 #include "io-sim/host/machinery.hpp"
 
 #include <algorithm>
+#include <sstream>
 
 #include "io-sim/host/task_life.hpp"
 
@@ -79,6 +80,10 @@ world::HostFingerprinted fingerprint_of(const Machinery& machinery, const std::s
   out.memory_mb = machinery.memory_mb;
   out.disk_mb = machinery.disk_mb;
   out.interfaces = {{"eth0", "02:00:00:00:00:01", 1000, {address + "/16"}}};
+  world::NetworkInterface second{"eth1", "02:00:00:00:00:02", 1000, {}};
+  std::istringstream others(machinery.attribute("unique.network.other-addresses", ""));
+  for (std::string other; others >> other;) second.addresses.push_back(other + (other.contains(':') ? "/128" : "/32"));
+  if (!second.addresses.empty()) out.interfaces.push_back(std::move(second));
   out.default_interface = "eth0";
   out.is_root = true;
   out.environment = {{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}};

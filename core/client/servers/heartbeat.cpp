@@ -19,9 +19,11 @@ constexpr Duration urgent_for = 30s;     // how long an overdue heartbeat is ret
 // updates until it is `ready`. Otherwise add jitter to spread out the first heartbeats of many nodes.
 void Heartbeat::on(Turn& turn, const Registered& registered) {
   const bool was_down = registered.heartbeat_ttl == Duration{};
-  if (!was_down) ttl_ = registered.heartbeat_ttl;
+  // Lateness counts from the last heartbeat, so a shorter TTL that begins now must not replace that heartbeat's TTL.
+  if (!was_down) ttl_ = std::max(registered.heartbeat_ttl, last_answer_ ? ttl_ : Duration{});
   send_at_ = turn.now.instant;
-  if (!config_.dev && !was_down) send_at_ += turn.rng.between(Duration{}, std::min(first_heartbeat_within, ttl_));
+  if (!config_.dev && !was_down)
+    send_at_ += turn.rng.between(Duration{}, std::min(first_heartbeat_within, registered.heartbeat_ttl));
 }
 
 void Heartbeat::on(Turn& turn, const IdentityRenewalWanted&) {

@@ -191,7 +191,7 @@ void Uptime::download() {
   const auto instances = instances_of(lasting_service);
   const NodeId agent = machines_[chance_.below(machines_.size())];
   if (instances.empty() || unsound_.contains(agent)) return;
-  const auto alloc = instances[chance_.below(instances.size())];
+  const auto& alloc = instances[chance_.below(instances.size())];
   const auto still_serves = [this, alloc] { return serving_truth(cluster_, *alloc).serves(); };
   const std::string file = alloc->id + "?path=" + dump_path;
   if (!world_.host(*cluster_.find(alloc->node_name)).files().contains({alloc->id, dump_path})) return;

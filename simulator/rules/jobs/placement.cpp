@@ -61,6 +61,11 @@ class Placement final : public Promise {
     std::erase_if(others, [&](const Alloc& other) {
       return other->id == alloc.id || !is_live(*other) || takes_place_of(alloc, *other);
     });
+    // Another allocation and its successor on the same node count once if they never run together.
+    std::erase_if(others, [all = others](const Alloc& other) {
+      return std::ranges::any_of(
+          all, [&](const Alloc& next) { return next->node_id == other->node_id && takes_place_of(*next, *other); });
+    });
     const auto node = state.node(alloc.node_id);
     // Ignore allocations of other job versions in the same plan, because those versions may have different constraints.
     std::erase_if(others, [&](const Alloc& other) {

@@ -8,6 +8,7 @@
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
 #include "core/model/device_use.hpp"
+#include "core/model/host_ports.hpp"
 #include "core/state/schema.hpp"
 #include "simulator/scenario/plugins.hpp"
 #include "simulator/tools/rehearse/chance_doubts.hpp"
@@ -31,7 +32,8 @@ Count exactly(std::int64_t number) {
 
 // Returns the settings that the client registers with before the restore and after a restart. They only approximate
 // `node`; the restored state contains the exact record.
-NodeGroup group_of_client(const model::Node& node, const std::string& name, const std::string& rack_key) {
+NodeGroup group_of_client(const model::Node& node, const std::string& name, const std::string& rack_key,
+                          const std::set<std::string>& addresses) {
   const model::NodeResources& has = node.node_resources;
   const model::NodeReservedResources& keeps = node.reserved_resources;
   NodeGroup out;
@@ -51,6 +53,7 @@ NodeGroup group_of_client(const model::Node& node, const std::string& name, cons
                             .networks = false,
                             .devices = device_plans(has.devices)};
   out.machine->attributes.erase("unique.network.ip-address");
+  out.machine->attributes["unique.network.other-addresses"] = fmt::format("{}", fmt::join(addresses, " "));
   object volumes;
   for (const auto& [volume_name, volume] : node.host_volumes)
     volumes[volume_name] = core::describe::to_json(agent::config::HostVolume{volume.path, volume.read_only});
@@ -74,6 +77,20 @@ std::multimap<std::string, const model::AllocatedDevice*> held_devices(const Cap
     for (const auto& [name, task] : alloc.allocated_resources.tasks)
       for (const model::AllocatedDevice& held : task.devices)
         if (!alloc.terminal()) out.emplace(alloc.node_id, &held);
+  return out;
+}
+
+// Returns the addresses that ports are or will be on, by node ID. A host that lacks one would give up its allocations.
+std::map<std::string, std::set<std::string>> port_addresses(const Capture& capture) {
+  std::map<std::string, std::set<std::string>> out;
+  for (const model::Node& node : capture.nodes) {
+    for (const model::NetworkResource& network : node.node_resources.networks) out[node.id].insert(network.ip);
+    for (const model::NodeNetwork& network : node.node_resources.node_networks)
+      for (const model::NodeNetworkAddress& address : network.addresses) out[node.id].insert(address.address);
+  }
+  for (const model::Allocation& alloc : capture.allocs)
+    for (const model::HostPort& port : model::host_ports_of(alloc.allocated_resources))
+      out[alloc.node_id].insert(port.address);
   return out;
 }
 
@@ -115,10 +132,11 @@ void add_members(Replica& out, const Capture& capture, const std::string& rack_k
     if (has_agent(real)) ++uses[real.name];
   }
   std::ranges::stable_sort(nodes, {}, &model::Node::name);
+  auto addresses = port_addresses(capture);
   for (const auto& node : nodes) {
     if (!has_agent(*node)) continue;
     const std::string name = uses[node->name] == 1 ? node->name : fmt::format("{}-{:.8}", node->name, node->id);
-    out.cluster.clients.push_back(group_of_client(*node, name, rack_key));
+    out.cluster.clients.push_back(group_of_client(*node, name, rack_key, addresses[node->id]));
     out.members.push_back({name, node->name, node->datacenter, node});
     for (std::size_t server = 0; server < capture.servers.size(); ++server)
       if (are_one_agent(out.members[server], out.members.back()))
