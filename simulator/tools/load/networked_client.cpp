@@ -157,6 +157,17 @@ void NetworkedClient::received(Sockets::Socket socket, std::string_view bytes, c
   if (!std::exchange(connection.is_answered, true)) around_.limits.answered(connection.server, connection.opened);
   std::vector<rpc::Envelope> replies;
   const bool is_valid = connection.received.read(bytes, replies).has_value();
+  const std::uint64_t pieces_before = connection.pieces.receipt().pieces;
+  for (rpc::Envelope& reply : std::exchange(replies, {})) {
+    const auto* const piece = core::base::get_if<rpc::Piece>(&reply.body);
+    if (piece == nullptr)
+      replies.push_back(std::move(reply));
+    else if (auto whole = connection.pieces.take({reply.call, reply.reply}, *piece).value_or(std::nullopt))
+      replies.push_back(std::move(*whole));
+  }
+  // The agent of a light client sees only whole replies, so it cannot confirm the pieces.
+  if (light_ && connection.pieces.receipt().pieces != pieces_before)
+    around_.sockets.send(socket, rpc::encode_frame({{}, true, connection.pieces.receipt()}));
   for (const rpc::Envelope& reply : replies) note_received(connection, reply, arrived);
   // The agent logs an invalid frame and closes the stream.
   if (!light_ || !is_valid) return tell(world::StreamReceived{connection.stream, std::string(bytes)});

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/agent/agent.hpp"
+#include "core/agent/rpc/bulk.hpp"
 #include "core/wire/rpc/framing.hpp"
 #include "io-sim/world.hpp"
 #include "simulator/tools/load/light_allocs.hpp"
@@ -51,6 +52,7 @@ class NetworkedClient final : public core::world::Machine, private Sockets::Owne
     bool has_sent = false;
     core::wire::rpc::FrameReader sent{true};
     core::wire::rpc::FrameReader received{false};
+    core::agent::BulkReceiver pieces{};
     // The IDs of the calls in flight, and the time at which the pending heartbeat was sent.
     CallId registration{}, heartbeat{}, watch{};
     core::WallTime heartbeat_sent{};
