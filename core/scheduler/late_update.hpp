@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/model/allocation.hpp"
+#include "core/scheduler/in_service.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/state/state.hpp"
 
@@ -17,6 +18,14 @@ inline bool is_late_update(const state::State& state, const model::Allocation& a
   if (group == nullptr || !group->update || group->update->max_parallel <= 0) return false;
   const auto previous = state.alloc(alloc.previous_allocation);
   return previous == nullptr || is_older(*previous, *alloc.job);
+}
+
+/// Whether an allocation of a system job's current version counts against `max_parallel` outside a deployment.
+inline bool holds_up_late_updates(const state::State& state, const model::Allocation& alloc) {
+  if (alloc.terminal()) return false;
+  if (alloc.client_status != model::ClientStatus::running || fails_update_checks(alloc)) return true;
+  const auto healthy = alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
+  return healthy ? !*healthy : is_late_update(state, alloc);
 }
 
 }  // namespace core::scheduler

@@ -87,7 +87,7 @@ class SystemGroupPass {
         if (is_under_way(*alloc) && !proven_.contains(alloc->node_id)) ++in_flight_;
         if (is_under_way(*alloc) && !alloc->terminal() && proven_.contains(alloc->node_id) && !is_well(*alloc))
           ++recovering_;
-        if (!alloc->terminal() && !verdict_on(*alloc) && is_late_update(snapshot_, *alloc)) ++late_in_flight_;
+        if (!is_under_way(*alloc) && holds_up_late_updates(snapshot_, *alloc)) ++late_in_flight_;
       }
     // An operator may promote a healthy canary whose node is silent. The leader would not, and needs another.
     for (const model::Allocation* alloc : found_.unreachable)

@@ -138,6 +138,26 @@ TEST_F(OnAllNodes, NodesThatMissedADeploymentAreUpdatedOneByOneWithoutAnother) {
   EXPECT_EQ(deployment().job_version, 0U) << "nor when the deployment has been collected";
 }
 
+TEST_F(OnAllNodes, ALateUpdateWaitsWhileAnotherInstanceFailsItsChecks) {
+  run_first(2, version("1"));
+  set_eligible("n1", false);
+  model::Job second = version("2");
+  second.task_groups[0].update->health_check = "checks";
+  world.run(second);
+  get_healthy();
+  ASSERT_EQ(deployment().status, DeploymentStatus::successful);
+  model::Allocation failing = *on("n0");
+  failing.unhealthy_checks.emplace_back();
+  report_healthy(failing);
+  set_eligible("n1", true);
+  evaluate();
+  EXPECT_EQ(of_release("1").size(), 1U);
+  failing.unhealthy_checks.clear();
+  report_healthy(failing);
+  evaluate();
+  EXPECT_EQ(of_release("2").size(), 2U);
+}
+
 TEST_F(OnAllNodes, ALateUpdateThatFailsIsRetriedOnceHoweverManyNodesFollow) {
   run_first(5, version("1"));
   const auto late = {"n1", "n2", "n3", "n4"};

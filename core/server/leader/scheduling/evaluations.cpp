@@ -26,6 +26,21 @@ bool is_killed_work(const model::Allocation& stored, const model::Allocation& up
   return group != nullptr && scheduler::was_killed(update, *group);
 }
 
+/// Whether the report may end the wait of a node that has missed the deployment of a system job.
+bool may_free_late_update(const state::State& state, const model::Allocation& stored, const model::Allocation& update,
+                          const model::Job& job) {
+  if (job.type != "system" || job.version == 0 || !scheduler::holds_up_late_updates(state, stored)) return false;
+  if (update.client_status == stored.client_status && update.unhealthy_checks == stored.unhealthy_checks) return false;
+  const auto deployment = state.latest_deployment(job.namespace_, job.id);
+  if (deployment ? deployment->status != model::DeploymentStatus::successful : !job.stable) return false;
+  bool waits = false;
+  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    waits = !alloc->terminal() && scheduler::is_older(*alloc, job);
+    return !waits;
+  });
+  return waits;
+}
+
 /// Why a client's report calls for an evaluation of the job, which is null when it has been purged.
 std::optional<model::EvalTrigger> trigger_of(const state::State& state, const model::Allocation& stored,
                                              const model::Allocation& update, const model::Job* job) {
@@ -46,6 +61,7 @@ std::optional<model::EvalTrigger> trigger_of(const state::State& state, const mo
   if (is_killed_work(stored, update)) return model::EvalTrigger::alloc_failure;
   if (!has_verdict(stored) && (has_verdict(update) || failed) && scheduler::is_late_update(state, stored))
     return model::EvalTrigger::rolling_update;
+  if (may_free_late_update(state, stored, update, *job)) return model::EvalTrigger::rolling_update;
   return std::nullopt;
 }
 
