@@ -150,8 +150,9 @@ void DnsCatalog::take(Turn& turn, const Key& key, const std::optional<DnsReads::
   if (!result) {
     service.index = 0;
     service.current_until = {};
-    if (service.wait_until) service.wait_until = now;
     if (service.is_listed) outdated_.insert(key);
+    if (service.wait_until > now && reads_.renews_identity()) return schedule(key, service, now + dns_watch_interval);
+    if (service.wait_until) service.wait_until = now;
     return schedule(key, service, dns_retry_time(turn));
   }
   std::vector<DnsInstance> instances = dns_instances_of({result->rows.data(), result->rows.size()});

@@ -29,6 +29,8 @@ class DnsReads {
   /// Receives nullopt if the read failed.
   using Then = std::function<void(Turn&, const std::optional<Result>&)>;
   bool is_ready() const { return link_.can_call() && (!settings_.acl_enabled || !token_.empty()); }
+  /// Whether a read that has just failed will have a new identity in a moment.
+  bool renews_identity() const { return signing_.has_open() || deadline() != Instant::never(); }
   /// Reads what serves at `path`. Unless `index` is 0, the servers wait for a change after it. Requires is_ready().
   void get(Turn& turn, const std::string& path, const std::string& namespace_, std::uint64_t index, Then then);
 

@@ -285,6 +285,17 @@ TEST(ClientHeartbeat, FailuresAreRetriedWithinTheTimeLeftAndLatenessIsTold) {
   EXPECT_EQ(rig.log_lines("missed heartbeat").size(), 1u);
 }
 
+TEST(ClientHeartbeat, AShorterTtlFromARegistrationIsNoMissedHeartbeat) {
+  Rig rig;
+  rig.ttl_ = 60s;
+  rig.run(30s);
+  rig.ttl_ = 5s;
+  rig.node_known_ = false;
+  rig.run(60s);
+  ASSERT_EQ(rig.calls<rpc::NodeRegister>().size(), 2u);
+  EXPECT_TRUE(rig.log_lines("missed heartbeat").empty());
+}
+
 TEST(ClientHeartbeat, WithoutALeaderItWaitsAsLongAsForRegistering) {
   Rig rig;
   rig.run(30s);

@@ -97,5 +97,34 @@ TEST_F(ClientDns, ForwardsForAnUnknownCgroupButNotForAnEndedAllocation) {
   EXPECT_EQ(forwards.size(), 1U);
 }
 
+TEST(ClientDnsWithAcls, AQueryWaitsForTheNextIdentity) {
+  core::client::Config config = Rig::default_config();
+  config.dns = {.enabled = true, .address = "10.0.0.9", .domain = "lan"};
+  config.dns.acl_enabled = true;
+  Rig rig{config};
+  std::vector<core::world::DnsCode> answers;
+  rig.intercept_ = [&](const core::world::Effect& effect) {
+    if (const auto* const answer = core::base::get_if<core::world::AnswerDns>(&effect)) answers.push_back(answer->code);
+    return false;
+  };
+  rig.api_body_ = R"({"Tokens": {"default": "token"}})";
+  rig.run(std::chrono::seconds(1));
+  rig.place("a");
+  rig.run(std::chrono::seconds(30));
+  rig.api_status_ = 403;
+  rig.tell(core::world::DnsQueried{{},
+                                   "",
+                                   *core::Address::parse("10.0.0.9:999"),
+                                   true,
+                                   "/nomad.slice/a.t.scope",
+                                   {"web", "service", "default", "lan"}});
+  rig.run(std::chrono::milliseconds(50));
+  rig.api_status_ = 200;
+  rig.run(std::chrono::milliseconds(100));
+  rig.api_body_ = R"([{"Address": "10.1.0.1", "Port": 80}])";
+  rig.run(std::chrono::seconds(1));
+  EXPECT_EQ(answers, std::vector{core::world::DnsCode{}});
+}
+
 }  // namespace
 }  // namespace tests

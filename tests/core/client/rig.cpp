@@ -380,7 +380,7 @@ rpc::Body Rig::reply_to(const rpc::Body& body) {
     return rpc::Done{index_, stores_health_};
   }
   if (core::base::holds_alternative<rpc::ApiForward>(body) && !api_body_.empty())
-    return rpc::ApiReply{.body = {api_body_}};
+    return rpc::ApiReply{.status = api_status_, .body = {api_body_}};
   if (const auto* leave = core::base::get_if<rpc::NodeLeave>(&body)) {
     for (auto& [id, alloc] : server_allocs_)
       if (!alloc.server_terminal() && !(leave->ignore_system_jobs && alloc.job->type == "system")) stop(id);

@@ -75,7 +75,8 @@ class Rig {
   bool reports_shutdown_ = true;  // of the supervisors that start from now on
   std::string broken_;            // why this life could not begin
   std::string server_failure_;    // what every call is answered with
-  std::string api_body_;          // of the servers' answers to API requests; empty: they have no API
+  std::uint32_t api_status_ = 200;
+  std::string api_body_;  // of the servers' answers to API requests; empty: they have no API
   bool server_silent_ = false;
   bool stores_health_ = true;          // false: the servers are of an older release
   bool loses_report_replies_ = false;  // reports are stored, but their calls fail
