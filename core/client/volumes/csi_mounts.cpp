@@ -12,6 +12,7 @@ constexpr Duration longest_claim_wait = 5s;
 constexpr Duration longest_unmount_wait = 1min;
 constexpr Duration claim_timeout = 30s;
 constexpr std::int32_t quiet_failures = 5;         // failures tolerated before one is reported (about 3 s)
+constexpr std::int32_t failures_after_stop = 12;   // failure limit for a stopped allocation (about 30 s)
 constexpr std::int32_t max_counted_failures = 20;  // failure limit while the plugin is busy (over a minute)
 
 std::string staging_path(const std::string& root, const StoredMount& mount) {
@@ -51,6 +52,7 @@ void CsiMounts::restore(const std::vector<StoredMount>& stored) {
 CsiMounts::Status CsiMounts::want(const model::Allocation& alloc, const std::string& volume_id,
                                   const model::VolumeRequest& request) {
   Mount& mount = mounts_[{alloc.id, volume_id}];
+  mount.is_for_stopped = alloc.terminal();
   // A mount restored after an agent restart is claimed and mounted again, because the machine may have rebooted and the
   // claim may have been reassigned.
   if (mount.phase == Phase::restored) {
@@ -140,8 +142,15 @@ bool CsiMounts::any_other(const Mount& mount, const std::function<bool(const Mou
 }
 
 void CsiMounts::start_work(Turn& turn, Mount& mount, const RunningPlugin* plugin) {
-  if (plugin == nullptr)
-    return note_failure(turn, mount, fmt::format("CSI plugin {} is not running on this node", mount.stored.plugin_id));
+  if (plugin == nullptr) {
+    note_failure(turn, mount, fmt::format("CSI plugin {} is not running on this node", mount.stored.plugin_id));
+    // A drain stops the plugin too, so a poststop task would wait for ever.
+    if (mount.is_for_stopped && mount.phase < Phase::mounted && mount.failures >= failures_after_stop) {
+      mount.phase = Phase::failed;
+      changed_.insert(mount.stored.alloc_id);
+    }
+    return;
+  }
   const bool stages = plugin->info.node_info->requires_node_stage_volume;
   const bool is_shared = any_other(mount, [&](const Mount& other) {
     return other.stored.usage == mount.stored.usage && other.phase <= Phase::unstage;

@@ -77,6 +77,7 @@ class CsiMounts {
     std::uint64_t record = 0;                        // the mount waits until VolumeRecords::saved reaches this number
     parts::Ticket claim;                             // the last claim call
     bool has_work = false;                           // a helper program is running
+    bool is_for_stopped = false;                     // only a poststop task still needs it
     bool is_released = false;                        // its allocation has ended
     std::optional<Instant> retry_at;
     std::int32_t failures = 0;  // failures in the current phase
