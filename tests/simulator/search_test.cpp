@@ -86,6 +86,8 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"canary-beside-new-node", "started, with 1 canary"},
         Found{"ended-before-restore", "the state is restored from a snapshot"},
         Found{"held-job-loses-node", "client-3 is down"}, Found{"handle-not-kept", "client-2 starts again"},
+        Found{"poststop-without-plugin", "1 task failed (could not mount CSI volume shared"},
+        Found{"registered-with-own-server", "client-1 is elected leader of term 4"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(

@@ -14,7 +14,8 @@ namespace {
 // Parts of the errors after which a write has certainly not happened, and of those that leave it open.
 constexpr std::string_view never_served =
     "No cluster leader|No known servers|Not ready to serve|is being restored|no CSI plugin named|no healthy "
-    "controllers|could not place volume|until it has caught up with a leader";
+    "controllers|could not place volume|until it has caught up with a leader|is not running on node|the client is "
+    "starting";
 constexpr std::string_view perhaps_served = "rpc error|leadership|not the leader|No path to|timed out";
 
 bool says_any(const Exchange& exchange, std::string_view parts) {

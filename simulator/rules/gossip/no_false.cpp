@@ -41,9 +41,12 @@ std::optional<std::string> NoFalse::at_intervals(const Round& round) {
     if (!failed || was || round.cluster.has_left(subject)) return;
     const Deaf& deaf = deaf_[observer];
     const bool was_deaf = deaf.all_was_well && round.at - deaf.since < patience && round.cluster.world().is_up(subject);
+    // An observer that is still leaving is not among `everybody`.
+    const bool were_well =
+        calm_now && round.health.together_since(everybody | ServerSet{1} << observer, round.at - calm);
     if (!wrong)
       wrong = gossip_rules::check_failure({round.cluster.name(observer), round.cluster.name(subject), status},
-                                          {calm_now, was_deaf});
+                                          {were_well, was_deaf});
   });
   return wrong;
 }

@@ -28,6 +28,8 @@ class Handover final : public Promise {
     for (const Process& other : processes) {
       const Alloc owner = heard(moment.state, other.alloc_id);
       if (owner == nullptr || (other.alloc_id == process.alloc_id && other.task == process.task)) continue;
+      // A client has to believe a plugin that reports the exit of a task.
+      if (owner->client_terminal() && moment.hosts.plugin_faults(*owner) == Hosts::PluginFaults::lied) continue;
       const bool has_failed = owner->client_status == model::ClientStatus::failed;
       if (owner->id == predecessor && !past_.silent_since(owner->node_id) && !has_failed)
         return fmt::format("{} starts on {} while its predecessor {} still runs on {}", title_of(*alloc),

@@ -34,10 +34,7 @@ class CutOff final : public Rule {
     if (found == clients_.end()) return std::nullopt;
     Client& client = found->second;
     follow_restart(step.node, client);
-    // The agent's own server answers without the network.
-    const bool has_own_answer =
-        cluster_.is_server(step.node) && client_on(step.node)->status().last_heartbeat != client.reported_heartbeat;
-    if (has_own_answer || core::base::holds_alternative<core::world::StreamReceived>(step.event))
+    if (has_own_answer(step.node, client) || core::base::holds_alternative<core::world::StreamReceived>(step.event))
       note_contact(step.node, client);
     for (const core::world::Effect& effect : step.effects) {
       if (const auto* const batch = core::base::get_if<core::world::DiskBatch>(&effect))
@@ -81,6 +78,7 @@ class CutOff final : public Rule {
     std::uint64_t life = 0;
     core::WallTime received_at;  // of any bytes, so the last server contact was no later
     core::Instant reported_heartbeat;
+    bool is_registered = false;
     core::Duration longest_ttl{};
     std::set<core::world::DiskToken> unfinished_writes;  // includes those that failed
     std::map<std::string, Watched> allocs;
@@ -127,6 +125,14 @@ class CutOff final : public Rule {
     client.reported_heartbeat = {};
     client.unfinished_writes.clear();
     for (auto& [id, alloc] : client.allocs) alloc = {alloc.stored_heartbeat, alloc.stored_heartbeat, std::nullopt};
+  }
+
+  // The agent's own server answers without the network.
+  bool has_own_answer(NodeId node, Client& client) const {
+    if (!cluster_.is_server(node)) return false;
+    const core::client::Status status = client_on(node)->status();
+    const bool was_registered = std::exchange(client.is_registered, status.registered);
+    return status.last_heartbeat != client.reported_heartbeat || (status.registered && !was_registered);
   }
 
   void note_contact(NodeId node, Client& client) const {

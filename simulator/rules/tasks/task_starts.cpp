@@ -155,7 +155,10 @@ std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const model::
     if (other->id == alloc->id) continue;
     for (const auto& port : ports_of(*other)) {
       if (!own.contains(port)) continue;
-      if (any_runs(tasks, other->id))
+      // A client has to believe a plugin that reports the exit of a task.
+      const bool was_misled =
+          other->client_terminal() && std::ranges::any_of(promises::spec_of(*other).tasks, has_lied);
+      if (any_runs(tasks, other->id) && !was_misled)
         return wrong("PORTS", fmt::format("port {} is still held by {}", port.second, other->name));
       coverage_.reached("a task got a port of an allocation that had ended");
     }
