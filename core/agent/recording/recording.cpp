@@ -194,7 +194,9 @@ std::expected<SegmentReader, std::string> SegmentReader::open(std::string_view b
     return std::unexpected(
         fmt::format("unsupported recording format {}: this release reads format {}", header->version, format_version));
   boost::json::error_code error;
-  const boost::json::value json = boost::json::parse(header->config, error);
+  boost::json::parse_options options;
+  options.allow_invalid_utf8 = true;  // the gossip key is raw bytes
+  const boost::json::value json = boost::json::parse(header->config, error, {}, options);
   auto config = error ? std::unexpected(describe::JsonError{"", error.message()}) : describe::from_json<Config>(json);
   if (!config) return std::unexpected("invalid configuration in the recording: " + config.error().text());
   reader.header_ = std::move(*header);
