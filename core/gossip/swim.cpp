@@ -78,12 +78,20 @@ void Swim::on(Turn& turn, const Address& from, const wire::serf::Dead& message) 
   outbox_.send(turn, from, alive_message(self()));
 }
 
-bool Swim::may_have_address(Turn& turn, const Node& node, const Address& address) const {
+bool Swim::may_have_address(Turn& turn, const Node& node, const Identity& claimed) {
+  const Address& address = claimed.address;
   if (node.address() == address || node.state == NodeState::left) return true;
   // memberlist drops the dead when it no longer tells them so, and with them their claim to the name.
   const Duration given = config_.profile.dead_node_reclaim;
   const Duration reclaim = given > 0s ? given : config_.profile.gossip_to_the_dead;
   if (node.state == NodeState::dead && turn.now - node.changed > reclaim) return true;
+  if (is_same_server(*node.identity, claimed)) {
+    // This is our previous address, or that of a copy. The other members find out which.
+    if (&node == self_) return false;
+    const Moves::Verdict verdict = moves_.claimed(turn.now, node, address, last_seq_no_);
+    if (verdict != Moves::Verdict::copied) return verdict == Moves::Verdict::moved;
+  }
+  changes_.push_back({Change::Kind::name_conflict, node.name()});
   turn.complain(Level::error, "memberlist: Conflicting address for " + node.name() +
                                   ". Mine: " + node.address().text() + " Theirs: " + address.text() +
                                   " Old state: " + std::to_string(wire_state(node.state)));
@@ -115,10 +123,7 @@ void Swim::alive(Turn& turn, const wire::serf::Alive& message) {
     forgotten_.erase(claimed->name);
     return accept(turn, table_.insert(turn.rng, claimed), claimed, incarnation);
   }
-  if (!may_have_address(turn, *node, claimed->address)) {
-    changes_.push_back({Change::Kind::name_conflict, node->name()});
-    return;
-  }
+  if (!may_have_address(turn, *node, *claimed)) return;
   if (!is_self) {
     // One that left may come back elsewhere with a count that starts anew. Told what is held against it, it says so; of
     // one that is no more, this is where it was before it moved.
@@ -160,6 +165,12 @@ void Swim::accept(Turn& turn, Node& node, const std::shared_ptr<const Identity>&
     if (turn.now - doubts.returned > flap_memory) doubts.returns = 0;
     if (doubts.returns < max_returns) ++doubts.returns;
     doubts.returned = turn.now;
+  }
+  if (node.address() != identity->address) {
+    moves_.forget(node.name());
+    if (is_same_server(*node.identity, *identity))
+      turn.note(Level::info, "memberlist: " + node.name() + " has a new address: " + identity->address.text() +
+                                 " (was " + node.address().text() + ")");
   }
   const bool is_other = node.identity != identity;
   if (is_other) table_.set_identity(node, identity);
@@ -321,6 +332,7 @@ void Swim::forget(Turn& turn, const std::string& name) {
   if (node == nullptr || node->living() || name == config_.name) return;
   forgotten_.add(
       name, {node->address(), node->incarnation, turn.now, node->doubts != nullptr ? node->doubts->accused : long_ago});
+  moves_.forget(name);
   table_.erase(name);
 }
 

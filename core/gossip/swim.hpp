@@ -20,6 +20,7 @@
 #include "core/gossip/forgotten.hpp"
 #include "core/gossip/identity.hpp"
 #include "core/gossip/merge_rule.hpp"
+#include "core/gossip/moves.hpp"
 #include "core/gossip/node_table.hpp"
 #include "core/gossip/outbox.hpp"
 #include "core/gossip/prober.hpp"
@@ -114,7 +115,7 @@ class Swim {
   void alive(Turn& turn, const wire::serf::Alive& alive);
   void accept(Turn& turn, Node& node, const std::shared_ptr<const Identity>& identity, Incarnation incarnation);
   /// True if the claim's address may stand for the node.
-  bool may_have_address(Turn& turn, const Node& node, const Address& address) const;
+  bool may_have_address(Turn& turn, const Node& node, const Identity& claimed);
   void suspect(Turn& turn, const wire::serf::Suspect& suspect);
   void dead(Turn& turn, const wire::serf::Dead& dead);
   void refute(Turn& turn, Incarnation accused, const std::string& what);
@@ -129,6 +130,7 @@ class Swim {
   void start_probe(Turn& turn);
   void ask_helpers(Turn& turn);
   void end_probe(Turn& turn);
+  void check_moves(Turn& turn);
   void expire_relayed_pings(Turn& turn);
   wire::serf::Ping ping_of_ours(SeqNo seq_no, std::string node) const;
 
@@ -144,6 +146,7 @@ class Swim {
   NodeTable table_;
   Node* self_ = nullptr;  // in the table, where it stays; before the start null
   Awareness awareness_;
+  Moves moves_{config_.profile.probe_timeout};
   Prober prober_;
   Broadcasts broadcasts_;
   Forgotten forgotten_;

@@ -48,6 +48,7 @@ const Node* Swim::random_peer(Turn& turn) {
 void Swim::tick(Turn& turn) {
   expire_suspicions(turn);
   expire_relayed_pings(turn);
+  check_moves(turn);
   switch (prober_.due(turn.now)) {
     case Prober::Due::helpers:
       ask_helpers(turn);
@@ -70,7 +71,7 @@ void Swim::arm(Instant now) {
 }
 
 Instant Swim::deadline() const {
-  Instant next = std::min({prober_.deadline(), probe_ticker_.due(), gossip_ticker_.due()});
+  Instant next = std::min({prober_.deadline(), moves_.deadline(), probe_ticker_.due(), gossip_ticker_.due()});
   if (!suspicion_ends_.empty()) next = std::min(next, suspicion_ends_.begin()->first);
   if (!relayed_.empty()) next = std::min(next, relayed_.begin()->second.expires);
   return next;

@@ -111,6 +111,7 @@ void Swim::on(Turn& turn, const Address&, wire::serf::Ack&& ack) {
       round_trip_ = {std::move(round->target), turn.now - round->started, std::move(ack.payload).value_or("")};
     return;
   }
+  moves_.acked(seq_no);
   const auto relayed = relayed_.find(seq_no);
   if (relayed == relayed_.end()) return;
   const RelayedPing ping = relayed->second;
@@ -124,6 +125,15 @@ RoundTrips* Swim::round_trips_to(std::string_view name) {
 }
 
 void Swim::on(Turn&, const Address&, const wire::serf::Nack& nack) { prober_.nack(SeqNo{nack.seq_no}); }
+
+// A member answers a report of its death directly, with a higher incarnation.
+void Swim::check_moves(Turn& turn) {
+  for (const auto& [kind, name, address, seq_no] : moves_.due(turn.now))
+    outbox_.send(turn, address,
+                 kind == Moves::Action::Kind::ping
+                     ? wire::serf::encode(ping_of_ours(seq_no, name))
+                     : wire::serf::encode(wire::serf::Dead{table_.find(name)->incarnation.value, name, config_.name}));
+}
 
 void Swim::expire_relayed_pings(Turn& turn) {
   // In the order of their numbers, which is the order of their deadlines.
