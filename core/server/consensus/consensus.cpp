@@ -432,10 +432,7 @@ void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Eff
         } else if constexpr (std::same_as<T, raft::ConfigurationChanged>) {
           out.push_back(ConfigurationChanged{});
         } else if constexpr (std::same_as<T, raft::Note>) {
-          world::Logged line{log_level(what.level), "nomad.raft", std::move(what.text), {}};
-          for (raft::NoteField& field : what.fields)
-            line.fields.push_back({std::move(field.key), std::move(field.value)});
-          effects.push_back(std::move(line));
+          notes_.log(last_now_, std::move(what), effects);
         }
       },
       effect);

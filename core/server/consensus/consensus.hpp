@@ -21,6 +21,7 @@
 #include "core/server/consensus/log_write.hpp"
 #include "core/server/consensus/pure_results.hpp"
 #include "core/server/consensus/raft_metrics.hpp"
+#include "core/server/consensus/raft_notes.hpp"
 #include "core/server/consensus/snapshotting.hpp"
 #include "core/server/requests/event_log.hpp"
 #include "core/server/start/peers_file.hpp"
@@ -155,6 +156,7 @@ class Consensus {
   const EventLog& event_log() const { return events_; }
   const raft::Raft* raft() const { return raft_.get(); }
   bool is_leader() const;
+  RaftNotes& notes() { return notes_; }
   const LogWrite& log_write() const { return log_write_; }
   /// Since its start, this server has applied all that a leader had committed, at least once.
   bool has_caught_up() const { return has_caught_up_; }
@@ -208,6 +210,7 @@ class Consensus {
   bool broken_ = false;
   RegionLevel region_;
   std::set<std::string> waiting_;  // for older servers, as far as the log was told
+  RaftNotes notes_;
   RaftMetrics metrics_;
   std::shared_ptr<const model::UnwrappedKeys> unwrapped_keys_;
 };

@@ -66,6 +66,12 @@ void RaftLink::on(Turn& turn, const PeerLost& lost) {
     replica_.run(turn, &Consensus::peer_unreachable, member->id);
 }
 
+void RaftLink::on(Turn&, const MembersChanged&) {
+  std::map<std::string, std::string> names;
+  for (const auto& [id, member] : pool_->region_servers()) names[id] = names[member.rpc.text()] = member.name;
+  replica_->notes().set_names(std::move(names));
+}
+
 void RaftLink::add_metrics(std::vector<base::Metric>& out) const {
   out.push_back(base::Metric::counter_of("nomad.raft.misdirected", misdirected_.count));
   out.push_back(base::Metric::counter_of("nomad.raft.other_cluster", of_other_cluster_.count));

@@ -18,7 +18,8 @@ class RaftLink {
   void send(Turn& turn, Consensus::Send& send);
   void add_metrics(std::vector<base::Metric>& out) const;
 
-  using Hooks = parts::Hooks<RaftReceived, PeerLost>;
+  using Hooks = parts::Hooks<RaftReceived, PeerLost, MembersChanged>;
+  void on(Turn& turn, const MembersChanged&);
   void on(Turn& turn, const RaftReceived& received);
   void on(Turn& turn, const PeerLost& lost);
 

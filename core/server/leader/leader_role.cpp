@@ -97,12 +97,15 @@ void LeaderRole::on(Turn& turn, const Consensus::StateReplaced&) {
 
 void LeaderRole::on(Turn& turn, const Consensus::Applied& applied) {
   if (is_established()) leadership_->applied(turn.now, *applied.command, applied.result, turn.effects);
-  // The error of a user's write goes into the response instead of the log.
-  const bool of_a_user = applied.proposal && !(leadership_ && leadership_->proposals.contains(*applied.proposal));
-  if (of_a_user) return;
-  if (!applied.result.error.empty())
-    turn.log(world::LogLevel::warn, "nomad.fsm", "a command was refused", {{"error", applied.result.error}});
-  if (applied.proposal) settled(turn, *applied.proposal, outcome_of(applied.index, applied.result));
+  // Only whoever proposed a command hears of its error: a user in the response, and a duty here.
+  if (!applied.proposal || !leadership_ || !leadership_->proposals.contains(*applied.proposal)) return;
+  if (!applied.result.error.empty()) {
+    std::vector<world::LogField> fields{{"error", applied.result.error}};
+    if (const auto* const change = base::get_if<state::ChangeVariable>(applied.command.get()))
+      fields.push_back({"variable", change->variable.namespace_ + "/" + change->variable.path});
+    turn.log(world::LogLevel::warn, "nomad.fsm", "a command was refused", std::move(fields));
+  }
+  settled(turn, *applied.proposal, outcome_of(applied.index, applied.result));
 }
 
 void LeaderRole::on(Turn& turn, const Consensus::ProposalFailed& failed) {

@@ -126,6 +126,9 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
   if (!is_in_its_pool && !is_introduced(now, caller, body, effects)) return;
   if (is_second_agent(caller, node.id, twins_.registers(now.instant, node.id, body.life), effects)) return;
   if (known) undo_leave(now, *known, {body.life, node.status == model::NodeStatus::initializing}, effects);
+  if (known && known->impairment != node.impairment && !node.impairment.empty())
+    log(effects, world::LogLevel::warn, "nomad.client", "node is impaired, and takes no new work",
+        {{"node_id", node.id}, {"node_name", node.name}, {"reason", node.impairment}});
   state::RegisterNode command{node, {}, now.wall, new_events_of(node, known.get())};
   command.node.events.clear();
   command.node.status = known ? known->status : model::NodeStatus::initializing;

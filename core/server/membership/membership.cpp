@@ -187,6 +187,10 @@ void Membership::update(const gossip::Member& member, world::Effects& effects) {
          {"ignored", fmt::format("{} at {}", server->name, server->rpc.text())}});
     return;
   }
+  if (known != nullptr && known->impairment != server->impairment && !server->impairment.empty() &&
+      server->id != tags_.at("id"))
+    log(effects, world::LogLevel::warn, "nomad", "another server is impaired",
+        {{"server", server->name}, {"reason", server->impairment}});
   region_.insert_or_assign(server->id, *server);
   if (server->alive()) return;
   // Renamed, and its old name has ended; or the other one that had this id is alive still.
