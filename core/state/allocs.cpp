@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/model/serving.hpp"
+#include "core/model/unresponsive.hpp"
 #include "core/state/apply.hpp"
 #include "core/state/watch.hpp"
 
@@ -161,6 +162,12 @@ void Apply::note_serving(ServingChange change) {
 void Apply::note_reachability(const std::string& node_id, const model::Node* after) {
   const auto* const row = tables_.rows<Nodes>().find(node_id);
   const model::Node* const before = row != nullptr ? row->value.get() : nullptr;
+  if (before != nullptr && after != nullptr && model::is_unresponsive(*before) != model::is_unresponsive(*after))
+    for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), [&](const Ref<model::Allocation>& alloc) {
+      for (const model::ServiceInstance& service : alloc->services)
+        touch(watch::serving(alloc->namespace_, service.name));
+      return true;
+    });
   if (model::is_reachable(before) == model::is_reachable(after)) return;
   for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), [&](const Ref<model::Allocation>& alloc) {
     note_serving({alloc, model::serving_of(*alloc, before), model::serving_of(*alloc, after)});

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "core/model/unresponsive.hpp"
 #include "simulator/report/story.hpp"
 
 namespace simulator::report {
@@ -31,7 +32,9 @@ class Telling {
   void operator()(const state::DeregisterNodes& command) { evals(command.evals); }
   void operator()(const state::UpdateNodeStatus& command) {
     if (const auto node = after_.node(command.node_id))
-      tell(node->name, fmt::format("is marked {}", core::describe::text_of(command.status)));
+      tell(node->name, core::model::is_unresponsive(*node)
+                           ? "is not responding"
+                           : fmt::format("is marked {}", core::describe::text_of(command.status)));
     evals(command.evals);
   }
   void operator()(const state::UpdateNodeEligibility& command) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <array>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
@@ -17,6 +18,7 @@
 #include "core/api/shapes.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/serving.hpp"
+#include "core/model/unresponsive.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -49,9 +51,33 @@ using VisitAlloc = state::State::Visit<model::Allocation>;
 /// Visits the allocations that a route lists.
 using AllocWalk = base::FunctionRef<void(const VisitAlloc&)>;
 
+// Leaves out the allocations on unresponsive nodes, unless a service or one of its tags would be left without an
+// instance. Only the agent may be away, so such an instance is better than none. An empty `name` means all services.
+void drop_unresponsive(const state::State& state, std::string_view name,
+                       std::vector<state::Ref<model::Allocation>>& allocs) {
+  using Offer = std::array<std::string_view, 3>;  // namespace, service and tag
+  const auto offers_of = [&](const model::Allocation& alloc) {
+    std::set<Offer> out;
+    for (const model::ServiceInstance& instance : alloc.services) {
+      if (!name.empty() && instance.name != name) continue;
+      out.insert({alloc.namespace_, instance.name, ""});
+      for (const std::string& tag : instance.tags) out.insert({alloc.namespace_, instance.name, tag});
+    }
+    return out;
+  };
+  const auto is_in_doubt = [&](const auto& alloc) { return model::is_unresponsive(*state.node(alloc->node_id)); };
+  std::set<Offer> elsewhere;
+  for (const auto& alloc : allocs)
+    if (!is_in_doubt(alloc)) elsewhere.merge(offers_of(*alloc));
+  std::erase_if(allocs, [&](const auto& alloc) {
+    return is_in_doubt(alloc) &&
+           std::ranges::all_of(offers_of(*alloc), [&](const Offer& one) { return elsewhere.contains(one); });
+  });
+}
+
 // Serves a blocking query for the services of the allocations in `all`. `make` gets those that the request asks for.
 Outcome read_services(const Call& call, state::Touched listed, state::Touched serving, AllocWalk all,
-                      base::FunctionRef<Answer(AllocWalk)> make) {
+                      base::FunctionRef<Answer(AllocWalk)> make, std::string_view name = {}) {
   const auto only_serving = call.query.boolean("serving", call.query.has("serving"));
   if (!only_serving)
     return failure(400, fmt::format(R"(Failed to parse value of "serving" ("{}") as a bool)", only_serving.error()));
@@ -60,14 +86,17 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
   if (!*only_serving) return read(call, index, {std::move(listed)}, [&] { return make(all); });
   // The index never decreases: an allocation that leaves the catalog raises the index of the services.
   std::vector<state::Ref<model::Allocation>> found;
+  bool has_unresponsive = false;
   all([&](const state::Ref<model::Allocation>& alloc) {
     if (!alloc->lists_services() || alloc->services.empty()) return true;
     const auto node = state.node(alloc->node_id);
     index = std::max({index, alloc->modify_index, node ? node->modify_index : state.table_index(Table::nodes)});
     if (model::is_serving(*alloc, node.get())) found.push_back(alloc);
+    has_unresponsive = has_unresponsive || (node && model::is_unresponsive(*node));
     return spend_on_row(call.budget);
   });
   if (call.budget.is_used_up()) return over_budget(call.budget);
+  if (has_unresponsive) drop_unresponsive(state, name, found);
   return read(call, index, {std::move(listed), std::move(serving)}, [&] {
     return make([&](const VisitAlloc& visit) {
       for (const auto& alloc : found)
@@ -162,7 +191,8 @@ Outcome service_read(Call& call) {
     if (choice) return json_answer(call, chosen(call, allocs, call.id, *choice));
     return page_of_instances(call, allocs, call.id, *page);
   };
-  return read_services(call, watch::service(namespace_, call.id), watch::serving(namespace_, call.id), all, make);
+  return read_services(call, watch::service(namespace_, call.id), watch::serving(namespace_, call.id), all, make,
+                       call.id);
 }
 
 Outcome service_delete(Call& call) {

@@ -25,6 +25,7 @@
 #include "core/server/leader/rolling_restarts.hpp"
 #include "core/server/leader/scheduling/missed_evaluations.hpp"
 #include "core/server/leader/scheduling/scheduling.hpp"
+#include "core/server/leader/unresponsive_nodes.hpp"
 #include "core/server/leader/variable_locks.hpp"
 #include "core/server/membership/peer_set.hpp"
 
@@ -106,9 +107,9 @@ class DutyList {
   bool established_ = false;
 };
 
-class Leadership : public DutyList<Restoring, Nodes, PeerSet, Drains, HandoverWatch, Deployments, Launches, Collection,
-                                   Keyring, VariableLocks, Replication, CsiClaims, RollingRestarts, Rebalancing,
-                                   Scheduling, MissedEvaluations> {
+class Leadership : public DutyList<Restoring, Nodes, UnresponsiveNodes, PeerSet, Drains, HandoverWatch, Deployments,
+                                   Launches, Collection, Keyring, VariableLocks, Replication, CsiClaims,
+                                   RollingRestarts, Rebalancing, Scheduling, MissedEvaluations> {
  public:
   using DutyList::DutyList;
 

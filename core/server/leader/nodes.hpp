@@ -37,6 +37,8 @@ class Nodes : public Duty {
 
   /// Prevents any heartbeat from expiring before `time`.
   void wait_until(Instant time) { heartbeats_.wait_until(time); }
+  /// Whether the command that marks this node down or disconnected is proposed, but not yet applied.
+  bool is_expiring(const std::string& node_id) const { return expiring_.contains(node_id); }
   std::size_t watched() const { return heartbeats_.size(); }
   /// For each missed heartbeat, how long it took to commit the new status.
   const base::Samples& invalidations() const { return invalidations_; }

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/describe/text.hpp"
@@ -17,6 +18,8 @@ using namespace std::chrono_literals;
 constexpr core::Duration uptime_tick = 250ms;
 constexpr std::uint64_t ticks_per_job = 48;
 constexpr std::uint64_t ticks_per_download = 120;
+constexpr core::Duration time_to_unlist = 15s;
+constexpr core::Duration time_to_vote_again = 30s;
 constexpr const char* lasting_service = "uptime";
 constexpr const char* dump_path = "main/local/dump";
 constexpr std::size_t download_bytes = 1'000'000;
@@ -32,7 +35,12 @@ std::string uptime_job(const std::string& id, std::uint64_t count) {
                     {"Resources", object{{"CPU", 10}, {"MemoryMB", 10}}},
                     {"Templates", array(1, upstreams)}};
   const object network{{"DynamicPorts", array(1, object{{"Label", "http"}})}};
-  const object group{{"Name", "g"}, {"Count", count}, {"Networks", array(1, network)}, {"Tasks", array(1, task)}};
+  const object service{{"Name", id}, {"Provider", "nomad"}, {"PortLabel", "http"}};
+  const object group{{"Name", "g"},
+                     {"Count", count},
+                     {"Networks", array(1, network)},
+                     {"Services", array(1, service)},
+                     {"Tasks", array(1, task)}};
   return boost::json::serialize(
       object{{"Job", object{{"ID", id}, {"Priority", 100}, {"TaskGroups", array(1, group)}}}});
 }
@@ -71,6 +79,7 @@ void Uptime::tick() {
       if (due <= world_.now() && !unsound_.contains(node)) write(node);
     look_at_services();
     look_at_nodes();
+    if (!unsound_.empty() && cluster_.is_server(unsound_.begin()->first)) look_at_server(unsound_.begin()->first);
   }
   // The tasks write their dumps a moment before a user asks for one.
   if (++ticks_ % ticks_per_download == ticks_per_job)
@@ -185,6 +194,28 @@ void Uptime::look_at_nodes() {
                    [](const Operator::Answer&) {});
     return true;
   });
+}
+
+void Uptime::look_at_server(NodeId server) {
+  const auto leader = cluster_.established_leader();
+  if (!leader || faults_.begun() != 1 || ticks_ % 8 != 0) return;
+  const std::string& ip = cluster_.plan(server).ip;
+  if (cluster_.server(server) != nullptr && cluster_.server(server)->raft() != nullptr) {
+    const core::raft::Server* const peer =
+        cluster_.server(*leader)->raft()->configuration().find(cluster_.server(server)->id());
+    if (peer != nullptr && !peer->address.starts_with(ip + ":") &&
+        is_late(world_.runs_since(server), time_to_vote_again))
+      fail(fmt::format("Raft still has the old address of {}", cluster_.name(server)));
+  }
+  if (world_.is_up(server) || !is_late({}, time_to_unlist)) return;
+  world_.ask(*leader, request("GET", fmt::format("/v1/service/{}?serving=true", lasting_service)),
+             [this, ip](const std::optional<core::world::ApiAnswered>& answer) {
+               if (!answer || answer->status != 200) return;
+               const boost::json::array listed = boost::json::parse(answer->body).as_array();
+               const auto is_dead = [&](const auto& one) { return one.at("Address").as_string() == ip; };
+               if (std::ranges::any_of(listed, is_dead) && !std::ranges::all_of(listed, is_dead))
+                 fail(fmt::format("an instance on the dead machine {} is still listed as serving", ip));
+             });
 }
 
 void Uptime::download() {

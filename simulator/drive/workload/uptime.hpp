@@ -5,6 +5,8 @@
 // - A service returns to its count, and a new job starts, within UptimePlan::services. An operator may drain the broken
 //   machine meanwhile.
 // - No other node is marked down, nor one that only has a slow link.
+// - The instances on a dead server's machine leave the list of serving instances within 15 s, if others serve.
+// - Raft has a server's new address within 30 s.
 // - A download arrives whole or visibly fails. Over a slow link it arrives.
 //
 // Each time counts from the last fault. A machine that has been broken stays excused, and once a second one breaks,
@@ -49,6 +51,7 @@ class Uptime {
   std::vector<core::state::Ref<core::model::Allocation>> instances_of(const std::string& id) const;
   void look_at_services();
   void look_at_nodes();
+  void look_at_server(NodeId server);
   void download();
   core::world::ApiRequested request(std::string method, std::string target, std::string body = "") const;
   void fail(std::string what);

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "core/describe/text.hpp"
+#include "core/model/unresponsive.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/worlds/cluster/dns_route.hpp"
 
@@ -52,6 +53,7 @@ void DnsAnswers::read_state() {
     for (auto& [instance, period] : instances) period.to = std::min(period.to, now);
   committed_.allocs("", [&](const promises::Alloc& alloc) {
     if (!promises::is_reported_serving(committed_, *alloc)) return true;
+    const bool is_avoided = core::model::is_unresponsive(*committed_.node(alloc->node_id));
     for (const core::model::ServiceInstance& instance : alloc->services) {
       const std::string host = instance.address.contains(':') ? '[' + instance.address + ']' : instance.address;
       const core::Address address{core::Address::parse(host + ":1").value_or(core::Address{}).ip,
@@ -61,7 +63,8 @@ void DnsAnswers::read_state() {
       for (const std::string& tag : tags) {
         Instances& known = services_[{dns_folded(alloc->namespace_), dns_folded(instance.name), dns_folded(tag)}];
         Period& period = known.try_emplace({address, alloc->id}, Period{now}).first->second;
-        period = {period.to < now ? now : period.from};
+        period = {.from = period.to < now || (period.is_avoided && !is_avoided) ? now : period.from,
+                  .is_avoided = is_avoided};
       }
     }
     return true;
@@ -195,7 +198,8 @@ Rule::Wrong DnsAnswers::judge_records(NodeId node, const Query& query, const cor
     const bool has_record = query.event.type == core::world::dns_type::srv ||
                             address.ip.size() == (query.event.type == core::world::dns_type::a ? 4U : 16U);
     const auto names_it = [&](const auto& record) { return dns_record_names(record, address); };
-    if (answer.code != core::world::DnsCode::no_error || (has_record && std::ranges::none_of(answer.answers, names_it)))
+    if (answer.code != core::world::DnsCode::no_error ||
+        (has_record && !period.is_avoided && std::ranges::none_of(answer.answers, names_it)))
       return fmt::format("answers {} without {}, which has served for {}", core::describe::text_of(answer.code),
                          address.text(), core::describe::duration_text(cluster_.world().now() - period.from));
     if (!cluster_.leader(cluster_.region_of(node)))

@@ -32,6 +32,7 @@ class DnsAnswers final : public Rule {
   struct Period {
     TrueTime from;
     TrueTime to = TrueTime::never();
+    bool is_avoided = false;  // its node is unresponsive, so an answer may name only others
   };
   using Instances = std::map<std::pair<core::Address, std::string>, Period>;  // by address and allocation ID
   struct Query {

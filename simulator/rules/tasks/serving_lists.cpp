@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/unresponsive.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
 
@@ -125,7 +126,7 @@ Rule::Wrong ServingLists::judge(const List& list, const std::string& text, core:
   committed_.allocs("", [&](const promises::Alloc& alloc) {
     const auto* const service = alloc->namespace_ == list.namespace_ ? nomad_service_of(*alloc, list.service) : nullptr;
     if (service != nullptr && (list.is_filtered || service->only_serving))
-      wrong = judge_instance(list, *alloc, text.contains(alloc->id), margin);
+      wrong = judge_instance(list, *alloc, text, margin);
     return !wrong;
   });
   return wrong;
@@ -136,15 +137,19 @@ bool ServingLists::is_unchanged(const List& list, const core::model::Allocation&
          list.asked_in->node(alloc.node_id) == committed_.node(alloc.node_id);
 }
 
-Rule::Wrong ServingLists::judge_instance(const List& list, const core::model::Allocation& alloc, bool is_named,
-                                         core::Duration margin) {
+Rule::Wrong ServingLists::judge_instance(const List& list, const core::model::Allocation& alloc,
+                                         const std::string& text, core::Duration margin) {
+  const bool is_named = text.contains(alloc.id);
   if (alloc.terminal() && !is_named) return std::nullopt;
   const auto about = [&](std::string_view why) {
     return fmt::format("{} {} on {}, which {}", is_named ? "names" : "omits", promises::title_of(alloc),
                        alloc.node_name, why);
   };
   const bool is_registered = std::ranges::count(alloc.services, list.service, &core::model::ServiceInstance::name) > 0;
-  if (list.is_filtered && is_unchanged(list, alloc) &&
+  const auto node = committed_.node(alloc.node_id);
+  const bool is_avoided =
+      !is_named && text.contains("AllocID") && node != nullptr && core::model::is_unresponsive(*node);
+  if (list.is_filtered && is_unchanged(list, alloc) && !is_avoided &&
       is_named != (is_registered && promises::is_reported_serving(committed_, alloc)))
     return about(is_named ? "the servers know not to serve" : "the servers know to serve");
   const auto serves = known_.serves(alloc, margin);

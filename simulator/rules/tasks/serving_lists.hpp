@@ -43,7 +43,8 @@ class ServingLists final : public Rule {
   std::optional<List> list_of(const core::world::ApiRequested& request) const;
   /// `text` names an instance if it contains its allocation ID. It may lag behind the servers by `margin`.
   Wrong judge(const List& list, const std::string& text, core::Duration margin);
-  Wrong judge_instance(const List& list, const core::model::Allocation& alloc, bool is_named, core::Duration margin);
+  Wrong judge_instance(const List& list, const core::model::Allocation& alloc, const std::string& text,
+                       core::Duration margin);
   bool is_unchanged(const List& list, const core::model::Allocation& alloc) const;
 
   const Cluster& cluster_;

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/unresponsive.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/worlds/cluster/serving.hpp"
 
@@ -81,6 +82,7 @@ void Observer::committed(const core::state::Command& command) {
     change.names.push_back(node == nullptr ? node_id : node->name);
   };
   if (const auto* const status = core::base::get_if<core::state::UpdateNodeStatus>(&command)) {
+    if (status->event && status->event->details.contains(model::responds_detail)) return;
     note(status->status == model::NodeStatus::down           ? "the servers mark {} down"
          : status->status == model::NodeStatus::disconnected ? "the servers mark {} disconnected"
                                                              : "the servers receive heartbeats from {} again",

@@ -4,6 +4,7 @@
 #include "core/agent/requests/blocking.hpp"
 #include "core/api/agent/events.hpp"
 #include "core/api/agent/metrics.hpp"
+#include "core/model/unresponsive.hpp"
 #include "tests/core/api/fixture.hpp"
 
 namespace core::api::tests {
@@ -75,6 +76,28 @@ TEST_F(ServingApi, ServicesAreSelectedBeforePagingFilteringAndChoosing) {
   apply(check_fails(2));
   EXPECT_EQ(get("/v1/services?serving=true").body, "[]");
   EXPECT_EQ(get("/v1/services?serving=maybe").status, 400);
+}
+
+TEST_F(ServingApi, AnUnresponsiveNodeIsLeftOutOnlyWhereOthersServe) {
+  model::Node other = *view.own_node;
+  other.id = allocs[2].node_id = "22222222-aaaa-bbbb-cccc-000000000000";
+  ASSERT_EQ(apply(state::RegisterNode{other, {}, now.wall}).error, "");
+  allocs[0].services[0].tags = {"primary"};
+  plan();
+  apply(state::UpdateAllocsFromClient{allocs, {}, now.wall});
+  const auto responds = [&](bool does) {
+    return state::UpdateNodeStatus{
+        view.own_node->id, model::NodeStatus::ready, model::responsiveness_event(does, now.wall), {}, now.wall};
+  };
+  const std::string serving = "/v1/service/api?serving=true";
+  EXPECT_TRUE(ends_wait(serving, responds(false)));
+  EXPECT_EQ(ids(serving), "02") << "no other instance has the tag";
+  EXPECT_EQ(ids("/v1/service/api"), "012");
+  EXPECT_TRUE(ends_wait(serving, responds(true)));
+  EXPECT_EQ(ids(serving), "012");
+  apply(responds(false));
+  apply(check_fails(2));
+  EXPECT_EQ(ids(serving), "01");
 }
 
 TEST_F(ServingApi, OnlyQueriesThatAskForServingWake) {

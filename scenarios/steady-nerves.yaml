@@ -1,0 +1,17 @@
+# A bad network or a busy processor is no failure: with default timers, nothing is deposed, avoided or replaced.
+name: steady-nerves
+cluster: {servers: 3, clients: 4, tls: true, acls: true}
+swarm:
+  draw:
+    cluster.shape: [separate, combined]
+  faults: 1
+timeline:
+  - {at: 20s, run: jobs/hello.nomad, count: 8}
+nemeses:
+  - {rate: 60/m, budget: 1, from: 40s, keep_quorum: false, flaky: "100% of links of rest", latency: 300ms}
+  - {rate: 60/m, budget: 1, from: 40s, keep_quorum: false, loss: 5%}
+  - {rate: 60/m, budget: 1, from: 40s, keep_quorum: false, slow: rest, by: 20ms}
+until: 5m
+expect:
+  - {count_of: leader elected, is: 0, from: 40s}
+  - {count_of: allocation placed, is: 0, from: 40s}
