@@ -50,7 +50,7 @@ class Terminal:
     def __init__(self, agent: Any, *arguments: str) -> None:
         self.other_end, end = pty.openpty()
         os.set_blocking(self.other_end, False)
-        environment = {**os.environ, "NOMAD_ADDR": agent.address, "TERM": "xterm"}
+        environment = {**os.environ, **agent.cli_variables(), "TERM": "xterm"}
         self.process = subprocess.Popen([support.NOMAD, *arguments], stdin=end, stdout=end, stderr=end, env=environment,
                                         start_new_session=True)
         os.close(end)
@@ -75,6 +75,9 @@ class Terminal:
 class AllocExecTest(support.TestCase):
     def cluster(self) -> tuple[Any, Any]:
         """Starts a server and a separate client, so that the server forwards requests to the client."""
+        if support.SHAPE == "production":
+            client = self.dev_agent(local=True)
+            return next(agent for agent in self.agents if agent is not client), client
         server = self.agent("server", "server {\n  enabled = true\n  bootstrap_expect = 1\n}").start().answers()
         client = self.agent("client", f'client {{\n  enabled = true\n  servers = ["127.0.0.1:{server.rpc}"]\n}}')
         client.start().answers()
@@ -117,7 +120,7 @@ class AllocExecTest(support.TestCase):
         self.run_job(server, "shop", JOB)
         alloc, = server.running("shop")
         talk = subprocess.Popen([support.NOMAD, "alloc", "exec", "-task", "main", alloc["ID"], "sleep", "3601"],
-                                env={**os.environ, "NOMAD_ADDR": server.address}, stdin=subprocess.PIPE)
+                                env={**os.environ, **server.cli_variables()}, stdin=subprocess.PIPE)
         wait_until(lambda: self.processes_with(b"3601"), "the command runs")
         talk.send_signal(signal.SIGKILL)
         talk.wait()

@@ -31,6 +31,7 @@ class ApiTest(support.TestCase):
         self.assertEqual(code, 0, errors)
         self.assertIn("caf\ufffd", output)
 
+    @support.default_shape_only("tests the reload of a single server")
     def test_settings_that_a_reload_leaves_are_named(self) -> None:
         agent = self.agent("one", 'server {\n  enabled = true\n  bootstrap_expect = 1\n}\n').start().answers()
         agent.signal(signal.SIGHUP)

@@ -139,9 +139,7 @@ class ChecksTest(support.TestCase):
             wait_until(lambda: self.results(agent, alloc) == {}, "the checks are gone")
 
     def test_a_task_that_fails_them_starts_again_also_after_the_agent_did(self) -> None:
-        agent = self.agent("one", 'server {\n  enabled = true\n  bootstrap_expect = 1\n}\nclient {\n  enabled = true\n}\n'
-                           'plugin "raw_exec" {\n  config {\n    enabled = true\n  }\n}').start().answers()
-        agent.node_is("one", "ready")
+        agent = self.combined_agent("one", "server { enabled = true bootstrap_expect = 1 }\nclient { enabled = true }\n")
         web = Web()
         restart = 'path = "/"\ncheck_restart {\n  limit = 2\n  grace = "1s"\n}'
         with web.serve() as port:
@@ -159,6 +157,7 @@ class ChecksTest(support.TestCase):
             said = [event["DisplayMessage"] for event in self.task_state(agent, alloc)["Events"]]
             self.assertIn('healthcheck: check "alive" unhealthy', said)
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_whoever_is_asked_asks_the_client(self) -> None:
         leader = Cluster(self, clients=1).leader()
         with Web().serve() as port:

@@ -73,7 +73,7 @@ class SharedCases(support.TestCase):
         return self.consul.services()
 
     def instances_come_and_go(self) -> None:
-        agent = self.dev_agent(settings(self.consul))
+        agent = self.dev_agent(settings(self.consul), local=True)
         wait_until(lambda: self.consul.agents() == [("nomad", "http"), ("nomad", "rpc"), ("nomad", "serf"),
                                                     ("nomad-client", "http")], "the agent is registered")
         node = wait_until(lambda: (found := agent.read("/v1/node/" + agent.nodes()["dev"]["ID"]))
@@ -96,7 +96,7 @@ class SharedCases(support.TestCase):
         self.assertEqual(self.consul.agents(), [])
 
     def templates_read(self) -> None:
-        agent = self.dev_agent(settings(self.consul))
+        agent = self.dev_agent(settings(self.consul), local=True)
         self.consul.put_key("app/name", "first")
         self.run_job(agent, "reader", task=TEMPLATE)
         alloc, = agent.running("reader")
@@ -121,6 +121,7 @@ class DoubleTest(SharedCases):
         self.consul = ConsulDouble().start()
         self.addCleanup(self.consul.stop)
 
+    @support.default_shape_only("starts no agent")
     def test_the_double_answers_as_the_real_program_did(self) -> None:
         with open(consul_double.ANSWERS, encoding="utf-8") as file:
             recorded = json.load(file)["answers"]
@@ -145,7 +146,7 @@ class DoubleTest(SharedCases):
         self.templates_read()
 
     def test_what_consul_forgot_is_registered_again(self) -> None:
-        agent = self.dev_agent(settings(self.consul))
+        agent = self.dev_agent(settings(self.consul), local=True)
         self.run_job(agent, "web", group=GROUP)
         before = self.lists(1, "it is registered")
         self.consul.stop()
@@ -157,8 +158,7 @@ class DoubleTest(SharedCases):
         for name in ("_nomad-task-of-another-client-x", "by-hand"):
             body = {"ID": name, "Name": "other", "Meta": {"nomad-node": "another@192.0.2.7:4646"}}
             consul_double.ask(self.consul.address, "PUT", consul_double.REGISTER, json.dumps(body))
-        agent = self.agent("one", SERVER_AND_CLIENT + settings(self.consul)).start().answers()
-        agent.node_is("one", "ready")
+        agent = self.combined_agent("one", SERVER_AND_CLIENT + settings(self.consul))
         self.run_job(agent, "web", group=GROUP)
         self.lists(2, "it is registered")
         alloc, = agent.running("web")
@@ -172,7 +172,7 @@ class DoubleTest(SharedCases):
             "the task is back, and what is another's was left alone")
 
     def test_a_failing_check_starts_the_task_again(self) -> None:
-        agent = self.dev_agent(settings(self.consul))
+        agent = self.dev_agent(settings(self.consul), local=True)
         check = """service {
           name = "api"
           port = "http"
@@ -196,7 +196,7 @@ class DoubleTest(SharedCases):
         self.assertIn('healthcheck: check "alive" unhealthy', events)
 
     def test_token_and_namespace_go_with_each_question(self) -> None:
-        self.dev_agent(settings(self.consul, 'token = "secret"\n  namespace = "team"'))
+        self.dev_agent(settings(self.consul, 'token = "secret"\n  namespace = "team"'), local=True)
         wait_until(lambda: self.consul.agents(), "the agent is registered")
         for _, path, headers in self.consul.asked:
             if "/v1/" in path and headers.get("User-Agent", "").startswith("Python"):
@@ -204,6 +204,7 @@ class DoubleTest(SharedCases):
             self.assertEqual(headers["X-Consul-Token"], "secret")
             self.assertIn("ns=team", path)
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_servers_and_clients_find_each_other(self) -> None:
         servers = [self.agent(f"server-{number}", "server { enabled = true bootstrap_expect = 3 }\n" + settings(self.consul))
                    for number in range(3)]
@@ -216,7 +217,7 @@ class DoubleTest(SharedCases):
 
     def test_without_a_consul_jobs_are_placed_with_a_warning(self) -> None:
         self.consul.stop()
-        agent = self.dev_agent(settings(self.consul))
+        agent = self.dev_agent(settings(self.consul), local=True)
         self.assertIn("no client has Consul", self.run_job(agent, "web", group=GROUP))
         agent.running("web")
 
@@ -238,7 +239,7 @@ class RealTest(SharedCases):
         self.templates_read()
 
     def test_a_version_whose_check_fails_is_rolled_back(self) -> None:
-        agent = self.dev_agent(settings(self.real()))
+        agent = self.dev_agent(settings(self.real()), local=True)
         group = """update {
           min_healthy_time  = "1s"
           healthy_deadline  = "8s"
@@ -271,8 +272,7 @@ class RealTest(SharedCases):
         kills = int(os.environ.get("CONSUL_KILLS", "6"))
         chance = random.Random(kills)
         consul = self.real(keeps=True)
-        agent = self.agent("one", SERVER_AND_CLIENT + settings(consul)).start().answers()
-        agent.node_is("one", "ready")
+        agent = self.combined_agent("one", SERVER_AND_CLIENT + settings(consul))
         count = 0
         for number in range(kills):
             count = chance.randint(1, 4)

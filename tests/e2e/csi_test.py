@@ -62,7 +62,7 @@ class CsiTest(volumes.TestCase):
         wait_until(look, "the plugin is healthy")
 
     def with_plugin(self):
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True)
         self.start_plugin(agent, "monolith")
         self.healthy(agent, 1)
         return agent
@@ -139,7 +139,7 @@ class CsiTest(volumes.TestCase):
         self.written(self.data, "old", "db")
         self.blocked(agent, "db", "did not meet topology requirement")
 
-    def test_allocations_of_a_node_share_a_staged_volume(self):
+    def share_a_staged_volume(self):
         agent = self.with_plugin()
         self.create(agent, mode="multi-node-multi-writer")
         self.run_job(agent, "web", volumes.writer("web", request(mode="multi-node-multi-writer"), count=2))
@@ -147,6 +147,14 @@ class CsiTest(volumes.TestCase):
         self.run_job(agent, "web", volumes.writer("web", request(mode="multi-node-multi-writer"), count=1))
         self.claims(agent, 1)
         self.assertEqual(self.calls(DOWN), ["NodeUnpublishVolume"])
+        return agent
+
+    def test_allocations_of_a_node_share_a_staged_volume(self):
+        self.share_a_staged_volume()
+
+    @support.default_shape_only("only a dev agent stops its tasks when it exits")
+    def test_a_dev_agent_unmounts_its_volumes_on_exit(self):
+        agent = self.share_a_staged_volume()
         # A -dev agent removes its directories on exit, but not the data on a volume.
         agent.signal(signal.SIGINT)
         agent.ended()
@@ -185,7 +193,7 @@ class CsiTest(volumes.TestCase):
         engine = docker_engine.Engine()
         self.addCleanup(engine.close)
         agent = self.dev_agent('plugin "docker" { config { endpoint = "%s" allow_caps = ["all"] volumes { enabled = true } } }'
-                               % engine.endpoint)
+                               % engine.endpoint, local=True)
         self.start_plugin(agent, "monolith", container=f"""image = "{engine.image}"
             cap_add = ["sys_admin"]
             volumes = ["/usr:/usr:ro", "/usr/lib:/lib:ro", "/usr/lib64:/lib64:ro", "{PLUGIN}:{PLUGIN}:ro",
@@ -198,6 +206,7 @@ class CsiTest(volumes.TestCase):
         self.claims(agent, 0)
         self.assertEqual(self.mounts(agent), [])
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_the_volume_follows_its_job_from_node_to_node(self):
         cluster = Cluster(self)
         agent = cluster.followers()[0]

@@ -69,13 +69,13 @@ class DeploymentsTest(support.TestCase):
         self.assertGreater(history.count("Version "), 3)
 
     def test_a_drained_client_loses_its_work_and_gets_it_back(self) -> None:
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True)
         self.run_job(agent, "greeter", count=2)
         agent.running("greeter", 2)
-        node = agent.read("/v1/nodes")[0]["ID"]
+        node = agent.nodes()["dev"]["ID"]
         self.assertIn("Drain complete", self.done(agent, "node", "drain", "-enable", "-yes", "-force", node))
         self.assertEqual(agent.allocs("greeter", "running"), [])
-        self.assertEqual(agent.read("/v1/nodes")[0]["SchedulingEligibility"], "ineligible")
+        self.assertEqual(agent.nodes()["dev"]["SchedulingEligibility"], "ineligible")
         self.done(agent, "node", "drain", "-disable", "-yes", node)
         agent.running("greeter", 2)
 
@@ -102,8 +102,8 @@ class DeploymentsTest(support.TestCase):
         self.assertEqual(len(agent.read("/v1/allocations?filter=" + urllib.parse.quote(kept))), 3)
 
     def test_a_more_important_job_gets_room(self) -> None:
-        agent = self.dev_agent()
-        node = agent.read("/v1/node/" + agent.read("/v1/nodes")[0]["ID"])
+        agent = self.dev_agent(local=True)
+        node = agent.read("/v1/node/" + agent.nodes()["dev"]["ID"])
         most = str(node["NodeResources"]["Cpu"]["CpuShares"] - 10)
         first = support.job("first", more="priority = 30").replace("cpu    = 20", "cpu    = " + most)
         self.done(agent, "job", "run", "-detach", self.write("first.nomad.hcl", first))
@@ -119,7 +119,7 @@ class DeploymentsTest(support.TestCase):
         agent.running("first")
 
     def test_jobs_are_launched_by_the_clock_and_by_hand(self) -> None:
-        agent = self.dev_agent()
+        agent = self.dev_agent(management=True)
         often = 'periodic {\n    crons = ["* * * * * * *"]\n    prohibit_overlap = true\n  }'
         self.done(agent, "job", "run", self.write("often.nomad.hcl", support.job("often", "true", "batch", more=often)))
 

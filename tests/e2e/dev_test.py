@@ -20,6 +20,7 @@ class DevTest(support.TestCase):
         for _ in range(2):  # while it runs, and after
             self.assertEqual(agent.nomad("alloc", "logs", "-f", alloc["ID"], timeout=20), (0, "begun\nover\n", ""))
 
+    @support.default_shape_only("tests the process of a dev agent")
     def test_banner_then_log_lines_and_a_ready_node(self):
         begun = time.monotonic()
         agent = self.agent("dev", dev=True).start()
@@ -174,7 +175,7 @@ class DevTest(support.TestCase):
             self.assertTrue(os.path.isdir(told[name]), name)
 
     def test_exit_codes(self):
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True)
         big = self.write("big.nomad", job("big").replace("memory = 10", "memory = 99999999"))
         code, output, errors = agent.nomad("job", "run", big)
         self.assertEqual(code, 2, "failed to place\n" + output + errors)
@@ -202,7 +203,7 @@ class DevTest(support.TestCase):
         self.run_job(agent, "count", script="echo pid $$; i=0; while true; do echo line $i; i=$((i+1)); sleep 0.2; done")
         alloc, = agent.running("count")
         follower = subprocess.Popen([support.NOMAD, "alloc", "logs", "-f", alloc["ID"]], stdout=subprocess.PIPE,
-                                    stderr=subprocess.STDOUT, text=True, env={**os.environ, "NOMAD_ADDR": agent.address})
+                                    stderr=subprocess.STDOUT, text=True, env={**os.environ, **agent.cli_variables()})
         try:
             lines = [follower.stdout.readline().strip() for _ in range(12)]
             self.assertEqual(lines[1:], [f"line {i}" for i in range(11)])
@@ -225,6 +226,7 @@ class DevTest(support.TestCase):
         self.assertGreater(int(changed.headers["X-Nomad-Index"]), index)
         self.assertTrue(changed.json()["Stop"])
 
+    @support.default_shape_only("tests the process of a dev agent")
     def test_interrupt_ends_agent_and_its_tasks(self):
         agent = self.dev_agent()
         self.run_job(agent, "steady", count=2)
@@ -237,6 +239,7 @@ class DevTest(support.TestCase):
         self.assertEqual(glob.glob(os.path.join(agent.folder, "tmp", "NomadClient-*")), [])
         self.assertIn("Caught signal: interrupt", agent.output())
 
+    @support.default_shape_only("tests the process of a dev agent")
     def test_hangup_reloads_the_log_level(self):
         agent = self.agent("dev", 'log_level = "ERROR"', dev=True).start().answers()
         agent.node_is("dev", "ready")

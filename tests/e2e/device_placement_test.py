@@ -27,7 +27,7 @@ class DevicePlacement(support.TestCase):
     def begin(self, *groups):
         self.plugin = plugins.Plugin(self.folder, "gpus", "device")
         self.plugin.set_devices(*groups)
-        self.dev = self.dev_agent(plugins.agent_config(self.plugin))
+        self.dev = self.dev_agent(plugins.agent_config(self.plugin), local=True)
         self.node = self.dev.nodes()["dev"]["ID"]
         wait_until(lambda: len(self.devices_at(self.dev) or []) == len(groups), "the node has its devices")
 
@@ -98,13 +98,14 @@ class DevicePlacement(support.TestCase):
         self.assertRegex(shown("alloc", "status", "-stats", alloc["ID"]),
                          r"(?s)Device Stats\nacme/gpu/large\[x\]  3 / 80 GiB\n.*Device Stats\nDevice += acme/gpu/large\[x\]")
 
-        row = self.dev.read("/v1/nodes/topology?jobs=true")[0]
+        row = next(one for one in self.dev.read("/v1/nodes/topology?jobs=true") if one["ID"] == self.node)
         self.assertEqual((row["Devices"], row["FreeDevices"], row["Jobs"][0]["Devices"]), (3, 1, 1))
         expected = {("allocated", "large"): 1, ("unallocated", "small"): 1, ("unhealthy", "small"): 1}
         wait_until(lambda: expected == {(one["Name"].split(".")[-2], one["Labels"]["device"].split("/")[2]): one["Value"]
                                         for one in self.dev.read("/v1/metrics")["Gauges"]
                                         if one["Name"].endswith(".devices") and one["Value"]}, "the gauges count them")
 
+    @support.default_shape_only("restores a snapshot on a server without ACLs")
     def test_an_archive_for_nomad_keeps_devices_and_their_holders(self):
         self.begin(small(["a", "b"]))
         self.run_job(self.dev, "train", device_job("train"))

@@ -130,7 +130,7 @@ plugin "docker" {{
     {more}
   }}
 }}
-""")
+""", local=True)
         node = agent.nodes()["dev"]["ID"]
         wait_until(lambda: agent.read(f"/v1/node/{node}")["Drivers"]["docker"]["Healthy"], "the driver is healthy")
         return agent
@@ -177,7 +177,7 @@ client {{
 plugin "docker" {{
   config {{ endpoint = "{self.engine.endpoint}" }}
 }}
-""")
+""", local=True)
         text = READS_SECRETS.replace("IMAGE", self.engine.image).replace('id -u;', 'touch /data/x 2>&1; sleep 1000;')
         text = text.replace('    task "main" {', """
     volume "data" {
@@ -219,7 +219,7 @@ plugin "docker" {{
         self.assertGreater(use["Tasks"]["server"]["ResourceUsage"]["MemoryStats"]["Usage"], 0)
 
     def test_a_container_and_a_program_of_the_host_share_a_network(self) -> None:
-        agent = self.agent("both", f"""
+        agent = self.combined_agent("both", f"""
 server {{
   enabled          = true
   bootstrap_expect = 1
@@ -234,8 +234,7 @@ plugin "docker" {{
     infra_image = "{self.engine.image}"
   }}
 }}
-""").start().answers()
-        agent.node_is("both", "ready")
+""")
         text = SHOP.replace("shop", "both").replace("IMAGE", self.engine.image)
         text = text[:text.index('    task "neighbour" {')] + """
     task "neighbour" {
@@ -320,6 +319,7 @@ plugin "docker" {{
         self.assertIn(f"Failed to pull `{missing}`", failure["DisplayMessage"])
 
 
+@support.default_shape_only("starts several dev agents")
 @unittest.skipIf(docker_engine.missing(), docker_engine.missing())
 class TlsEndpointTest(support.TestCase):
     def driver_of(self, agent: Any) -> Any:

@@ -108,7 +108,7 @@ plugin "docker" {{
     infra_image = "{self.engine.image}"
   }}
 }}
-""")
+""", local=True)
         self.addCleanup(self.stop_jobs)
 
     def stop_jobs(self) -> None:

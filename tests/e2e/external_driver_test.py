@@ -46,13 +46,12 @@ class QuietFiles(http.server.SimpleHTTPRequestHandler):
 class DriverCase(support.TestCase):
     """One agent with state on disk, and the driver `shell`."""
 
-    def begin(self, client="", more="", **settings):
+    def begin(self, client="", more="", shared="", **settings):
         os.chmod(self.folder, 0o755)
         self.driver = plugins.Plugin(self.folder, "shell", **settings)
-        self.node = self.agent("node", CLUSTER.replace("MORE", client) + more + plugins.agent_config(self.driver))
-        self.node.start().answers()
+        config = CLUSTER.replace("MORE", client) + more + plugins.agent_config(self.driver)
+        self.node = self.combined_agent("node", config, shared)
         self.health_becomes(True)
-        self.node.node_is("node", "ready")
 
     def health_becomes(self, healthy):
         wait_until(lambda: (self.node.nodes()["node"]["Drivers"] or {})["shell"]["Healthy"] == healthy, f"healthy: {healthy}")
@@ -98,7 +97,7 @@ class ExternalDriverTest(DriverCase):
         given, = self.driver.calls("StartTask")
         self.assertRegex(given["id"], f"^{alloc['ID']}/main/[0-9a-f]{{8}}$")
         self.assertEqual([given[key] for key in ("name", "group", "job", "job_id", "namespace", "node", "node_id")],
-                         ["main", "work", "web", "web", "default", "node", alloc["NodeID"]])
+                         ["main", "work", "web", "web", self.node.namespace, "node", alloc["NodeID"]])
         self.assertEqual(given["alloc_dir"], f"{self.node.data}/alloc/{alloc['ID']}")
         self.assertEqual((given["env"]["A"], given["env"]["NOMAD_TASK_DIR"]), ("web", f"{given['alloc_dir']}/main/local"))
         self.assertEqual((given["resources"]["cpu"], given["resources"]["memory_bytes"]), (20, 64 << 20))
@@ -198,7 +197,7 @@ service {{\n name = "web"\n port = "http"\n address_mode = "driver"
         self.addCleanup(files.shutdown)
         vault = VaultDouble().start()
         self.addCleanup(vault.stop)
-        self.begin(more="telemetry {\n publish_allocation_metrics = true\n}\n" + vault_settings(vault))
+        self.begin(more="telemetry {\n publish_allocation_metrics = true\n}\n", shared=vault_settings(vault))
         vault.trust(self.node)
         hooks = "".join(f"""task "{hook}" {{\n driver = "shell"\n lifecycle {{ hook = "{hook}" }}
                             logs {{\n max_files = 1\n max_file_size = 1\n}}

@@ -61,7 +61,7 @@ class FailuresTest(support.TestCase):
         return f"http://127.0.0.1:{server.server_port}"
 
     def started(self, client: str = "", docker: str = "") -> Any:
-        agent = self.agent("one", SERVER + f"""
+        agent = self.combined_agent("one", SERVER + f"""
 client {{
   enabled           = true
   network_interface = "lo"
@@ -73,7 +73,7 @@ plugin "docker" {{
     {docker}
   }}
 }}
-""").start().answers()
+""")
         node = agent.node_is("one", "ready")["ID"]
         wait_until(lambda: agent.read(f"/v1/node/{node}")["Drivers"]["docker"]["Healthy"], "the driver is healthy")
         return agent

@@ -7,6 +7,7 @@ from concurrent import futures
 from pathlib import Path
 
 import skips
+import support
 import volumes
 from cluster import Cluster
 from support import wait_until
@@ -35,6 +36,12 @@ capability {{
 """
 
 
+def on_eligible_nodes(agent):
+    """Returns constraints for a volume. Without them it can be placed on an ineligible node, as in Nomad."""
+    return "\n".join('constraint { attribute = "${node.unique.name}" operator = "!=" value = "%s" }' % name
+                     for name, node in agent.nodes().items() if node["SchedulingEligibility"] != "eligible")
+
+
 class HostVolumesTest(volumes.TestCase):
     def create(self, agent, text, *flags, command="create"):
         output = self.ok(agent, "volume", command, *flags, "-", stdin=text)
@@ -48,7 +55,7 @@ class HostVolumesTest(volumes.TestCase):
         agent = self.dev_agent()
         self.run_job(agent, "first", volumes.writer("first", SINGLE))
         self.blocked(agent, "first", "missing compatible host volumes")
-        volume = self.create(agent, spec())
+        volume = self.create(agent, spec(on_eligible_nodes(agent)))
         folder = Path(volume["HostPath"])
         self.written(folder, "first")
         alloc = agent.running("first")[0]["ID"]
@@ -70,7 +77,7 @@ class HostVolumesTest(volumes.TestCase):
     @volumes.needs_root
     def test_a_volume_is_deleted_once_the_tasks_of_a_purged_job_have_ended(self):
         agent = self.dev_agent()
-        folder = Path(self.create(agent, spec())["HostPath"])
+        folder = Path(self.create(agent, spec(on_eligible_nodes(agent)))["HostPath"])
         stubborn = volumes.writer("slow", SINGLE).replace("echo slow", "trap '' INT TERM; echo slow")
         self.run_job(agent, "slow", stubborn.replace("100ms", "2s"))
         self.written(folder, "slow")
@@ -80,9 +87,10 @@ class HostVolumesTest(volumes.TestCase):
         self.assertFalse(folder.exists())
 
     def test_mistakes_leave_nothing_behind(self):
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True)
         for text, why in [(spec('capacity_min = "lots"'), "stdin:4"), (spec('nod_id = "x"'), "node_id"),
-                          (spec(mode="999"), "not an octal file mode"), (spec(plugin="../sh"), "1 nodes were infeasible"),
+                          (spec(mode="999"), "not an octal file mode"),
+                          (spec(plugin="../sh"), f"{len(self.agents)} nodes were infeasible"),
                           (spec('node_pool = "gpu"'), 'node pool "gpu" does not exist'), (spec(name=""), "missing name"),
                           (spec('constraint { attribute = "${meta.rack}" value = "r1" }'), "no node meets constraints")]:
             self.refused(agent, why, "volume", "create", "-", stdin=text)
@@ -106,6 +114,7 @@ class HostVolumesTest(volumes.TestCase):
             self.ok(agent, "volume", "init", *flags, f"{self.folder}/csi-{name}")
             self.refused(agent, "no CSI plugin named: storage", "volume", "create", f"{self.folder}/csi-{name}")
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_an_external_plugin_over_restarts(self):
         cluster = Cluster(self, clients=1)
         agent, client = cluster.followers()[0], cluster.clients[0]
@@ -137,6 +146,7 @@ class HostVolumesTest(volumes.TestCase):
         self.ok(agent, "volume", "delete", "-type", "host", "data")
         self.assertEqual((plugins / "calls").read_text().splitlines()[-1], 'delete data {"mode":"0777"} ' + volume["HostPath"])
 
+    @support.default_shape_only("starts its own servers and clients")
     @volumes.needs_root
     def test_a_sticky_group_waits_for_its_volume(self):
         cluster = Cluster(self)
@@ -160,6 +170,7 @@ class HostVolumesTest(volumes.TestCase):
         self.refused(agent, "without force=true", "volume", "delete", "-type", "host", own["ID"])
         self.ok(agent, "volume", "delete", "-type", "host", "-force", own["ID"])
 
+    @support.default_shape_only("bootstraps ACLs itself")
     def test_jobs_need_the_right_to_mount(self):
         agent = self.agent("dev", "acl { enabled = true }", dev=True).start().answers()
         root = wait_until(lambda: agent.request("PUT", "/v1/acl/bootstrap").json()["SecretID"], "the first token")

@@ -20,6 +20,7 @@ class HousekeepingTest(support.TestCase):
         self.assertEqual(code, 0, output + errors)
         return str(output)
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_ended_allocations_are_collected_on_request(self) -> None:
         server = self.agent("server", SERVER).start().answers()
         self.agent("client", f'client {{\n  enabled = true\n  servers = ["127.0.0.1:{server.rpc}"]\n}}').start()
@@ -42,7 +43,7 @@ class HousekeepingTest(support.TestCase):
         self.assertTrue(has_files(running))
 
     def test_system_gc_reaches_the_client(self) -> None:
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True, management=True)
         self.run_job(agent, "ends", script="head -c 9000000 /dev/zero > local/large", kind="batch")
         alloc = agent.in_state("ends", "complete")[0]["ID"]
         for route in f"cat/{alloc}?", f"readat/{alloc}?offset=0&":
@@ -56,9 +57,9 @@ class HousekeepingTest(support.TestCase):
         wait_until(lambda: not has_folder(), "its folder is gone")
 
     def test_a_plan_names_what_it_would_evict(self) -> None:
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True)
         self.ok(agent, "operator", "scheduler", "set-config", "-preempt-service-scheduler=true")
-        node, = wait_until(lambda: agent.read("/v1/nodes?resources=true"), "its client is there")
+        node, = (one for one in agent.read("/v1/nodes?resources=true") if one["Name"] == agent.name)
         most = "memory = 10", f"memory = {node['NodeResources']['Memory']['MemoryMB'] * 2 // 3}"
         self.run_job(agent, "minor", support.job("minor").replace(*most))
         file = self.write("urgent.nomad", support.job("urgent", more="priority = 90").replace(*most))
@@ -77,8 +78,9 @@ class HousekeepingTest(support.TestCase):
         self.assertEqual((shown, len(lines)), (["a", "c", "d"], 2))
         token = json.loads(self.ok(agent, "var", "list", "-per-page", "2"))["QueryMeta"]["NextToken"]
         self.assertEqual(agent.nomad("var", "list", "-out", "terse", "-per-page", "1", "-page-token", token),
-                         (0, "c\n", "Next page token: default.d\n"))
+                         (0, "c\n", f"Next page token: {agent.namespace}.d\n"))
 
+    @support.default_shape_only("tests the snapshots of a single server")
     def test_a_redacted_state_has_the_jobs_and_opens_no_variable(self) -> None:
         agent = self.agent("server", SERVER).start().answers()
         wait_until(agent.leader, "it leads")

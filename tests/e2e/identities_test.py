@@ -30,7 +30,8 @@ exec sleep 3600
 """
 
 WITHIN = """
-found=$(/usr/bin/curl -s --unix-socket /secrets/api.sock -H "X-Nomad-Token: $NOMAD_TOKEN" localhost/v1/job/$NOMAD_JOB_ID)
+url="localhost/v1/job/$NOMAD_JOB_ID?namespace=$NOMAD_NAMESPACE"
+found=$(/usr/bin/curl -s --unix-socket /secrets/api.sock -H "X-Nomad-Token: $NOMAD_TOKEN" "$url")
 echo $(/usr/bin/id -u) $(echo "$found" | /usr/bin/tr ',' '\\n' | /usr/bin/sed -n 's/^"ID":"\\(.*\\)"$/\\1/p')
 exec sleep 3600
 """
@@ -60,10 +61,17 @@ class IdentitiesTest(support.TestCase):
         alloc, = agent.running(name)
         return alloc
 
+    def allow_reads(self, agent: Any, job: str) -> None:
+        """With ACLs, lets the tasks of `job` read their namespace."""
+        if agent.token:
+            self.ok(agent, "acl", "policy", "apply", "-namespace", agent.namespace, "-job", job, "own", "-",
+                    stdin=f'namespace "{agent.namespace}" {{ policy = "read" }}')
+
     def identity(self, agent: Any, node: str) -> dict[str, Any]:
         claims: dict[str, Any] = json.loads(self.ok(agent, "node", "identity", "get", "-json", node))
         return claims
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_a_client_has_an_identity_and_renews_it(self) -> None:
         server = self.agent("server", SERVER).start().answers()
         self.ok(server, "node", "pool", "apply", "-", stdin='node_pool "edge" {\n  node_identity_ttl = "12s"\n}\n')
@@ -102,6 +110,7 @@ class IdentitiesTest(support.TestCase):
         with open(kept, encoding="utf-8") as file:
             self.assertNotIn(file.read(), client.output() + server.output())
 
+    @support.default_shape_only("tests the node identity of a single agent")
     def test_an_identity_outlives_the_agent(self) -> None:
         agent = self.agent("one", SERVER + CLIENT).start().answers()
         node = agent.node_is("one", "ready")["ID"]
@@ -113,6 +122,7 @@ class IdentitiesTest(support.TestCase):
         self.ok(agent, "operator", "root", "keyring", "rotate", "-now")
         wait_until(lambda: self.identity(agent, node)["jti"] != before["jti"], "a key that signs no more is left behind")
 
+    @support.default_shape_only("needs an agent with a very long data directory")
     def test_a_task_asks_at_its_socket(self) -> None:
         # Use a data directory whose path is too long for a Unix socket address.
         agent = self.agent("one", SERVER + CLIENT, data=os.path.join(self.folder, "data-" + "x" * 90)).start().answers()
@@ -172,6 +182,7 @@ class IdentitiesTest(support.TestCase):
         self.assertEqual(tokens()[0], first[0])
         self.assertTrue(task.lives(), "nobody was told of the other")
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_policies_say_what_a_task_may_ask_for(self) -> None:
         acl = "acl {\n  enabled   = true\n  token_ttl = \"1s\"\n}\n"
         server = self.agent("server", SERVER + acl).start().answers()
@@ -194,15 +205,16 @@ class IdentitiesTest(support.TestCase):
         self.assertEqual(ask_socket(secrets, token, "/v1/nodes"), 403)
 
     def test_commands_work_at_the_socket(self) -> None:
-        agent = self.agent("one", SERVER + CLIENT).start().answers()
-        agent.node_is("one", "ready")
+        agent = self.combined_agent("one", SERVER + CLIENT, management=True)
+        self.allow_reads(agent, "looks")
         script = f'cd $NOMAD_SECRETS_DIR; NOMAD_ADDR=unix://api.sock {support.NOMAD} job status; exec sleep 3600'
         alloc = self.running(agent, "looks", script=script, task="identity {\n  env = true\n}")
         wait_until(lambda: "looks" in agent.logs(alloc), "it sees its own job")
 
     @unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
     def test_a_task_asks_from_a_root_of_its_own(self) -> None:
-        agent = self.dev_agent()
+        agent = self.dev_agent(management=True)
+        self.allow_reads(agent, "alone")
         self.run_job(agent, "alone", support.job("alone", script=WITHIN, task="identity {\n  env = true\n}").replace(
             '"raw_exec"', '"exec"'))
         alloc, = agent.running("alone")
@@ -221,13 +233,14 @@ plugin "docker" {{
     }}
   }}
 }}
-""")
+""", local=True, management=True)
         node = agent.nodes()["dev"]["ID"]
         wait_until(lambda: agent.read(f"/v1/node/{node}")["Drivers"]["docker"]["Healthy"], "the driver is healthy")
         text = support.job("boxed", script=WITHIN, task='user = "1234"\nidentity {\n  env = true\n}')
         text = text.replace('"raw_exec"', '"docker"').replace("config {", f"""config {{
         image   = "{engine.image}"
         volumes = ["/usr:/usr:ro", "/usr/lib:/lib:ro", "/usr/lib64:/lib64:ro"]""", 1)
+        self.allow_reads(agent, "boxed")
         self.run_job(agent, "boxed", text)
         alloc, = agent.running("boxed")
         self.assertEqual(wait_until(lambda: agent.logs(alloc), "it asks").split()[:2], ["1234", "boxed"])

@@ -209,8 +209,7 @@ class JobFiles(support.TestCase):
             self.addCleanup(engine.close)
             add_images(engine)
             self.variables["registry"] = engine.registry
-        self.server = self.agent("jobs", self.configuration(engine)).start().answers()
-        self.server.node_is("jobs", "ready")
+        self.server = self.combined_agent("jobs", self.configuration(engine))
         if engine:
             support.wait_until(lambda: "docker" in self.node()["Drivers"], "the agent has found the engine")
         self.settled, self.stopped = simulated_jobs.simulate(

@@ -64,7 +64,8 @@ class JobSourcesTest(support.TestCase):
         self.addCleanup(server.shutdown)
         site = f"http://me:hidden@127.0.0.1:{server.server_port}"
 
-        self.assertEqual(self.registered("-token", "for-nomad", "-var", "who=Ada", site + "/jobs/latest"), "Ada")
+        token = self.dev.token or "for-nomad"
+        self.assertEqual(self.registered("-token", token, "-var", "who=Ada", site + "/jobs/latest"), "Ada")
         self.assertEqual([(path, headers["Authorization"], headers["X-Nomad-Token"]) for path, headers in Files.asked],
                          [(path, "Basic bWU6aGlkZGVu", None) for path in ("/jobs/latest", "/jobs/web.nomad")])
         self.assertEqual(self.registered(site + "/elsewhere"), "nobody")

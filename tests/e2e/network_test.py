@@ -91,7 +91,7 @@ class NetworkTest(support.TestCase):
         return port
 
     def test_a_task_is_reached_through_a_port_of_the_host(self) -> None:
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True)
         wait_until(lambda: agent.read("/v1/node/" + agent.nodes()["dev"]["ID"])["Attributes"]
                    .get("plugins.cni.version.bridge"), "the node tells of its plugins")
         self.run_job(agent, "web", script=SERVER, group=BRIDGE)
@@ -111,7 +111,7 @@ class NetworkTest(support.TestCase):
         wait_until(lambda: left_of_networks() == [], "its network goes with it")
 
     def test_tasks_of_a_group_share_it_and_find_names_in_it(self) -> None:
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True)
         self.run_job(agent, "shop", TWO_TASKS)
         alloc = agent.running("shop")[0]
         said = wait_until(lambda: "end" in agent.logs(alloc, "-task", "beside") and agent.logs(alloc, "-task", "beside"),
@@ -131,7 +131,7 @@ class NetworkTest(support.TestCase):
             json.dump({"cniVersion": "1.0.0", "name": "lan", "plugins": [
                 {"type": "bridge", "bridge": "lan0", "isGateway": True, "ipam": {
                     "type": "host-local", "dataDir": "/run/cni", "subnet": "10.9.0.0/24"}}]}, file)
-        agent = self.dev_agent(f'client {{\n cni_config_dir = "{folder}"\n}}')
+        agent = self.dev_agent(f'client {{\n cni_config_dir = "{folder}"\n}}', local=True)
         self.run_job(agent, "web", script=SERVER, group=BRIDGE.replace("bridge", "cni/lan"))
         alloc = agent.running("web")[0]
         address = self.alloc(agent, alloc)["NetworkStatus"]["Address"]
@@ -145,7 +145,7 @@ class NetworkTest(support.TestCase):
 
     def test_a_port_can_be_one_of_a_single_address_of_the_host(self) -> None:
         subprocess.run(["ip", "address", "add", "10.77.0.1/32", "dev", "lo"], check=True)
-        agent = self.dev_agent('client {\n host_network "office" {\n cidr = "10.77.0.0/24"\n}\n}')
+        agent = self.dev_agent('client {\n host_network "office" {\n cidr = "10.77.0.0/24"\n}\n}', local=True)
         self.run_job(agent, "web", script=SERVER, group=BRIDGE.replace("to = 8080", 'to = 8080\n host_network = "office"'))
         port = self.port_of(agent, agent.running("web")[0])
         self.assertEqual(port["HostIP"], "10.77.0.1")
@@ -162,6 +162,7 @@ class NetworkTest(support.TestCase):
         self.run_job(agent, "lan", script=SERVER, group=BRIDGE.replace("bridge", "cni/lan"))
         wait_until(lambda: "missing network" in agent.nomad("job", "status", "lan")[1], "the status tells why")
 
+    @support.default_shape_only("starts a dev agent as another user")
     def test_without_root_it_is_not_placed_either(self) -> None:
         agent = self.agent("dev", dev=True)
         os.chmod(self.folder, 0o755)

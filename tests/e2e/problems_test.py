@@ -32,7 +32,7 @@ class ProblemsTest(support.TestCase):
         self.assertEqual({name: found.get(name) for name in fields}, fields)
 
     def test_prestart_tasks_are_named_and_one_variable_is_one_problem(self):
-        agent = self.dev_agent()
+        agent = self.dev_agent(management=True)
         self.assertEqual(agent.nomad("operator", "problems")[:2], (0, "No problems\n"))
         self.run_job(agent, "fine", group=QUICK + other_task("init", "prestart", "true") + other_task("end", "poststop", "true"))
         self.run_job(agent, "migrate", group=STRICT + other_task("schema", "prestart", "exit 4"))
@@ -47,7 +47,8 @@ class ProblemsTest(support.TestCase):
 
         code, output, _ = agent.nomad("operator", "problems", "-t", "{{range .}}{{.Kind}} {{.JobCount}} {{.AllocCount}};{{end}}")
         self.assertEqual((code, output.strip()), (2, "template-blocked 2 3;crash-loop 1 1;"))
-        self.assertIn("Jobs: mail@default (failing), sms@default (failing)", agent.nomad("operator", "problems")[1])
+        self.assertIn(f"Jobs: mail@{agent.namespace} (failing), sms@{agent.namespace} (failing)",
+                      agent.nomad("operator", "problems")[1])
         status = agent.nomad("job", "status", "migrate")[1]
         self.assertRegex(status, r'\nProblems\n\[critical\] Crash loop .*\n  Prestart task "schema" exited with code 4.*\n'
                                  r"  Deployment failed: (.+\n)+\nSummary\n")
@@ -88,7 +89,7 @@ class ProblemsTest(support.TestCase):
         self.assert_has(problem(agent, "worker", "restarts"), Failures=1, Reason="signal", Severity="warning")
 
     def test_causes_name_drains_cores_canaries_and_earlier_failures(self):
-        agent = self.dev_agent()
+        agent = self.dev_agent(local=True)
         self.run_job(agent, "cores", support.job("cores").replace("cpu    = 20", "cores = 999"))
         self.assertIn("999 whole cores needed", problem(agent, "cores", "unplaced")["Cause"])
         self.run_job(agent, "off", kind="batch", more='periodic {\n crons = ["@daily"]\n enabled = false\n}')
@@ -115,7 +116,7 @@ class ProblemsTest(support.TestCase):
             self.assertIn(advice, problem(agent, name, "unplaced")["Advice"])
 
     def test_advice_fits_the_reason_of_a_failed_placement(self):
-        agent = self.dev_agent("client {\n memory_total_mb = 1000\n}")
+        agent = self.dev_agent("client {\n memory_total_mb = 1000\n}", local=True, management=True)
         port = 'network {\n port "http" { static = 8099 }\n}'
         for name, memory, parts in (
                 ("first", 600, {"group": port}), ("second", 600, {}), ("third", 700, {}), ("huge", 4000, {}),

@@ -22,9 +22,7 @@ client {
 
 class RestartTest(support.TestCase):
     def started(self):
-        agent = self.agent("one", CONFIG).start().answers()
-        agent.node_is("one", "ready")
-        return agent
+        return self.combined_agent("one", CONFIG)
 
     def start_again(self, agent):
         agent.start().answers()

@@ -46,14 +46,14 @@ def variable(value):
 
 
 class SecretBlocksTest(support.TestCase):
-    def start(self, more=""):
+    def start(self, more="", shared=""):
         os.chmod(self.folder, 0o755)
         self.providers = os.path.join(self.folder, "plugins", "secrets")
         os.makedirs(self.providers)
         self.add_provider("own")
-        self.one = self.agent("one", f"""server {{ enabled = true bootstrap_expect = 1 }}
+        self.one = self.combined_agent("one", f"""server {{ enabled = true bootstrap_expect = 1 }}
 client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.folder}/plugins" }}
-{more}""").start().answers()
+{more}""", shared)
         self.node = self.one.node_is("one", "ready")["ID"]
         wait_until(lambda: "own" in self.versions(), "the provider is found")
         return self.one
@@ -91,8 +91,8 @@ client {{ enabled = true network_interface = "lo" common_plugin_dir = "{self.fol
     def test_each_provider_gives_its_values_where_nomad_resolves_them(self):
         vault = vault_double.VaultDouble().start()
         self.addCleanup(vault.stop)
-        agent = self.start(f'vault {{ enabled = true address = "{vault.address}" '
-                           f'default_identity {{ aud = ["{vault_double.AUDIENCE}"] }} }}')
+        agent = self.start(shared=f'vault {{ enabled = true address = "{vault.address}" '
+                                  f'default_identity {{ aud = ["{vault_double.AUDIENCE}"] }} }}')
         vault.trust(agent)
         vault.put_secret("db", password="hidden-vault")
         self.run_job(

@@ -98,6 +98,7 @@ class ServicesTest(support.TestCase):
     def test_templates_follow_the_instances(self) -> None:
         self.follow(self.dev_agent())
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_so_do_those_of_a_client_that_asks_by_the_network(self) -> None:
         self.follow(Cluster(self, clients=1).leader())
 

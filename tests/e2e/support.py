@@ -20,6 +20,9 @@ NOMAD = os.environ.get("NOMAD_BIN", "")
 SIMULATOR = os.environ.get("NOMAD_SIM_BIN", "")
 FAILING_READ = os.environ.get("FAILING_READ_BIN", "")
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+SHAPE = os.environ.get("NOMAD_E2E_SHAPE") or "default"
+if SHAPE not in ("default", "production"):
+    raise SystemExit(f"NOMAD_E2E_SHAPE must be 'default' or 'production', not '{SHAPE}'")
 
 # Waits end as soon as what they wait for is there; this is for machines under load.
 PATIENCE = 30.0
@@ -256,13 +259,26 @@ plugin "raw_exec" {{
         return f"http://127.0.0.1:{self.http}"
 
     token = ""  # that requests and commands show
+    namespace = "default"
+    opener = _direct
 
-    def request(self, method, path, body=None, timeout=PATIENCE):
+    def url(self, path):
+        return self.address + path
+
+    def cli_variables(self):
+        """Returns the environment variables that point a command at this agent."""
+        return {"NOMAD_ADDR": self.address, "NOMAD_TOKEN": self.token}
+
+    def stream(self, method, path, body=None, timeout=PATIENCE):
+        """Sends a request and returns the open response. An error status raises HTTPError."""
         data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
         headers = {"X-Nomad-Token": self.token} if self.token else {}
-        request = urllib.request.Request(self.address + path, data=data, method=method, headers=headers)
+        request = urllib.request.Request(self.url(path), data=data, method=method, headers=headers)
+        return self.opener.open(request, timeout=timeout)
+
+    def request(self, method, path, body=None, timeout=PATIENCE):
         try:
-            with _direct.open(request, timeout=timeout) as answer:
+            with self.stream(method, path, body, timeout) as answer:
                 return Response(answer.status, answer.headers, answer.read())
         except urllib.error.HTTPError as error:
             with error:
@@ -279,7 +295,7 @@ plugin "raw_exec" {{
 
     def nomad(self, *arguments, timeout=PATIENCE, stdin=None):
         """The command line against this agent: (exit code, output, errors)."""
-        return run(arguments, {"NOMAD_ADDR": self.address, "NOMAD_TOKEN": self.token}, timeout, stdin)
+        return run(arguments, self.cli_variables(), timeout, stdin)
 
     # --- what tests often ask
 
@@ -387,6 +403,17 @@ def remove_folder(folder):
     shutil.rmtree(folder, ignore_errors=True)
 
 
+def default_shape_only(reason):
+    """Removes a case or a class from the production shape, where it counts neither as passed nor as skipped."""
+    def mark(case):
+        if SHAPE == "default":
+            return case
+        if case.__module__ == "__main__":
+            atexit.register(print, f"LEFT OUT [{case.__qualname__}] {reason}")
+        return None
+    return mark
+
+
 class TestCase(unittest.TestCase):
     """A test with a folder of its own. At its end everything it started is killed; when it failed, logs are shown."""
 
@@ -418,13 +445,30 @@ class TestCase(unittest.TestCase):
         remove_folder(self.folder)
 
     def agent(self, name, config="", flags=(), dev=False, data=None):
+        self.assertTrue(SHAPE == "default" or self.agents,
+                        "this case ignores NOMAD_E2E_SHAPE: use dev_agent() or combined_agent(), or mark it default_shape_only")
         agent = Agent(self.folder, name, config, flags, dev, data)
         self.agents.append(agent)
         return agent
 
-    def dev_agent(self, config="", flags=()):
-        agent = self.agent("dev", config, flags, dev=True).start().answers()
-        agent.node_is("dev", "ready")
+    def dev_agent(self, config="", flags=(), local=False, management=False):
+        """Starts `agent -dev`, or in the production shape a cluster, of which it returns a follower.
+
+        In that cluster, tasks run on the two other machines. With `local` they run on the follower, and only the follower
+        gets `config` and `flags`. With `management`, the token is not limited to one namespace."""
+        return self._ready_agent("dev", config, flags, dev=True, local=local, management=management)
+
+    def combined_agent(self, name, config, shared="", management=False):
+        """Like dev_agent(local=True), but with a data directory. `config` enables a single server and a client.
+        `shared` is more configuration, which every machine gets."""
+        return self._ready_agent(name, config, (), dev=False, local=True, management=management, shared=shared)
+
+    def _ready_agent(self, name, config, flags, *, dev, local, management, shared=""):
+        if SHAPE == "production":
+            import production  # not at the top, because it imports this module
+            return production.start(self, name, config, flags, local=local, management=management, shared=shared)
+        agent = self.agent(name, config + shared, flags, dev).start().answers()
+        agent.node_is(name, "ready")
         return agent
 
     def write(self, name, text):

@@ -71,10 +71,8 @@ class TemplatesTest(support.TestCase):
         return [f"{event['Type']}: {event['DisplayMessage']}" for event in self.task_state(agent, alloc)["Events"]]
 
     def started_agent(self) -> Any:
-        agent = self.agent("one", "server {\n  enabled          = true\n  bootstrap_expect = 1\n}\n"
-                                  "client {\n  enabled = true\n}\n").start().answers()
-        agent.node_is("one", "ready")
-        return agent
+        return self.combined_agent("one", "server {\n  enabled          = true\n  bootstrap_expect = 1\n}\n"
+                                          "client {\n  enabled = true\n}\n")
 
     def test_each_change_mode(self) -> None:
         agent = self.started_agent()

@@ -16,4 +16,14 @@ if(TARGET nomad)
   endforeach()
   set_tests_properties(e2e.adopt_test PROPERTIES TIMEOUT 900)  # it runs the command about a hundred times
   set_tests_properties(e2e.package_test PROPERTIES TIMEOUT 900)  # it installs a Debian first
+
+  # The tests of jobs run again in the production shape (production.py). Each case starts a cluster.
+  foreach(name IN ITEMS
+      alloc_exec alloc_tell api checks consul csi deployments dev device_placement docker drivers_alike external_driver
+      failures host_volumes housekeeping identities job_files job_sources list_order network problems restart secret_blocks
+      services serving templates tools variables vault)
+    add_test(NAME production.${name}_test COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/e2e/${name}_test.py -v)
+    set_tests_properties(production.${name}_test PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77 LABELS processes
+      ENVIRONMENT "${e2e_environment};NOMAD_E2E_SHAPE=production")
+  endforeach()
 endif()

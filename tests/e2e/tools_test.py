@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import pathlib
-import socket
 import struct
 import unittest
 from unittest import mock
@@ -24,14 +23,10 @@ class ToolsTest(support.TestCase):
         agent = self.dev_agent()
         self.run_job(agent, "say", script="echo hello", kind="batch")
         alloc, = agent.in_state("say", "complete")
-        host, port = agent.address.removeprefix("http://").split(":")
-        with socket.create_connection((host, int(port)), timeout=support.PATIENCE) as stream:
-            stream.sendall(f"GET /v1/client/fs/logs/{alloc['ID']}?task=main&type=stdout&follow=true HTTP/1.1\r\n"
-                           "Host: agent\r\n\r\n".encode())
+        with agent.stream("GET", f"/v1/client/fs/logs/{alloc['ID']}?task=main&type=stdout&follow=true") as stream:
             seen = b""
             while b"{}" not in seen:  # the first heartbeat
-                seen += stream.recv(4096) or self.fail("closed")
-                self.assertFalse(seen.endswith(b"\r\n0\r\n\r\n"), "the stream has ended")
+                seen += stream.read1(4096) or self.fail("the stream has ended")
             self.assertIn(b'"Data":"aGVsbG8K"', seen)
         self.assertEqual(agent.nomad("alloc", "fs", "-f", alloc["ID"], "alloc/logs/main.stdout.0"), (0, "hello\n", ""))
         stat = agent.read(f"/v1/client/fs/stat/{alloc['ID']}?path=alloc/logs/main.stdout.0")
@@ -45,7 +40,7 @@ class ToolsTest(support.TestCase):
         self.assertNotIn("alloc-failure", [one["TriggeredBy"] for one in agent.read("/v1/job/hook/evaluations")])
 
     def test_a_namespace_is_deleted_right_after_its_job_is_purged(self) -> None:
-        agent = self.dev_agent()
+        agent = self.dev_agent(management=True)
         self.assertEqual(agent.nomad("namespace", "apply", "team")[0], 0)
         self.run_job(agent, "slow", more='namespace = "team"',
                      script="trap '' INT TERM; exec sleep 3600", task='kill_timeout = "2s"')

@@ -23,10 +23,8 @@ def claims_of(token: str) -> dict[str, Any]:
 
 
 class VariablesTest(support.TestCase):
-    def started(self, config: str = "") -> Any:
-        agent = self.agent("one", SERVER + CLIENT + config).start().answers()
-        agent.node_is("one", "ready")
-        return agent
+    def started(self, config: str = "", management: bool = False) -> Any:
+        return self.combined_agent("one", SERVER + CLIENT + config, management=management)
 
     def ok(self, agent: Any, *arguments: str, stdin: str | None = None) -> str:
         code, output, errors = agent.nomad(*arguments, stdin=stdin)
@@ -59,7 +57,7 @@ class VariablesTest(support.TestCase):
                     self.assertNotIn(b"pass-word-1", file.read(), name)
 
     def test_keys_are_rotated_and_survive_a_restart(self) -> None:
-        agent = self.started()
+        agent = self.started(management=True)
         self.ok(agent, "var", "put", "app/db", "user=admin")
         old = agent.read("/v1/operator/keyring/keys")[0]["KeyID"]
         self.assertIn("active", self.ok(agent, "operator", "root", "keyring", "rotate", "-now", "-full"))
@@ -91,7 +89,7 @@ class VariablesTest(support.TestCase):
         script = f"echo begin >>{path}; sleep 0.3; echo end >>{path}"
         lock_flags = ("var", "lock", "-ttl", "10s", "-backoff", "100ms", "app/leader")
         first = support.subprocess.Popen([support.NOMAD, *lock_flags, script],
-                                         env={**os.environ, "NOMAD_ADDR": agent.address})
+                                         env={**os.environ, **agent.cli_variables()})
         self.ok(agent, *lock_flags, script)
         self.assertEqual(first.wait(support.PATIENCE), 0)
         with open(path, encoding="utf-8") as file:
@@ -135,7 +133,7 @@ class VariablesTest(support.TestCase):
         token = lines[1].split()[1]
         claims = claims_of(token)
         self.assertEqual(claims["nomad_allocation_id"], alloc["ID"])
-        self.assertEqual(claims["sub"], "global:default:web:work:main:default")
+        self.assertEqual(claims["sub"], f"global:{agent.namespace}:web:work:main:default")
 
         secrets = os.path.join(agent.data, "alloc", alloc["ID"], "main", "secrets")
         with open(os.path.join(secrets, "nomad_token"), encoding="utf-8") as file:
@@ -150,6 +148,7 @@ class VariablesTest(support.TestCase):
         wait_until(lambda: "goodbye" in agent.logs(alloc), "the template is rendered anew, and the task started again")
         self.assertNotIn(token, agent.output())
 
+    @support.default_shape_only("starts its own servers and clients")
     def test_strangers_are_not_let_in_where_clients_are_introduced(self) -> None:
         strict = SERVER.replace("}\n", '  client_introduction {\n    enforcement = "strict"\n  }\n}\n')
         server = self.agent("server", strict).start().answers()

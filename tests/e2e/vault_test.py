@@ -63,11 +63,13 @@ class SharedCases(support.TestCase):
         return [f"{event['Type']}: {event['DisplayMessage']}" for event in self.task_state(agent, alloc)["Events"]]
 
     def trusted_agent(self, lease: str = "1h", more: str = "") -> Any:
-        agent = self.agent("one", "server { enabled = true bootstrap_expect = 1 }\nclient { enabled = true }\n"
-                           + settings(self.vault) + more).start().answers()
+        roles = "server { enabled = true bootstrap_expect = 1 }\nclient { enabled = true }\n"
         if "acl" in more:
+            agent = self.agent("one", roles + settings(self.vault) + more).start().answers()
             agent.token = wait_until(lambda: (got := agent.request("POST", "/v1/acl/bootstrap")).status == 200 and got.json(),
                                      "there is a first token")["SecretID"]
+        else:
+            agent = self.combined_agent("one", roles, shared=settings(self.vault) + more)
         node = wait_until(lambda: agent.read("/v1/node/" + agent.nodes()["one"]["ID"]), "the node is there")
         wait_until(lambda: "vault.version" in agent.read("/v1/node/" + node["ID"])["Attributes"], "it has found Vault")
         self.vault.trust(agent, lease)
@@ -79,7 +81,7 @@ class SharedCases(support.TestCase):
 identity { name = "vault_default" aud = ["%s"] file = true }
 identity { name = "other" aud = ["other"] file = true }""" % vault_double.AUDIENCE)
         alloc, = agent.running("reader")
-        for name, wanted in (("vault_default", {"who": "default:reader"}), ("other", None)):
+        for name, wanted in (("vault_default", {"who": f"{agent.namespace}:reader"}), ("other", None)):
             claims = self.text(agent, alloc, f"secrets/nomad_{name}.jwt").split(".")[1]
             self.assertEqual(json.loads(base64.urlsafe_b64decode(claims + "==")).get("extra_claims"), wanted)
 
@@ -210,6 +212,7 @@ template {
         wait_until(lambda: "told" in agent.logs(allocs["signal"]), "the other gets its signal")
         self.assertIn("Restart Signaled: Vault: new Vault token acquired", self.events(agent, allocs["restart"]))
 
+    @support.default_shape_only("starts two separate agents")
     def test_without_vault_jobs_that_need_it_are_refused_or_wait(self) -> None:
         plain = self.dev_agent()
         self.assertIn('Vault "default" not enabled but used in the job', plain.nomad(
@@ -223,6 +226,7 @@ template {
         self.assertEqual(agent.allocs("later"), [])
 
 
+@support.default_shape_only("the real Vault has no client certificate to fetch the signing keys with")
 @unittest.skipUnless(RealVault.program, "needs the program vault")
 class RealTest(SharedCases):
     def setUp(self) -> None:

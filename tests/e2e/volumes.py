@@ -2,7 +2,6 @@
 
 import json
 import unittest
-import urllib.request
 
 import namespaces
 import support
@@ -39,6 +38,5 @@ class TestCase(support.TestCase):
         wait_until(lambda: tuple((folder / "log").read_text().split()) == names, f"{names} have written to {folder}")
 
     def first_event(self, agent, topic):
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with direct.open(f"{agent.address}/v1/event/stream?index=1&topic={topic}", timeout=support.PATIENCE) as stream:
+        with agent.stream("GET", f"/v1/event/stream?index=1&topic={topic}") as stream:
             return next(line["Events"][0] for line in map(json.loads, stream) if line)
