@@ -96,7 +96,8 @@ bool AllocQueries::answer_allocs(Turn& turn, const Asked& asked, const wire::rpc
       if (waits_for_predecessor(state(), *alloc, turn.now.wall)) out.waiting.push_back(alloc->id);
       return true;
     });
-  out.index = std::max({newest, known_until, std::uint64_t{1}});
+  // The first list sets how new the state of every server must be that answers later.
+  out.index = std::max({newest, known_until == 0 ? state().index() : known_until, std::uint64_t{1}});
   out.state_index = std::max(state().index(), std::uint64_t{1});  // a client takes zero for the first release
   out.cluster_id = state().cluster_id();
   for (const std::string& job : body.kept_jobs)

@@ -9,9 +9,13 @@ using wire::rpc::FailureCode;
 
 // A query is not served here if the client has seen a newer state than this server has. The exception is a leader with
 // a valid lease, because the client can be ahead of it only if an operator restored an older state.
+//
+// A client without an index, as after its restart, is answered by the leader. A server that is still replaying its log
+// would list allocations that have long been collected, and the client would run them again.
 template <class Query>
 void RpcRouter::route_query(Turn& turn, const Asked& asked, const Query& query, Duration wait) {
   if (auto refusal = allocs_.refusal(turn.now, query)) return turn.reply(asked, std::move(*refusal));
+  if (query.min_index == 0 && !leader_.is_established()) return ask_leader(turn, asked, Duration{});
   if (query.min_index > replica_->state().index()) {
     if (!leader_.is_established()) return ask_leader(turn, asked, wait);
     if (!replica_.raft().lease_valid(turn.now.instant)) return turn.reply(asked, no_leader());
