@@ -1,5 +1,7 @@
-# A bad network or a busy processor is no failure: with default timers, nothing is deposed, avoided or replaced.
+# A bad network or a busy processor deposes no leader and replaces no task, with default timers.
 name: steady-nerves
+about: >
+  Short outages must not come from false alarms (Dadgar et al., "Lifeguard", 2018).
 cluster: {servers: 3, clients: 4, tls: true, acls: true}
 swarm:
   draw:
@@ -15,3 +17,4 @@ until: 5m
 expect:
   - {count_of: leader elected, is: 0, from: 40s}
   - {count_of: allocation placed, is: 0, from: 40s}
+require: [an allocation was placed]

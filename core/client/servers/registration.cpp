@@ -96,7 +96,8 @@ void Registration::wake(Turn& turn) {
   if (is_held_) return;
   if (call_.is_open() || !link_.can_call()) return;
   is_outdated_ = false;
-  const auto node = std::make_shared<const model::Node>(node_.get());
+  const auto node = std::make_shared<model::Node>(node_.get());
+  node->report_number = ++sent_;
   call_.send<wire::rpc::NodeHeard>(
       turn,
       wire::rpc::NodeRegister{node, life_, config_.introduction, identity_.token(), identity_.wants_renewal(turn.now)},

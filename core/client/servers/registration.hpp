@@ -83,6 +83,7 @@ class Registration {
   Instant started_at_;
   Instant register_at_ = Instant::never();
   std::uint64_t life_ = 0;
+  std::uint64_t sent_ = 0;  // numbers the registrations, so that the leader can tell a late one
 };
 
 }  // namespace core::client

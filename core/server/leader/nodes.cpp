@@ -125,12 +125,16 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
   const bool is_in_its_pool = known && model::pool_named(known->node_pool) == model::pool_named(node.node_pool);
   if (!is_in_its_pool && !is_introduced(now, caller, body, effects)) return;
   if (is_second_agent(caller, node.id, twins_.registers(now.instant, node.id, body.life), effects)) return;
+  // After a cut, the kernel still delivers what was sent on a connection that the client has closed.
+  if (twins_.is_superseded(node.id, node.report_number))
+    return refuse(caller, FailureCode::unavailable, "superseded by a newer registration", effects);
   if (known) undo_leave(now, *known, {body.life, node.status == model::NodeStatus::initializing}, effects);
   if (known && known->impairment != node.impairment && !node.impairment.empty())
     log(effects, world::LogLevel::warn, "nomad.client", "node is impaired, and takes no new work",
         {{"node_id", node.id}, {"node_name", node.name}, {"reason", node.impairment}});
   state::RegisterNode command{node, {}, now.wall, new_events_of(node, known.get())};
   command.node.events.clear();
+  command.node.report_number = 0;
   command.node.status = known ? known->status : model::NodeStatus::initializing;
   if (!known) command.node.events = {node_event("Node registered", "Cluster", now)};
   // An awaited node is ready at once, like a restarted one, so that the jobs that have waited for it can use it.

@@ -1,5 +1,7 @@
 #include "core/server/membership/twins.hpp"
 
+#include <algorithm>
+
 namespace core::server {
 namespace {
 
@@ -15,8 +17,15 @@ Twins::Verdict Twins::registers(Instant now, const std::string& node_id, std::ui
   if (life == node.life) return Verdict::fine;
   if (node.life != 0) node.settled = now + one_heartbeat;
   node.life = life;
-  node.stamp = 0;
+  node.stamp = node.registration = 0;
   return Verdict::fine;
+}
+
+bool Twins::is_superseded(const std::string& node_id, std::uint64_t number) {
+  if (number == 0) return false;
+  std::uint64_t& highest = nodes_[node_id].registration;
+  highest = std::max(highest, number);
+  return number < highest;
 }
 
 Twins::Verdict Twins::beats(Instant now, const std::string& node_id, std::uint64_t life, std::uint64_t stamp) {

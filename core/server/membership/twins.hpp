@@ -24,6 +24,9 @@ class Twins {
   Verdict registers(Instant now, const std::string& node_id, std::uint64_t life);
   Verdict beats(Instant now, const std::string& node_id, std::uint64_t life, std::uint64_t stamp);
 
+  /// Call after registers(). Whether that process has sent a later registration; older releases send the `number` 0.
+  bool is_superseded(const std::string& node_id, std::uint64_t number);
+
   /// The values to send in the reply to the node's agent.
   struct Asks {
     std::uint64_t stamp = 0;
@@ -38,8 +41,9 @@ class Twins {
   struct Node {
     std::uint64_t life = 0;  // the agent process that owns the node
     std::uint64_t second = 0;
-    std::uint64_t stamp = 0;  // token sent to an earlier process to test whether it is still alive
-    Instant settled{};        // a previous process that is still alive sends a heartbeat by this time
+    std::uint64_t registration = 0;  // the highest number that `life` has sent
+    std::uint64_t stamp = 0;         // token sent to an earlier process to test whether it is still alive
+    Instant settled{};               // a previous process that is still alive sends a heartbeat by this time
   };
 
   Rng& rng_;
