@@ -32,9 +32,17 @@ class SilenceWatch {
   }
   /// Call after sending something that must not be lost unnoticed.
   void expect_sign(Instant now) { unanswered_since_ = std::min(unanswered_since_, now); }
+  /// Call when a Raft heartbeat or its reply has come from the same server on another connection.
+  void heard_elsewhere(Instant now) {
+    if (is_in_handshake_ || is_pinged()) return;
+    heard_elsewhere_ = now;
+    unanswered_since_ = Instant::never();
+  }
+  /// Whether this connection itself has brought nothing for a while.
+  bool is_quiet(Instant now) const { return !is_pinged() && last_heard_ + receipt_interval + round_trip() < now; }
   void pinged(Instant now) { pinged_at_ = now; }
 
-  Instant last_heard() const { return last_heard_; }
+  Instant last_heard() const { return std::max(last_heard_, heard_elsewhere_); }
   bool is_pinged() const { return pinged_at_ != Instant::never(); }
   Instant pinged_at() const { return pinged_at_; }
 
@@ -60,6 +68,7 @@ class SilenceWatch {
   bool is_in_handshake_ = false;
   std::optional<Duration> round_trip_;  // the fastest step of the handshake
   Instant last_heard_;
+  Instant heard_elsewhere_;
   Instant unanswered_since_ = Instant::never();
   Instant pinged_at_ = Instant::never();
 };

@@ -28,6 +28,12 @@ bool is_read(const Body& body) {
          base::holds_alternative<TokenWanted>(body);
 }
 
+bool is_raft_heartbeat(const wire::rpc::Body& body) {
+  const auto* const carried = base::get_if<wire::rpc::RaftCarried>(&body);
+  return carried != nullptr && (base::holds_alternative<raft::Heartbeat>(carried->message) ||
+                                base::holds_alternative<raft::HeartbeatReply>(carried->message));
+}
+
 }  // namespace
 
 void Transport::accepted(Now now, world::StreamId stream, const Address& peer) {
@@ -83,7 +89,9 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
   std::vector<Envelope> envelopes;
   std::string refusal = not_protected(connection);
   auto read = connection.reader.read(refusal.empty() ? bytes : "", envelopes);
-  const bool has_one_way = !envelopes.empty() && base::holds_alternative<wire::rpc::RaftCarried>(envelopes.back().body);
+  const bool has_one_way = !envelopes.empty() &&
+                           base::holds_alternative<wire::rpc::RaftCarried>(envelopes.back().body) &&
+                           !is_raft_heartbeat(envelopes.back().body);
   for (Envelope& envelope : envelopes)
     if (refusal.empty()) refusal = admit(now, stream, connection, std::move(envelope), out, effects);
   held_bytes_ += connection.held();
@@ -141,9 +149,29 @@ std::string Transport::admit(Now now, ConnectionId id, Connection& connection, E
     if (!connection.accepted) retire(now, id, out);
   } else {
     if (std::string why = why_not_heard(now, connection, envelope); !why.empty()) return why;
+    if (connection.accepted && connection.takes_pieces) watch_way_back(connection, envelope.body, effects);
     take(id, connection, std::move(envelope), out);
   }
   return {};
+}
+
+// Two servers have one connection for each direction. While Raft's heartbeats go round, both work and need no receipts.
+// A leader that gets no replies pings, and so makes the follower test its own connection.
+void Transport::watch_way_back(Connection& inbound, const Body& body, world::Effects& effects) {
+  const bool is_heartbeat = is_raft_heartbeat(body);
+  if (is_heartbeat) inbound.server_id = base::get<wire::rpc::RaftCarried>(body).from;
+  if (inbound.server_id.empty() || !(is_heartbeat || base::holds_alternative<wire::rpc::RaftPeersWanted>(body))) return;
+  for (const auto& [address, id] : opened_) {
+    Connection& back = connections_.at(id);
+    if (!back.ready || back.server_id != inbound.server_id) continue;
+    if (is_heartbeat && back.prompt_calls == 0 && back.sender.is_idle()) back.watch.heard_elsewhere(now_);
+    if (!is_heartbeat && back.watch.is_quiet(now_)) ping(id, effects);
+  }
+}
+
+void Transport::ping(ConnectionId id, world::Effects& effects) {
+  connections_.at(id).watch.pinged(now_);
+  send(id, {++last_call_, false, wire::rpc::RaftPeersWanted{}}, effects);  // every release answers this
 }
 
 void Transport::deliver_own(std::vector<Output>& out) {
@@ -286,8 +314,7 @@ void Transport::look(Now now, ConnectionId id, std::vector<Output>& out, world::
   Connection& connection = connections_.at(id);
   const bool is_flooded = connection.sender.queued_bytes() > max_queued_bulk_bytes;
   if (connection.ready && !is_flooded && !connection.watch.is_pinged()) {
-    connection.watch.pinged(now_);
-    send(id, {++last_call_, false, wire::rpc::RaftPeersWanted{}}, effects);  // every release answers this
+    ping(id, effects);
   } else if (connection.ready && !is_flooded && !connection.accepted && !connection.retired_until) {
     replace_silent(now, id, out, effects);
   } else {
@@ -441,7 +468,9 @@ void Transport::tell(Now now, const Address& to, Body&& body, world::StreamId& n
   if (open == opened_.end() && !why_not_dialled(now, to).empty()) return;
   advance(now);
   const ConnectionId id = open != opened_.end() ? open->second : connection_to(to, next_stream, effects);
-  connections_.at(id).watch.expect_sign(now_);
+  Connection& connection = connections_.at(id);
+  connection.watch.expect_sign(now_);
+  if (const auto* const carried = base::get_if<wire::rpc::RaftCarried>(&body)) connection.server_id = carried->to;
   send(id, Envelope{{}, false, std::move(body)}, effects);
 }
 

@@ -175,6 +175,7 @@ class Transport {
     BulkReceiver receiver{};
     Instant bulk_moved{};  // when a part of a large frame last arrived at either end
     Instant receipt_due{};
+    std::string server_id{};  // of the peer, once the connection has carried a Raft message
 
     std::size_t held() const { return reader.held() + receiver.held(); }
   };
@@ -208,6 +209,8 @@ class Transport {
   Instant look_at(const Connection& connection) const;
   void look(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);
   void replace_silent(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);
+  void watch_way_back(Connection& inbound, const wire::rpc::Body& body, world::Effects& effects);
+  void ping(ConnectionId id, world::Effects& effects);
   void note_failure(const Address& peer);
   void drop(ConnectionId id, const std::string& reason, std::vector<Output>& out);
   world::Effect opening(ConnectionId id, const Connection& connection) const;
