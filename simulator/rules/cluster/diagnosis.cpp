@@ -232,8 +232,11 @@ class DiagnosisRule final : public Rule {
     if (problem == nullptr) return fmt::format("{}, so it needs a problem with {}", has, fields);
     const std::string cause = text_at(*problem, "CauseID");
     // An earlier fault of a node may have failed the deployment.
-    for (const Shown& other : items_at(row, "Problems"))
-      if (text_at(other, "CauseID") != cause && are_undisturbed(allocs, age)) return has + " and no other defect";
+    for (const Shown& other : items_at(row, "Problems")) {
+      const bool lacked_nodes = text_at(other, "Kind") == "unplaced" && without_nodes_at_ >= asked_.at - settling_time;
+      if (text_at(other, "CauseID") != cause && !lacked_nodes && are_undisturbed(allocs, age))
+        return has + " and no other defect";
+    }
     const std::uint64_t counted =
         number_at(row, "Running") + number_at(row, "Starting") + number_at(row, "Failing") + number_at(row, "Unplaced");
     if (counted != number_at(row, "Desired"))

@@ -83,8 +83,12 @@ class Disconnects final : public Promise {
       const auto wait = stop_on_client_after(group);
       const auto since = past_.silent_since(node->id);
       const auto limit = lost_after(group);
+      // As in Nomad, only a report of the allocation restarts lost_after, and a mere heartbeat does not.
+      const bool is_unknown =
+          previous->client_status == model::ClientStatus::unknown && !previous->alloc_states.empty();
       const bool is_waited_for =
-          limit && since && node->status == model::NodeStatus::disconnected && !may_be_over(change.now, *since, *limit);
+          limit && since && node->status == model::NodeStatus::disconnected &&
+          !may_be_over(change.now, is_unknown ? std::min(*since, previous->alloc_states.back().time) : *since, *limit);
       if (!replaces_disconnected(group) && is_waited_for && previous->client_status != model::ClientStatus::pending &&
           !previous->server_terminal())
         wrong = "replaces an allocation on an unresponsive node although its group sets replace = false";
