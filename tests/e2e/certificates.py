@@ -47,8 +47,8 @@ class Authority:
         self._nomad("tls", "cert", "create", "-" + role, "-region", region, *flags)
         return files
 
-    def make_old(self, name):
-        """Creates an expired certificate and its key, and returns both paths."""
+    def make_old(self, name, end="20200201000000Z"):
+        """Creates a certificate that expires at `end` and its key, and returns both paths."""
         old = os.path.join(self.folder, "old")
         config = os.path.join(self.folder, "openssl.cnf")
         with open(config, "w", encoding="utf-8") as file:
@@ -59,7 +59,7 @@ class Authority:
                 ["req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", old + "-key.pem",
                  "-subj", "/CN=" + name, "-out", old + ".csr"],
                 ["ca", "-batch", "-notext", "-config", config, "-cert", self.ca, "-keyfile", self.ca[:-4] + "-key.pem",
-                 "-startdate", "20200101000000Z", "-enddate", "20200201000000Z", "-extensions", "names",
+                 "-startdate", "20200101000000Z", "-enddate", end, "-extensions", "names",
                  "-in", old + ".csr", "-out", old + ".pem"]):
             subprocess.run(["openssl", *command], check=True, capture_output=True)
         return [old + ".pem", old + "-key.pem"]

@@ -28,11 +28,15 @@ class Host(support.Agent):
 
     def __init__(self, folder: str, name: str, number: int, config: str) -> None:
         super().__init__(folder, name, config)
-        ip(f"netns add {name}")
-        ip(f"link add {name} type veth peer name eth0 netns {name}")
-        ip(f"link set {name} master hosts up")
-        ip(f"-n {name} link set lo up")
-        ip(f"-n {name} link set eth0 up")
+        self.plug_in(number)
+
+    def plug_in(self, number: int) -> None:
+        """Creates the host's network namespace and connects it to the bridge."""
+        ip(f"netns add {self.name}")
+        ip(f"link add {self.name} type veth peer name eth0 netns {self.name}")
+        ip(f"link set {self.name} master hosts up")
+        ip(f"-n {self.name} link set lo up")
+        ip(f"-n {self.name} link set eth0 up")
         self.move(number)
 
     def move(self, number: int) -> None:
