@@ -180,8 +180,14 @@ void Allocations::forget_removed(Turn& turn) {
              {{"alloc_id", id}, {"reason", "not known to the servers"}});
     // Remove the directory before the record. If the agent crashes in between, it repeats the removal on restart.
     turn.out.emplace_back(world::RemoveAllocDir{id});
-    const Store& store = facilities_.store;
-    if (store.keeps()) store.write(turn, calls_, store.forget_alloc(id), [](Turn&, const std::string&) {});
+    // The removal has no response, but the host works on an allocation's files in order.
+    if (const Store& store = facilities_.store; store.keeps())
+      send<world::TaskFileRead>(turn, calls_, world::ReadTaskFile{.key = {id, "alloc"}, .path = "alloc"},
+                                "the removal of the directory of allocation " + id,
+                                [this, &store, id](Turn& next, const world::TaskFileRead&) {
+                                  if (find(id) == nullptr)
+                                    store.write(next, calls_, store.forget_alloc(id), [](Turn&, const std::string&) {});
+                                });
     reindex(runner);
     deadlines_.erase(id);
     runners_.erase(id);

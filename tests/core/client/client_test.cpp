@@ -259,6 +259,27 @@ TEST(ClientWatch, FollowsListsOfChangesAndAsksForAllWhenOneIsGone) {
   EXPECT_EQ((std::vector{rig.running("a1"), rig.running("a3"), rig.running("a4")}), (std::vector{0, 1, 1}));
 }
 
+TEST(ClientAllocs, TheRecordStaysUntilTheDirectoryIsRemoved) {
+  Rig rig;
+  rig.run(1s);
+  rig.place("a1");
+  rig.run(10s);
+  world::WorkToken token;
+  rig.intercept_ = [&](const world::Effect& effect) {
+    const bool is_read = core::base::holds_alternative<world::ReadTaskFile>(effect);
+    if (is_read) token = core::base::get<world::ReadTaskFile>(effect).token;
+    return is_read;
+  };
+  rig.purge("a1");
+  rig.place("a2");
+  rig.run(10s);
+  ASSERT_EQ(rig.log_lines("garbage collecting allocation").size(), 1u);
+  EXPECT_TRUE(rig.disk_.contains("client/alloc-a1"));
+  rig.tell(world::TaskFileRead{token, "", "no such file"});
+  rig.run(1s);
+  EXPECT_FALSE(rig.disk_.contains("client/alloc-a1"));
+}
+
 TEST(ClientHeartbeat, ANodeTheServersForgotRegistersAgain) {
   Rig rig;
   rig.run(30s);
