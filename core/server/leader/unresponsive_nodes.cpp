@@ -42,7 +42,8 @@ void UnresponsiveNodes::look_at_servers(Now now) {
 }
 
 void UnresponsiveNodes::wake(Now now, Effects& effects) {
-  if (look_at_ > now.instant) return;
+  // Looking early, when the leader is awake anyway, costs an idle cluster no event.
+  if (look_at_ > now.instant + (in_doubt_.empty() ? asking_interval : Duration{})) return;
   look_at_servers(now);
   std::erase_if(in_doubt_, [&](const auto& entry) {
     const auto node = leader_.state().node(entry.first);
