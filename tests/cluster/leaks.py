@@ -1,10 +1,8 @@
 """Memory and descriptors stay level, and jobs leave nothing behind."""
 
 import contextlib
-import os
-import pathlib
-import re
 
+from machine import CGROUPS
 from secure_cluster import eventually
 
 MIB = 1 << 20
@@ -31,12 +29,7 @@ def leftovers_on(machine):
             commands.append(f"process {path.name}: " + (path / "cmdline").read_text().replace("\0", " "))
     found = [one for one in commands if not one.startswith("process 1:") and f"agent -config {machine.config}" not in one]
     found += [line for line in (machine.root / "proc/1/mounts").read_text().splitlines() if f" {machine.data}/" in line]
-    allocs = set(re.findall(r"alloc_id=([0-9a-f-]{36})", machine.output()))
-    for top in (machine.disk, pathlib.Path("/sys/fs/cgroup")):
-        for folder, folders, files in os.walk(top):
-            names = [name for name in folders + files if allocs & set(re.findall(r"[0-9a-f]{8}-[0-9a-f-]{27}", name))]
-            found += [os.path.join(folder, name) for name in names]
-    return found
+    return found + machine.paths_of_allocations(machine.disk) + machine.paths_of_allocations(CGROUPS)
 
 
 class Leaks:

@@ -15,6 +15,7 @@ import support
 from hosts import ip
 from support import wait_until
 
+CGROUPS = "/sys/fs/cgroup"
 EXT4_IOC_SHUTDOWN = 0x8004587D
 EXT4_GOING_FLAGS_NOLOGFLUSH = 2
 # The shell stays as the machine's init, and reaps the tasks of an agent that was killed.
@@ -97,6 +98,9 @@ class Machine(hosts.Host):
         self._power.communicate()
         self.process.wait(support.PATIENCE)
         wait_until(lambda: not output_of("losetup", "--associated", self.image), f"the disk of {self.name} is free")
+        for cgroup in self.paths_of_allocations(CGROUPS):  # a real machine loses them with its kernel
+            with contextlib.suppress(OSError):
+                os.rmdir(cgroup)
 
     def start(self):
         if self.recordings is not None:
@@ -124,6 +128,12 @@ class Machine(hosts.Host):
         answer = self.request("PUT", path, body, timeout)
         assert answer.status == 200, f"PUT {path} at {self.name}: {answer.status} {answer.text()}"
         return answer.json() if answer.body else None
+
+    def paths_of_allocations(self, top):
+        """The files and folders below `top` that are named for an allocation which this machine has had."""
+        allocs = set(re.findall(r"alloc_id=([0-9a-f-]{36})", self.output()))
+        return [os.path.join(folder, name) for folder, folders, files in os.walk(top) for name in folders + files
+                if allocs.intersection(re.findall(r"[0-9a-f]{8}-[0-9a-f-]{27}", name))]
 
     def descriptors(self):
         """What the agent has open."""
