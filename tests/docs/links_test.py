@@ -80,8 +80,9 @@ def linked_pages(path: pathlib.Path) -> list[pathlib.Path]:
 
 def wrong_readme() -> list[str]:
     readme = ROOT / "README.md"
-    measured = (ROOT / "docs/internals/performance.md").read_text(encoding="utf-8")
-    wrong = [f"the figure {figure} is not in docs/internals/performance.md"
+    pages = ("docs/internals/performance.md", "docs/operating/outages.md")
+    measured = "".join((ROOT / page).read_text(encoding="utf-8") for page in pages)
+    wrong = [f"the figure {figure} is not in {' or '.join(pages)}"
              for figure in _FIGURE.findall(readme.read_text(encoding="utf-8")) if figure not in measured]
     first = linked_pages(readme)
     if len(first) > MAX_README_LINKS:
