@@ -43,10 +43,13 @@ def main():
     parser.add_argument("--limit", type=int, default=330, help="seconds after which a measurement gives up (default: 330)")
     parser.add_argument("--jobs", type=int, default=4, help="clusters that run at the same time (default: 4)")
     given = parser.parse_args()
-    programs = {"this build": support.NOMAD} | dict(other.partition("=")[::2] for other in given.other)
-    for name, program in {**programs, "the simulator": support.SIMULATOR}.items():
-        if not os.access(program, os.X_OK):
-            parser.error(f"cannot run the program of {name}: '{program}'")
+    if wrong := [other for other in given.other if "=" not in other]:
+        parser.error(f"--other needs NAME=PROGRAM, not '{wrong[0]}'")
+    others = dict(other.split("=", 1) for other in given.other)
+    for name, program in {"NOMAD_BIN": support.NOMAD, "NOMAD_SIM_BIN": support.SIMULATOR, **others}.items():
+        if not os.path.isfile(program) or not os.access(program, os.X_OK):
+            parser.error(f"{name} must name a program, not '{program}'")
+    programs = {"this build": support.NOMAD} | others
     if unknown := [fault for fault in given.faults if fault not in OUTAGES]:
         parser.error(f"unknown fault '{unknown[0]}'; the faults are {', '.join(OUTAGES)}")
     if min(given.runs, given.limit, given.jobs) < 1:
