@@ -10,4 +10,5 @@ timeline:
   - {at: 40s..80s, operator: operator snapshot save a.snap}
   - {at: 81s, operator: operator snapshot save a.snap, on: leader, may_fail: true}  # in case that server was cut off
   - {at: 82s..130s, operator: operator snapshot restore a.snap}
+  - {at: 81.5s, operator: operator snapshot save -stale a.snap, may_fail: true}  # in case there is no quorum
 require: [a saved state was restored]
