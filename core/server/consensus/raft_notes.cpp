@@ -1,8 +1,8 @@
 #include "core/server/consensus/raft_notes.hpp"
 
 #include <ranges>
-#include <set>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -14,12 +14,12 @@ void RaftNotes::log(Instant now, raft::Note note, world::Effects& effects) {
   constexpr Duration longest_gap = 20s;  // two election timeouts at the highest raft_multiplier
   std::string whole = note.text;
   world::Logged line{log_level(note.level), "nomad.raft", std::move(note.text), {}};
-  std::set<std::string> servers;
+  std::vector<std::string> servers;  // in the order of their addresses in the line
   for (raft::NoteField& field : note.fields) {
     whole += "\n" + field.value;
     for (const auto& item : std::views::split(field.value, ','))
       if (const auto found = names_.find({item.begin(), item.end()}); found != names_.end())
-        servers.insert(found->second);
+        if (servers.empty() || servers.back() != found->second) servers.push_back(found->second);
     line.fields.push_back({std::move(field.key), std::move(field.value)});
   }
   if (note.level == raft::NoteLevel::warn) {
