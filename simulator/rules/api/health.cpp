@@ -243,8 +243,10 @@ Expected expected_overview(const Survey& survey, const Call& call) {
   json::object nodes;
   for (const json::value& node : survey.all("node")) {
     const std::string status = text_at(node, "Status");
-    const char* const use =
-        at(node, "SchedulingEligibility") == "eligible" && at(node, "Impairment").is_null() ? "ready" : "ineligible";
+    const char* const use = at(node, "SchedulingEligibility") == "eligible" &&
+                                    at(survey.find("whole-node", text_at(node, "ID")), "Impairment").is_null()
+                                ? "ready"
+                                : "ineligible";
     count_in(nodes, status != "ready" ? status : at(node, "Drain") == true ? "draining" : use);
   }
   json::object out{{"Nodes", nodes}, {"Activity", activity_of(survey, call)}};
@@ -259,7 +261,7 @@ Expected expected_overview(const Survey& survey, const Call& call) {
   for (const json::value& node : passing(survey.all("node"), "Status == down and SchedulingEligibility == eligible"))
     problems.push_back(json::object{{"Kind", "node-down"}, {"NodeID", at(node, "ID")}});
   for (const json::value& node : survey.all("node"))
-    if (at(node, "Status") == "ready" && !at(node, "Impairment").is_null())
+    if (at(node, "Status") == "ready" && !at(survey.find("whole-node", text_at(node, "ID")), "Impairment").is_null())
       problems.push_back(json::object{{"Kind", "node-impaired"}, {"NodeID", at(node, "ID")}});
   // These come from gossip, which the state does not record.
   for (const json::value& problem : items_at(call.response, "Problems"))

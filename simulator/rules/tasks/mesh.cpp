@@ -165,7 +165,9 @@ std::optional<std::string> Mesh::at_intervals(const Round& round) {
       continue;
     const core::client::Client& client = *cluster.agent(node)->client();
     auto wrong = look_at_tokens(cluster, node);
-    if (client.node().attributes.contains("consul.grpc"))
+    // The sockets end with an agent. The next one opens them once it has checked the allocation's directory.
+    if (client.node().attributes.contains("consul.grpc") &&
+        cluster.world().runs_since(node) + std::chrono::seconds(1) <= round.at)
       for (const core::model::Allocation* const alloc : client.allocs())
         if (!wrong) wrong = missing_socket(cluster.world().host(node), *alloc);
     if (wrong) return fmt::format("on {}: {}", cluster.name(node), *wrong);
