@@ -2,33 +2,23 @@
 
 #include <syslog.h>
 
-#include <charconv>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "core/base/text.hpp"
 #include "core/template/text.hpp"
 #include "core/template/unicode.hpp"
 
 namespace agent::config {
-namespace {
-
-std::optional<std::uint16_t> core_number(std::string_view text) {
-  text = core::templates::trim_any(text, " ", true, true);
-  std::uint16_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
-}
-
-}  // namespace
 
 std::optional<std::vector<std::uint16_t>> parse_cores(std::string_view text) {
   std::set<std::uint16_t> cores;
   for (const std::string& part : core::templates::split(text, ",")) {
     if (part.empty()) continue;
     const std::vector<std::string> ends = core::templates::split(part, "-", 2);
-    const auto first = core_number(ends.front());
-    const auto last = core_number(ends.back());
+    const auto first = core::base::parse_number<std::uint16_t>(core::base::trimmed(ends.front(), " "));
+    const auto last = core::base::parse_number<std::uint16_t>(core::base::trimmed(ends.back(), " "));
     if (!first || !last || *first > *last) return std::nullopt;
     for (int one = *first; one <= *last; ++one) cores.insert(static_cast<std::uint16_t>(one));
   }

@@ -1,17 +1,15 @@
 #include "core/adoption/nomad_client.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <memory>
-#include <utility>
 
 #include <fmt/format.h>
-#include <boost/json/parse.hpp>
 
 #include "core/adoption/bolt.hpp"
 #include "core/base/base64.hpp"
 #include "core/base/utf8.hpp"
 #include "core/client/store.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/jobspec/nomad_form.hpp"
 #include "core/migration/go_struct.hpp"
@@ -41,12 +39,6 @@ const boost::json::array& list_in(const Tree& tree, std::string_view key) {
   static const boost::json::array none;
   const boost::json::array* const list = member_of(tree, key).if_array();
   return list == nullptr ? none : *list;
-}
-
-Tree json_in(std::string_view text) {
-  boost::system::error_code error;
-  Tree tree = boost::json::parse(text, error);
-  return error ? Tree() : tree;
 }
 
 bool is_task_name(std::string_view name) {
@@ -140,7 +132,7 @@ class ClientReader {
     const Tree tokens = tree_of(bucket.value("alloc_consul_acl_token_identities"));
     for (const Tree& token : list_in(tokens, "Tokens"))
       out.consul_tokens[std::string(string_of(token, "TokenID"))] =
-          string_of(json_in(base::from_base64(string_of(token, "ACLToken")).value_or("")), "SecretID");
+          string_of(describe::parse_or_null(base::from_base64(string_of(token, "ACLToken")).value_or("")), "SecretID");
     const Tree identities = tree_of(bucket.value("alloc_identities"));
     for (const Tree& identity : list_in(identities, "Identities")) {
       auto& of_task = out.identities_expire[std::string(string_of(identity, "WorkloadIdentifier"))];
@@ -162,7 +154,8 @@ class ClientReader {
     const Tree& hooks = member_of(local, "Hooks");
     out.has_artifacts = is_true(member_of(hooks, "artifacts"), "PrestartDone");
     out.has_folder = !member_of(hooks, "task_dir").is_null();
-    out.logmon_pid = pid_in(json_in(string_of(member_of(member_of(hooks, "logmon"), "Data"), "reattach_config")));
+    out.logmon_pid =
+        pid_in(describe::parse_or_null(string_of(member_of(member_of(hooks, "logmon"), "Data"), "reattach_config")));
 
     const Tree& network = member_of(local, "DriverNetwork");
     out.handle.address = string_of(network, "IP");

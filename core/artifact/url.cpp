@@ -1,4 +1,6 @@
 #include "core/artifact/url.hpp"
+#include "core/base/text.hpp"
+#include "core/base/url.hpp"
 
 #include <algorithm>
 #include <array>
@@ -38,12 +40,7 @@ std::size_t end_of_scheme(std::string_view text) {
 
 }  // namespace
 
-std::string lowered(std::string_view text) {
-  std::string out(text);
-  for (char& c : out)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c + 32);
-  return out;
-}
+std::string lowered(std::string_view text) { return base::lower_case(text); }
 
 std::string_view base_name(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
@@ -63,15 +60,7 @@ std::string unescaped(std::string_view text, bool plus_is_space) {
   return out;
 }
 
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text)
-    if (is_letter(c) || is_digit(c) || std::string_view("-_.~").find(c) != std::string_view::npos)
-      out += c;
-    else
-      escape(out, c);
-  return out;
-}
+std::string escaped(std::string_view text) { return base::url_escaped(text); }
 
 std::string escaped_where_needed(std::string_view text) {
   std::string out;

@@ -10,6 +10,7 @@
 
 #include <boost/describe/class.hpp>
 
+#include "core/base/backoff.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
 
@@ -37,10 +38,7 @@ class Failures {
     is_news_ = text != text_;
     text_ = std::move(text);
     refused_since_ = is_refusal ? std::min(refused_since_, now) : Instant::never();
-    Duration wait = retry.backoff;
-    for (std::int64_t doubled = 0; doubled < count_ && wait < retry.max_backoff; ++doubled) wait *= 2;
-    wait = std::min(wait, retry.max_backoff);
-    ++count_;
+    const Duration wait = Backoff{retry.backoff, retry.max_backoff}.after(count_++);
     is_given_up_ = retry.attempts ? *retry.attempts > 0 && count_ > *retry.attempts
                                   : is_refusal && now - refused_since_ >= refusal_timeout;
     return now + rng.between(wait / 2, wait);

@@ -5,17 +5,13 @@
 #include <boost/json/parse.hpp>
 
 #include "core/base/url.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::cloud {
 namespace {
 
 constexpr Duration api_timeout = 30s;
 constexpr Duration metadata_timeout = 10s;
-
-const boost::json::value* value_at(const boost::json::value& value, std::string_view pointer) {
-  boost::system::error_code absent;
-  return value.find_pointer(pointer, absent);
-}
 
 }  // namespace
 
@@ -57,20 +53,15 @@ Text access_token_of(const Text& answer) {
 }
 
 std::string text_at(const boost::json::value& value, std::string_view pointer) {
-  const boost::json::value* const found = value_at(value, pointer);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
+  return describe::LooseJson(value).at(pointer).text();
 }
 
 std::span<const boost::json::value> list_at(const boost::json::value& value, std::string_view pointer) {
-  const boost::json::value* const found = value_at(value, pointer);
-  if (found == nullptr || !found->is_array()) return {};
-  return {found->get_array().data(), found->get_array().size()};
+  return describe::LooseJson(value).at(pointer).items();
 }
 
 const boost::json::object& object_at(const boost::json::value& value, std::string_view pointer) {
-  static const boost::json::object empty;
-  const boost::json::value* const found = value_at(value, pointer);
-  return found != nullptr && found->is_object() ? found->get_object() : empty;
+  return describe::LooseJson(value).at(pointer).object();
 }
 
 }  // namespace core::cloud

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include <boost/json/array.hpp>
-#include <boost/json/parse.hpp>
 
 #include <fmt/format.h>
 
 #include "core/consul/registration.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::consul {
 namespace {
@@ -15,9 +15,8 @@ namespace {
 namespace json = boost::json;
 
 json::array array_in(const world::HttpAnswered& answer) {
-  json::error_code error;
-  json::value value = json::parse(answer.body, error);
-  return error || !value.is_array() ? json::array{} : std::move(value.get_array());
+  json::value value = describe::parse_or_null(answer.body);
+  return !value.is_array() ? json::array{} : std::move(value.get_array());
 }
 
 std::string address_in(const json::object& instance) {

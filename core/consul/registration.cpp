@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/hash.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/describe/text.hpp"
 
 namespace core::consul {
@@ -55,11 +56,6 @@ json::object json_of(const Check& check) {
     out["Header"] = std::move(header);
   }
   return out;
-}
-
-bool is_true(const json::object& object, std::string_view name) {
-  const json::value* const found = object.if_contains(name);
-  return found != nullptr && found->is_bool() && found->get_bool();
 }
 
 bool same_set(std::vector<std::string> left, std::vector<std::string> right) {
@@ -112,8 +108,9 @@ bool is_same(const Registration& wanted, const json::object& there, bool tags_co
       wanted.port != number_in(there, "Port") || wanted.meta != map_in(there, "Meta") ||
       wanted.weight_passing != number_in(weights, "Passing") || wanted.weight_warning != number_in(weights, "Warning"))
     return false;
-  if (wanted.enable_tag_override != is_true(there, "EnableTagOverride") || wanted.kind != text_in(there, "Kind") ||
-      wanted.speaks_connect != is_true(object_in(there, "Connect"), "Native"))
+  if (wanted.enable_tag_override != describe::LooseJson(there, "EnableTagOverride").is_true() ||
+      wanted.kind != text_in(there, "Kind") ||
+      wanted.speaks_connect != describe::LooseJson(object_in(there, "Connect"), "Native").is_true())
     return false;
   if (tags_count && !same_set(wanted.tags, texts_in(there, "Tags"))) return false;
   const json::object& addresses = object_in(there, "TaggedAddresses");
@@ -130,26 +127,15 @@ bool is_same(const Registration& wanted, const json::object& there, bool tags_co
 }
 
 std::string text_in(const json::object& object, std::string_view name) {
-  const json::value* const found = object.if_contains(name);
-  const json::string* const text = found == nullptr ? nullptr : found->if_string();
-  return text == nullptr ? "" : std::string(*text);
+  return describe::LooseJson(object, name).text();
 }
 
 std::int64_t number_in(const json::object& object, std::string_view name) {
-  const json::value* const found = object.if_contains(name);
-  if (found == nullptr) return 0;
-  if (found->is_int64()) return found->get_int64();
-  if (found->is_uint64()) return static_cast<std::int64_t>(found->get_uint64());
-  return found->is_double() ? static_cast<std::int64_t>(found->get_double()) : 0;
+  return describe::LooseJson(object, name).number();
 }
 
 std::vector<std::string> texts_in(const json::object& object, std::string_view name) {
-  std::vector<std::string> out;
-  const json::value* const found = object.if_contains(name);
-  if (found != nullptr && found->is_array())
-    for (const json::value& one : found->get_array())
-      if (const json::string* const text = one.if_string()) out.emplace_back(*text);
-  return out;
+  return describe::LooseJson(object, name).texts();
 }
 
 std::map<std::string, std::string> map_in(const json::object& object, std::string_view name) {
@@ -160,9 +146,7 @@ std::map<std::string, std::string> map_in(const json::object& object, std::strin
 }
 
 const json::object& object_in(const json::object& object, std::string_view name) {
-  static const json::object none;
-  const json::value* const found = object.if_contains(name);
-  return found != nullptr && found->is_object() ? found->get_object() : none;
+  return describe::LooseJson(object, name).object();
 }
 
 }  // namespace core::consul

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include <boost/json/parse.hpp>
-
 #include "core/describe/compare.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::consul {
 namespace {
@@ -21,9 +20,8 @@ std::string parent_of(const std::string& id) {
 }
 
 std::optional<json::object> object_of(const world::HttpAnswered& answer) {
-  json::error_code error;
-  json::value value = json::parse(answer.body, error);
-  if (error || !value.is_object()) return std::nullopt;
+  json::value value = describe::parse_or_null(answer.body);
+  if (!value.is_object()) return std::nullopt;
   return std::move(value.get_object());
 }
 

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include <boost/json/parse.hpp>
-
 #include "core/consul/registration.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::consul {
 namespace {
@@ -31,9 +30,8 @@ std::string dns_address(const json::object& settings, const std::string& adverti
 }  // namespace
 
 std::map<std::string, std::string> attributes_of(std::string_view self, bool by_tls) {
-  json::error_code error;
-  const json::value parsed = json::parse({self.data(), self.size()}, error);
-  if (error || !parsed.is_object()) return {};
+  const json::value parsed = describe::parse_or_null({self.data(), self.size()});
+  if (!parsed.is_object()) return {};
   const json::object& root = parsed.get_object();
   const json::object& config = object_in(root, "Config");
   const json::object& settings = object_in(root, "DebugConfig");
@@ -62,9 +60,8 @@ std::map<std::string, std::string> attributes_of(std::string_view self, bool by_
 }
 
 std::string envoy_version_of(std::string_view self) {
-  json::error_code error;
-  const json::value parsed = json::parse({self.data(), self.size()}, error);
-  if (error || !parsed.is_object()) return {};
+  const json::value parsed = describe::parse_or_null({self.data(), self.size()});
+  if (!parsed.is_object()) return {};
   const auto versions = texts_in(object_in(object_in(parsed.get_object(), "xDS"), "SupportedProxies"), "envoy");
   // Validate the version, because it becomes part of an image name.
   const bool is_version = !versions.empty() && versions.front().find_first_not_of(

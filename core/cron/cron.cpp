@@ -1,7 +1,7 @@
 #include "core/cron/cron.hpp"
+#include "core/base/text.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <ranges>
 #include <utility>
@@ -43,24 +43,8 @@ constexpr std::array<std::string_view, 12> month_names{"january",   "february", 
 constexpr std::array<std::string_view, 7> weekday_names{"sunday",   "monday", "tuesday", "wednesday",
                                                         "thursday", "friday", "saturday"};
 
-std::vector<std::string_view> split(std::string_view text, std::string_view between) {
-  std::vector<std::string_view> out;
-  while (true) {
-    const auto begin = text.find_first_not_of(between);
-    if (begin == std::string_view::npos) return out;
-    text.remove_prefix(begin);
-    const auto end = std::min(text.find_first_of(between), text.size());
-    out.push_back(text.substr(0, end));
-    text.remove_prefix(end);
-  }
-}
-
 std::optional<int> whole_number(std::string_view text) {
-  int out = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, out);
-  if (error != std::errc{} || stop != end || text.empty() || text.front() == '-') return std::nullopt;
-  return out;
+  return text.starts_with('-') ? std::nullopt : base::parse_number<int>(text);
 }
 
 /// Parses a number, or a month or weekday name, either in full or as three letters.
@@ -121,7 +105,7 @@ template <class Set, class Special>
 std::expected<bool, std::string> read(const Field& field, std::string_view text, int shift, Set& set,
                                       const Special& special) {
   bool restricted = true;
-  const auto entries = split(text, ",");
+  const auto entries = base::split(text, ",");
   if (entries.empty()) return std::unexpected(fmt::format("{} field: missing directive", field.name));
   for (const std::string_view entry : entries) {
     if (const auto span = span_of(field, entry)) {
@@ -144,8 +128,8 @@ std::expected<Cron, std::string> Cron::parse(std::string_view text) {
   for (char& c : lower)
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   for (const auto& [name, meaning] : named_times)
-    if (split(lower, " \t\r\n") == std::vector{name}) lower = meaning;
-  const auto fields = split(lower, " \t\r\n");
+    if (base::split(lower, " \t\r\n") == std::vector{name}) lower = meaning;
+  const auto fields = base::split(lower, " \t\r\n");
   if (fields.size() < 5) return std::unexpected("missing field(s)");
   if (fields.size() > 7) return std::unexpected("too many fields");
 

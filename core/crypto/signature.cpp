@@ -19,6 +19,7 @@
 
 #include "core/base/base64.hpp"
 #include "core/base/check.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::crypto {
 namespace {
@@ -160,11 +161,6 @@ std::string number_of(const Key& key, const char* name) {
   return out;
 }
 
-std::string text_at(const boost::json::object& jwk, std::string_view name) {
-  const auto* const found = jwk.if_contains(name);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
-}
-
 Key made(const char* kind, OSSL_PARAM_BLD* fields) {
   const std::unique_ptr<OSSL_PARAM, Release<OSSL_PARAM_free>> parameters(OSSL_PARAM_BLD_to_param(fields));
   const KeyContext context(EVP_PKEY_CTX_new_from_name(nullptr, kind, nullptr));
@@ -288,9 +284,11 @@ std::optional<boost::json::object> to_jwk(const PublicKey& key, std::string_view
 }
 
 std::optional<PublicKey> from_jwk(const boost::json::object& jwk) {
-  const std::string kind = text_at(jwk, "kty");
-  const auto part = [&](std::string_view name) { return base::from_base64url(text_at(jwk, name)).value_or(""); };
-  if (kind == "OKP" && text_at(jwk, "crv") == "Ed25519") {
+  const std::string kind = describe::LooseJson(jwk, "kty").text();
+  const auto part = [&](std::string_view name) {
+    return base::from_base64url(describe::LooseJson(jwk, name).text()).value_or("");
+  };
+  if (kind == "OKP" && describe::LooseJson(jwk, "crv").text() == "Ed25519") {
     const std::string raw = part("x");
     return told(Key(EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, octets(raw), raw.size())));
   }
@@ -305,7 +303,7 @@ std::optional<PublicKey> from_jwk(const boost::json::object& jwk) {
     OSSL_PARAM_BLD_push_BN(fields.get(), OSSL_PKEY_PARAM_RSA_E, exponent.get());
     return told(made("RSA", fields.get()));
   }
-  const auto* const curve = std::ranges::find(curves, text_at(jwk, "crv"), &Curve::jwk_name);
+  const auto* const curve = std::ranges::find(curves, describe::LooseJson(jwk, "crv").text(), &Curve::jwk_name);
   if (kind == "EC" && curve != curves.end()) {
     const std::string point = "\x04" + part("x") + part("y");
     OSSL_PARAM_BLD_push_utf8_string(fields.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve->openssl_name, 0);

@@ -1,9 +1,9 @@
 #include "core/crypto/token.hpp"
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/base/base64.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::crypto {
 namespace {
@@ -13,15 +13,9 @@ namespace json = boost::json;
 std::optional<json::object> object_in(std::string_view part) {
   const auto text = base::from_base64url(part);
   if (!text) return std::nullopt;
-  json::error_code error;
-  json::value value = json::parse(*text, error);
-  if (error || !value.is_object()) return std::nullopt;
+  json::value value = describe::parse_or_null(*text);
+  if (!value.is_object()) return std::nullopt;
   return std::move(value.get_object());
-}
-
-std::string text_member(const json::object& object, std::string_view name) {
-  const json::value* const found = object.if_contains(name);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
 }  // namespace
@@ -48,7 +42,7 @@ std::optional<Token> parse_token(std::string_view text) {
   auto claims = object_in(text.substr(first + 1, last - first - 1));
   auto signature = base::from_base64url(text.substr(last + 1));
   if (!head || !claims || !signature) return std::nullopt;
-  return Token{text_member(*head, "alg"), text_member(*head, "kid"), std::move(*claims),
+  return Token{describe::LooseJson(*head, "alg").text(), describe::LooseJson(*head, "kid").text(), std::move(*claims),
                std::string(text.substr(0, last)), std::move(*signature)};
 }
 

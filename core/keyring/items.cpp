@@ -1,10 +1,10 @@
 #include "core/keyring/items.hpp"
 
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/crypto/seal.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/keyring/wrapping.hpp"
 
@@ -39,9 +39,8 @@ std::optional<Items> open_items(const state::State& state, const model::Variable
   const auto key = root != nullptr ? sealing_key(*root) : std::nullopt;
   const auto text = key ? crypto::open(*key, variable.data.data, context_of(variable, variable.key_id)) : std::nullopt;
   if (!text) return std::nullopt;
-  boost::json::error_code error;
-  const boost::json::value value = boost::json::parse(*text, error);
-  if (error || !value.is_object()) return std::nullopt;
+  const boost::json::value value = describe::parse_or_null(*text);
+  if (!value.is_object()) return std::nullopt;
   Items out;
   for (const auto& [name, item] : value.get_object())
     if (item.is_string()) out.emplace(name, item.get_string());

@@ -1,7 +1,5 @@
 #include "core/keyring/node_identities.hpp"
 
-#include <utility>
-
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "core/base/check.hpp"
+#include "core/base/text.hpp"
 
 namespace core::templates {
 namespace {
@@ -26,13 +27,7 @@ const EVP_MD* find(Digest algorithm) {
 }
 
 std::string hex(std::span<const unsigned char> bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string out;
-  for (const auto byte : bytes) {
-    out += digits[byte >> 4];
-    out += digits[byte & 15];
-  }
-  return out;
+  return base::hex_of_bytes(std::string(bytes.begin(), bytes.end()));
 }
 
 }  // namespace

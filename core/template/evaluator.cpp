@@ -1,7 +1,6 @@
 #include "core/template/evaluator.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 #include <variant>
 

@@ -3,7 +3,6 @@
 #include <chrono>
 #include <cstdint>
 #include <ratio>
-#include <utility>
 
 #include "core/describe/text.hpp"
 #include "core/template/go_time.hpp"

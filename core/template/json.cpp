@@ -1,6 +1,5 @@
 #include "core/template/json.hpp"
 
-#include <algorithm>
 #include <cmath>
 #include <utility>
 

@@ -1,5 +1,4 @@
 // A JSON parser that accepts the same input and reports the same errors as Go's.
-#include <array>
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 #include "core/template/record_builder.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "core/describe/loose_json.hpp"
 #include "core/describe/text.hpp"
 #include "core/template/go_values.hpp"
 #include "core/template/records.hpp"
@@ -10,9 +10,7 @@
 namespace core::templates {
 
 const boost::json::value& json_member(const boost::json::value& object, std::string_view name) {
-  static const boost::json::value none;
-  const boost::json::value* const found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
-  return found == nullptr ? none : *found;
+  return describe::LooseJson(object, name).value();
 }
 
 std::string json_text(const boost::json::value& value) {

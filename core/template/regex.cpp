@@ -1,6 +1,5 @@
 #include "core/template/regex.hpp"
 
-#include <algorithm>
 #include <charconv>
 #include <optional>
 

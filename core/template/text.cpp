@@ -1,7 +1,5 @@
 #include "core/template/text.hpp"
 
-#include <algorithm>
-
 #include "core/template/unicode.hpp"
 
 namespace core::templates {

@@ -4,8 +4,7 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/parse.hpp>
-
+#include "core/describe/loose_json.hpp"
 #include "core/template/json.hpp"
 #include "core/template/record_builder.hpp"
 
@@ -16,11 +15,6 @@ constexpr Type secret_type{Type::Kind::record, "*dependency.Secret"};
 constexpr Type secret_auth_type{Type::Kind::record, "*dependency.SecretAuth"};
 constexpr Type wrap_info_type{Type::Kind::record, "*dependency.SecretWrapInfo"};
 constexpr Type pem_encoded_type{Type::Kind::record, "dependency.PemEncoded"};
-
-boost::json::value vault_answer(std::string_view text) {
-  boost::json::error_code ignored;
-  return boost::json::parse(text, ignored);
-}
 
 Value secret_auth(const boost::json::value& from) {
   if (!from.is_object()) return Value::nil_of(secret_auth_type);
@@ -49,7 +43,7 @@ Value vault_secret(std::string_view answer) {
   const Value exact = parse_json(answer, JsonNumbers::as_written).value_or(Value());
   if (!exact.is_map() || !truth(exact)) return {};
   const Value* const data = exact.map().find("data");
-  const boost::json::value from = vault_answer(answer);
+  const boost::json::value from = describe::parse_or_null(answer);
   RecordBuilder out(from);
   out.text("RequestID", "request_id").text("LeaseID", "lease_id").number("LeaseDuration", "lease_duration");
   out.truth("Renewable", "renewable");
@@ -59,14 +53,14 @@ Value vault_secret(std::string_view answer) {
 }
 
 Value vault_names(std::string_view answer) {
-  const boost::json::value from = vault_answer(answer);
+  const boost::json::value from = describe::parse_or_null(answer);
   std::vector<std::string> names = json_texts(json_member(json_member(from, "data"), "keys"));
   std::ranges::sort(names);
   return names.empty() ? Value::nil_of(types::texts) : Value::of_texts(names);
 }
 
 Value vault_certificate(std::string_view answer) {
-  const boost::json::value from = vault_answer(answer);
+  const boost::json::value from = describe::parse_or_null(answer);
   const boost::json::value& data = json_member(from, "data");
   const auto part = [&](std::string_view name) { return with_line_end(json_text(json_member(data, name))); };
   std::vector<std::string> chain = json_texts(json_member(data, "ca_chain"));

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "core/template/base64.hpp"
-#include "core/template/containers.hpp"
 #include "core/template/json.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/unicode.hpp"

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/backoff.hpp"
 #include "core/vault/request.hpp"
 
 namespace core::vault {
 namespace {
 
-constexpr Duration first_retry_of_presence = 1s;  // short, because Vault may still be starting
-constexpr Duration longest_retry_of_presence = 15s;
+constexpr base::Backoff presence_backoff{1s, 15s};  // short, because Vault may still be starting
 
 }  // namespace
 
@@ -27,8 +27,7 @@ Presence::News Presence::answered(Now now, const world::HttpAnswered& answer, Rn
   std::string version = text_in(status, "version");
   if (failure.empty() && version.empty()) failure = "the sys/seal-status response contains no version";
   if (!failure.empty()) {
-    const Duration wait =
-        std::min(longest_retry_of_presence, first_retry_of_presence * (std::int64_t{1} << std::min(failures_++, 4U)));
+    const Duration wait = presence_backoff.after(failures_++);
     due_ = now.instant + rng.between(wait, 2 * wait);
     const bool is_new = std::exchange(failure_, failure) != failure;
     return {.attributes = {}, .failure = is_new ? std::move(failure) : std::string()};

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/url.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::vault {
 namespace {
@@ -112,31 +113,21 @@ std::optional<Failure> failure_of(const world::HttpAnswered& answer) {
 }
 
 json::object object_of(const world::HttpAnswered& answer) {
-  json::error_code error;
-  json::value value = json::parse(answer.body, error);
-  return !error && value.is_object() ? std::move(value.get_object()) : json::object{};
+  return describe::LooseJson(describe::parse_or_null(answer.body)).object();
 }
 
 std::string text_in(const json::object& object, std::string_view name) {
-  const json::value* const found = object.if_contains(name);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
+  return describe::LooseJson(object, name).text();
 }
 
 std::int64_t number_in(const json::object& object, std::string_view name) {
-  const json::value* const found = object.if_contains(name);
-  if (found == nullptr) return 0;
-  return found->is_int64() ? found->get_int64() : 0;
+  return describe::LooseJson(object, name).number();
 }
 
-bool truth_in(const json::object& object, std::string_view name) {
-  const json::value* const found = object.if_contains(name);
-  return found != nullptr && found->is_bool() && found->get_bool();
-}
+bool truth_in(const json::object& object, std::string_view name) { return describe::LooseJson(object, name).is_true(); }
 
 const json::object& object_in(const json::object& object, std::string_view name) {
-  static const json::object none;
-  const json::value* const found = object.if_contains(name);
-  return found != nullptr && found->is_object() ? found->get_object() : none;
+  return describe::LooseJson(object, name).object();
 }
 
 Duration seconds_of(std::int64_t seconds) {

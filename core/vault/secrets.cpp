@@ -4,8 +4,6 @@
 #include <array>
 #include <utility>
 
-#include <boost/json/serialize.hpp>
-
 namespace core::vault {
 namespace {
 

@@ -1,4 +1,5 @@
 #include "core/vault/session.hpp"
+#include "core/base/backoff.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -8,8 +9,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Duration first_retry = 5s;
-constexpr Duration longest_retry = 60s;
+constexpr base::Backoff session_backoff{5s, 60s};
 constexpr Duration shortest_retry = 1s;
 constexpr Duration clock_check_interval = 60s;  // interval between clock comparisons
 constexpr Duration max_drift = 10s;             // tolerated clock drift per interval
@@ -138,8 +138,7 @@ Session::News Session::failed(Now now, Call call, Failure failure, Rng& rng) {
 }
 
 void Session::retry(Now now, Rng& rng) {
-  Duration wait = std::min(longest_retry, first_retry * (std::int64_t{1} << std::min(failures_, 6U)));
-  ++failures_;
+  Duration wait = session_backoff.after(failures_++);
   if (is_valid(now) && ends_ != Instant::never())
     wait = std::clamp((ends_ - now.instant) / tries_until_end, shortest_retry, wait);
   set_due(now, rng.between(wait / 2, wait));

@@ -19,6 +19,7 @@
 #include <boost/asio/strand.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "core/base/backoff.hpp"
 #include "core/world/signals.hpp"
 #include "io-real/host/alloc/alloc_changes.hpp"
 #include "io-real/host/alloc/alloc_dir.hpp"
@@ -349,7 +350,7 @@ void Host::Impl::try_removal(const std::string& alloc_id, std::uint64_t life, in
         if (!is_wanted(self)) return;
         if (is_removed || retries == max_removal_retries) return self.forget_removal(alloc_id);
         asio::steady_timer& pause = self.removals_.at(alloc_id).pause;
-        pause.expires_after(first_removal_pause * (1 << retries));
+        pause.expires_after(core::base::Backoff{first_removal_pause}.after(retries));
         pause.async_wait([weak = self.weak_from_this(), alloc_id, life, retries](const boost::system::error_code&) {
           if (const auto host = weak.lock()) host->try_removal(alloc_id, life, retries + 1);
         });

@@ -10,6 +10,7 @@
 #include <boost/url/parse.hpp>
 
 #include "core/base/subnet.hpp"
+#include "core/base/text.hpp"
 
 namespace io_real::outgoing {
 namespace {
@@ -21,18 +22,12 @@ struct Destination {
   std::optional<core::Address> address;  // set if the host is an IP address
 };
 
-std::string lowered(std::string text) {
-  for (char& c : text)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return text;
-}
-
 std::optional<Destination> destination_of(const std::string& text) {
   const auto url = boost::urls::parse_uri(text);
   if (!url) return std::nullopt;
   Destination out;
   out.https = url->scheme() == "https";
-  out.host = lowered(url->host());
+  out.host = core::base::lower_case(url->host());
   out.port = url->has_port() ? url->port_number() : out.https ? 443 : 80;
   out.address = core::Address::parse(out.host, out.port);
   return out;
@@ -55,7 +50,7 @@ bool is_excepted(const Destination& to, std::string_view exception) {
 }
 
 std::string proxy_variable(const std::string& name) {
-  for (const std::string& spelling : {name, lowered(name)})
+  for (const std::string& spelling : {name, core::base::lower_case(name)})
     if (const char* const value = std::getenv(spelling.c_str()); value != nullptr && *value != '\0') return value;
   return "";
 }
@@ -69,7 +64,7 @@ Proxies Proxies::from_environment() {
 std::string Proxies::of(const std::string& url) const {
   const auto to = destination_of(url);
   if (!to || is_local(*to)) return "";
-  std::istringstream list(lowered(exceptions));
+  std::istringstream list(core::base::lower_case(exceptions));
   for (std::string exception; std::getline(list, exception, ',');) {
     std::erase(exception, ' ');
     if (is_excepted(*to, exception)) return "";

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "core/template/containers.hpp"
 #include "core/template/function.hpp"
 #include "core/template/print.hpp"
 

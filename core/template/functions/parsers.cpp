@@ -2,8 +2,6 @@
 #include <algorithm>
 #include <array>
 
-#include <fmt/format.h>
-
 #include "core/template/function.hpp"
 #include "core/template/json.hpp"
 #include "core/template/literal.hpp"

@@ -2,8 +2,6 @@
 
 #include <cmath>
 
-#include <fmt/format.h>
-
 #include "core/template/literal.hpp"
 #include "core/template/print.hpp"
 

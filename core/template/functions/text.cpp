@@ -1,5 +1,4 @@
 // String functions (case, trimming, splitting, replacing) and environment lookups.
-#include <algorithm>
 
 #include <fmt/format.h>
 

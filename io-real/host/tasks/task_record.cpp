@@ -8,6 +8,7 @@
 #include <system_error>
 #include <vector>
 
+#include "core/base/text.hpp"
 #include "io-real/host/system/fd.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
@@ -20,16 +21,6 @@ constexpr std::string_view heading = "nomad task 1";
 constexpr std::string_view last_line = "whole";
 constexpr std::size_t max_record_bytes = 1024 * 1024;
 
-std::vector<std::string_view> split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  while (true) {
-    const auto at = text.find(separator);
-    parts.push_back(text.substr(0, at));
-    if (at == std::string_view::npos) return parts;
-    text.remove_prefix(at + 1);
-  }
-}
-
 template <class Number>
 bool parse_number(std::string_view text, Number& number) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -37,14 +28,14 @@ bool parse_number(std::string_view text, Number& number) {
 }
 
 bool parse_process(std::string_view text, ProcessName& process) {
-  const auto parts = split(text, ' ');
+  const auto parts = core::base::split(text, " ", core::base::EmptyParts::keep);
   return parts.size() == 2 && parse_number(parts[0], process.pid) && parse_number(parts[1], process.start_ticks);
 }
 
 // Parses a list such as "3 5 7", which may be empty.
 bool parse_numbers(std::string_view text, std::vector<std::uint64_t>& numbers) {
   if (text.empty()) return true;
-  for (const auto part : split(text, ' '))
+  for (const auto part : core::base::split(text, " ", core::base::EmptyParts::keep))
     if (!parse_number(part, numbers.emplace_back())) return false;
   return true;
 }
@@ -57,7 +48,7 @@ bool parse_user(std::string_view text, TaskUser& user) {
 }
 
 bool parse_end(std::string_view text, std::optional<TaskEnd>& end) {
-  const auto parts = split(text, ' ');
+  const auto parts = core::base::split(text, " ", core::base::EmptyParts::keep);
   TaskEnd found;
   int oom_killed = 0;
   if (parts.size() != 4 || !parse_number(parts[0], found.exit_code) || !parse_number(parts[1], found.signal) ||
@@ -191,7 +182,7 @@ std::string format_record(const TaskRecord& record) {
 }
 
 std::optional<TaskRecord> parse_record(std::string_view text) {
-  const auto lines = split(text, '\n');
+  const auto lines = core::base::split(text, "\n", core::base::EmptyParts::keep);
   // The final newline leaves an empty last element.
   if (lines.size() < 3 || lines.front() != heading || !lines.back().empty() || lines[lines.size() - 2] != last_line)
     return std::nullopt;
