@@ -1,6 +1,5 @@
 #include "core/drivers/config.hpp"
 
-#include <array>
 #include <charconv>
 #include <cmath>
 #include <optional>

@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <variant>
 
 #include "core/client/calls.hpp"
 #include "core/client/network/cni.hpp"
@@ -52,12 +53,12 @@ class AllocNetwork {
   void held(Turn& turn, const drivers::NetworkHeld& held);
   /// Marks a network that is up as broken. It is recreated once no task uses it.
   void lose(Turn& turn, const std::string& why);
-  Instant deadline() const { return retry_at_; }
+  Instant deadline() const;
 
-  bool is_up() const { return phase_ == Phase::up; }
+  bool is_up() const { return is<Up>(); }
   /// True after an agent restart, until held() reports whether the driver process that owns the namespace is alive.
   bool awaits_holder() const { return awaits_holder_; }
-  bool is_gone() const { return phase_ == Phase::none; }
+  bool is_gone() const { return is<Absent>(); }
   /// True if stored() has changed and must be persisted.
   bool has_changes() const { return changed_; }
   void mark_saved() { changed_ = false; }
@@ -69,64 +70,58 @@ class AllocNetwork {
   std::optional<model::AllocNetworkStatus> status() const;
 
  private:
-  enum class Phase {
-    none,
-    recording,  // persisting the intent to create the network
-    making,     // creating the namespace
-    holding,    // a driver is creating a namespace to replace the client's empty one
-    joining,
-    allowing,  // adding rules that allow traffic to the bridge
-    adding,    // running CNI ADD for each plugin
-    up,
-    closing,   // persisting the intent to remove the network
-    left,      // broken, or left incomplete by a previous agent process
-    listing,   // listing iptables rules after a failure
-    purging,   // deleting leftover iptables rules
-    deleting,  // running CNI DEL for each plugin
-    pausing,   // waiting to retry the teardown
-    unmaking,  // removing the namespace
-    resting,   // waiting to retry the setup
+  struct Absent {};
+  struct Resting {
+    Instant until;
+  };  // before another attempt to create the network
+  struct Recording {};  // persisting the intent to create the network
+  struct Creating {};   // a host call is open, whose continuation is the next step
+  struct Holding {};    // a driver is creating a namespace to replace the client's empty one
+  struct Up {};
+  struct Closing {};  // persisting the intent to remove the network
+  struct Broken {};   // lost, or left incomplete by a previous agent process
+  struct Removing {
+    int attempt = 1;
+    std::string error{};  // the first one of this attempt
+    Instant retry_at = Instant::never();
   };
+  template <class State>
+  bool is() const {
+    return std::holds_alternative<State>(state_);
+  }
 
   void begin(Turn& turn);
   void fill(Turn& turn);
-  void add_next(Turn& turn);
-  void namespace_made(Turn& turn, const world::NetworkNamespaceMade& made);
-  void program_ran(Turn& turn, const world::ProgramRan& ran);
-  void added(Turn& turn, const world::ProgramRan& ran);
+  void add(Turn& turn, std::size_t plugin);
   void failed(Turn& turn, std::string why);
-  void begin_removal(Turn& turn);
-  void listed(Turn& turn, const world::ProgramRan& ran);
-  void delete_next(Turn& turn);
+  void begin_removal(Turn& turn, int attempt = 1);
+  void delete_below(Turn& turn, std::size_t plugin);
   void removal_failed(std::string why);
-  /// Schedules a retry of a failed teardown. Returns false if no attempts are left.
-  bool pause_removal(const Turn& turn);
-  void unmake(Turn& turn);
+  /// Schedules a retry of a failed teardown. Logs `message` and returns false if no attempts are left.
+  bool retries_removal(Turn& turn, const std::string& error, const char* message);
   void unmade(Turn& turn, const std::string& error);
-  void run(Turn& turn, world::RunProgram program, Phase phase);
+  template <class Answer, class Effect, class Then>
+  void ask(Turn& turn, Effect effect, const std::string& what, Then then);
+  void run(Turn& turn, world::RunProgram program, std::function<void(Turn&, const world::ProgramRan&)> then);
   void log(Turn& turn, world::LogLevel level, std::string message, const std::string& error) const;
 
   CniHost& cni_;
   Calls::Owner calls_;  // at most one call is pending
   std::string alloc_id_;
-  Phase phase_ = Phase::none;
+  std::variant<Absent, Resting, Recording, Creating, Holding, Up, Closing, Broken, Removing> state_;
   bool wanted_ = false;
   Plan plan_;
   std::string config_;  // the configuration that the existing network was created with
   CniNetwork network_;  // the parsed form of config_
   CniAttachment attachment_;
-  std::size_t plugin_ = 0;  // index of the next plugin during setup, or the current plugin during teardown
-  bool is_clean_ = true;    // no call failed or was interrupted, so CNI DEL is enough to clean up
-  int removals_ = 0;        // consecutive teardown attempts
-  std::string removal_error_;
-  int tries_ = 0;  // setup attempts
+  bool is_clean_ = true;  // no call failed or was interrupted, so CNI DEL is enough to clean up
+  int tries_ = 0;         // setup attempts
   std::string first_error_;
   std::optional<std::string> failure_;
   bool changed_ = false;
   bool hold_ = false;
   bool awaits_holder_ = false;
   bool release_ = false;
-  Instant retry_at_ = Instant::never();
 };
 
 }  // namespace core::client

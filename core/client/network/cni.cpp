@@ -7,10 +7,10 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/client/network/transparent_proxy.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/hcl/utf8.hpp"
 
 namespace core::client {
@@ -42,24 +42,10 @@ std::array<unsigned, 3> version_numbers(std::string_view version) {
   return out;
 }
 
-std::string text_of(const json::object& object, std::string_view key) {
-  const json::value* const value = object.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
-}
-
 std::optional<json::object> parse_object(std::string_view text) {
-  boost::system::error_code error;
-  json::value value = json::parse(text, error);
-  if (error || !value.is_object()) return std::nullopt;
+  json::value value = describe::parse_or_null(text);
+  if (!value.is_object()) return std::nullopt;
   return std::move(value.get_object());
-}
-
-std::vector<std::string> texts_of(const json::object& object, std::string_view key) {
-  std::vector<std::string> out;
-  if (const json::value* const list = object.if_contains(key); list != nullptr && list->is_array())
-    for (const json::value& item : list->get_array())
-      if (item.is_string()) out.emplace_back(item.get_string());
-  return out;
 }
 
 // Formats CNI_ARGS, such as "IgnoreUnknown=true;IP=10.0.0.7".
@@ -79,9 +65,8 @@ std::string input(CniCommand command, const CniNetwork& network, std::size_t plu
   json::object config = network.plugins[plugin];
   config["name"] = network.name;
   config["cniVersion"] = network.version;
-  const json::value* const abilities = config.if_contains("capabilities");
   const json::value* const maps_ports =
-      abilities != nullptr && abilities->is_object() ? abilities->get_object().if_contains("portMappings") : nullptr;
+      describe::LooseJson(config, "capabilities").object().if_contains("portMappings");
   json::array ports = attachment.port_mappings;
   // On DEL, the portmap plugin removes all of the allocation's port mappings, but does nothing if the list is empty.
   // Pass a dummy port to make it clean up.
@@ -101,23 +86,20 @@ struct Interface {
 
 std::vector<Interface> interfaces_of(const json::object& result) {
   std::vector<Interface> out;
-  if (const json::value* const list = result.if_contains("interfaces"); list != nullptr && list->is_array())
-    for (const json::value& one : list->get_array())
-      if (one.is_object())
-        out.push_back({text_of(one.get_object(), "name"), !text_of(one.get_object(), "sandbox").empty(), {}});
+  for (const json::value& one : describe::LooseJson(result, "interfaces").items())
+    if (one.is_object())
+      out.push_back({describe::LooseJson(one, "name").text(), !describe::LooseJson(one, "sandbox").text().empty(), {}});
   // Before version 0.3.0, a result lists no interfaces and has one address per family.
   for (const char* const family : {"ip4", "ip6"}) {
     const json::value* const old = result.if_contains(family);
     if (old == nullptr || !old->is_object()) continue;
     if (out.empty()) out.push_back({interface_name, true, {}});
-    const std::string address = text_of(old->get_object(), "ip");
+    const std::string address = describe::LooseJson(old->get_object(), "ip").text();
     out.back().addresses.push_back(address.substr(0, address.find('/')));
   }
-  const json::value* const ips = result.if_contains("ips");
-  if (ips == nullptr || !ips->is_array()) return out;
-  for (const json::value& one : ips->get_array()) {
+  for (const json::value& one : describe::LooseJson(result, "ips").items()) {
     if (!one.is_object()) continue;
-    const std::string address = text_of(one.get_object(), "address");
+    const std::string address = describe::LooseJson(one.get_object(), "address").text();
     const json::value* const at = one.get_object().if_contains("interface");
     const std::size_t index = at != nullptr && at->is_int64() && at->get_int64() >= 0
                                   ? static_cast<std::size_t>(at->get_int64())
@@ -140,21 +122,22 @@ bool is_version_from(std::string_view version, std::string_view least) {
   return version_numbers(version) >= version_numbers(least);
 }
 
-std::string CniNetwork::type(std::size_t plugin) const { return text_of(plugins[plugin], "type"); }
+std::string CniNetwork::type(std::size_t plugin) const { return describe::LooseJson(plugins[plugin], "type").text(); }
 
 std::expected<CniNetwork, std::string> parse_cni_network(std::string_view text) {
   const auto decoded = hcl::decode_file(std::string(text));
   if (!decoded) return std::unexpected(decoded.error().text());
   auto object = parse_object(*decoded);
   if (!object) return std::unexpected("the CNI configuration is not a JSON object");
-  CniNetwork network{.name = text_of(*object, "name"), .version = text_of(*object, "cniVersion"), .plugins = {}};
-  for (const std::string& offered : texts_of(*object, "cniVersions"))
+  CniNetwork network{.name = describe::LooseJson(*object, "name").text(),
+                     .version = describe::LooseJson(*object, "cniVersion").text(),
+                     .plugins = {}};
+  for (const std::string& offered : describe::LooseJson(*object, "cniVersions").texts())
     if (is_version_from(newest_specification, offered) && is_version_from(offered, network.version))
       network.version = offered;
   if (network.version.empty()) network.version = "0.1.0";  // the default in the specification
-  const json::value* const no_check = object->if_contains("disableCheck");
   network.can_check =
-      is_version_from(network.version, "0.4.0") && (no_check == nullptr || *no_check != json::value(true));
+      is_version_from(network.version, "0.4.0") && !describe::LooseJson(*object, "disableCheck").is_true();
   if (network.name.empty()) return std::unexpected("the CNI configuration has no name");
   if (const json::value* const plugins = object->if_contains("plugins")) {
     if (!plugins->is_array()) return std::unexpected("\"plugins\" must be a list");
@@ -165,7 +148,8 @@ std::expected<CniNetwork, std::string> parse_cni_network(std::string_view text) 
   }
   if (network.plugins.empty()) return std::unexpected("the CNI configuration has no plugins");
   for (const json::object& plugin : network.plugins)
-    if (const std::string type = text_of(plugin, "type"); type.empty() || type.find('/') != std::string::npos)
+    if (const std::string type = describe::LooseJson(plugin, "type").text();
+        type.empty() || type.find('/') != std::string::npos)
       return std::unexpected("a plugin's \"type\" must be the name of its executable, without a path");
   return network;
 }
@@ -229,8 +213,8 @@ std::expected<std::string, std::string> cni_answer(CniCommand command, const std
     return ran.output;
   }
   if (!said) return failed(ran.errors.empty() ? fmt::format("exit status {}", ran.exit_code) : ran.errors);
-  const std::string details = text_of(*said, "details");
-  return failed(text_of(*said, "msg") + (details.empty() ? "" : "; " + details));
+  const std::string details = describe::LooseJson(*said, "details").text();
+  return failed(describe::LooseJson(*said, "msg").text() + (details.empty() ? "" : "; " + details));
 }
 
 std::string with_name_server(std::string_view result, const std::string& address) {
@@ -263,8 +247,9 @@ std::expected<model::AllocNetworkStatus, std::string> cni_status(std::string_vie
   if (status.address.empty()) return std::unexpected("failed to configure network: no interface with an address");
   const json::value* const dns = object->if_contains("dns");
   if (dns == nullptr || !dns->is_object()) return status;
-  model::DnsConfig told{texts_of(dns->get_object(), "nameservers"), texts_of(dns->get_object(), "search"),
-                        texts_of(dns->get_object(), "options")};
+  model::DnsConfig told{describe::LooseJson(dns->get_object(), "nameservers").texts(),
+                        describe::LooseJson(dns->get_object(), "search").texts(),
+                        describe::LooseJson(dns->get_object(), "options").texts()};
   if (!told.servers.empty()) status.dns = std::move(told);
   return status;
 }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "core/client/node/node.hpp"
 
 namespace core::client {
@@ -27,16 +28,6 @@ for folder; do
   done
 done
 true)";
-
-std::vector<std::string> split(std::string_view text, char at) {
-  std::vector<std::string> out;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(at), text.size());
-    if (end > 0) out.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return out;
-}
 
 // Matches versions such as "1.0.0" and "v1.4.1-rc1".
 bool is_version(std::string_view word) {
@@ -62,7 +53,7 @@ bool describes_network(std::string_view path) {
 CniHost::CniHost(const Config& config, Calls& calls, LocalNode& node)
     : node_(node),
       calls_(calls),
-      plugin_folders_(split(config.cni_path, ':')),
+      plugin_folders_(base::split<std::string>(config.cni_path, ":")),
       network_folder_(config.cni_config_dir),
       bridge_(config.bridge),
       maps_by_address_(!config.bind_wildcard_default_host_network || !config.host_networks.empty()) {
@@ -135,7 +126,7 @@ void CniHost::read_plugins(const std::string& output) {
   has_iptables_ = false;
   plugins_.clear();
   std::string type;
-  for (const std::string& line : split(output, '\n')) {
+  for (const std::string& line : base::split<std::string>(output, "\n")) {
     if (line == "has iptables") has_iptables_ = true;
     if (line.starts_with("plugin /")) {
       const std::string path = line.substr(std::string_view("plugin ").size());
@@ -147,7 +138,7 @@ void CniHost::read_plugins(const std::string& output) {
       continue;
     }
     if (type.empty() || !plugins_[type].version.empty()) continue;
-    const auto words = split(line, ' ');
+    const auto words = base::split<std::string>(line, " ");
     if (const auto version = std::ranges::find_if(words, is_version); version != words.end())
       plugins_[type].version = *version;
   }

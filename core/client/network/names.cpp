@@ -1,7 +1,6 @@
 #include "core/client/network/names.hpp"
 
 #include <algorithm>
-#include <utility>
 #include <vector>
 
 #include <fmt/format.h>

@@ -1,9 +1,8 @@
 #include "core/client/network/network_check.hpp"
 
-#include <boost/json/parse.hpp>
-
 #include "core/client/network/cni_host.hpp"
 #include "core/client/network/transparent_proxy.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::client {
 namespace {
@@ -14,8 +13,7 @@ bool reports_fault(const world::ProgramRan& ran) {
   constexpr std::int64_t unknown_container = 3;
   constexpr std::int64_t first_of_plugins = 100;
   if (!ran.error.empty() || ran.exit_code == 0) return false;
-  boost::system::error_code error;
-  const boost::json::value said = boost::json::parse(ran.output, error);
+  const boost::json::value said = describe::parse_or_null(ran.output);
   const boost::json::value* const code = said.is_object() ? said.get_object().if_contains("code") : nullptr;
   return code != nullptr && code->is_int64() &&
          (code->get_int64() == unknown_container || code->get_int64() >= first_of_plugins);

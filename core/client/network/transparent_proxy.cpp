@@ -1,12 +1,12 @@
 #include "core/client/network/transparent_proxy.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/base/text.hpp"
 #include "core/describe/json.hpp"
 #include "core/model/connect.hpp"
 
@@ -37,10 +37,7 @@ std::string node_value(const base::TextMap& values, const char* name) {
 }
 
 // Returns 0 if `text` is not a port number.
-std::uint16_t port_number(std::string_view text) {
-  std::uint16_t out = 0;
-  return std::from_chars(text.data(), text.data() + text.size(), out).ptr == text.data() + text.size() ? out : 0;
-}
+std::uint16_t port_number(std::string_view text) { return base::parse_number<std::uint16_t>(text).value_or(0); }
 
 std::int32_t port_inside(const model::Allocation& alloc, const std::string& label) {
   const auto& ports = alloc.allocated_resources.shared.ports;

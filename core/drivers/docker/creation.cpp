@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 
+#include "core/base/text.hpp"
 #include "core/drivers/config.hpp"
 
 namespace core::drivers::docker {
@@ -14,19 +15,13 @@ namespace {
 
 namespace json = boost::json;
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view space = " \t\r\n";
-  const auto begin = text.find_first_not_of(space);
-  return begin == std::string_view::npos ? "" : text.substr(begin, text.find_last_not_of(space) + 1 - begin);
-}
-
 std::string set_command(Parts& parts) {
   const TaskConfig& config = parts.config;
   json::object& body = parts.creation.body;
   json::array command;
   if (!config.command.empty()) {
-    if (trimmed(config.command).empty()) return fmt::format("command empty: \"{}\"", config.command);
-    if (trimmed(config.command).size() != config.command.size())
+    if (base::trimmed(config.command).empty()) return fmt::format("command empty: \"{}\"", config.command);
+    if (base::trimmed(config.command).size() != config.command.size())
       return fmt::format("command contains extra white space: \"{}\"", config.command);
     command.emplace_back(config.command);
   }

@@ -1,4 +1,6 @@
 #include "core/drivers/docker/older_options.hpp"
+#include "core/base/text.hpp"
+#include "core/describe/json.hpp"
 
 #include <array>
 #include <string_view>
@@ -27,16 +29,6 @@ constexpr std::array<Option, 13> known_options{{{"docker.endpoint", "", "endpoin
                                                 {"docker.privileged.enabled", "", "allow_privileged"},
                                                 {"docker.nvidia_runtime", "", "nvidia_runtime"}}};
 
-boost::json::array split(std::string_view text) {
-  boost::json::array words;
-  while (true) {
-    const auto comma = text.find(',');
-    words.emplace_back(text.substr(0, comma));
-    if (comma == std::string_view::npos) return words;
-    text.remove_prefix(comma + 1);
-  }
-}
-
 }  // namespace
 
 boost::json::object from_options(const std::map<std::string, std::string>& options) {
@@ -48,7 +40,8 @@ boost::json::object from_options(const std::map<std::string, std::string>& optio
     (option.block.empty() ? out : out[option.block].get_object())[option.key] = found->second;
   }
   for (const std::string name : {"docker.caps.whitelist", "docker.caps.allowlist"})
-    if (const auto found = options.find(name); found != options.end()) out["allow_caps"] = split(found->second);
+    if (const auto found = options.find(name); found != options.end())
+      out["allow_caps"] = describe::to_json(base::split<std::string>(found->second, ",", base::EmptyParts::keep));
   return out;
 }
 

@@ -1,4 +1,7 @@
 #include "core/drivers/engine/api.hpp"
+#include "core/base/backoff.hpp"
+#include "core/base/url.hpp"
+#include "core/describe/loose_json.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -6,7 +9,6 @@
 
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 namespace core::drivers::engine {
@@ -108,11 +110,7 @@ std::string reason(const Answer& answer) {
   return "Error response from daemon: " + message;
 }
 
-json::value body_of(const Answer& answer) {
-  boost::system::error_code error;
-  json::value body = json::parse(answer.body, error);
-  return error ? json::value{} : body;
-}
+json::value body_of(const Answer& answer) { return describe::parse_or_null(answer.body); }
 
 std::int32_t exit_code_of(const Answer& answer) {
   const json::value body = body_of(answer);
@@ -125,36 +123,19 @@ const json::value* value_at(const json::value& value, std::string_view pointer) 
 }
 
 bool flag_at(const json::value& value, std::string_view pointer) {
-  const json::value* const found = value_at(value, pointer);
-  return found != nullptr && found->is_bool() && found->get_bool();
+  return describe::LooseJson(value).at(pointer).is_true();
 }
 
 std::string text_at(const json::value& value, std::string_view pointer) {
-  const json::value* const found = value_at(value, pointer);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string{};
+  return describe::LooseJson(value).at(pointer).text();
 }
 
 std::int64_t number_at(const json::value& value, std::string_view pointer) {
-  const json::value* const found = value_at(value, pointer);
-  return found != nullptr && found->is_int64() ? found->get_int64() : 0;
+  return describe::LooseJson(value).at(pointer).number();
 }
 
-std::string escaped(std::string_view text) {
-  constexpr std::string_view plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~";
-  std::string out;
-  for (const char c : text)
-    if (plain.find(c) != std::string_view::npos)
-      out += c;
-    else
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  return out;
-}
+std::string escaped(std::string_view text) { return base::url_escaped(text); }
 
-Duration backoff(unsigned attempts) {
-  constexpr Duration first = 50ms;
-  constexpr Duration longest = 1min;
-  constexpr unsigned enough = 11;  // the delay is at its maximum from this attempt on
-  return std::min<Duration>(first * (std::int64_t{1} << std::min(attempts, enough)), longest);
-}
+Duration backoff(unsigned attempts) { return base::Backoff{50ms, 1min}.after(attempts); }
 
 }  // namespace core::drivers::engine

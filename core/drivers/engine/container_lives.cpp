@@ -1,5 +1,4 @@
 // Implements the container lifecycle after the container has started. containers.cpp covers creating and starting it.
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>

@@ -9,6 +9,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/base64.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::drivers::engine {
 namespace {
@@ -61,9 +62,8 @@ std::string auth_header(const RegistryLogin& login) {
 
 std::expected<FileEntry, std::string> read_login_file(const std::string& text, const std::string& registry,
                                                       bool hub_by_host) {
-  boost::system::error_code error;
-  const json::value file = json::parse(text, error);
-  if (error || !file.is_object()) return std::unexpected("Failed to parse auth config file: not a JSON object");
+  const json::value file = describe::parse_or_null(text);
+  if (!file.is_object()) return std::unexpected("Failed to parse auth config file: not a JSON object");
   const std::string key = registry == "docker.io" ? std::string(hub_key) : registry;
   FileEntry found;
   if (const auto* auths = file.get_object().if_contains("auths"); auths != nullptr && auths->is_object())

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/text.hpp"
 #include "core/drivers/config.hpp"
 #include "core/drivers/exec/isolation.hpp"
 #include "core/drivers/process_driver.hpp"
@@ -11,13 +12,6 @@ namespace core::drivers::java {
 namespace {
 
 constexpr const char* probe = "java";
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  const auto first = std::min(text.find_first_not_of(blanks), text.size());
-  text.remove_prefix(first);
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
-}
 
 std::vector<std::string> arguments(TaskConfig& config) {
   std::vector<std::string> args = std::move(config.jvm_options);
@@ -86,11 +80,12 @@ class Java final : public ProcessDriver {
 
 Version parse_version(std::string_view output) {
   std::vector<std::string> lines;
-  output = trimmed(output);
+  output = base::trimmed(output);
   while (!output.empty() && lines.size() < 4) {
     const auto end = std::min(output.find('\n'), output.size());
     // Skip the lines in which Java reports options picked up from the environment.
-    if (const auto line = trimmed(output.substr(0, end)); !line.starts_with("Picked up ")) lines.emplace_back(line);
+    if (const auto line = base::trimmed(output.substr(0, end)); !line.starts_with("Picked up "))
+      lines.emplace_back(line);
     output.remove_prefix(std::min(end + 1, output.size()));
   }
   if (lines.size() < 3) return {};

@@ -1,11 +1,11 @@
 // Sets a container's privileges, security options and user namespace.
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "core/drivers/config.hpp"
 #include "core/drivers/engine/capabilities.hpp"
 #include "core/drivers/podman/spec.hpp"
@@ -48,27 +48,24 @@ bool add_security_option(json::object& body, const std::string& option) {
   return true;
 }
 
-std::optional<std::uint32_t> id_of(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  return read.ec == std::errc{} && read.ptr == text.data() + text.size() ? std::optional(number) : std::nullopt;
-}
-
 // Parses "size=65536", "uidmapping=CONTAINER:HOST:COUNT" or the equivalent "gidmapping".
 bool add_auto_option(json::object& options, const std::string& option) {
   const Words sides = split(option, '=');
   if (sides.size() != 2) return false;
   if (sides[0] == "size") {
-    const auto size = id_of(sides[1]);
+    const auto size = base::parse_number<std::uint32_t>(sides[1]);
     if (size) options["Size"] = *size;
     return size.has_value();
   }
   const Words ids = split(sides[1], ':');
   if ((sides[0] != "uidmapping" && sides[0] != "gidmapping") || ids.size() != 3 ||
-      !std::ranges::all_of(ids, [](const std::string& id) { return id_of(id).has_value(); }))
+      !std::ranges::all_of(ids,
+                           [](const std::string& id) { return base::parse_number<std::uint32_t>(id).has_value(); }))
     return false;
   append(options, sides[0] == "uidmapping" ? "AdditionalUIDMappings" : "AdditionalGIDMappings",
-         json::object{{"container_id", *id_of(ids[0])}, {"host_id", *id_of(ids[1])}, {"size", *id_of(ids[2])}});
+         json::object{{"container_id", *base::parse_number<std::uint32_t>(ids[0])},
+                      {"host_id", *base::parse_number<std::uint32_t>(ids[1])},
+                      {"size", *base::parse_number<std::uint32_t>(ids[2])}});
   return true;
 }
 

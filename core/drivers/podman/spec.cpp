@@ -1,4 +1,5 @@
 #include "core/drivers/podman/spec.hpp"
+#include "core/base/text.hpp"
 #include "core/world/signals.hpp"
 
 #include <algorithm>
@@ -204,15 +205,7 @@ std::string add_limits(Spec& spec) {
 
 }  // namespace
 
-Words split(std::string_view text, char separator) {
-  Words out;
-  while (!text.empty()) {
-    const std::string_view part = text.substr(0, text.find(separator));
-    if (!part.empty()) out.emplace_back(part);
-    text.remove_prefix(std::min(text.size(), part.size() + 1));
-  }
-  return out;
-}
+Words split(std::string_view text, char separator) { return base::split<std::string>(text, {&separator, 1}); }
 
 std::expected<engine::Creation, std::string> make_spec(const TaskOrder& order, const TaskConfig& config,
                                                        const PluginConfig& plugin, const engine::HostFacts& host,
